@@ -210,15 +210,16 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     long begin = System.nanoTime();
     LmdbStore.CompactionStep step = store.compact(running.at(), pace.rowsMax());
     long now = System.nanoTime();
+    // First, so that a client that has waited for the compaction finds all of it in the metrics.
+    dependencies
+        .onRemoved()
+        .removed(store.diskBytes(), new TimedStep(step, now - begin, now - running.beginNanos()));
     if (step.finished()) {
       compaction = null;
       dependencies.hashes().compactionFinished(running.at());
     } else {
       scheduleStep(pauseAfter(Duration.ofNanos(now - begin)));
     }
-    dependencies
-        .onRemoved()
-        .removed(store.diskBytes(), new TimedStep(step, now - begin, now - running.beginNanos()));
     return this;
   }
 
