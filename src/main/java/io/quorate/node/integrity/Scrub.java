@@ -8,6 +8,8 @@ import io.quorate.mvcc.RevisionRow;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.threads.MemberThreads;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,10 +28,19 @@ final class Scrub {
   static final int STEP_ROWS = 1_000;
 
   /** The bytes of rows after which a step ends. */
-  private static final long STEP_BYTES = 4L << 20;
+  static final long STEP_BYTES = 1L << 20;
 
   /** The pause between two steps: a million keys take one or two minutes. */
   private static final Duration STEP_EVERY = Duration.ofMillis(50);
+
+  /**
+   * How many times as long as a step the pause after it is at least. A store beyond the page cache
+   * would otherwise keep the disk busy all the time.
+   */
+  private static final int PAUSE_FACTOR = 20;
+
+  /** The most steps skipped after a slow one, which something else may have delayed: 2 s. */
+  private static final int SLOW_STEPS_MAX = 40;
 
   /** The steps skipped after one that other members took part in: 200 ms. */
   private static final int COMPARED_STEPS = 3;
@@ -45,6 +56,8 @@ final class Scrub {
 
   /** The steps skipped between two scrubs of the store: ten minutes. */
   private static final int IDLE_STEPS = 12_000;
+
+  private static final CompletionStage<?> NO_COMPARISON = CompletableFuture.completedStage(false);
 
   private final CorruptionChecker checker;
   private final LmdbStore disk;
@@ -84,12 +97,13 @@ final class Scrub {
   }
 
   private void step() {
-    boolean comparing = false;
+    long begin = System.nanoTime();
+    CompletionStage<?> comparison = NO_COMPARISON;
     try (DiskView view = disk.openView()) {
       if (nextKey != null) {
         nextKey = readKeys(view, nextKey);
       } else {
-        comparing = readRevisions(view);
+        comparison = readRevisions(view);
       }
     } catch (CorruptStoreException e) {
       checker.fail(e);
@@ -97,54 +111,54 @@ final class Scrub {
       // The store was closed, or replaced by a snapshot.
       LOG.debug("a step of the scrub failed", e);
     } finally {
-      if (!comparing) {
-        running.set(false);
-      }
+      int skipped = stepsSkippedAfter(Duration.ofNanos(System.nanoTime() - begin));
+      comparison.whenComplete(
+          (done, failure) -> {
+            idle = Math.max(idle, skipped);
+            running.set(false);
+          });
     }
   }
 
+  /** The steps to skip after one that has read for the time {@code took}. */
+  static int stepsSkippedAfter(Duration took) {
+    return (int) Math.min(SLOW_STEPS_MAX, took.toNanos() * PAUSE_FACTOR / STEP_EVERY.toNanos());
+  }
+
   /** Reads keys from {@code from} on; returns the next key, or null at the end. */
-  private @Nullable Bytes readKeys(DiskView view, Bytes from) {
+  static @Nullable Bytes readKeys(DiskView view, Bytes from) {
+    long bytes = 0;
     try (DiskView.KeyCursor cursor = view.keys(from, null)) {
       for (int left = STEP_ROWS; cursor.next(); left--) {
-        Bytes key = cursor.row(true).key();
-        if (left <= 0) {
-          return key;
+        if (left <= 0 || bytes >= STEP_BYTES) {
+          return cursor.row(false).key();
         }
-        rows++;
+        bytes += cursor.row(true).countedBytes();
       }
     }
     return null;
   }
 
-  /**
-   * Reads some revisions; true if other members are asked, and the step ends when they have
-   * answered.
-   */
-  private boolean readRevisions(DiskView view) {
+  /** Reads some revisions; completes when the other members have answered, if they are asked. */
+  private CompletionStage<?> readRevisions(DiskView view) {
     RangeDigests.Scanned scanned =
         RangeDigests.scan(
             view, nextRevision, Long.MAX_VALUE, STEP_ROWS, STEP_BYTES, row -> checkKey(view, row));
     if (scanned.rows() == 0 || state.members().size() < 2) {
       advance(scanned);
-      return false;
+      return NO_COMPARISON;
     }
     LmdbStore.FullyCompacted settled = LmdbStore.fullyCompacted(view);
     if (settled == null) {
       compared(scanned, false);
-      return false;
+      return NO_COMPARISON;
     }
     RangeDigests.Range range =
         new RangeDigests.Range(nextRevision, scanned.last(), settled.compacted(), scanned.rows());
-    checker
+    return checker
         .rangeDigests()
         .compare(range, scanned.digest())
-        .whenComplete(
-            (heard, failure) -> {
-              compared(scanned, failure == null && heard);
-              running.set(false);
-            });
-    return true;
+        .whenComplete((heard, failure) -> compared(scanned, failure == null && heard));
   }
 
   /** Compares the row of a revision with that of its key: both were written together. */
@@ -173,7 +187,7 @@ final class Scrub {
     rows += scanned.rows();
     nextRevision = scanned.last() + 1;
     if (!scanned.more()) {
-      LOG.debug("read all {} rows of the store", rows);
+      LOG.debug("read all {} revisions of the store", rows);
       nextKey = Bytes.EMPTY;
       nextRevision = 0;
       rows = 0;
