@@ -170,8 +170,7 @@ final class LmdbWriter {
     if (value == null) {
       generation.systemTables().delete(txn, keys.ofTable(table, key));
     } else {
-      ByteBuffer bytes = ByteBuffer.allocateDirect(value.size()).put(value.unsafeArray()).flip();
-      generation.systemTables().put(txn, keys.ofTable(table, key), bytes);
+      generation.systemTables().put(txn, keys.ofTable(table, key), codec.unencoded(value));
     }
   }
 

@@ -36,11 +36,7 @@ final class RowCodec {
   /** Encodes {@code row} under LMDB key {@code lmdbKey}; valid until the next call. */
   ByteBuffer encode(ByteBuffer lmdbKey, RevisionRow row, boolean withKey, boolean withValue) {
     MvccKeyValue kv = row.kv();
-    int need = FIXED_BYTES_MAX + kv.key().size() + kv.value().size();
-    if (out.capacity() < need) {
-      out = ByteBuffer.allocateDirect(Math.max(out.capacity() * 2, need));
-    }
-    out.clear();
+    clear(FIXED_BYTES_MAX + kv.key().size() + kv.value().size());
     int flags =
         (kv.isTombstone() ? TOMBSTONE : 0)
             | (withValue ? HAS_VALUE : 0)
@@ -64,6 +60,19 @@ final class RowCodec {
     }
     out.putInt(checksum(lmdbKey, out.duplicate().flip()));
     return out.flip();
+  }
+
+  /** {@code value} as it is, in memory that LMDB can read; valid until the next call. */
+  ByteBuffer unencoded(Bytes value) {
+    clear(value.size());
+    return out.put(value.unsafeArray()).flip();
+  }
+
+  private void clear(int neededBytes) {
+    if (out.capacity() < neededBytes) {
+      out = ByteBuffer.allocateDirect(Math.max(out.capacity() * 2, neededBytes));
+    }
+    out.clear();
   }
 
   /** Whether the row in {@code in} is a tombstone. */
