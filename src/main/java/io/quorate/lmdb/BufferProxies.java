@@ -28,15 +28,9 @@ final class BufferProxies {
 
   private BufferProxies() {}
 
-  /**
-   * The number of the page in which {@code value} begins, which LMDB has returned in a read
-   * transaction. It is the first word of each page.
-   *
-   * @param pageBytes the size of LMDB's pages, to which its mapping must be aligned
-   */
-  static long pageNumber(ByteBuffer value, int pageBytes) {
-    long address = MEMORY.getDirectBufferAddress(value) + value.position();
-    return MEMORY.getLong(address & -pageBytes);
+  /** The address of the first remaining byte of a direct buffer. */
+  static long address(ByteBuffer buffer) {
+    return MEMORY.getDirectBufferAddress(buffer) + buffer.position();
   }
 
   /** The fastest proxy that the flags of this JVM allow. */
@@ -96,9 +90,7 @@ final class BufferProxies {
       }
       long address = struct.address();
       MEMORY.putLong(address + STRUCT_FIELD_OFFSET_SIZE, size);
-      MEMORY.putLong(
-          address + STRUCT_FIELD_OFFSET_DATA,
-          MEMORY.getDirectBufferAddress(buffer) + buffer.position());
+      MEMORY.putLong(address + STRUCT_FIELD_OFFSET_DATA, address(buffer));
       return null;
     }
 

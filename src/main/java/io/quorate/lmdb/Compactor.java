@@ -10,7 +10,7 @@ import org.lmdbjava.Txn;
 
 /**
  * Finds the rows that a compaction removes. It scans the revisions since the last compaction, so
- * its cost depends on what it removes, and not on what it keeps.
+ * its cost depends on what was written since, and not on the size of the store.
  *
  * <p>A row at or below the compact revision C makes the row that it superseded obsolete. A
  * tombstone below C is obsolete itself. A tombstone at C stays, since a watch may still start
@@ -21,6 +21,9 @@ import org.lmdbjava.Txn;
 final class Compactor {
   /** How many rows a step scans at most for each one that it may remove. */
   private static final int SCANNED_PER_REMOVED_MAX = 20;
+
+  /** The bytes of scanned and removed rows after which a step ends: checkpoints wait for it. */
+  static final long STEP_BYTES_MAX = 8L << 20;
 
   private final LmdbGeneration generation;
   private final RowCodec codec = new RowCodec();
@@ -67,25 +70,32 @@ final class Compactor {
 
   /**
    * Scans rows below C from where the last step ended, until {@code rowsMax} are to be removed, and
-   * all at C. It ends earlier where it finds few of them.
+   * all at C. It ends earlier where it finds few of them, or large ones.
    */
   Slice slice(LmdbStore.CompactionProgress before, long at, int rowsMax) {
     Slice slice = new Slice(before);
     long scannedMax = (long) rowsMax * SCANNED_PER_REMOVED_MAX;
     try (Txn<ByteBuffer> txn = generation.env().txnRead();
         Cursor<ByteBuffer> cursor = generation.revs().openCursor(txn)) {
+      ReadAhead readAhead = new ReadAhead();
       long fromMain = Math.max(before.cursorMain(), Math.max(0, before.finished()));
       boolean found =
           cursor.get(scannedKeys.ofRevision(fromMain, before.cursorSub()), GetOp.MDB_SET_RANGE);
+      long scannedBytes = 0;
       for (long scanned = 0; found; scanned++) {
         long main = LmdbKeys.main(cursor.key());
-        boolean full = scanned >= scannedMax || slice.removed() >= rowsMax;
+        boolean full =
+            scanned >= scannedMax
+                || slice.removed() >= rowsMax
+                || scannedBytes + slice.countedBytes >= STEP_BYTES_MAX;
         // A step never ends within revision C: a later compaction would continue behind the
         // tombstones there, and never remove them.
         if (main > at || (full && main < at)) {
           break;
         }
-        RevisionRow row = codec.decode(cursor.key(), cursor.val());
+        readAhead.reached(cursor.key(), cursor.val());
+        scannedBytes += cursor.val().remaining();
+        RevisionRow row = codec.decodeWithoutValue(cursor.key(), cursor.val());
         collectObsolete(slice, txn, row, at);
         slice.progress =
             new LmdbStore.CompactionProgress(before.finished(), row.main(), row.sub() + 1);
@@ -103,7 +113,7 @@ final class Compactor {
       ByteBuffer key = obsoleteKeys.ofRevision(row.prevMain(), row.prevSub());
       ByteBuffer found = generation.revs().get(txn, key);
       if (found != null) {
-        RevisionRow obsolete = codec.decode(key, found);
+        RevisionRow obsolete = codec.decode(key, ReadAhead.whole(found));
         // The scan has already counted a superseded tombstone. Removing it twice is harmless,
         // counting it twice is not.
         boolean counted =

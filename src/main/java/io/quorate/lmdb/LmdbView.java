@@ -61,7 +61,7 @@ final class LmdbView implements DiskView {
   public @Nullable RevisionRow at(long main, int sub) {
     ByteBuffer lmdbKey = keys.ofRevision(main, sub);
     ByteBuffer found = generation.revs().get(txn, lmdbKey);
-    return found == null ? null : codec.decode(lmdbKey, found);
+    return found == null ? null : codec.decode(lmdbKey, ReadAhead.whole(found));
   }
 
   private RevisionRow readWhole(RevisionRow row) {
@@ -130,7 +130,7 @@ final class LmdbView implements DiskView {
   /** Iterates over table {@code keys}. */
   private final class ShortKeyCursor implements KeyCursor {
     private final Cursor<ByteBuffer> cursor = generation.keys().openCursor(txn);
-    private final ReadAhead ahead = new ReadAhead(generation);
+    private final ReadAhead ahead = new ReadAhead();
     private final Bytes from;
     private final @Nullable Bytes to;
     private boolean started;
@@ -184,14 +184,13 @@ final class LmdbView implements DiskView {
     @Override
     public void close() {
       cursor.close();
-      ahead.close();
     }
   }
 
   /** Iterates over table {@code revs}. */
   private final class LmdbRevisionCursor implements RevisionCursor {
     private final Cursor<ByteBuffer> cursor = generation.revs().openCursor(txn);
-    private final ReadAhead ahead = new ReadAhead(generation);
+    private final ReadAhead ahead = new ReadAhead();
     private final long from;
     private boolean started;
 
@@ -223,7 +222,6 @@ final class LmdbView implements DiskView {
     @Override
     public void close() {
       cursor.close();
-      ahead.close();
     }
   }
 }

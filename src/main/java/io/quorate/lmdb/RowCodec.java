@@ -106,6 +106,11 @@ final class RowCodec {
     return decode(in, Bytes.EMPTY, true);
   }
 
+  /** Decodes a row of {@code revs}, and leaves its value empty. */
+  RevisionRow decodeWithoutValue(ByteBuffer lmdbKey, ByteBuffer in) {
+    return decode(lmdbKey, in, Bytes.EMPTY, false);
+  }
+
   private RevisionRow decode(ByteBuffer in, Bytes knownKey, boolean withValue) {
     int flags = in.get(in.position());
     at = in.position() + 1;

@@ -95,8 +95,8 @@ final class SnapshotStatusReader implements AutoCloseable {
     CRC32C crc = new CRC32C();
     long read = 0;
     long reported = 0;
-    try (Txn<ByteBuffer> txn = generation.env().txnRead();
-        ReadAhead ahead = new ReadAhead(generation)) {
+    try (Txn<ByteBuffer> txn = generation.env().txnRead()) {
+      ReadAhead ahead = new ReadAhead();
       for (Map.Entry<String, Dbi<ByteBuffer>> table : tables.entrySet()) {
         crc.update(table.getKey().getBytes(StandardCharsets.US_ASCII));
         try (Cursor<ByteBuffer> cursor = table.getValue().openCursor(txn)) {

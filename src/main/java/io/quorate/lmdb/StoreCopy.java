@@ -29,7 +29,7 @@ public final class StoreCopy implements AutoCloseable {
   private final LmdbGeneration source;
   private final LmdbGeneration target;
   private final Txn<ByteBuffer> snapshot;
-  private final ReadAhead readAhead;
+  private final ReadAhead readAhead = new ReadAhead();
   private final Iterator<Table> tables;
   private @Nullable Table table;
   private @Nullable Cursor<ByteBuffer> rows;
@@ -40,7 +40,6 @@ public final class StoreCopy implements AutoCloseable {
     this.source = source;
     this.target = target;
     this.snapshot = source.env().txnRead();
-    this.readAhead = new ReadAhead(source);
     this.tables =
         List.of(
                 new Table(source.keys(), target.keys()),
@@ -150,7 +149,6 @@ public final class StoreCopy implements AutoCloseable {
     if (rows != null) {
       rows.close();
     }
-    readAhead.close();
     snapshot.close();
     source.release();
     target.release();

@@ -137,9 +137,11 @@ public final class StoreImport implements AutoCloseable {
     try (Txn<ByteBuffer> txn = generation.env().txnRead();
         Cursor<ByteBuffer> cursor = generation.revs().openCursor(txn)) {
       RowCodec codec = new RowCodec();
+      ReadAhead readAhead = new ReadAhead();
       ByteBuffer from = new LmdbKeys().ofRevision(reviewed.main(), reviewed.sub() + 1);
       boolean more = cursor.get(from, GetOp.MDB_SET_RANGE);
       while (more && found.size() < BATCH_ROWS_MAX && bytes < BATCH_BYTES_MAX) {
+        readAhead.reached(cursor.key(), cursor.val());
         RevisionRow row = codec.decode(cursor.key(), cursor.val());
         Revision revision = new Revision(row.main(), row.sub());
         more = revision.compareTo(to) <= 0;

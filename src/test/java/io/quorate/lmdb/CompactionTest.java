@@ -154,6 +154,26 @@ class CompactionTest {
   }
 
   @Test
+  void aStepEndsAfterFewLargeRows() {
+    String large = "v".repeat((int) Compactor.STEP_BYTES_MAX / 4);
+    for (int i = 0; i < 6; i++) {
+      harness.write(putOf("large" + i, large));
+    }
+    harness.compact(harness.store().revision());
+    assertThat(harness.removeRows(100)).as("scanned all at once").isFalse();
+    assertThat(harness.removeRows(100)).isTrue();
+
+    for (int i = 0; i < 6; i++) {
+      put("large" + i);
+    }
+    harness.compact(harness.store().revision());
+    assertThat(harness.removeRows(100)).as("removed all at once").isFalse();
+    assertThat(harness.removeRows(100)).isTrue();
+    assertThat(rows()).hasSize(6);
+    assertThat(disk.bytes()).isEqualTo(recountedBytes());
+  }
+
+  @Test
   void goesOnAfterACrashBetweenSlices() {
     for (int i = 0; i < 20; i++) {
       put("a");

@@ -1,86 +1,89 @@
 package io.quorate.lmdb;
 
+import static io.quorate.lmdb.ReadAhead.BLOCK_BYTES;
+import static io.quorate.lmdb.ReadAhead.MISSES_MAX;
+import static io.quorate.lmdb.ReadAhead.PAGE_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.lmdbjava.Cursor;
-import org.lmdbjava.Txn;
 
 class ReadAheadTest {
-  private static final int BLOCKS = 5;
-  private static final int VALUE_BYTES = 1_000;
-  private static final int LARGE_BYTES = 2 * ReadAhead.BLOCK_BYTES;
+  private static final int BLOCKS = 8;
+  private static final long DEVICE_NANOS = 100_000;
 
-  @TempDir Path dir;
-  private LmdbGeneration generation;
-  private int rows;
+  private record Read(long offset, long bytes) {}
 
-  /** Fills several blocks with small rows, and some more with one large row. */
-  @BeforeEach
-  void write() {
-    generation = new LmdbGeneration(dir, LmdbDisk.MAP_BYTES);
-    LmdbKeys keys = new LmdbKeys();
-    try (Txn<ByteBuffer> txn = generation.env().txnWrite()) {
-      while (rows < BLOCKS * ReadAhead.BLOCK_BYTES / VALUE_BYTES) {
-        ByteBuffer value = ByteBuffer.allocateDirect(VALUE_BYTES);
-        generation.revs().put(txn, keys.ofRevision(++rows, 0), value);
-      }
-      ByteBuffer large = ByteBuffer.allocateDirect(LARGE_BYTES);
-      generation.revs().put(txn, keys.ofRevision(++rows, 0), large);
-      txn.commit();
-    }
+  private final ByteBuffer file =
+      ByteBuffer.allocateDirect((BLOCKS + 1) * BLOCK_BYTES).alignedSlice(BLOCK_BYTES);
+  private final List<Read> reads = new ArrayList<>();
+  private long now;
+  private final ReadAhead ahead =
+      new ReadAhead(
+          (address, bytes) -> reads.add(new Read(address - BufferProxies.address(file), bytes)),
+          () -> now);
+
+  @BeforeAll
+  static void load(@TempDir Path dir) {
+    NativeLibraries.load(dir);
   }
 
-  @AfterEach
-  void close() {
-    generation.release();
+  private static Read block(long number) {
+    return new Read(number * BLOCK_BYTES, BLOCK_BYTES);
   }
 
-  /** A clock on which every look takes a second. */
-  private static LongSupplier slow() {
-    AtomicLong seconds = new AtomicLong();
-    return () -> seconds.incrementAndGet() * 1_000_000_000;
-  }
-
-  /** Reads the first {@code rowsMax} rows, and returns how many blocks were read ahead. */
-  private int scan(int rowsMax, LongSupplier clock) {
-    try (Txn<ByteBuffer> txn = generation.env().txnRead();
-        Cursor<ByteBuffer> cursor = generation.revs().openCursor(txn);
-        ReadAhead ahead = new ReadAhead(generation, clock)) {
-      for (int i = 0; i < rowsMax && cursor.next(); i++) {
-        ahead.reached(cursor.key(), cursor.val());
-      }
-      return ahead.blocks();
+  private void scan(int block, int pages, long pageNanos) {
+    for (int page = 0; page < pages; page++) {
+      now += pageNanos;
+      ahead.reached(
+          file.slice(0, 8), file.slice(block * BLOCK_BYTES + page * PAGE_BYTES, PAGE_BYTES));
     }
   }
 
   @Test
-  void aSlowScanReadsEveryBlockThatHasItsRows() {
-    long used = generation.fileBytes() / ReadAhead.BLOCK_BYTES;
-    assertThat(used).isGreaterThanOrEqualTo(BLOCKS + LARGE_BYTES / ReadAhead.BLOCK_BYTES);
-    assertThat(scan(rows, slow())).isBetween((int) used, (int) used + 1);
+  void readsABlockOnceThatAScanWaitsForAgainAndAgain() {
+    scan(2, BLOCK_BYTES / PAGE_BYTES, DEVICE_NANOS);
+    assertThat(reads).containsExactly(block(2));
   }
 
   @Test
-  void readsOnlyTheBlocksThatTheScanReaches() {
-    int all = scan(rows, slow());
-    assertThat(scan(rows / BLOCKS, slow())).isPositive().isLessThan(all / 2);
+  void readsTheNextBlockAtItsFirstPage() {
+    scan(2, MISSES_MAX, DEVICE_NANOS);
+    scan(3, 1, DEVICE_NANOS);
+    scan(5, 1, DEVICE_NANOS);
+    assertThat(reads).containsExactly(block(2), block(3));
   }
 
   @Test
-  void aShortScanReadsNothingAhead() {
-    assertThat(scan(50, slow())).isZero();
+  void readsNothingAheadOfScatteredPagesUntilTheScanComesBackToThem() {
+    for (int block = 0; block < BLOCKS; block++) {
+      scan(block, MISSES_MAX - 1, DEVICE_NANOS);
+    }
+    assertThat(reads).isEmpty();
+    scan(1, 1, DEVICE_NANOS);
+    assertThat(reads).containsExactly(block(1));
   }
 
   @Test
-  void aScanOfPagesInMemoryReadsNothingAhead() {
-    assertThat(scan(rows, () -> 1)).isZero();
+  void readsNothingAheadOfPagesInMemory() {
+    scan(0, BLOCK_BYTES / PAGE_BYTES, 1_000);
+    assertThat(reads).isEmpty();
+  }
+
+  @Test
+  void readsALargeValueAtOnce() {
+    ahead.reached(file.slice(0, 8), file.slice(16, 3 * BLOCK_BYTES));
+    assertThat(reads).containsExactly(new Read(16, 3 * BLOCK_BYTES));
+  }
+
+  @Test
+  void theKernelTakesAdviceWithinAPageButNotForUnmappedMemory() {
+    assertThat(Madvise.willNeed(BufferProxies.address(file) + 17, BLOCK_BYTES)).isTrue();
+    assertThat(Madvise.willNeed(0, PAGE_BYTES)).isFalse();
   }
 }

@@ -63,7 +63,9 @@ class SnapshotPagesTest {
       for (String value : List.of("second", "third", "fourth")) {
         write(value);
         harness.compact(harness.store().revision());
-        assertThat(harness.removeRows(Integer.MAX_VALUE)).isTrue();
+        for (int steps = 1; !harness.removeRows(KEYS); steps++) {
+          assertThat(steps).isLessThan(KEYS);
+        }
       }
       assertThat(status(kept)).isEqualTo(before);
     }
