@@ -32,6 +32,8 @@ import io.quorate.proto.etcd.MemberListRequest;
 import io.quorate.proto.etcd.MemberListResponse;
 import io.quorate.proto.etcd.MemberRemoveRequest;
 import io.quorate.proto.etcd.MemberRemoveResponse;
+import io.quorate.proto.etcd.MemberUpdateRequest;
+import io.quorate.proto.etcd.MemberUpdateResponse;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.PutResponse;
 import io.quorate.proto.etcd.RangeRequest;
@@ -99,6 +101,11 @@ final class EtcdClient implements AutoCloseable {
           "Cluster/MemberAdd",
           MemberAddRequest.getDefaultInstance(),
           MemberAddResponse.getDefaultInstance());
+  static final MethodDescriptor<MemberUpdateRequest, MemberUpdateResponse> MEMBER_UPDATE =
+      unary(
+          "Cluster/MemberUpdate",
+          MemberUpdateRequest.getDefaultInstance(),
+          MemberUpdateResponse.getDefaultInstance());
   static final MethodDescriptor<MemberListRequest, MemberListResponse> MEMBER_LIST =
       unary(
           "Cluster/MemberList",

@@ -11,6 +11,7 @@ import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.DefragmentRequest;
 import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.MemberAddRequest;
+import io.quorate.proto.etcd.MemberUpdateRequest;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeResponse;
@@ -28,7 +29,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
@@ -49,8 +53,14 @@ public final class LargeStoreBenchmark {
   private static final int LEASES = 100_000;
   private static final int LEASE_SECONDS = 60;
   private static final Duration BEFORE = Duration.ofSeconds(20);
+  private static final Duration CONNECTING = Duration.ofSeconds(1);
   private static final Duration WITHIN = Duration.ofHours(1);
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+
+  /** A prime above every number of keys, so its multiples visit each key once. */
+  private static final long SCATTERED = 2_654_435_761L;
+
+  private static final long SORTED = 1;
 
   private final String label;
   private final int keys;
@@ -58,7 +68,7 @@ public final class LargeStoreBenchmark {
   private final ServerProcess server;
   private final ServerProcess joining;
   private final EtcdClient client;
-  private double before;
+  private double before = Double.NaN;
 
   private LargeStoreBenchmark(
       String label, int keys, int valueBytes, ServerProcess server, ServerProcess joining) {
@@ -70,32 +80,39 @@ public final class LargeStoreBenchmark {
     this.client = new EtcdClient(server.endpoint());
   }
 
-  /** One step, which returns what to print about it. */
+  /** What the command line can name. */
   private interface Step {
+    void run() throws Exception;
+  }
+
+  /** The measured part of a step, which returns what to print about it. */
+  private interface Work {
     String run() throws Exception;
   }
 
   /**
-   * Runs all steps.
+   * Runs the steps on each server.
    *
-   * @param args the number of keys, the bytes of a value, and a new folder that keeps the data
-   *     directories
+   * @param args the number of keys, the bytes of a value, the folder that keeps the data
+   *     directories, and the steps, separated by commas
    */
   public static void main(String[] args) throws Exception {
     int keys = Integer.parseInt(args[0]);
     int valueBytes = Integer.parseInt(args[1]);
     Path folder = Files.createDirectories(Path.of(args[2]));
-    run("ours", Servers.underTest(), folder, keys, valueBytes);
+    List<String> steps = List.of(args[3].split(",", -1));
+    run("ours", Servers.underTest(), folder, keys, valueBytes, steps);
     if (Servers.etcd().isPresent()) {
-      run("etcd", Servers.etcd().get(), folder, keys, valueBytes);
+      run("etcd", Servers.etcd().get(), folder, keys, valueBytes, steps);
     } else {
       Servers.printSkipped("the same with etcd", "QUORATE_PEERS is not set");
     }
   }
 
-  private static void run(String label, List<String> command, Path folder, int keys, int valueBytes)
+  private static void run(
+      String label, List<String> command, Path folder, int keys, int valueBytes, List<String> steps)
       throws Exception {
-    Path own = Files.createDirectory(folder.resolve(label));
+    Path own = Files.createDirectories(folder.resolve(label));
     List<String> flags = List.of("--quota-backend-bytes", Long.toString(1L << 40));
     List<ServerProcess> both = ServerProcess.cluster(2, command, own, flags);
     ServerProcess first =
@@ -104,8 +121,7 @@ public final class LargeStoreBenchmark {
     LargeStoreBenchmark benchmark =
         new LargeStoreBenchmark(label, keys, valueBytes, first, joining);
     try {
-      first.start();
-      benchmark.run();
+      benchmark.run(steps);
     } finally {
       benchmark.client.close();
       first.close();
@@ -113,9 +129,64 @@ public final class LargeStoreBenchmark {
     }
   }
 
-  private void run() throws Exception {
-    timed("load", this::load);
-    size();
+  private Map<String, Step> steps() {
+    Map<String, Step> steps = new TreeMap<>();
+    steps.put("load", () -> timed("load", () -> load(SCATTERED)));
+    steps.put("load-sorted", () -> timed("load in the order of keys", () -> load(SORTED)));
+    steps.put("get", () -> beside("get " + GETS + " keys", this::get));
+    steps.put("list", () -> beside("list all in pages of " + PAGE_KEYS, this::list));
+    steps.put("watch", () -> beside("watch the last tenth", this::watch));
+    steps.put("leases", this::leases);
+    steps.put("compact", () -> beside("compact", this::compact));
+    steps.put("snapshot", () -> beside("snapshot to a client", this::snapshot));
+    steps.put("defragment", () -> beside("defragment", this::defragment));
+    steps.put("join", () -> beside("a learner joins", this::join));
+    steps.put("kill", this::kill);
+    return steps;
+  }
+
+  private void run(List<String> names) throws Exception {
+    Map<String, Step> steps = steps();
+    if (!steps.keySet().containsAll(names)) {
+      throw new IllegalArgumentException("the steps are " + steps.keySet() + ", not " + names);
+    }
+    timed("start", this::start);
+    for (String name : names) {
+      Objects.requireNonNull(steps.get(name)).run();
+      size();
+    }
+  }
+
+  private String start() {
+    server.start(WITHIN);
+    try (EtcdClient first = new EtcdClient(server.endpoint())) {
+      first.call(EtcdClient.RANGE, RangeRequest.newBuilder().setKey(key(0)).build());
+    }
+    return "until the first answer";
+  }
+
+  private void kill() throws Exception {
+    server.kill();
+    timed("start after kill -9", this::start);
+  }
+
+  private void leases() throws Exception {
+    measureOnlyWrites();
+    grant();
+    beside(LEASES + " leases end", this::expire);
+  }
+
+  private void timed(String step, Work work) throws Exception {
+    long begin = System.nanoTime();
+    String result = work.run();
+    print(step, (System.nanoTime() - begin) / 1e9, result);
+  }
+
+  /** Measures once what the steps are compared with, after as long a time to warm up. */
+  private void measureOnlyWrites() {
+    if (!Double.isNaN(before)) {
+      return;
+    }
     try (OpenLoopWriter writer = OpenLoopWriter.start(server, WRITES_PER_SECOND)) {
       pause(BEFORE);
       writer.take();
@@ -123,41 +194,22 @@ public final class LargeStoreBenchmark {
       Latencies latencies = writer.take();
       before = latencies.at(0.99);
       print("only writes", BEFORE.toSeconds(), latencies.toString());
-      beside(writer, "get " + GETS + " keys", this::get);
-      beside(writer, "list all in pages of " + PAGE_KEYS, this::list);
-      beside(writer, "watch the last tenth", this::watch);
-      grant();
-      beside(writer, LEASES + " leases end", this::expire);
-      beside(writer, "compact", this::compact);
-      beside(writer, "snapshot to a client", this::snapshot);
-      beside(writer, "defragment", this::defragment);
-      beside(writer, "a learner joins", this::join);
-      print("writes that failed", writer.failed(), "");
     }
-    joining.close();
-    size();
-    server.kill();
-    timed("start after kill -9", () -> "ready after " + server.start(WITHIN).toMillis() + " ms");
-    size();
   }
 
-  private void timed(String step, Step work) throws Exception {
-    long begin = System.nanoTime();
-    String result = work.run();
-    print(step, (System.nanoTime() - begin) / 1e9, result);
-  }
-
-  private void beside(OpenLoopWriter writer, String step, Step work) throws Exception {
-    writer.take();
-    long begin = System.nanoTime();
-    String result = work.run();
-    double seconds = (System.nanoTime() - begin) / 1e9;
-    Latencies latencies = writer.take();
-    print(
-        step,
-        seconds,
-        String.format(
-            Locale.ROOT, "%s, p99 %.2f times; %s", latencies, latencies.at(0.99) / before, result));
+  private void beside(String step, Work work) throws Exception {
+    measureOnlyWrites();
+    try (OpenLoopWriter writer = OpenLoopWriter.start(server, WRITES_PER_SECOND)) {
+      pause(CONNECTING);
+      writer.take();
+      long begin = System.nanoTime();
+      String result = work.run();
+      double seconds = (System.nanoTime() - begin) / 1e9;
+      Latencies latencies = writer.take();
+      String ratio = String.format(Locale.ROOT, "p99 %.2f times", latencies.at(0.99) / before);
+      print(
+          step, seconds, latencies + ", " + ratio + ", " + writer.failed() + " failed; " + result);
+    }
   }
 
   private void print(String step, double figure, String more) {
@@ -165,7 +217,7 @@ public final class LargeStoreBenchmark {
   }
 
   private void size() throws IOException {
-    StatusResponse status = client.call(EtcdClient.STATUS, StatusRequest.getDefaultInstance());
+    StatusResponse status = GrpcCalls.status(server);
     print(
         "store, MiB",
         status.getDbSize() >> 20,
@@ -181,8 +233,7 @@ public final class LargeStoreBenchmark {
   }
 
   private static ByteString key(int i) {
-    return ByteString.copyFromUtf8(
-        String.format(Locale.ROOT, "/registry/things/object-%08x", i * 0x9E3779B1));
+    return ByteString.copyFromUtf8(String.format(Locale.ROOT, "/registry/things/object-%08x", i));
   }
 
   private static ByteString value(Random random, int bytes) {
@@ -191,16 +242,16 @@ public final class LargeStoreBenchmark {
     return ByteString.copyFrom(value);
   }
 
-  /** Writes all keys, and every tenth again. */
-  private String load() throws InterruptedException {
+  /** Writes all keys, each {@code stride} keys after the last one, and every tenth again. */
+  private String load(long stride) throws InterruptedException {
     long begin = System.nanoTime();
-    put(1);
+    put(stride, 1);
     double seconds = (System.nanoTime() - begin) / 1e9;
-    put(10);
+    put(stride, 10);
     return String.format(Locale.ROOT, "%.0f keys a second at first", keys / seconds);
   }
 
-  private void put(int step) throws InterruptedException {
+  private void put(long stride, int step) throws InterruptedException {
     Random random = new Random(step);
     int operations = Math.max(1, Math.min(TXN_OPERATIONS_MAX, TXN_BYTES / valueBytes));
     Semaphore permits = new Semaphore(LOADING_MAX);
@@ -209,7 +260,9 @@ public final class LargeStoreBenchmark {
       TxnRequest.Builder txn = TxnRequest.newBuilder();
       for (int i = 0; i < operations && next < keys; i++, next += step) {
         PutRequest.Builder put =
-            PutRequest.newBuilder().setKey(key(next)).setValue(value(random, valueBytes));
+            PutRequest.newBuilder()
+                .setKey(key((int) (next * stride % keys)))
+                .setValue(value(random, valueBytes));
         txn.addSuccess(RequestOp.newBuilder().setRequestPut(put));
       }
       permits.acquire();
@@ -271,7 +324,9 @@ public final class LargeStoreBenchmark {
 
   private String watch() {
     long until = revision();
-    long from = until - until / 10;
+    // The load writes this key first, also the second time.
+    RangeRequest first = RangeRequest.newBuilder().setKey(key(0)).build();
+    long from = client.call(EtcdClient.RANGE, first).getKvs(0).getModRevision();
     WatchCreateRequest.Builder create =
         WatchCreateRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).setStartRevision(from);
     long[] events = new long[1];
@@ -323,11 +378,11 @@ public final class LargeStoreBenchmark {
     call.cancel("received", null);
   }
 
-  /** Grants leases with one key each, which all end within a minute or two. */
+  /** Grants leases with one key each, and waits until the first one has ended. */
   private void grant() throws InterruptedException {
     Semaphore permits = new Semaphore(LOADING_MAX);
     for (int i = 0; i < LEASES; i++) {
-      ByteString key = ByteString.copyFromUtf8("lease/" + i);
+      ByteString key = leaseKey(i);
       LeaseGrantRequest grant =
           LeaseGrantRequest.newBuilder().setTTL(LEASE_SECONDS).setID(i + 1).build();
       permits.acquire();
@@ -341,9 +396,23 @@ public final class LargeStoreBenchmark {
           .whenComplete((done, failure) -> permits.release());
     }
     permits.acquire(LOADING_MAX);
+    awaitEnd(0);
+  }
+
+  private static ByteString leaseKey(int lease) {
+    return ByteString.copyFromUtf8("lease/" + lease);
+  }
+
+  private void awaitEnd(int lease) {
+    RangeRequest get = RangeRequest.newBuilder().setKey(leaseKey(lease)).build();
+    Awaitility.await("lease " + lease + " ends")
+        .atMost(WITHIN)
+        .until(() -> client.call(EtcdClient.RANGE, get).getCount() == 0);
   }
 
   private String expire() {
+    // Counting all keys again and again would be a load of its own.
+    awaitEnd(LEASES - 1);
     RangeRequest left =
         RangeRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8("lease/"))
@@ -376,13 +445,16 @@ public final class LargeStoreBenchmark {
     return (bytes[0] >> 20) + " MiB";
   }
 
-  private String defragment() throws IOException {
+  private String defragment() {
     client.call(EtcdClient.DEFRAGMENT, DefragmentRequest.getDefaultInstance(), WITHIN);
-    size();
     return "";
   }
 
-  private String join() {
+  private String join() throws IOException {
+    // The store of an earlier run names another port.
+    MemberUpdateRequest.Builder update =
+        MemberUpdateRequest.newBuilder().setID(GrpcCalls.status(server).getHeader().getMemberId());
+    client.call(EtcdClient.MEMBER_UPDATE, update.addPeerURLs(server.peerUrl()).build());
     client.call(
         EtcdClient.MEMBER_ADD,
         MemberAddRequest.newBuilder().addPeerURLs(joining.peerUrl()).setIsLearner(true).build());
@@ -391,6 +463,8 @@ public final class LargeStoreBenchmark {
     Awaitility.await("the learner has everything")
         .atMost(WITHIN)
         .until(() -> GrpcCalls.status(joining).getHeader().getRevision() >= revision);
-    return "";
+    long memory = joining.anonymousBytes();
+    joining.close();
+    return "its anonymous memory " + (memory >> 20) + " MiB";
   }
 }

@@ -3,7 +3,7 @@ package io.quorate.compat;
 import com.google.protobuf.ByteString;
 import io.quorate.proto.etcd.PutRequest;
 import java.util.Locale;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.DoubleStream;
@@ -44,10 +44,24 @@ final class OpenLoopWriter implements AutoCloseable {
     }
   }
 
+  /**
+   * The writes between two calls of {@link #take}. No object stays for a write, for short pauses.
+   */
+  private static final class Period {
+    private final DoubleStream.Builder millis = DoubleStream.builder();
+    private final Semaphore ended = new Semaphore(0);
+    private int begun;
+
+    synchronized void end(long nanos) {
+      millis.add(nanos / 1e6);
+      ended.release();
+    }
+  }
+
   private final EtcdClient client;
   private final long pauseNanos;
   private final AtomicLong failed = new AtomicLong();
-  private volatile ConcurrentLinkedQueue<Long> latencies = new ConcurrentLinkedQueue<>();
+  private Period period = new Period();
   private volatile boolean over;
 
   private OpenLoopWriter(ServerProcess server, int writesPerSecond) {
@@ -70,7 +84,7 @@ final class OpenLoopWriter implements AutoCloseable {
         LockSupport.parkNanos(left);
       }
       long since = due;
-      ConcurrentLinkedQueue<Long> into = latencies;
+      Period into = beginWrite();
       PutRequest put =
           PutRequest.newBuilder()
               .setKey(ByteString.copyFromUtf8("write/" + i % KEYS))
@@ -80,19 +94,33 @@ final class OpenLoopWriter implements AutoCloseable {
           .start(EtcdClient.PUT, put)
           .whenComplete(
               (done, failure) -> {
-                into.add(System.nanoTime() - since);
                 if (failure != null) {
                   failed.incrementAndGet();
                 }
+                into.end(System.nanoTime() - since);
               });
     }
   }
 
-  /** Returns the latencies since the last call. */
+  private synchronized Period beginWrite() {
+    period.begun++;
+    return period;
+  }
+
+  private synchronized Period endPeriod() {
+    Period ended = period;
+    period = new Period();
+    return ended;
+  }
+
+  /**
+   * Returns the latencies of the writes that began since the last call. Waits for these, since the
+   * unanswered ones are the slowest.
+   */
   Latencies take() {
-    ConcurrentLinkedQueue<Long> taken = latencies;
-    latencies = new ConcurrentLinkedQueue<>();
-    return new Latencies(taken.stream().mapToDouble(nanos -> nanos / 1e6).sorted().toArray());
+    Period taken = endPeriod();
+    taken.ended.acquireUninterruptibly(taken.begun);
+    return new Latencies(taken.millis.build().sorted().toArray());
   }
 
   /** How many writes have failed. */
