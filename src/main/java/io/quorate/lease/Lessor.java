@@ -321,6 +321,7 @@ public final class Lessor {
     return null;
   }
 
+  /** Sets the expiry, and no timer: an earlier expiry needs {@link #schedule} as well. */
   private void refresh(TimedLease lease, long nowNanos, long extendNanos) {
     lease.refreshedNanos = nowNanos;
     long left = lease.effectiveSeconds() * SECOND;

@@ -17,7 +17,8 @@ import java.util.function.Consumer;
  * The store of a member that is stopped, for tools. One thread; blocks.
  *
  * <p>A member writes its store from time to time, and applies the rest of its log at its next
- * start. {@link #catchUp} does the same.
+ * start. {@link #catchUp} does the same. It does not know the member's time-outs, so it raises a
+ * short TTL to the minimum of the default ones. No lease gets less than its client asked for.
  */
 public final class StoppedStore implements AutoCloseable {
   /** The memtable is written at this size, in bytes of heap. */

@@ -287,7 +287,7 @@ public final class FlagTable {
     return flag;
   }
 
-  /** All flags, beginning with the supported ones, in the order of the help text. */
+  /** All flags, beginning with the supported ones. */
   public static Collection<Flag> all() {
     return FLAGS.values();
   }
