@@ -33,8 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated state: keys, leases, alarms, members, and users with their roles. Entries come in
- * log order without gaps; what an entry does depends on the state and the entry alone. Used by one
- * thread.
+ * log order without gaps; what an entry does depends on the state and the entry alone. There is one
+ * exception, as in etcd: a grant raises its TTL to the minimum of this member, so all members need
+ * the same heartbeat interval and election time-out. Used by one thread.
  *
  * <p>Entries are applied in batches: {@link #beginBatch}, {@link #apply} for each, {@link
  * #endBatch}. Readers see a batch once the {@link MemtableView} that {@link #endBatch} returns is

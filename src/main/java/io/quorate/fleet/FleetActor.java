@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor round {@link FleetPlan}. It periodically examines the Raft members, Pekko Cluster and
+ * The actor around {@link FleetPlan}. It periodically examines the Raft members, Pekko Cluster and
  * the reports of other members, sends its own report, and executes the plan.
  */
 final class FleetActor {

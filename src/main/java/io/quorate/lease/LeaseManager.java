@@ -61,7 +61,7 @@ public final class LeaseManager {
      * @param then gets null when the checkpoint was applied here, after {@link
      *     LeaseManager#checkpointed}, or the error if this is not known
      */
-    void proposeFullTtl(long id, Consumer<@Nullable EtcdException> then);
+    void proposeClearCheckpoint(long id, Consumer<@Nullable EtcdException> then);
 
     /** Proposes checkpoints if this member leads {@code term}; the proposal may get lost. */
     void proposeCheckpoints(List<LeaseCheckpoint> remaining, long term);
@@ -217,8 +217,8 @@ public final class LeaseManager {
       long ttl = lessor.renew(renew.id(), nanos.getAsLong());
       if (ttl == Lessor.EXPIRING) {
         await(expiring, renew);
-      } else if (ttl == Lessor.CLEAR_REMAINING_FIRST) {
-        resetRemainingTtl(renew);
+      } else if (ttl == Lessor.CLEAR_CHECKPOINT_FIRST) {
+        clearCheckpoint(renew);
       } else if (ttl == Lessor.NOT_FOUND && !upToDate) {
         // Its grant may be committed, but not applied yet.
         port.awaitApplied(failure -> onApplied(renew, confirmed, failure));
@@ -249,17 +249,18 @@ public final class LeaseManager {
     }
   }
 
-  private void resetRemainingTtl(Renew renew) {
+  private void clearCheckpoint(Renew renew) {
     boolean first = !clearing.containsKey(renew.id());
     if (await(clearing, renew) && first) {
       long rounds = lessor.checkpointRounds();
-      port.proposeFullTtl(renew.id(), failure -> onRemainingTtlReset(renew.id(), rounds, failure));
+      port.proposeClearCheckpoint(
+          renew.id(), failure -> onCheckpointCleared(renew.id(), rounds, failure));
     }
   }
 
-  private void onRemainingTtlReset(long id, long rounds, @Nullable EtcdException failure) {
+  private void onCheckpointCleared(long id, long rounds, @Nullable EtcdException failure) {
     if (failure == null) {
-      lessor.clearedRemaining(id, rounds);
+      lessor.checkpointCleared(id, rounds);
     }
     for (Renew renew : take(clearing, id)) {
       if (failure == null) {

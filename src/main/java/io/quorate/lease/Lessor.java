@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A lease never expires before its full TTL has passed since its last renewal, even if the
  * leader changes. For this, a checkpoint of the lease is cleared through the log before the renewal
- * is answered ({@link #CLEAR_REMAINING_FIRST}). Example: a lease of 900 s is granted at 0, a
+ * is answered ({@link #CLEAR_CHECKPOINT_FIRST}). Example: a lease of 900 s is granted at 0, a
  * checkpoint replicates a remaining TTL of 600 s at 300, and a client renews the lease at 310. If
  * it got the answer "900 s" at once, a leader elected at 320 would still give the lease only 600 s.
  * So a checkpoint of 0 is proposed first, and the renewal is answered once that is applied.
@@ -39,9 +39,9 @@ public final class Lessor {
 
   /**
    * Result of {@link #renew}: the caller must propose {@code LeaseCheckpoint(id, 0)}, call {@link
-   * #clearedRemaining} once that is applied, and renew again.
+   * #checkpointCleared} once that is applied, and renew again.
    */
-  public static final long CLEAR_REMAINING_FIRST = -3;
+  public static final long CLEAR_CHECKPOINT_FIRST = -3;
 
   private static final long SECOND = 1_000_000_000L;
 
@@ -140,7 +140,7 @@ public final class Lessor {
    *
    * @param rounds the {@link #checkpointRounds} when it was proposed
    */
-  public void clearedRemaining(long id, long rounds) {
+  public void checkpointCleared(long id, long rounds) {
     TimedLease lease = leases.get(id);
     if (lease != null && lease.checkpointRound <= rounds) {
       lease.checkpointRound = 0;
@@ -162,7 +162,7 @@ public final class Lessor {
    * Renews a lease: gives it its full TTL again.
    *
    * @return its TTL in seconds, or one of {@link #NOT_FOUND}, {@link #NOT_PRIMARY}, {@link
-   *     #EXPIRING}, {@link #CLEAR_REMAINING_FIRST}
+   *     #EXPIRING}, {@link #CLEAR_CHECKPOINT_FIRST}
    */
   public long renew(long id, long nowNanos) {
     if (!primary) {
@@ -176,7 +176,7 @@ public final class Lessor {
       return EXPIRING;
     }
     if (lease.remainingSeconds > 0 || lease.checkpointRound > 0) {
-      return CLEAR_REMAINING_FIRST;
+      return CLEAR_CHECKPOINT_FIRST;
     }
     refresh(lease, nowNanos, 0);
     return lease.ttlSeconds;

@@ -273,7 +273,7 @@ final class NodeGuardian {
             core,
             settings.timing().tick(),
             new RaftRecovery.StoreState(origin(), SnapshotReader.metaOf(meta)),
-            settings.peers().earlyElection(),
+            settings.peers().initialElectionTickAdvance(),
             LOG_TAIL_BYTES_MAX,
             ThreadLocalRandom.current().nextLong(),
             forced(settings)),

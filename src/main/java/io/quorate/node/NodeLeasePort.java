@@ -39,7 +39,7 @@ final class NodeLeasePort implements LeasePort {
   }
 
   @Override
-  public CompletionStage<Void> applied() {
+  public CompletionStage<Void> awaitApplied() {
     return node.requests().readIndex().thenAccept(confirmed -> {});
   }
 

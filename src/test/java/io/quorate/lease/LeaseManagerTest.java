@@ -36,7 +36,7 @@ class LeaseManagerTest {
     }
 
     @Override
-    public void proposeFullTtl(long id, Consumer<@Nullable EtcdException> then) {
+    public void proposeClearCheckpoint(long id, Consumer<@Nullable EtcdException> then) {
       requests.add("full TTL of " + id);
       waits.add(then);
     }

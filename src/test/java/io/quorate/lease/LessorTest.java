@@ -129,13 +129,13 @@ class LessorTest {
     assertThat(lessor.checkpoints(300 * SECOND)).hasSize(1);
     assertThat(lessor.renew(1, 301 * SECOND))
         .as("on its way")
-        .isEqualTo(Lessor.CLEAR_REMAINING_FIRST);
+        .isEqualTo(Lessor.CLEAR_CHECKPOINT_FIRST);
     lessor.checkpointed(new LeaseCheckpoint(1, 600));
     assertThat(lessor.renew(1, 302 * SECOND))
         .as("replicated")
-        .isEqualTo(Lessor.CLEAR_REMAINING_FIRST);
+        .isEqualTo(Lessor.CLEAR_CHECKPOINT_FIRST);
     lessor.checkpointed(new LeaseCheckpoint(1, 0));
-    lessor.clearedRemaining(1, lessor.checkpointRounds());
+    lessor.checkpointCleared(1, lessor.checkpointRounds());
     assertThat(lessor.renew(1, 303 * SECOND)).isEqualTo(900);
   }
 
@@ -143,12 +143,12 @@ class LessorTest {
   void clearsACheckpointAgainThatFollowedItsClearing() {
     lessor.promote(0, 0);
     lessor.granted(1, 900, 600, 0);
-    assertThat(lessor.renew(1, 299 * SECOND)).isEqualTo(Lessor.CLEAR_REMAINING_FIRST);
+    assertThat(lessor.renew(1, 299 * SECOND)).isEqualTo(Lessor.CLEAR_CHECKPOINT_FIRST);
     long rounds = lessor.checkpointRounds();
     assertThat(lessor.checkpoints(300 * SECOND)).containsExactly(new LeaseCheckpoint(1, 300));
     lessor.checkpointed(new LeaseCheckpoint(1, 0));
-    lessor.clearedRemaining(1, rounds);
-    assertThat(lessor.renew(1, 301 * SECOND)).isEqualTo(Lessor.CLEAR_REMAINING_FIRST);
+    lessor.checkpointCleared(1, rounds);
+    assertThat(lessor.renew(1, 301 * SECOND)).isEqualTo(Lessor.CLEAR_CHECKPOINT_FIRST);
   }
 
   @Test

@@ -169,7 +169,7 @@ final class SimLeases implements LeaseManager.Port, LessorPromotion.Listener {
   }
 
   @Override
-  public void proposeFullTtl(long id, Consumer<@Nullable EtcdException> then) {
+  public void proposeClearCheckpoint(long id, Consumer<@Nullable EtcdException> then) {
     Once<@Nullable EtcdException> once = new Once<>(then, EtcdError.TIMEOUT.exception());
     StateMachineCommand clear =
         new StateMachineCommand.LeaseCheckpoints(

@@ -191,7 +191,7 @@ public final class Flags {
     return GoDuration.parse(text(name));
   }
 
-  /** The values of a list, without blanks round them. */
+  /** The values of a list, without blanks around them. */
   public List<String> list(String name) {
     return Arrays.stream(text(name).split(",", -1)).map(String::strip).toList();
   }

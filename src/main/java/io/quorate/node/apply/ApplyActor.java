@@ -35,7 +35,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The actor round {@link StateMachine}: it applies committed entries, publishes each batch to
+ * The actor around {@link StateMachine}: it applies committed entries, publishes each batch to
  * readers, completes proposals, and decides when the active memtable is written to disk. It runs
  * beside the RaftActor, so that applying delays no heartbeat.
  *

@@ -58,8 +58,8 @@ public record NodeSettings(
    * @param tls the TLS context for these connections
    * @param preVote whether a member asks for pre-votes before it campaigns
    * @param strictReconfigCheck whether membership changes that may cost the quorum are rejected
-   * @param earlyElection whether a member that reaches a quorum without a leader campaigns before
-   *     its election time-out: etcd's {@code --initial-election-tick-advance}
+   * @param initialElectionTickAdvance whether a member that reaches a quorum without a leader
+   *     campaigns before its election time-out, as with etcd's flag of this name
    * @param learnersMax the most learners that a change proposed by this member may lead to
    * @param joinPolicy which processes may join without an operator
    */
@@ -68,7 +68,7 @@ public record NodeSettings(
       TlsContext tls,
       boolean preVote,
       boolean strictReconfigCheck,
-      boolean earlyElection,
+      boolean initialElectionTickAdvance,
       int learnersMax,
       JoinPolicy joinPolicy) {
     /** Copies the list. */

@@ -29,7 +29,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The actor round the {@link LeaseManager} of one store. On the leader it renews and expires
+ * The actor around the {@link LeaseManager} of one store. On the leader it renews and expires
  * leases; on other members it forwards requests to the leader.
  *
  * <p>It hears of granted, revoked and checkpointed leases before the proposer gets its response.
@@ -188,7 +188,7 @@ public final class LeaseActor extends AbstractBehavior<LeaseActor.Command> {
   private Behavior<Command> onTimeToLive(TimeToLive ask) {
     if (lessor.isPrimary()) {
       getContext()
-          .pipeToSelf(port.applied(), (done, failure) -> new TimeToLiveSettled(ask, failure));
+          .pipeToSelf(port.awaitApplied(), (done, failure) -> new TimeToLiveSettled(ask, failure));
     } else if (ask.forward()) {
       answer(ask, port.timeToLiveAtLeader(ask.id(), ask.keys()));
     } else {
@@ -258,11 +258,11 @@ public final class LeaseActor extends AbstractBehavior<LeaseActor.Command> {
 
     @Override
     public void awaitApplied(Consumer<@Nullable EtcdException> then) {
-      later(port.applied(), then);
+      later(port.awaitApplied(), then);
     }
 
     @Override
-    public void proposeFullTtl(long id, Consumer<@Nullable EtcdException> then) {
+    public void proposeClearCheckpoint(long id, Consumer<@Nullable EtcdException> then) {
       later(port.propose(null, checkpoint(List.of(new LeaseCheckpoint(id, 0)))), then);
     }
 

@@ -31,7 +31,7 @@ public interface LeasePort {
    * Completes when everything that is committed now is applied and {@link LeaseActor} has heard of
    * it.
    */
-  CompletionStage<Void> applied();
+  CompletionStage<Void> awaitApplied();
 
   /**
    * Whether this member leads and is the only member. Then no other one can have replaced it, and

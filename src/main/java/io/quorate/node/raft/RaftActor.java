@@ -44,9 +44,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor round {@link RaftCore}: it translates messages into calls of the core, and executes the
- * result. It neither writes the log nor applies entries itself, so that neither delays a heartbeat:
- * another thread of the pool can run this actor meanwhile.
+ * The actor around {@link RaftCore}: it translates messages into calls of the core, and executes
+ * the result. It neither writes the log nor applies entries itself, so that neither delays a
+ * heartbeat: another thread of the pool can run this actor meanwhile.
  */
 public final class RaftActor extends AbstractBehavior<RaftCommand> {
   /**
@@ -55,8 +55,8 @@ public final class RaftActor extends AbstractBehavior<RaftCommand> {
    * @param config the settings of the core
    * @param tick the duration of a tick
    * @param store the state of the store at the start
-   * @param early whether a member may campaign before its election time-out while there is no
-   *     leader
+   * @param initialElectionTickAdvance whether a member that reaches a quorum without a leader
+   *     campaigns before its election time-out. It does so anyway when the leader's process ends
    * @param tailBytesMax the bound of the log in memory, in bytes of entries
    * @param seed the seed of random election time-outs
    * @param forced makes this member the sole one at the start, if its cluster is lost
@@ -65,7 +65,7 @@ public final class RaftActor extends AbstractBehavior<RaftCommand> {
       RaftConfig config,
       Duration tick,
       RaftRecovery.StoreState store,
-      boolean early,
+      boolean initialElectionTickAdvance,
       long tailBytesMax,
       long seed,
       Optional<ConfChange> forced) {}
@@ -354,7 +354,7 @@ public final class RaftActor extends AbstractBehavior<RaftCommand> {
   }
 
   private void campaignEarly(RaftCore raft) {
-    campaignAfter(settings.early() ? earlyElection.campaignDelay(raft) : null);
+    campaignAfter(settings.initialElectionTickAdvance() ? earlyElection.campaignDelay(raft) : null);
   }
 
   private void campaignAfter(@Nullable Duration delay) {

@@ -1,4 +1,4 @@
-/** The actor round the Raft core, and the one that makes its log durable. */
+/** The actor around the Raft core, and the one that makes its log durable. */
 @NullMarked
 package io.quorate.node.raft;
 

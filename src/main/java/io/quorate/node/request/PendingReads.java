@@ -62,7 +62,9 @@ public final class PendingReads {
     }
   }
 
-  /** Counts rounds, and reads outside of a round, that timed out. */
+  /**
+   * Counts time-outs: one for each round that times out, and one for each queued read that does.
+   */
   public Counter slowRounds() {
     return slow;
   }

@@ -18,8 +18,8 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The actor round {@link AutoCompaction}: it checks periodically, and proposes a compaction that is
- * due. The next check is timed from the outcome of this one, so that at most one proposal is in
+ * The actor around {@link AutoCompaction}: it checks periodically, and proposes a compaction that
+ * is due. The next check is timed from the outcome of this one, so that at most one proposal is in
  * flight.
  */
 public final class AutoCompactor extends AbstractBehavior<AutoCompactor.Command> {

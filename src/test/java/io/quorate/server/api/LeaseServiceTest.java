@@ -107,7 +107,7 @@ class LeaseServiceTest {
     }
 
     @Override
-    public CompletionStage<Void> applied() {
+    public CompletionStage<Void> awaitApplied() {
       return CompletableFuture.completedFuture(null);
     }
 
