@@ -349,13 +349,13 @@ public final class LmdbStore implements AutoCloseable {
   }
 
   /**
-   * Completes a defragmentation: copies what was written since it began, and makes the copy the
-   * current generation. Called by the writer's thread.
+   * Completes a defragmentation: copies what the copy still lacks, and makes the copy the current
+   * generation. Called by the writer's thread.
    */
   public void finishDefragmentation(Path copied) throws IOException {
     LmdbGeneration next = new LmdbGeneration(copied, mapBytes);
     LmdbGeneration old = current;
-    try (DiskView view = openView()) {
+    try (LmdbView view = retained().view()) {
       new LmdbWriter(next).catchUp(view);
     }
     GenerationDirs.makeCurrent(dir, copied);

@@ -83,7 +83,12 @@ final class LmdbView implements DiskView {
 
   @Override
   public RevisionCursor revisions(long main) {
-    return new LmdbRevisionCursor(main);
+    return new LmdbRevisionCursor(new Revision(main, 0));
+  }
+
+  /** The rows that follow the one at {@code last}. */
+  RevisionCursor revisionsAfter(Revision last) {
+    return new LmdbRevisionCursor(new Revision(last.main(), last.sub() + 1));
   }
 
   /** All of table {@code keys}, which has all keys but the long ones. */
@@ -191,17 +196,19 @@ final class LmdbView implements DiskView {
   private final class LmdbRevisionCursor implements RevisionCursor {
     private final Cursor<ByteBuffer> cursor = generation.revs().openCursor(txn);
     private final ReadAhead ahead = new ReadAhead();
-    private final long from;
+    private final Revision from;
     private boolean started;
 
-    LmdbRevisionCursor(long from) {
+    LmdbRevisionCursor(Revision from) {
       this.from = from;
     }
 
     @Override
     public boolean next() {
       boolean found =
-          started ? cursor.next() : cursor.get(keys.ofRevision(from, 0), GetOp.MDB_SET_RANGE);
+          started
+              ? cursor.next()
+              : cursor.get(keys.ofRevision(from.main(), from.sub()), GetOp.MDB_SET_RANGE);
       started = true;
       if (found) {
         ahead.reached(cursor.key(), cursor.val());

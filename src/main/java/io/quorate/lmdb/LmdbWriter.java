@@ -11,6 +11,7 @@ import io.quorate.mvcc.SystemTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.GetOp;
@@ -18,8 +19,8 @@ import org.lmdbjava.Txn;
 
 /** Writes rows into one generation. Used by the writer's thread, within its transactions. */
 final class LmdbWriter {
-  /** The most rows that one transaction copies to a new generation. */
-  private static final int CATCH_UP_ROWS_MAX = 20_000;
+  /** The bytes of rows that one transaction of {@link #catchUp} copies. */
+  private static final long CATCH_UP_BYTES_MAX = 8L << 20;
 
   private final LmdbGeneration generation;
   private final LmdbKeys keys = new LmdbKeys();
@@ -175,15 +176,9 @@ final class LmdbWriter {
   }
 
   /** Makes this generation, which is a copy of an older state of {@code source}, equal to it. */
-  void catchUp(DiskView source) {
-    try (DiskView.RevisionCursor rows = source.revisions(ownRevision() + 1)) {
-      boolean more = rows.next();
-      while (more) {
-        try (Txn<ByteBuffer> txn = generation.env().txnWrite()) {
-          more = copyRows(txn, rows);
-          txn.commit();
-        }
-      }
+  void catchUp(LmdbView source) {
+    while (copyNewRows(source, CATCH_UP_BYTES_MAX)) {
+      // Each transaction copies some rows.
     }
     try (Txn<ByteBuffer> txn = generation.env().txnWrite()) {
       generation.systemTables().drop(txn, false);
@@ -201,29 +196,32 @@ final class LmdbWriter {
   }
 
   /**
-   * Copies the row under the cursor and those that follow, up to a bound; returns whether more
-   * follow.
+   * Copies rows of {@code source} that follow the last one of this generation, in one transaction,
+   * until these have {@code bytesMax} bytes; returns whether others are left. No compaction may
+   * have removed rows of {@code source} since this generation was copied from it.
    */
-  private boolean copyRows(Txn<ByteBuffer> txn, DiskView.RevisionCursor rows) {
-    try (Cursor<ByteBuffer> keyCursor = generation.keys().openCursor(txn);
-        Cursor<ByteBuffer> revCursor = generation.revs().openCursor(txn)) {
-      for (int i = 0; i < CATCH_UP_ROWS_MAX; i++) {
-        RevisionRow row = rows.row();
-        putKey(txn, keyCursor, row);
-        putRevision(revCursor, row);
-        if (!rows.next()) {
-          return false;
+  boolean copyNewRows(LmdbView source, long bytesMax) {
+    try (DiskView.RevisionCursor rows = source.revisionsAfter(lastRevision());
+        Txn<ByteBuffer> txn = generation.env().txnWrite()) {
+      boolean more = rows.next();
+      try (Cursor<ByteBuffer> keyCursor = generation.keys().openCursor(txn);
+          Cursor<ByteBuffer> revCursor = generation.revs().openCursor(txn)) {
+        for (long bytes = 0; more && bytes < bytesMax; more = rows.next()) {
+          RevisionRow row = rows.row();
+          putKey(txn, keyCursor, row);
+          putRevision(revCursor, row);
+          bytes += row.countedBytes();
         }
       }
-      return true;
+      txn.commit();
+      return more;
     }
   }
 
-  private long ownRevision() {
+  private Revision lastRevision() {
     generation.retain();
     try (LmdbView view = generation.view()) {
-      StoreMeta state = view.storeMeta();
-      return state == null ? 0 : state.revision();
+      return Objects.requireNonNullElse(view.lastRevision(), Revision.START);
     }
   }
 }

@@ -17,7 +17,12 @@ import org.lmdbjava.Txn;
 /**
  * Copies the newest commit of a store to the next generation, without free pages. It works in
  * steps, between which its caller may pause: LMDB's own copy writes as fast as the disk can, and
- * meanwhile every fsync of the log waits. Not thread-safe; blocks.
+ * meanwhile every fsync of the log waits.
+ *
+ * <p>Then it catches up with the rows that were written meanwhile. Checkpoints wait while {@link
+ * LmdbStore#finishDefragmentation} copies the rest, so that rest must not grow with the store. If
+ * rows come faster than it copies them, it gives up after as many steps as the tables took. Not
+ * thread-safe; blocks.
  */
 public final class StoreCopy implements AutoCloseable {
   /** One step copies about so many bytes. Its sync delays those of other files. */
@@ -30,9 +35,11 @@ public final class StoreCopy implements AutoCloseable {
   private final LmdbGeneration target;
   private final Txn<ByteBuffer> snapshot;
   private final ReadAhead readAhead = new ReadAhead();
+  private final LmdbWriter writer;
   private final Iterator<Table> tables;
   private @Nullable Table table;
   private @Nullable Cursor<ByteBuffer> rows;
+  private long catchUpStepsLeft = 1;
   private boolean open = true;
   private boolean complete;
 
@@ -40,6 +47,7 @@ public final class StoreCopy implements AutoCloseable {
     this.source = source;
     this.target = target;
     this.snapshot = source.env().txnRead();
+    this.writer = new LmdbWriter(target);
     this.tables =
         List.of(
                 new Table(source.keys(), target.keys()),
@@ -77,11 +85,23 @@ public final class StoreCopy implements AutoCloseable {
 
   /** Copies some more rows; returns whether others are left. */
   public boolean next() {
-    Cursor<ByteBuffer> from = rows;
-    Table into = table;
-    if (from == null || into == null) {
-      return nextTable();
+    while (rows == null && tables.hasNext()) {
+      table = tables.next();
+      rows = table.from().openCursor(snapshot);
+      if (!rows.seek(SeekOp.MDB_FIRST)) {
+        endTable();
+      }
     }
+    if (rows != null && table != null) {
+      copy(rows, table);
+    } else if (!catchUp()) {
+      target.env().sync(true);
+      complete = true;
+    }
+    return !complete;
+  }
+
+  private void copy(Cursor<ByteBuffer> from, Table into) {
     boolean more = true;
     try (Txn<ByteBuffer> txn = target.env().txnWrite()) {
       try (Cursor<ByteBuffer> to = into.to().openCursor(txn)) {
@@ -93,27 +113,27 @@ public final class StoreCopy implements AutoCloseable {
       }
       txn.commit();
     }
-    return more || nextTable();
+    catchUpStepsLeft++;
+    if (!more) {
+      endTable();
+    }
   }
 
-  private boolean nextTable() {
+  private void endTable() {
     if (rows != null) {
       rows.close();
       rows = null;
     }
-    while (tables.hasNext()) {
-      Table next = tables.next();
-      Cursor<ByteBuffer> cursor = next.from().openCursor(snapshot);
-      if (cursor.seek(SeekOp.MDB_FIRST)) {
-        table = next;
-        rows = cursor;
-        return true;
-      }
-      cursor.close();
+  }
+
+  /** Copies rows of later commits; returns whether to go on. */
+  private boolean catchUp() {
+    // Lets the store reuse the pages of the copied commit.
+    snapshot.close();
+    source.retain();
+    try (LmdbView view = source.view()) {
+      return writer.copyNewRows(view, STEP_BYTES) && --catchUpStepsLeft > 0;
     }
-    target.env().sync(true);
-    complete = true;
-    return false;
   }
 
   /** Copies all rows without a pause; returns {@link #dir}. */
@@ -146,9 +166,7 @@ public final class StoreCopy implements AutoCloseable {
       return;
     }
     open = false;
-    if (rows != null) {
-      rows.close();
-    }
+    endTable();
     snapshot.close();
     source.release();
     target.release();

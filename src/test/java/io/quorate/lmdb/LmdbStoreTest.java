@@ -31,7 +31,7 @@ class LmdbStoreTest {
     return new KvOp.Put(Bytes.utf8(key), Bytes.utf8(value), 0, false, false, false);
   }
 
-  private static List<RevisionRow> rows(DiskView view) {
+  static List<RevisionRow> rows(DiskView view) {
     List<RevisionRow> rows = new ArrayList<>();
     try (DiskView.RevisionCursor cursor = view.revisions(0)) {
       while (cursor.next()) {
@@ -41,7 +41,7 @@ class LmdbStoreTest {
     return rows;
   }
 
-  private static List<RevisionRow> rows(LmdbDisk disk) {
+  static List<RevisionRow> rows(LmdbDisk disk) {
     try (DiskView view = disk.openView()) {
       return rows(view);
     }
