@@ -76,12 +76,14 @@ public final class ControlPlaneBenchmark {
       latencies.clear();
       double age = server.age().toMillis() / 1e3;
       long begin = System.nanoTime();
+      StealTime steal = StealTime.fromNow();
       probe.start();
       load.start(time);
       printSamples(begin, time);
       double seconds = (System.nanoTime() - begin) / 1e9;
       System.out.println();
       System.out.print(latencies.table(seconds));
+      System.out.printf("%n%s%n", steal.share());
       System.out.printf("%nlongest waits of the probe:%n%s", probe.longest());
       System.out.printf("longest pauses in the log of the JVM:%n%s", collector.longest(age));
     }

@@ -190,10 +190,11 @@ public final class LargeStoreBenchmark {
     try (OpenLoopWriter writer = OpenLoopWriter.start(server, WRITES_PER_SECOND)) {
       pause(BEFORE);
       writer.take();
+      StealTime steal = StealTime.fromNow();
       pause(BEFORE);
       Latencies latencies = writer.take();
       before = latencies.at(0.99);
-      print("only writes", BEFORE.toSeconds(), latencies.toString());
+      print("only writes", BEFORE.toSeconds(), latencies + ", " + steal.share());
     }
   }
 
@@ -202,13 +203,17 @@ public final class LargeStoreBenchmark {
     try (OpenLoopWriter writer = OpenLoopWriter.start(server, WRITES_PER_SECOND)) {
       pause(CONNECTING);
       writer.take();
+      StealTime steal = StealTime.fromNow();
       long begin = System.nanoTime();
       String result = work.run();
       double seconds = (System.nanoTime() - begin) / 1e9;
       Latencies latencies = writer.take();
       String ratio = String.format(Locale.ROOT, "p99 %.2f times", latencies.at(0.99) / before);
+      String failed = writer.failed() + " failed";
       print(
-          step, seconds, latencies + ", " + ratio + ", " + writer.failed() + " failed; " + result);
+          step,
+          seconds,
+          String.join(", ", latencies.toString(), ratio, steal.share(), failed) + "; " + result);
     }
   }
 
