@@ -37,7 +37,7 @@ class LeaseRenewerTest {
   @Test
   void manyLeasesShareOneStream() {
     List<CompletionStage<Lease>> granted =
-        IntStream.range(0, 2_000).mapToObj(i -> client.lease(Duration.ofSeconds(6))).toList();
+        IntStream.range(0, 2_000).mapToObj(i -> client.lease(Duration.ofSeconds(15))).toList();
     List<Lease> leases = granted.stream().map(Await::result).toList();
     await().until(() -> renewals() >= 2_000);
     assertThat(one.keepAliveStreams() + two.keepAliveStreams()).isEqualTo(1);
