@@ -5,6 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -54,24 +55,37 @@ public final class FileSpace {
 
   /** Deletes {@code file}, which nobody has mapped, and frees its space in the background. */
   public static void delete(Path file) throws IOException {
-    free(unlink(file));
+    unlink(file).ifPresent(FileSpace::free);
   }
 
   /** Deletes {@code file}, which nobody has mapped, and frees its space before it returns. */
   public static void deleteAndWait(Path file) throws IOException {
-    truncate(unlink(file));
+    unlink(file).ifPresent(FileSpace::truncate);
   }
 
-  /** Deletes {@code file}, and returns it for {@link #free}, which its last user calls. */
-  public static FileChannel unlink(Path file) throws IOException {
+  /**
+   * Deletes {@code file}, and returns it for {@link #free}, which its last user calls. Empty if it
+   * is a link, since its content then belongs to another name as well.
+   */
+  public static Optional<FileChannel> unlink(Path file) throws IOException {
+    if (hasOtherName(file)) {
+      Files.delete(file);
+      return Optional.empty();
+    }
     FileChannel open = FileChannel.open(file, StandardOpenOption.WRITE);
     try {
       Files.delete(file);
-      return open;
+      return Optional.of(open);
     } catch (IOException e) {
       open.close();
       throw e;
     }
+  }
+
+  private static boolean hasOtherName(Path file) throws IOException {
+    boolean countsLinks = file.getFileSystem().supportedFileAttributeViews().contains("unix");
+    return Files.isSymbolicLink(file)
+        || (countsLinks && (int) Files.getAttribute(file, "unix:nlink") > 1);
   }
 
   /** Frees the space of a deleted file in the background. Nobody may have mapped it. */

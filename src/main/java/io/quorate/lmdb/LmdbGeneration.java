@@ -222,7 +222,7 @@ final class LmdbGeneration {
    * store. Readers keep the file until the last one has finished.
    */
   void replaced() throws IOException {
-    replaced = FileSpace.unlink(file());
+    replaced = FileSpace.unlink(file()).orElse(null);
     GenerationDirs.remove(dir);
     release();
   }
