@@ -44,9 +44,9 @@ final class GenerationDirs {
     // The last process may have ended between a rename and its sync. The name of a new generation
     // must be durable before the old one is removed, and before the log relies on it.
     fsync(dir);
-    removeAll(dir, SNAPSHOT_COPY, dir);
-    removeAll(dir, IMPORT, dir.resolve(PARTIAL));
-    removeAll(dir, OLD_PARTIAL, dir);
+    freeAll(dir, SNAPSHOT_COPY, dir);
+    freeAll(dir, IMPORT, dir.resolve(PARTIAL));
+    freeAll(dir, OLD_PARTIAL, dir);
     Path pointer = dir.resolve(CURRENT);
     if (Files.exists(pointer)) {
       Path current = current(dir);
@@ -82,20 +82,22 @@ final class GenerationDirs {
   static void discard(Path dir) throws IOException {
     Files.deleteIfExists(dir.resolve(CURRENT));
     fsync(dir);
-    removeAll(dir, PREFIX, dir);
+    for (Path generation : others(dir, PREFIX, dir)) {
+      remove(generation);
+    }
   }
 
   /** Creates the empty directory of the generation after {@code current}. */
   static Path createNext(Path dir, Path current) throws IOException {
     Path next = dir.resolve(PREFIX + (number(current) + 1));
-    remove(next);
+    free(next);
     return Files.createDirectories(next);
   }
 
   /** Creates the directory for an import; an incomplete one is removed. */
   static Path createImport(Path dir) throws IOException {
     Path partial = dir.resolve(PARTIAL);
-    remove(partial);
+    free(partial);
     return Files.createDirectory(partial);
   }
 
@@ -107,7 +109,7 @@ final class GenerationDirs {
 
   /** Removes an incomplete import. */
   static void removePartial(Path dir) throws IOException {
-    remove(dir.resolve(PARTIAL));
+    free(dir.resolve(PARTIAL));
   }
 
   /** Renames a complete import, so that it is never taken for one to resume. */
@@ -119,7 +121,7 @@ final class GenerationDirs {
   /** Renames a complete import to the generation after {@code current}. */
   static Path adopt(Path dir, Path imported, Path current) throws IOException {
     Path next = dir.resolve(PREFIX + (number(current) + 1));
-    remove(next);
+    free(next);
     Files.move(imported, next, StandardCopyOption.ATOMIC_MOVE);
     fsync(dir);
     return next;
@@ -144,23 +146,24 @@ final class GenerationDirs {
   }
 
   static void removeOthers(Path dir, Path current) throws IOException {
-    removeAll(dir, PREFIX, current);
+    freeAll(dir, PREFIX, current);
   }
 
-  private static void removeAll(Path dir, String prefix, Path except) throws IOException {
-    List<Path> others;
+  private static void freeAll(Path dir, String prefix, Path except) throws IOException {
+    for (Path other : others(dir, prefix, except)) {
+      free(other);
+    }
+  }
+
+  private static List<Path> others(Path dir, String prefix, Path except) throws IOException {
     try (Stream<Path> all = Files.list(dir)) {
-      others =
-          all.filter(path -> path.getFileName().toString().startsWith(prefix))
-              .filter(path -> !path.equals(except))
-              .toList();
-    }
-    for (Path other : others) {
-      remove(other);
+      return all.filter(path -> path.getFileName().toString().startsWith(prefix))
+          .filter(path -> !path.equals(except))
+          .toList();
     }
   }
 
-  /** Removes a generation, which may be open. */
+  /** Removes a generation, which may be open. A large file takes seconds; see {@link #free}. */
   static void remove(Path generation) throws IOException {
     if (!Files.exists(generation)) {
       return;

@@ -281,7 +281,7 @@ public final class StoreImport implements AutoCloseable {
       end(State.CLOSED);
     }
     try {
-      GenerationDirs.remove(dir);
+      GenerationDirs.free(dir);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

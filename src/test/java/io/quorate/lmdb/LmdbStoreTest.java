@@ -2,6 +2,7 @@ package io.quorate.lmdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.apply.StoreMeta;
 import io.quorate.base.Bytes;
@@ -14,6 +15,7 @@ import io.quorate.mvcc.KvStoreHarness;
 import io.quorate.mvcc.RevisionRow;
 import io.quorate.mvcc.SystemTable;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,6 +25,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LmdbStoreTest {
   @TempDir Path dir;
@@ -250,6 +254,21 @@ class LmdbStoreTest {
       disk.reopen();
       assertThat(files()).contains("CURRENT", "gen-2").doesNotContain("gen-1");
       assertThat(rows(disk)).isEqualTo(before);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"gen-2", "import-1"})
+  void freesTheSpaceOfALeftoverInParts(String leftover) throws IOException {
+    long bytes = 40 << 20;
+    try (LmdbDisk disk = new LmdbDisk(dir);
+        RandomAccessFile file =
+            new RandomAccessFile(
+                Files.createDirectory(dir.resolve(leftover)).resolve("data.mdb").toFile(), "rw")) {
+      file.setLength(bytes);
+      disk.reopen();
+      assertThat(files()).containsExactly("CURRENT", "gen-1");
+      await().until(() -> file.length() < bytes);
     }
   }
 
