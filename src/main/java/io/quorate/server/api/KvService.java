@@ -85,7 +85,7 @@ public final class KvService {
         .unary(NAME, "Put", this::put)
         .unary(NAME, "DeleteRange", this::delete)
         .unary(NAME, "Txn", this::txn)
-        .unary(NAME, "Compact", this::compact)
+        .waitingUnary(NAME, "Compact", this::compact)
         .serverStream(
             NAME,
             "RangeStream",

@@ -61,7 +61,7 @@ public final class MaintenanceService {
     table
         .unary(NAME, "Alarm", this::alarm)
         .unary(NAME, "Status", (context, array, offset, length, reply) -> reply.ok(status()))
-        .unary(
+        .waitingUnary(
             NAME,
             "Defragment",
             (context, array, offset, length, reply) ->
@@ -69,8 +69,8 @@ public final class MaintenanceService {
                     node.maintenance().defragment(),
                     reply,
                     done -> FramedMessage.of(DefragmentResponse.getDefaultInstance())))
-        .unary(NAME, "Hash", (context, array, offset, length, reply) -> hash(reply))
-        .unary(NAME, "HashKV", this::hashKv)
+        .waitingUnary(NAME, "Hash", (context, array, offset, length, reply) -> hash(reply))
+        .waitingUnary(NAME, "HashKV", this::hashKv)
         .unary(NAME, "MoveLeader", this::moveLeader)
         .unary(NAME, "Downgrade", this::downgrade)
         .serverStream(

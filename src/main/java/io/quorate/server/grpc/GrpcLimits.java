@@ -13,7 +13,7 @@ import java.time.Duration;
  * @param outboundBytesMax how many bytes one stream may queue
  * @param outboundBytesLow the low-water mark: when a full queue has fallen to it, its producer is
  *     called
- * @param unaryCallMax the longest duration of a unary call
+ * @param unaryCallMax the longest duration of a unary call, unless its method may wait
  * @param connections what the port allows its connections
  */
 public record GrpcLimits(

@@ -97,7 +97,10 @@ public final class MethodTable {
       return add(service, method, new Method(handler, null, true, false, methodMetrics));
     }
 
-    /** Adds a method like {@link #unary} whose calls wait for other clients, however long. */
+    /**
+     * Adds a method like {@link #unary} whose calls end only by their own deadline: they wait for
+     * other clients, or for work on the whole store.
+     */
     public Builder waitingUnary(String service, String method, UnaryHandler handler) {
       MethodMetrics methodMetrics = metrics.method(service, method, CallMetrics.MethodType.UNARY);
       return add(service, method, new Method(handler, null, true, true, methodMetrics));

@@ -41,7 +41,7 @@ final class UnaryServerCall extends PendingCalls.Entry
 
   /**
    * @param type the content type of the response
-   * @param method the method, which says whether the call may wait for other clients
+   * @param method the method, which says whether the call may last however long
    */
   UnaryServerCall(
       RequestDispatcher.ServerState shared,

@@ -1,0 +1,70 @@
+package io.quorate.server.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.quorate.node.Node;
+import io.quorate.node.store.CompactionHold;
+import io.quorate.proto.etcd.CompactionRequest;
+import io.quorate.proto.etcd.PutRequest;
+import io.quorate.server.grpc.GrpcLimits;
+import io.quorate.server.grpc.HttpRoutes;
+import io.quorate.server.grpc.MethodTable;
+import io.quorate.server.grpc.TestCall;
+import io.quorate.server.grpc.TestServer;
+import io.quorate.server.transport.ConnectionPolicy;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Calls whose time grows with the store. Here they wait for a compaction that a read delays. */
+class LongMaintenanceTest {
+  private static final GrpcLimits ONE_MILLISECOND =
+      new GrpcLimits(1024, 1024, 2, 1, Duration.ofMillis(1), ConnectionPolicy.DEFAULT);
+  private static final byte[] EMPTY = new byte[0];
+
+  @TempDir Path dir;
+
+  private static TestServer serve(Node node) {
+    MethodTable.Builder table = MethodTable.builder();
+    new KvService(node, TestClients.withoutUsers(), 128, 1024).addTo(table);
+    new MaintenanceService(node, "3.7.3").addTo(table);
+    table.unary("t.T", "Silent", (context, array, offset, length, reply) -> {});
+    return new TestServer(table.build(), HttpRoutes.NONE, ONE_MILLISECOND);
+  }
+
+  @Test
+  void outlastTheLimitOfOtherCalls() throws IOException {
+    try (TestMember member = new TestMember(dir);
+        TestServer server = serve(member.node())) {
+      PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build();
+      member.call(TestMember.NOBODY, "KV/Put", put);
+      member.call(TestMember.NOBODY, "KV/Put", put);
+      ManagedChannel channel = server.channel();
+      List<TestCall> calls = new ArrayList<>();
+      CompactionHold.Hold read = member.node().compactionHold().take(1, Long.MAX_VALUE);
+
+      CompactionRequest compact =
+          CompactionRequest.newBuilder().setRevision(3).setPhysical(true).build();
+      calls.add(TestCall.unary(channel, KvService.NAME + "/Compact", compact.toByteArray()));
+      await()
+          .until(() -> !member.node().maintenance().whenCompacted().toCompletableFuture().isDone());
+      for (String method : List.of("Defragment", "Hash", "HashKV")) {
+        calls.add(TestCall.unary(channel, MaintenanceService.NAME + "/" + method, EMPTY));
+      }
+      Status other = TestCall.unary(channel, "t.T/Silent", EMPTY).status();
+      assertThat(other.getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
+      assertThat(calls).noneMatch(TestCall::isOver);
+
+      read.close();
+      assertThat(calls).extracting(call -> call.status().getCode()).containsOnly(Status.Code.OK);
+    }
+  }
+}
