@@ -194,6 +194,9 @@ public final class BenchMain implements Callable<Integer> {
     spec.commandLine().getOut().flush();
     folder.write(results);
     progress.print("tables and plots: " + folder.path());
+    if (!results.failures().isEmpty()) {
+      throw new IOException(String.join("; ", results.failures()));
+    }
     List<String> slow = results.slowerThan(least);
     if (!slow.isEmpty()) {
       throw new IOException(

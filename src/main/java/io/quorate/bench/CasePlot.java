@@ -3,6 +3,7 @@ package io.quorate.bench;
 import io.quorate.chaos.report.LatencyHistogram;
 import io.quorate.chaos.report.Markup;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The plot of a case: a bar for the rate of each server, and below them its latencies by
@@ -48,10 +49,14 @@ final class CasePlot {
   CasePlot(Markup out, Results.Row row) {
     this.out = out;
     this.row = row;
-    double least = row.servers().stream().mapToDouble(each -> nanos(each, 1)).min().orElse(1);
-    double most = row.servers().stream().mapToDouble(each -> nanos(each, 0.001)).max().orElse(1);
+    double least = completed().mapToDouble(each -> nanos(each, 1)).min().orElse(1);
+    double most = completed().mapToDouble(each -> nanos(each, 0.001)).max().orElse(1);
     this.lowestDecade = (int) Math.floor(Math.log10(least));
     this.highestDecade = Math.max(lowestDecade + 1, (int) Math.ceil(Math.log10(most)));
+  }
+
+  private Stream<Results.Turns> completed() {
+    return row.servers().stream().filter(each -> !each.hasFailed());
   }
 
   /** Returns a style of a server. Quorate is the last one, and always has the same colour. */
@@ -80,17 +85,23 @@ final class CasePlot {
     bars();
     axes();
     for (int i = 0; i < row.servers().size(); i++) {
-      curve(row.servers().get(i), style("curve", i, row.servers().size()));
+      if (!row.servers().get(i).hasFailed()) {
+        curve(row.servers().get(i), style("curve", i, row.servers().size()));
+      }
     }
     out.close().close().line();
   }
 
   private void bars() {
-    double most = row.servers().stream().mapToDouble(each -> each.median().rate()).max().orElse(1);
+    double most = completed().mapToDouble(each -> each.median().rate()).max().orElse(1);
     for (int i = 0; i < row.servers().size(); i++) {
+      double y = i * BAR_STEP;
+      if (row.servers().get(i).hasFailed()) {
+        text(0, y + BAR_HEIGHT - 3, "start", "failed");
+        continue;
+      }
       double rate = row.servers().get(i).median().rate();
       double width = Math.max(1, BAR_WIDTH_MAX * rate / most);
-      double y = i * BAR_STEP;
       String style = style("bar", i, row.servers().size());
       out.emptyElement(
           "rect", "x", 0, "y", y, "width", width, "height", BAR_HEIGHT, "class", style);

@@ -105,7 +105,8 @@ record FigureTable(List<String> columns, List<List<String>> rows) {
     addCells(cells, row.servers().stream().map(each -> each.median().rate()).toList(), 0, true);
     List<String> parts = new ArrayList<>();
     for (int i = 0; i < servers.size(); i++) {
-      parts.add(servers.get(i) + " " + cells.get(i) + "/s");
+      boolean hasFailed = row.servers().get(i).hasFailed();
+      parts.add(servers.get(i) + " " + (hasFailed ? "failed" : cells.get(i) + "/s"));
     }
     parts.addAll(cells.subList(servers.size(), cells.size()));
     return row.name() + ": " + String.join(", ", parts);

@@ -21,9 +21,15 @@ record Figures(double rate, double p50Millis, double p99Millis, double cpuMicros
         median(turns, Figures::cpuMicros));
   }
 
-  /** Returns the median of a figure; the mean of the two middle ones if their number is even. */
+  /**
+   * Returns the median of a figure; the mean of the two middle ones if their number is even, and
+   * NaN without turns.
+   */
   static <T> double median(List<T> turns, ToDoubleFunction<T> figure) {
     double[] sorted = turns.stream().mapToDouble(figure).sorted().toArray();
+    if (sorted.length == 0) {
+      return Double.NaN;
+    }
     int middle = sorted.length / 2;
     return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
   }

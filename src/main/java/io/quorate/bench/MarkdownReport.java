@@ -11,9 +11,12 @@ final class MarkdownReport {
         results.facts().stream()
             .map(each -> "- " + each.name() + ": " + each.value() + "\n")
             .collect(Collectors.joining());
+    String failures =
+        results.failures().stream().map(each -> "\n" + each + "\n").collect(Collectors.joining());
     return facts
         + "\n"
         + FigureTable.ofCases(results).toMarkdown()
+        + failures
         + "\n"
         + FigureTable.ofTotals(results).toMarkdown();
   }

@@ -56,6 +56,7 @@ final class ResultPage {
         "Rate: answers in a second. p50 and p99: latency in ms. CPU: time of all members for a"
             + " request in µs. Medians of the rounds.");
     table(FigureTable.ofCases(results));
+    results.failures().forEach(out::note);
     table(FigureTable.ofTotals(results));
     return out.close().close().line().page();
   }

@@ -10,8 +10,14 @@ import java.util.List;
  * @param servers the names of the servers: Quorate, or before it the one it is compared with
  * @param rows the cases
  * @param totals what was measured once for each server, or once for each start
+ * @param failures a sentence for each case that a server has not completed
  */
-record Results(List<Fact> facts, List<String> servers, List<Row> rows, List<Total> totals) {
+record Results(
+    List<Fact> facts,
+    List<String> servers,
+    List<Row> rows,
+    List<Total> totals,
+    List<String> failures) {
   /** Rates of one server that differ by more than this factor are no basis for a verdict. */
   static final double WAVERING = 3;
 
@@ -21,7 +27,7 @@ record Results(List<Fact> facts, List<String> servers, List<Row> rows, List<Tota
   /**
    * The turns of a server in a case.
    *
-   * @param turns the figures of each turn, at least one
+   * @param turns the figures of each turn; none if one has failed
    * @param latencies the latencies of all turns
    */
   record Turns(List<Figures> turns, LatencyHistogram latencies) {
@@ -29,9 +35,13 @@ record Results(List<Fact> facts, List<String> servers, List<Row> rows, List<Tota
       return Figures.median(turns);
     }
 
+    boolean hasFailed() {
+      return turns.isEmpty();
+    }
+
     boolean wavers() {
       double[] rates = turns.stream().mapToDouble(Figures::rate).sorted().toArray();
-      return rates[rates.length - 1] > WAVERING * rates[0];
+      return !hasFailed() && rates[rates.length - 1] > WAVERING * rates[0];
     }
   }
 
@@ -47,11 +57,12 @@ record Results(List<Fact> facts, List<String> servers, List<Row> rows, List<Tota
     servers = List.copyOf(servers);
     rows = List.copyOf(rows);
     totals = List.copyOf(totals);
+    failures = List.copyOf(failures);
   }
 
   /** Returns a copy with these facts. */
   Results with(List<Fact> conditions) {
-    return new Results(conditions, servers, rows, totals);
+    return new Results(conditions, servers, rows, totals, failures);
   }
 
   boolean isComparison() {

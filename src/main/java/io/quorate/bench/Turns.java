@@ -9,12 +9,15 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
 /**
  * The turns of a run. The servers run side by side, so that other load of the machine affects both,
  * but only one of them gets requests at a time. The order alternates between rounds, and the first
  * round only warms up. {@link BenchCase#YOUNG} comes before, while no other server runs.
+ *
+ * <p>If a turn fails, its server has no figures in that case, and the run goes on.
  */
 final class Turns {
   private static final long MICROS = 1_000_000;
@@ -23,6 +26,7 @@ final class Turns {
   private final BenchPlan plan;
   private final RunningClusters clusters;
   private final ProgressLine progress;
+  private final List<String> failures = new ArrayList<>();
 
   /** Measures a turn of a server. */
   private interface Turn {
@@ -68,7 +72,11 @@ final class Turns {
       totals.add(new Total("anonymous memory afterwards, MiB", memory));
     }
     progress.clear();
-    return new Results(List.of(), plan.servers().stream().map(Server::name).toList(), rows, totals);
+    return new Results(List.of(), serverNames(), rows, totals, failures);
+  }
+
+  private List<String> serverNames() {
+    return plan.servers().stream().map(Server::name).toList();
   }
 
   /** Runs all rounds of a case, and returns the turns of each server that count. */
@@ -76,14 +84,19 @@ final class Turns {
     int servers = plan.servers().size();
     List<List<Measured>> seen = new ArrayList<>();
     plan.servers().forEach(each -> seen.add(new ArrayList<>()));
+    boolean[] hasFailed = new boolean[servers];
     for (int round = 0; round <= plan.rounds(); round++) {
       for (int i = 0; i < servers; i++) {
         int server = round % 2 == 0 ? i : servers - 1 - i;
-        String label = label(subject, round, plan.servers().get(server));
-        progress.update(label);
-        Measured measured = measure(subject, turn, server, label);
-        if (round > 0) {
-          seen.get(server).add(measured);
+        if (hasFailed[server]) {
+          continue;
+        }
+        Optional<Measured> measured = measure(subject, turn, server, round);
+        if (measured.isEmpty()) {
+          hasFailed[server] = true;
+          seen.get(server).clear();
+        } else if (round > 0) {
+          seen.get(server).add(measured.get());
         }
       }
     }
@@ -101,13 +114,24 @@ final class Turns {
         server.name());
   }
 
-  private Measured measure(BenchCase subject, Turn turn, int server, String label)
+  /**
+   * Runs a turn; empty if it has failed.
+   *
+   * @throws IOException if a signal has ended the run
+   */
+  private Optional<Measured> measure(BenchCase subject, Turn turn, int server, int round)
       throws IOException {
+    String label = label(subject, round, plan.servers().get(server));
+    progress.update(label);
     try {
-      return turn.run(server, label);
+      return Optional.of(turn.run(server, label));
     } catch (IOException e) {
+      if (clusters.isClosed()) {
+        throw e;
+      }
       String name = plan.servers().get(server).name();
-      throw new IOException(subject.name() + " on " + name + " failed: " + e.getMessage(), e);
+      failures.add(subject.name() + " on " + name + " failed: " + e.getMessage());
+      return Optional.empty();
     }
   }
 
@@ -115,13 +139,15 @@ final class Turns {
   private Measured young(int server, String label) throws IOException {
     long begin = System.nanoTime();
     MeasuredCluster cluster = clusters.start(plan.servers().get(server));
-    Meter meter = new Meter(cluster, label);
-    awaitAnswers(cluster, meter);
-    double seconds = (System.nanoTime() - begin) / 1e9;
-    double cpu = cluster.cpuSeconds();
-    Measured measured = warm(cluster, BenchCase.YOUNG, label);
-    clusters.stop(cluster);
-    return new Measured(measured.figures(), measured.latencies(), seconds, cpu);
+    try {
+      awaitAnswers(cluster, new Meter(cluster, label));
+      double seconds = (System.nanoTime() - begin) / 1e9;
+      double cpu = cluster.cpuSeconds();
+      Measured measured = warm(cluster, BenchCase.YOUNG, label);
+      return new Measured(measured.figures(), measured.latencies(), seconds, cpu);
+    } finally {
+      clusters.stop(cluster);
+    }
   }
 
   /** Waits until every member has answered a linearizable read. */
@@ -187,7 +213,7 @@ final class Turns {
       servers.add(new Results.Turns(turns.stream().map(Measured::figures).toList(), latencies));
     }
     Row row = new Row(subject.name(), subject.meaning(), servers);
-    progress.print(FigureTable.summary(row, plan.servers().stream().map(Server::name).toList()));
+    progress.print(FigureTable.summary(row, serverNames()));
     return row;
   }
 

@@ -48,6 +48,26 @@ class BenchMainIT {
     }
   }
 
+  @Test
+  void failedCaseOfOneServerLeavesTheFiguresOfTheOther() throws IOException {
+    String program = String.join(" ", ClassPathProgram.command());
+    Path results = folder.resolve("results");
+    int status =
+        run(
+            "--program=" + program,
+            "--etcd=" + program + " --max-request-bytes=100",
+            "--out=" + results,
+            "--rounds=1",
+            "--only=young");
+    String failure = "young on other Quorate failed: ";
+    assertThat(err.toString()).contains("quorate bench: " + failure, "request is too large");
+    assertThat(status).isOne();
+    assertThat(Files.readAllLines(results.resolve("results.md")))
+        .anyMatch(line -> line.matches("\\| young \\| – \\| [0-9,]+ \\| – \\| .*"))
+        .anyMatch(line -> line.startsWith(failure));
+    assertThat(Files.readString(results.resolve("results.html"))).contains(failure);
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -25,7 +25,8 @@ class FigureTableTest {
         List.of(),
         List.of("etcd", "Quorate"),
         List.of(new Row("put-1", "a <write>", List.of(etcd, quorate))),
-        List.of(new Total("memory, MiB", List.of(200.0, 300.0))));
+        List.of(new Total("memory, MiB", List.of(200.0, 300.0))),
+        List.of());
   }
 
   @Test
@@ -51,7 +52,8 @@ class FigureTableTest {
             List.of(),
             List.of("Quorate"),
             List.of(new Row("put-1", "", List.of(turns(FAST)))),
-            List.of(new Total("memory", List.of(Double.NaN))));
+            List.of(new Total("memory", List.of(Double.NaN))),
+            List.of());
     assertThat(FigureTable.ofCases(alone).columns())
         .containsExactly("case", "rate", "p50", "p99", "CPU");
     assertThat(FigureTable.ofTotals(alone).rows()).containsExactly(List.of("memory", "–"));

@@ -38,6 +38,16 @@ class ResultsTest {
   }
 
   @Test
+  void failedServerHasNoCurveAndNoVerdict() {
+    Results results =
+        FigureTableTest.comparison(FigureTableTest.turns(), FigureTableTest.turns(rate(80)));
+    assertThat(results.slowerThan(1)).isEmpty();
+    assertThat(ResultPage.of(results))
+        .contains(">failed<", "80/s", "class=\"curve1\"")
+        .doesNotContain("class=\"curve0\"", "NaN", "Infinity");
+  }
+
+  @Test
   void latencyAxisHasPowersOfTen() {
     assertThat(IntStream.of(2, 3, 7, 9, 11).mapToObj(CasePlot::decade))
         .containsExactly("100 ns", "1 µs", "10 ms", "1 s", "100 s");
