@@ -1,5 +1,7 @@
 package io.quorate.compat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.ClientCall;
@@ -27,6 +29,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -36,6 +39,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /**
@@ -63,6 +67,8 @@ public final class LargeStoreBenchmark {
   private static final long SORTED = 1;
 
   private final String label;
+  private final List<String> command;
+  private final Path folder;
   private final int keys;
   private final int valueBytes;
   private final ServerProcess server;
@@ -71,12 +77,18 @@ public final class LargeStoreBenchmark {
   private double before = Double.NaN;
 
   private LargeStoreBenchmark(
-      String label, int keys, int valueBytes, ServerProcess server, ServerProcess joining) {
+      String label, List<String> command, Path folder, int keys, int valueBytes)
+      throws IOException {
+    List<String> flags = List.of("--quota-backend-bytes", Long.toString(1L << 40));
+    List<ServerProcess> both = ServerProcess.cluster(2, command, folder, flags);
     this.label = label;
+    this.command = command;
+    this.folder = folder;
     this.keys = keys;
     this.valueBytes = valueBytes;
-    this.server = server;
-    this.joining = joining;
+    this.server =
+        both.get(0).withFlags(List.of("--initial-cluster", "m1=" + both.get(0).peerUrl()));
+    this.joining = both.get(1).withFlags(List.of("--initial-cluster-state", "existing"));
     this.client = new EtcdClient(server.endpoint());
   }
 
@@ -113,19 +125,13 @@ public final class LargeStoreBenchmark {
       String label, List<String> command, Path folder, int keys, int valueBytes, List<String> steps)
       throws Exception {
     Path own = Files.createDirectories(folder.resolve(label));
-    List<String> flags = List.of("--quota-backend-bytes", Long.toString(1L << 40));
-    List<ServerProcess> both = ServerProcess.cluster(2, command, own, flags);
-    ServerProcess first =
-        both.get(0).withFlags(List.of("--initial-cluster", "m1=" + both.get(0).peerUrl()));
-    ServerProcess joining = both.get(1).withFlags(List.of("--initial-cluster-state", "existing"));
-    LargeStoreBenchmark benchmark =
-        new LargeStoreBenchmark(label, keys, valueBytes, first, joining);
+    LargeStoreBenchmark benchmark = new LargeStoreBenchmark(label, command, own, keys, valueBytes);
     try {
       benchmark.run(steps);
     } finally {
       benchmark.client.close();
-      first.close();
-      joining.close();
+      benchmark.server.close();
+      benchmark.joining.close();
     }
   }
 
@@ -139,6 +145,7 @@ public final class LargeStoreBenchmark {
     steps.put("leases", this::leases);
     steps.put("compact", () -> beside("compact", this::compact));
     steps.put("snapshot", () -> beside("snapshot to a client", this::snapshot));
+    steps.put("backup", this::backup);
     steps.put("defragment", () -> beside("defragment", this::defragment));
     steps.put("join", () -> beside("a learner joins", this::join));
     steps.put("kill", this::kill);
@@ -448,6 +455,36 @@ public final class LargeStoreBenchmark {
         },
         true);
     return (bytes[0] >> 20) + " MiB";
+  }
+
+  private void backup() throws Exception {
+    if (!command.contains("serve")) {
+      Servers.printSkipped("backup of " + label, "its backup is the snapshot");
+      return;
+    }
+    Path target = Files.createTempDirectory(folder, "backup");
+    try {
+      beside("backup", () -> backUpTo(target));
+    } finally {
+      try (Stream<Path> parts = Files.list(target)) {
+        for (Path part : parts.toList()) {
+          Files.delete(part);
+        }
+      }
+      Files.delete(target);
+    }
+  }
+
+  private String backUpTo(Path target) throws IOException, InterruptedException {
+    List<String> line = new ArrayList<>(command.subList(0, command.indexOf("serve")));
+    line.addAll(List.of("utl", "backup", "--endpoints=" + server.clientUrl()));
+    line.addAll(List.of("--target=" + target, "--work-dir=" + folder));
+    Process tool = new ProcessBuilder(line).redirectErrorStream(true).start();
+    String output = new String(tool.getInputStream().readAllBytes(), UTF_8).strip();
+    if (tool.waitFor() != 0) {
+      throw new IOException(output);
+    }
+    return output;
   }
 
   private String defragment() {
