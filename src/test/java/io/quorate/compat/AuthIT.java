@@ -204,6 +204,8 @@ class AuthIT {
       Stages.get(root.auth().enable());
       RecordingSubscriber<WatchSignal> watched = new RecordingSubscriber<>();
       alice.watch(Watch.prefix("jobs/")).subscribe(watched);
+      // The watch sees only what follows its first bookmark.
+      await().atMost(WITHIN).until(() -> !watched.received().isEmpty());
       Stages.get(alice.put("jobs/1", "first"));
 
       Lease lease = Stages.get(alice.lease(SHORT_TTL));
@@ -219,8 +221,11 @@ class AuthIT {
       server.kill();
       server.start();
       Stages.get(alice.put("jobs/2", "second"));
-      await().atMost(WITHIN).until(() -> changes(watched) == 2);
+      await()
+          .atMost(WITHIN)
+          .until(() -> changedKeys(watched).contains("jobs/2") || watched.end() != null);
       assertThat(watched.end()).isNull();
+      assertThat(changedKeys(watched)).containsExactly("jobs/1", "jobs/2");
     }
   }
 
@@ -229,11 +234,12 @@ class AuthIT {
     Stages.get(root.auth().changePassword("alice", "wonder"));
   }
 
-  private static int changes(RecordingSubscriber<WatchSignal> watched) {
+  private static List<String> changedKeys(RecordingSubscriber<WatchSignal> watched) {
     return watched.received().stream()
         .filter(WatchSignal.Changes.class::isInstance)
-        .mapToInt(signal -> ((WatchSignal.Changes) signal).changes().size())
-        .sum();
+        .flatMap(signal -> ((WatchSignal.Changes) signal).changes().stream())
+        .map(change -> change.kv().keyText())
+        .toList();
   }
 
   @ParameterizedTest(name = "{0}")
