@@ -128,7 +128,7 @@ public final class Backup {
       BackupPart part;
       try (SnapshotFile file = SnapshotFile.open(scratch.snapshot())) {
         file.checkFormat();
-        part = BackupPart.base(id, file.status(bytes -> {}).revision(), reached);
+        part = BackupPart.base(id, file.verifyRows(), reached);
       }
       files.write(part, out -> Files.copy(scratch.snapshot(), out));
       verify(part);

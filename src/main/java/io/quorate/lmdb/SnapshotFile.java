@@ -270,6 +270,19 @@ public final class SnapshotFile implements AutoCloseable {
   }
 
   /**
+   * Verifies the checksum of every row, and reads half as much as {@link #status}. Call {@link
+   * #checkFormat} first.
+   *
+   * @return the newest revision
+   * @throws BadSnapshotException when it is corrupt, or not a store of Quorate
+   */
+  public long verifyRows() throws IOException {
+    try (SnapshotStatusReader reading = new SnapshotStatusReader(path, storeBytes)) {
+      return reading.verifyRows();
+    }
+  }
+
+  /**
    * Opens the store in place, read-only. Call {@link #checkFormat} first; the view may stay open
    * when this file is closed.
    *

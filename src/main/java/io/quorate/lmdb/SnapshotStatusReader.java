@@ -58,6 +58,15 @@ final class SnapshotStatusReader implements AutoCloseable {
         });
   }
 
+  /** Verifies the checksum of every row, and returns the newest revision. */
+  long verifyRows() throws BadSnapshotException {
+    return read(
+        (state, view) -> {
+          ChecksumVerifier.rows(generation, view);
+          return state.revision();
+        });
+  }
+
   /** What {@code reader} returns for the metadata and the rows. */
   <T> T read(BiFunction<StoreMeta, LmdbView, T> reader) throws BadSnapshotException {
     generation.retain();

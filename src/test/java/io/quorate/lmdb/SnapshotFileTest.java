@@ -121,6 +121,18 @@ class SnapshotFileTest {
   }
 
   @Test
+  void verifiedRowsHaveTheRevisionOfTheStatus() throws IOException {
+    try (SnapshotFile whole = SnapshotFile.open(file);
+        SnapshotFile altered =
+            SnapshotFile.open(other(SnapshotFixtures.withAlteredValue(store())))) {
+      assertThat(whole.verifyRows()).isPositive().isEqualTo(read(file).revision());
+      assertThatThrownBy(altered::verifyRows)
+          .isInstanceOf(BadSnapshotException.class)
+          .hasMessageStartingWith("snapshot file integrity check failed.");
+    }
+  }
+
+  @Test
   void aTruncatedFileIsRefusedBeforeItIsMapped() throws IOException {
     for (int bytes : new int[] {store().length - 1, store().length / 2, 8192, 4096, 200}) {
       Path truncated = other(Arrays.copyOf(store(), bytes));
