@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -34,6 +35,8 @@ class MaintenanceIT {
   private static final int VALUE_BYTES = 256 * 1024;
   private static final int DIGEST_BYTES = 32;
   private static final int PAD_BYTES = 512;
+  private static final int WRITES_PER_SECOND = 2_000;
+  private static final int STATUS_CALLS = 10_000;
 
   /** Fewer values fill the quota. */
   private static final int VALUES_MAX = 4 * QUOTA_BYTES / VALUE_BYTES;
@@ -74,6 +77,19 @@ class MaintenanceIT {
     assertThat(parts.get(last)).isEqualTo(Bytes.wrap(digest.digest()));
     long bytes = parts.stream().mapToLong(Bytes::size).sum();
     assertThat(bytes % PAD_BYTES).isEqualTo(DIGEST_BYTES);
+  }
+
+  @Test
+  void appliedIndexIsNeverAheadOfTheRaftIndex() {
+    try (ServerProcess server = ServerProcess.start(Servers.underTest(), folder, List.of());
+        Client client = only(server, WITHIN);
+        OpenLoopWriter writer = OpenLoopWriter.start(server, WRITES_PER_SECOND)) {
+      for (int i = 0; i < STATUS_CALLS; i++) {
+        Status status = Stages.get(client.maintenance().status());
+        assertThat(status.raft().appliedIndex()).isLessThanOrEqualTo(status.raft().index());
+      }
+      assertThat(writer.take().sorted()).isNotEmpty();
+    }
   }
 
   @ParameterizedTest(name = "{0}")

@@ -96,6 +96,7 @@ public final class MaintenanceService {
 
   private FramedMessage status() {
     RaftStatus raft = node.state().status();
+    long applied = node.state().summary().appliedIndex();
     long inUse = node.state().summary().countedBytes();
     StatusResponse.Builder response =
         StatusResponse.newBuilder()
@@ -103,8 +104,9 @@ public final class MaintenanceService {
             .setVersion(version)
             .setStorageVersion(storageVersion())
             .setLeader(raft.leader())
-            .setRaftIndex(raft.commit())
-            .setRaftAppliedIndex(node.state().summary().appliedIndex())
+            // An entry may be applied before Raft has published that it is committed.
+            .setRaftIndex(Math.max(raft.commit(), applied))
+            .setRaftAppliedIndex(applied)
             .setRaftTerm(raft.term())
             .setDbSize(Math.max(node.maintenance().fileBytes(), inUse))
             .setDbSizeInUse(inUse)
