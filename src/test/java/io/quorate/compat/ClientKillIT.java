@@ -236,15 +236,32 @@ class ClientKillIT {
     assertThat(failed)
         .as("writes that failed but happened")
         .doesNotContainAnyElementsOf(history.writtenValues());
-    Map<Bytes, KeyValue> state = new TreeMap<>();
-    all.kvs().forEach(kv -> state.put(kv.key(), kv));
-    assertThat(mirror.state).as("listed, then watched").isEqualTo(state);
+    checkMirror(client, mirror);
+    Map<Bytes, KeyValue> state = byKey(all);
     leases.forEach(
         (key, lease) -> {
           boolean isThere = state.containsKey(Bytes.utf8(key));
           boolean wasWritten = history.writtenValues().contains(key);
           assertThat(isThere || !wasWritten || !lease.isHeld()).as(key).isTrue();
         });
+  }
+
+  /** Compares at the revision of the mirror, since lost leases may still expire. */
+  private static void checkMirror(Client client, Mirror mirror) {
+    Map<Bytes, KeyValue> mirrored;
+    long revision;
+    synchronized (mirror) {
+      mirrored = new TreeMap<>(mirror.state);
+      revision = mirror.revision;
+    }
+    RangeResult stored = Stages.get(client.range(Range.of(Interval.all()).at(revision)));
+    assertThat(mirrored).as("listed, then watched").isEqualTo(byKey(stored));
+  }
+
+  private static Map<Bytes, KeyValue> byKey(RangeResult range) {
+    Map<Bytes, KeyValue> keys = new TreeMap<>();
+    range.kvs().forEach(kv -> keys.put(kv.key(), kv));
+    return keys;
   }
 
   private long watchedTo() {
@@ -317,7 +334,7 @@ class ClientKillIT {
     private volatile long revision;
 
     @Override
-    void receive(WatchSignal signal) {
+    synchronized void receive(WatchSignal signal) {
       if (signal instanceof WatchSignal.Listing listing) {
         if (listing.isFirst()) {
           state.clear();

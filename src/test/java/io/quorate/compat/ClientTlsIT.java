@@ -82,7 +82,7 @@ class ClientTlsIT {
   }
 
   private static void assertServed(ClientBuilder builder) throws Exception {
-    try (Client client = builder.open()) {
+    try (Client client = builder.callTimeout(WITHIN).open()) {
       get(client.put("k", "v"));
       assertThat(get(client.get("k"))).isPresent();
     }
@@ -137,7 +137,7 @@ class ClientTlsIT {
   @Test
   void newConnectionsGetARenewedCertificate() throws Exception {
     ServerProcess renewing = start();
-    try (Client before = client(renewing).open()) {
+    try (Client before = client(renewing).callTimeout(WITHIN).open()) {
       get(before.put("k", "v"));
       TestAuthority next = new TestAuthority("next");
       TlsContext.KeyFiles renewed = next.issue(folder.resolve("renewed"), "server", HOST);

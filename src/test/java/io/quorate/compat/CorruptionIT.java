@@ -122,6 +122,7 @@ class CorruptionIT {
   void memberWithAFlippedBitInItsLogIsReplaced() throws Exception {
     ServerProcess damaged = servers.get(MEMBERS - 1);
     long id = GrpcCalls.memberId(damaged);
+    awaitAll(damaged);
     damaged.kill();
     assertThat(flip(files(damaged, "journal", ".log"), value(7))).isPositive();
     damaged.start();

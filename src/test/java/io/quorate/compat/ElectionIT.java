@@ -49,6 +49,7 @@ class ElectionIT extends SingleServerFixture {
     RecordingSubscriber<Leader> subscriber = new RecordingSubscriber<>();
     election.observe().subscribe(subscriber);
     Leadership first = Stages.get(election.campaign("a"));
+    awaitLeaders(subscriber, "a");
     CompletionStage<Leadership> waiting = election.campaign("b");
     awaitKeys(client, "lead", 2);
     long proclaimed = Stages.get(first.proclaim("a again"));
@@ -113,12 +114,14 @@ class ElectionIT extends SingleServerFixture {
     Process listener = etcdctl("listener.txt", "elect", "-l", "shared");
     Process theirs = etcdctl("theirs.txt", "elect", "shared", "theirs");
     awaitLeaders(subscriber, "theirs");
+    awaitLine("listener.txt", "theirs");
     CompletionStage<Leadership> waiting = election.campaign("ours");
     awaitKeys(client, "shared", 2);
     assertThat(waiting.toCompletableFuture()).isNotDone();
     theirs.destroy();
     Leadership leadership = Stages.get(waiting);
     awaitLeaders(subscriber, "theirs", "ours");
+    awaitLine("listener.txt", "ours");
     Process queued = etcdctl("queued.txt", "elect", "shared", "theirs again");
     awaitKeys(client, "shared", 2);
     Stages.get(leadership.proclaim("ours still"));

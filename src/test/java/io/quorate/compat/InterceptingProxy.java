@@ -1,9 +1,11 @@
 package io.quorate.compat;
 
+import io.quorate.base.WaitLimit;
 import io.quorate.relay.TcpProxy;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +42,9 @@ final class InterceptingProxy extends TcpProxy {
 
   /** Waits until that request has been forwarded. */
   void awaitForwarded() throws InterruptedException {
-    forwarded.await();
+    if (!forwarded.await(WaitLimit.SECONDS, TimeUnit.SECONDS)) {
+      throw new AssertionError("the request was not sent");
+    }
   }
 
   @Override

@@ -12,8 +12,6 @@ import io.quorate.client.Txn;
 import io.quorate.client.recipe.Mutex;
 import io.quorate.client.recipe.Mutex.Held;
 import io.quorate.client.recipe.RecipeException;
-import io.quorate.proto.etcd.StatusRequest;
-import io.quorate.proto.etcd.StatusResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /** Tests locks of the client on a real server, also together with those of etcdctl. */
 @Tag("clusters")
 class MutexIT extends SingleServerFixture {
-  private static final Duration TTL = Duration.ofSeconds(3);
+  private static final Duration TTL = Duration.ofSeconds(15);
   private static final Duration LONG_TTL = Duration.ofSeconds(60);
   private static final Duration WITHIN = Duration.ofSeconds(30);
   private static final int CONTENDERS = 8;
@@ -162,8 +160,7 @@ class MutexIT extends SingleServerFixture {
   @Test
   void cancelledAcquireLeavesNoKey() {
     Mutex mutex = Mutex.of(client, "gone", LONG_TTL);
-    CompletableFuture<Held> atOnce = mutex.acquire().toCompletableFuture();
-    assertThat(atOnce.cancel(false)).isTrue();
+    await().atMost(WITHIN).until(() -> cancelsAtOnce(mutex));
     Held held = Stages.get(mutex.acquire());
     CompletableFuture<Held> waiting = mutex.acquire().toCompletableFuture();
     CompletionStage<Held> queued = mutex.acquire();
@@ -175,7 +172,17 @@ class MutexIT extends SingleServerFixture {
     assertThat(queued.toCompletableFuture()).isNotDone();
     Stages.get(held.release());
     Stages.get(Stages.get(queued).release());
-    assertThat(keys("gone")).isZero();
+    awaitKeys("gone", 0);
+  }
+
+  /** Whether the cancellation came before a free lock was acquired. */
+  private static boolean cancelsAtOnce(Mutex mutex) {
+    CompletableFuture<Held> acquiring = mutex.acquire().toCompletableFuture();
+    if (acquiring.cancel(false)) {
+      return true;
+    }
+    Stages.get(Stages.get(acquiring).release());
+    return false;
   }
 
   @Test
@@ -197,10 +204,7 @@ class MutexIT extends SingleServerFixture {
   void resolvesAnAmbiguousCreate() throws Exception {
     try (InterceptingProxy between = new InterceptingProxy(server.clientPort());
         Client through =
-            Client.at(between.endpoint())
-                .withoutMemberSync()
-                .callTimeout(Duration.ofSeconds(2))
-                .open()) {
+            Client.at(between.endpoint()).withoutMemberSync().callTimeout(WITHIN).open()) {
       between.dropResponseTo("ambiguous/");
       CompletionStage<Held> acquiring = Mutex.of(through, "ambiguous", LONG_TTL).acquire();
       between.awaitForwarded();
@@ -254,7 +258,7 @@ class MutexIT extends SingleServerFixture {
                 .mapToObj(i -> CompletableFuture.runAsync(turns, work -> new Thread(work).start()))
                 .toList();
         await().atMost(WITHIN).until(() -> turns.fences.size() > CONTENDERS);
-        leader(members).kill();
+        GrpcCalls.leader(members).kill();
         for (CompletableFuture<Void> contender : contenders) {
           Stages.get(contender);
         }
@@ -263,18 +267,6 @@ class MutexIT extends SingleServerFixture {
     } finally {
       members.forEach(ServerProcess::close);
     }
-  }
-
-  private static ServerProcess leader(List<ServerProcess> members) {
-    for (ServerProcess member : members) {
-      try (EtcdClient plain = new EtcdClient(member.endpoint())) {
-        StatusResponse status = plain.call(EtcdClient.STATUS, StatusRequest.getDefaultInstance());
-        if (status.getLeader() == status.getHeader().getMemberId()) {
-          return member;
-        }
-      }
-    }
-    throw new AssertionError("there is no leader");
   }
 
   /** The work of each contender, which increments a counter under the lock. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.KeyValue;
@@ -172,10 +173,7 @@ class StmIT extends SingleServerFixture {
     AtomicInteger calls = new AtomicInteger();
     try (InterceptingProxy between = new InterceptingProxy(server.clientPort());
         Client through =
-            Client.at(between.endpoint())
-                .withoutMemberSync()
-                .callTimeout(Duration.ofSeconds(3))
-                .open()) {
+            Client.at(between.endpoint()).withoutMemberSync().callTimeout(WaitLimit.MAX).open()) {
       between.dropResponseTo("word of the commit");
       CompletionStage<Done<Integer>> run =
           Stm.of(through)

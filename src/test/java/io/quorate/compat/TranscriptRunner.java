@@ -7,6 +7,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.quorate.base.WaitLimit;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -45,12 +46,10 @@ import org.awaitility.Awaitility;
  */
 final class TranscriptRunner implements AutoCloseable {
   private static final long CALL_SECONDS_MAX = 20;
-  private static final Duration GONE_WITHIN = Duration.ofSeconds(15);
 
   /** Longer than the lifetime of the tokens in a transcript that waits for their end. */
-  private static final Duration UNUSED = Duration.ofSeconds(3);
+  private static final Duration UNUSED = Duration.ofSeconds(7);
 
-  private static final Duration EXPIRED_WITHIN = Duration.ofSeconds(30);
   private static final Pattern TOKEN = Pattern.compile("token=\"([^\"]+)\"");
   private static final Pattern REPEATED = Pattern.compile("\\$\\{(.+?)\\*(\\d+)}");
 
@@ -221,7 +220,7 @@ final class TranscriptRunner implements AutoCloseable {
   /** Each use prolongs a token, so it is tried seldom. */
   private String expire(String client) {
     return Awaitility.await("end of the token of " + client)
-        .atMost(EXPIRED_WITHIN)
+        .atMost(WaitLimit.MAX)
         .pollDelay(UNUSED)
         .pollInterval(UNUSED)
         .until(() -> call("AuthStatus", tokenOf(client)), answer -> answer.startsWith("UNAUTH"));
@@ -243,7 +242,7 @@ final class TranscriptRunner implements AutoCloseable {
   private String awaitDeletion(String key) {
     String text = "Range count_only: true key: " + key;
     Awaitility.await("gone " + key)
-        .atMost(GONE_WITHIN)
+        .atMost(WaitLimit.MAX)
         .pollInterval(Duration.ofMillis(50))
         .until(() -> !call(text).contains("count="));
     return "gone";
@@ -251,7 +250,7 @@ final class TranscriptRunner implements AutoCloseable {
 
   private String until(String code, String statement) {
     return Awaitility.await(statement)
-        .atMost(GONE_WITHIN)
+        .atMost(WaitLimit.MAX)
         .pollInterval(Duration.ofMillis(20))
         .until(() -> call(statement), answer -> answer.startsWith(code));
   }

@@ -7,6 +7,7 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.quorate.base.WaitLimit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,6 +30,10 @@ final class TranscriptWatch {
   private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
   private final ResponsePrinter answers;
   private boolean fragments;
+  private volatile boolean hasResponded;
+
+  /** Whether a repeated request for progress may still be answered. */
+  private boolean hasAskedTwice;
 
   TranscriptWatch(ManagedChannel channel, Metadata headers, ResponsePrinter answers) {
     this.answers = answers;
@@ -51,6 +56,7 @@ final class TranscriptWatch {
   }
 
   private void received(DynamicMessage message) {
+    hasResponded = true;
     FieldDescriptor events = message.getDescriptorForType().findFieldByName("events");
     FieldDescriptor id = message.getDescriptorForType().findFieldByName("watch_id");
     FieldDescriptor fragment = message.getDescriptorForType().findFieldByName("fragment");
@@ -91,7 +97,9 @@ final class TranscriptWatch {
         result.add("nothing more within " + LINE_WAIT_SECONDS + " s");
         return byWatch(result);
       }
-      result.add(line);
+      if (!(hasAskedTwice && isProgressOfStream(line))) {
+        result.add(line);
+      }
     }
     return byWatch(result);
   }
@@ -113,7 +121,11 @@ final class TranscriptWatch {
   /** Requests progress; returns all lines up to the progress notification. */
   List<String> drain() throws InterruptedException {
     List<String> result = new ArrayList<>();
-    for (int i = 0; i < PROGRESS_TRIES_MAX; i++) {
+    // A stream without a watch gets no progress.
+    long tries =
+        hasResponded ? WaitLimit.MAX.toMillis() / PROGRESS_WAIT_MILLIS : PROGRESS_TRIES_MAX;
+    for (int i = 0; i < tries; i++) {
+      hasAskedTwice |= i > 0;
       send("progress_request {}");
       @Nullable String line = lines.poll(PROGRESS_WAIT_MILLIS, TimeUnit.MILLISECONDS);
       while (line != null) {

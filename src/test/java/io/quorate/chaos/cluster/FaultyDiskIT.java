@@ -111,12 +111,11 @@ class FaultyDiskIT {
   @Test
   void frozenDiskThawsByItselfInTime() throws Exception {
     Duration most = Duration.ofMillis(500);
-    disk.freeze(most);
     long begin = System.nanoTime();
+    disk.freeze(most);
     CompletableFuture<Path> sync = CompletableFuture.supplyAsync(this::writeSynced);
     sync.get(SYNC_SECONDS_MAX, TimeUnit.SECONDS);
-    // The disk froze shortly before the clock was read.
-    assertThat(System.nanoTime() - begin).isGreaterThan(most.toNanos() / 4);
+    assertThat(System.nanoTime() - begin).isGreaterThanOrEqualTo(most.toNanos());
     assertThat(disk.thaw()).isEqualTo(1);
   }
 
@@ -124,12 +123,9 @@ class FaultyDiskIT {
   void slowDiskStallsAgainAndAgain() throws Exception {
     disk.slow(Duration.ofMillis(50), Duration.ofMillis(10), 3);
     long deadline = System.nanoTime() + LONG.toNanos();
-    int synced = 0;
-    while (disk.isStalling() && System.nanoTime() < deadline) {
+    do {
       write("slow", true);
-      synced++;
-    }
-    assertThat(synced).isPositive();
+    } while (disk.isStalling() && System.nanoTime() < deadline);
     assertThat(disk.thaw()).isEqualTo(3);
   }
 
