@@ -1,7 +1,5 @@
 package io.quorate.compat;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.ClientCall;
@@ -29,7 +27,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -39,7 +36,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /**
@@ -458,33 +454,13 @@ public final class LargeStoreBenchmark {
   }
 
   private void backup() throws Exception {
-    if (!command.contains("serve")) {
-      Servers.printSkipped("backup of " + label, "its backup is the snapshot");
+    if (command.indexOf("serve") != 1) {
+      Servers.printSkipped("backup of " + label, "its program is not bin/quorate");
       return;
     }
-    Path target = Files.createTempDirectory(folder, "backup");
-    try {
-      beside("backup", () -> backUpTo(target));
-    } finally {
-      try (Stream<Path> parts = Files.list(target)) {
-        for (Path part : parts.toList()) {
-          Files.delete(part);
-        }
-      }
-      Files.delete(target);
+    try (TemporaryBackup backup = new TemporaryBackup(folder)) {
+      beside("backup", () -> backup.make(command.get(0), server));
     }
-  }
-
-  private String backUpTo(Path target) throws IOException, InterruptedException {
-    List<String> line = new ArrayList<>(command.subList(0, command.indexOf("serve")));
-    line.addAll(List.of("utl", "backup", "--endpoints=" + server.clientUrl()));
-    line.addAll(List.of("--target=" + target, "--work-dir=" + folder));
-    Process tool = new ProcessBuilder(line).redirectErrorStream(true).start();
-    String output = new String(tool.getInputStream().readAllBytes(), UTF_8).strip();
-    if (tool.waitFor() != 0) {
-      throw new IOException(output);
-    }
-    return output;
   }
 
   private String defragment() {
