@@ -5,12 +5,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sparse index of one group's log: maps the indexes of entries to the records that hold them.
  *
- * <p>A point {@code p} says that the entry {@code p.index} is the first in the record at {@code
- * p.offset}. A record that discards a suffix removes the points at and above its first index and
+ * <p>A point {@code p} says that the entry {@code p.index} is the first in the message at {@code
+ * p.place}. A record that discards a suffix removes the points at and above its first index and
  * always becomes a point, and so does the first record of a segment. Hence each index between two
  * neighbouring points was written exactly once after the first of them, and lies in its segment.
  *
@@ -18,13 +19,16 @@ import java.util.TreeMap;
  */
 final class EntryIndex {
   /**
-   * A record that starts with the entry {@code index}.
+   * Where a message is.
    *
-   * @param index the first index of the record
    * @param segment the number of its segment
-   * @param offset the offset of the record in bytes
+   * @param offset the offset of its record in bytes
+   * @param sequenceNr its sequence number
    */
-  record Point(long index, long segment, long offset) {}
+  record Place(long segment, long offset, long sequenceNr) {}
+
+  /** The message at {@code place} starts with the entry {@code index}. */
+  record Point(long index, Place place) {}
 
   /**
    * A range of entries: read the records of one segment from {@code point} on, and use only entries
@@ -68,8 +72,8 @@ final class EntryIndex {
     this.prevTerm = prevTerm;
   }
 
-  /** Entries from {@code firstIndex} to {@code lastIndex} became durable in one record. */
-  void appended(long firstIndex, long lastIndex, long segment, long offset) {
+  /** Entries from {@code firstIndex} to {@code lastIndex} became durable in one message. */
+  void appended(long firstIndex, long lastIndex, Place place) {
     if (firstIndex > this.lastIndex + 1) {
       // Only a journal that begins with a snapshot has such a gap; nothing below it is readable.
       points.clear();
@@ -81,9 +85,9 @@ final class EntryIndex {
     Map.Entry<Long, Point> last = points.lastEntry();
     if (discards
         || last == null
-        || last.getValue().segment() != segment
-        || offset - last.getValue().offset() >= stepBytes) {
-      points.put(firstIndex, new Point(firstIndex, segment, offset));
+        || last.getValue().place().segment() != place.segment()
+        || place.offset() - last.getValue().place().offset() >= stepBytes) {
+      points.put(firstIndex, new Point(firstIndex, place));
     }
     this.lastIndex = lastIndex;
   }
@@ -93,11 +97,17 @@ final class EntryIndex {
    * of {@code prevTerm}.
    */
   void dropSegmentsBelow(long segment, long prevIndex, long prevTerm) {
-    boolean dropped = points.values().removeIf(point -> point.segment() < segment);
+    boolean dropped = points.values().removeIf(point -> point.place().segment() < segment);
     if (dropped) {
       this.prevIndex = prevIndex;
       this.prevTerm = prevTerm;
     }
+  }
+
+  /** The last point at or below {@code index}; null if there is none. */
+  @Nullable Point floor(long index) {
+    Map.Entry<Long, Point> at = points.floorEntry(index);
+    return at == null ? null : at.getValue();
   }
 
   /**

@@ -32,7 +32,7 @@ import scala.util.Try;
  * call form one record with one fsync, so they become durable together. {@link LogEventCodec}
  * encodes log events, Pekko Serialization everything else. The metadata of messages is not stored.
  *
- * <p>The replay of a Raft group whose older part was deleted begins with a {@link
+ * <p>The replay of a Raft group whose older part was deleted or is applied begins with a {@link
  * LogEvent.LogReset} that summarizes that part and has its last sequence number.
  *
  * <p>If the files cannot be opened or are damaged, every operation fails with the reason.
@@ -108,8 +108,11 @@ public final class FileJournal extends AsyncWriteJournal {
       Consumer<PersistentRepr> replayCallback) {
     return Futures.future(
         () -> {
-          Replay replay = new Replay(persistenceId, replayCallback);
-          new JournalScan(log(), persistenceId, fromSequenceNr, toSequenceNr, max, replay).run();
+          JournalRegistry.Recovering actor = journals.recovering(persistenceId);
+          Replay replay =
+              new Replay(persistenceId, replayCallback, actor == null ? null : actor.throttle());
+          new JournalScan(log(), persistenceId, fromSequenceNr, toSequenceNr, max, replay)
+              .run(actor == null ? 0 : actor.appliedIndex());
           return done();
         },
         replayDispatcher);
@@ -222,14 +225,17 @@ public final class FileJournal extends AsyncWriteJournal {
     private final Consumer<PersistentRepr> replayCallback;
     private final @Nullable ReplayThrottle throttle;
 
-    Replay(String persistenceId, Consumer<PersistentRepr> replayCallback) {
+    Replay(
+        String persistenceId,
+        Consumer<PersistentRepr> replayCallback,
+        @Nullable ReplayThrottle throttle) {
       this.persistenceId = persistenceId;
       this.replayCallback = replayCallback;
-      this.throttle = journals.throttle(persistenceId);
+      this.throttle = throttle;
     }
 
     @Override
-    public void deletedPrefix(GroupState state, long sequenceNr) {
+    public void prefix(GroupState state, long sequenceNr) {
       LogEvent.LogReset event = state.toReset();
       acquire(LogEventCodec.sizeOf(event));
       deliver(event, sequenceNr, NO_MANIFEST, "", 0);

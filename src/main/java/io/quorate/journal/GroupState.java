@@ -56,6 +56,17 @@ record GroupState(
         members);
   }
 
+  /** Whether {@code appended} only adds entries of the last term, or none. */
+  boolean keepsItsTerm(LogEventCodec.AppendHeader appended) {
+    return appended.count() == 0
+        || (appended.firstIndex() == lastIndex + 1 && appended.lastTerm() == lastTerm);
+  }
+
+  /** This state with a log whose last entry is {@code index} of {@code term}. */
+  GroupState endingAt(long index, long term) {
+    return new GroupState(group, hardState, index, term, membersIndex, members);
+  }
+
   /** The event that brings an empty log to this state, without its entries. */
   LogEvent.LogReset toReset() {
     return new LogEvent.LogReset(group, hardState, lastIndex, lastTerm, membersIndex, members);

@@ -19,8 +19,16 @@ public final class JournalRegistry implements Extension {
 
   private final ExtendedActorSystem system;
   private final ConcurrentMap<Path, SegmentedLog> logs = new ConcurrentHashMap<>();
-  private final ConcurrentMap<String, ReplayThrottle> throttles = new ConcurrentHashMap<>();
+  private final ConcurrentMap<String, Recovering> recovering = new ConcurrentHashMap<>();
   private volatile SegmentedLog.WriteObserver writeObserver = (bytes, writeNanos, syncNanos) -> {};
+
+  /**
+   * What a replay needs to know of the actor that recovers a Raft log.
+   *
+   * @param appliedIndex the replay may skip entries up to it, see {@link LogRecovery#LogRecovery}
+   * @param throttle limits the events that wait in its mailbox
+   */
+  public record Recovering(long appliedIndex, ReplayThrottle throttle) {}
 
   private static final class Id extends AbstractExtensionId<JournalRegistry> {
     @Override
@@ -60,19 +68,19 @@ public final class JournalRegistry implements Extension {
     writeObserver = observer;
   }
 
-  /** Throttles the next replay of {@code persistenceId}. */
-  public void setThrottle(String persistenceId, ReplayThrottle throttle) {
-    throttles.put(persistenceId, throttle);
+  /** The next replay of {@code persistenceId} is for {@code actor}. */
+  public void beginRecovery(String persistenceId, Recovering actor) {
+    recovering.put(persistenceId, actor);
   }
 
-  /** Disables and removes {@code throttle}. */
-  public void removeThrottle(String persistenceId, ReplayThrottle throttle) {
-    throttles.remove(persistenceId, throttle);
-    throttle.disable();
+  /** Removes {@code actor}, and disables its throttle. */
+  public void endRecovery(String persistenceId, Recovering actor) {
+    recovering.remove(persistenceId, actor);
+    actor.throttle().disable();
   }
 
-  @Nullable ReplayThrottle throttle(String persistenceId) {
-    return throttles.get(persistenceId);
+  @Nullable Recovering recovering(String persistenceId) {
+    return recovering.get(persistenceId);
   }
 
   SegmentedLog open(JournalSettings settings, JournalDisk disk) throws IOException {

@@ -9,8 +9,10 @@ import org.jspecify.annotations.Nullable;
 final class JournalScan {
   /** Receives the messages. */
   interface Visitor {
-    /** All messages up to {@code sequenceNr} are deleted; {@code state} is their result. */
-    void deletedPrefix(GroupState state, long sequenceNr);
+    /**
+     * All messages up to {@code sequenceNr} are deleted or skipped; {@code state} replaces them.
+     */
+    void prefix(GroupState state, long sequenceNr);
 
     /** The next message; its payload is valid during the call. */
     void message(WriteRecord.Message message);
@@ -18,10 +20,10 @@ final class JournalScan {
 
   private final SegmentedLog log;
   private final String persistenceId;
-  private final long from;
   private final long to;
   private final long deletedTo;
   private final Visitor visitor;
+  private long from;
   private long left;
   private boolean wantsDeletedPrefix;
   private @Nullable GroupState state;
@@ -42,7 +44,37 @@ final class JournalScan {
     this.deletedTo = log.state().deletedTo(persistenceId);
   }
 
-  void run() throws IOException {
+  /**
+   * Reads the messages. A replay of a whole Raft log skips those that hold only entries up to
+   * {@code appliedIndex}, as far as the sparse index allows; 0 skips none.
+   */
+  void run(long appliedIndex) throws IOException {
+    JournalState.ReplayStart start =
+        readsAll() ? log.state().replayStart(persistenceId, appliedIndex) : null;
+    if (start == null) {
+      readFromSegmentStart();
+    } else {
+      readFrom(start);
+    }
+  }
+
+  private boolean readsAll() {
+    long highest = log.state().highestSequenceNr(persistenceId);
+    return from <= 1 && to >= highest && left >= highest;
+  }
+
+  private void readFrom(JournalState.ReplayStart start) throws IOException {
+    EntryIndex.Place place = start.point().place();
+    from = place.sequenceNr();
+    visitor.prefix(start.skipped(), from - 1);
+    for (Segment segment : log.state().segments()) {
+      if (segment.number() >= place.segment()) {
+        scan(segment, segment.number() == place.segment() ? place.offset() : 0);
+      }
+    }
+  }
+
+  private void readFromSegmentStart() throws IOException {
     List<Segment> segments = log.state().segments();
     int first = firstSegment(segments);
     wantsDeletedPrefix = from <= deletedTo;
@@ -53,7 +85,7 @@ final class JournalScan {
       if (segments.get(i).stateOf(persistenceId).highestSequenceNr() >= to) {
         break;
       }
-      scan(segments.get(i));
+      scan(segments.get(i), 0);
     }
     visitDeletedPrefix();
   }
@@ -68,8 +100,8 @@ final class JournalScan {
     return 0;
   }
 
-  private void scan(Segment segment) throws IOException {
-    try (RecordReader reader = log.read(segment, 0)) {
+  private void scan(Segment segment, long offset) throws IOException {
+    try (RecordReader reader = log.read(segment, offset)) {
       while (left > 0 && reader.next()) {
         if (reader.type() == RecordBuffer.Type.WRITES) {
           for (WriteRecord.Message message : WriteRecord.read(reader.body())) {
@@ -102,7 +134,7 @@ final class JournalScan {
 
   private void visitDeletedPrefix() {
     if (state != null) {
-      visitor.deletedPrefix(state, deletedTo);
+      visitor.prefix(state, deletedTo);
       state = null;
     }
   }

@@ -1,5 +1,7 @@
 package io.quorate.journal;
 
+import io.quorate.journal.EntryIndex.Place;
+import io.quorate.raft.LogOutline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -8,18 +10,24 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The in-memory state of a journal: its segments, and the sequence numbers and entry index of each
- * persistence id. It covers only durable records. Thread-safe; no method does I/O.
+ * The in-memory state of a journal: its segments, and the sequence numbers, entry index and terms
+ * of each persistence id. It covers only durable records. Thread-safe; no method does I/O.
  */
 final class JournalState {
   private static final class PersistenceIdState {
     private final EntryIndex index;
+    private final TermIndex terms = new TermIndex();
     private long highestSequenceNr;
     private long deletedTo;
     private @Nullable GroupState group;
 
     PersistenceIdState(int indexStepBytes) {
       index = new EntryIndex(indexStepBytes);
+    }
+
+    void reset(long prevIndex, long prevTerm) {
+      index.reset(prevIndex, prevTerm);
+      terms.reset(prevIndex, prevTerm);
     }
   }
 
@@ -30,6 +38,15 @@ final class JournalState {
    * @param range from where, and up to which index
    */
   record Read(Segment segment, EntryIndex.EntryRange range) {}
+
+  /**
+   * Where a replay begins that skips applied entries.
+   *
+   * @param point the first message to replay
+   * @param skipped what takes the place of the earlier ones; it has the latest hard state and
+   *     membership, which the replay reaches in any case
+   */
+  record ReplayStart(EntryIndex.Point point, GroupState skipped) {}
 
   private final int indexStepBytes;
   private final TreeMap<String, PersistenceIdState> states = new TreeMap<>();
@@ -48,7 +65,7 @@ final class JournalState {
         state.deletedTo = row.deletedTo();
         state.group = row.group();
         if (row.group() != null) {
-          state.index.reset(row.group().lastIndex(), row.group().lastTerm());
+          state.reset(row.group().lastIndex(), row.group().lastTerm());
         }
       }
     }
@@ -69,8 +86,9 @@ final class JournalState {
   /** A write became durable in the record at {@code offset}. */
   synchronized void written(Segment segment, long offset, WriteRecord.AppendedWrite write) {
     PersistenceIdState state = sequence(segment, write.persistenceId(), write.lastSequenceNr());
+    long sequenceNr = write.lastSequenceNr() - write.events().size();
     for (LogEvent event : write.events()) {
-      apply(state, segment, offset, event);
+      apply(state, new Place(segment.number(), offset, ++sequenceNr), event);
     }
   }
 
@@ -81,11 +99,11 @@ final class JournalState {
       return;
     }
     LogEventCodec.AppendHeader appended = LogEventCodec.peekAppended(message.payload());
-    if (appended == null) {
-      apply(state, segment, offset, LogEventCodec.decode(message.payload().duplicate()));
+    Place place = new Place(segment.number(), offset, message.sequenceNr());
+    if (appended != null && groupOf(state, appended.group()).keepsItsTerm(appended)) {
+      append(state, place, appended);
     } else {
-      state.group = groupOf(state, appended.group()).after(appended);
-      indexEntries(state, segment, offset, appended);
+      apply(state, place, LogEventCodec.decode(message.payload().duplicate()));
     }
   }
 
@@ -131,9 +149,9 @@ final class JournalState {
       for (SegmentHeader.PersistenceIdRow row : first.header().persistenceIds()) {
         GroupState group = row.group();
         if (group != null) {
-          stateOf(row.persistenceId())
-              .index
-              .dropSegmentsBelow(first.number(), group.lastIndex(), group.lastTerm());
+          PersistenceIdState state = stateOf(row.persistenceId());
+          state.index.dropSegmentsBelow(first.number(), group.lastIndex(), group.lastTerm());
+          state.terms.dropBelow(state.index.firstIndex() - 1);
         }
       }
     }
@@ -186,10 +204,42 @@ final class JournalState {
     if (state != null && !segments.isEmpty()) {
       long first = segments.get(0).number();
       for (EntryIndex.EntryRange range : state.index.plan(from, to)) {
-        plan.add(new Read(segments.get((int) (range.point().segment() - first)), range));
+        plan.add(new Read(segments.get((int) (range.point().place().segment() - first)), range));
       }
     }
     return plan;
+  }
+
+  /**
+   * The latest place where a replay can begin without missing an entry above {@code appliedIndex};
+   * null if it must begin with the first message.
+   */
+  synchronized @Nullable ReplayStart replayStart(String persistenceId, long appliedIndex) {
+    PersistenceIdState state = states.get(persistenceId);
+    boolean hasStore = appliedIndex > 0 && appliedIndex != LogRecovery.AS_COMMITTED;
+    if (state == null || state.group == null || !hasStore) {
+      return null;
+    }
+    EntryIndex.Point point = state.index.floor(appliedIndex + 1);
+    if (point == null
+        || point.index() <= state.terms.firstIndex()
+        || point.place().sequenceNr() - 1 <= state.deletedTo) {
+      return null;
+    }
+    long last = point.index() - 1;
+    return new ReplayStart(point, state.group.endingAt(last, state.terms.at(last)));
+  }
+
+  /** {@code outline} with all entries before it that can be read. */
+  synchronized LogOutline withOlderEntries(String persistenceId, LogOutline outline) {
+    PersistenceIdState state = states.get(persistenceId);
+    if (state == null) {
+      return outline;
+    }
+    long prevIndex = Math.max(state.index.firstIndex() - 1, state.terms.firstIndex());
+    return prevIndex < outline.prevIndex()
+        ? state.terms.outline(prevIndex, outline.last(), outline.confChanges())
+        : outline;
   }
 
   private boolean isUnneeded(Segment segment) {
@@ -208,19 +258,26 @@ final class JournalState {
     return state;
   }
 
-  private void apply(PersistenceIdState state, Segment segment, long offset, LogEvent event) {
-    state.group = groupOf(state, event.group()).after(event);
+  private static void apply(PersistenceIdState state, Place place, LogEvent event) {
     if (event instanceof LogEvent.EntriesAppended appended) {
-      indexEntries(state, segment, offset, LogEventCodec.AppendHeader.of(appended));
-    } else if (event instanceof LogEvent.LogReset reset) {
-      state.index.reset(reset.prevIndex(), reset.prevTerm());
+      LogEventCodec.AppendHeader header = LogEventCodec.AppendHeader.of(appended);
+      if (!groupOf(state, event.group()).keepsItsTerm(header)) {
+        state.terms.appended(appended.entries(), state.index.lastIndex());
+      }
+      append(state, place, header);
+      return;
+    }
+    state.group = groupOf(state, event.group()).after(event);
+    if (event instanceof LogEvent.LogReset reset) {
+      state.reset(reset.prevIndex(), reset.prevTerm());
     }
   }
 
-  private static void indexEntries(
-      PersistenceIdState state, Segment segment, long offset, LogEventCodec.AppendHeader appended) {
+  private static void append(
+      PersistenceIdState state, Place place, LogEventCodec.AppendHeader appended) {
+    state.group = groupOf(state, appended.group()).after(appended);
     if (appended.count() > 0) {
-      state.index.appended(appended.firstIndex(), appended.lastIndex(), segment.number(), offset);
+      state.index.appended(appended.firstIndex(), appended.lastIndex(), place);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.journal;
 
 import io.quorate.raft.LogEntry;
+import io.quorate.raft.LogOutline;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
@@ -81,10 +82,15 @@ public final class LogReader {
     return collector.entries;
   }
 
+  /** {@code outline} with all entries before it that can be read. Does no I/O. */
+  LogOutline withOlderEntries(LogOutline outline) {
+    return log.state().withOlderEntries(persistenceId, outline);
+  }
+
   /** Reads one range; false once the collector is full. */
   private boolean readRange(JournalState.Read read, Collector collector) throws IOException {
     long end = read.range().endIndex();
-    try (RecordReader reader = log.read(read.segment(), read.range().point().offset())) {
+    try (RecordReader reader = log.read(read.segment(), read.range().point().place().offset())) {
       while (collector.next() < end) {
         if (!reader.next()) {
           throw reader.corrupt("record with entry " + collector.next() + " cannot be read again");

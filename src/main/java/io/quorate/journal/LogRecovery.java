@@ -63,9 +63,27 @@ public final class LogRecovery {
     }
   }
 
-  /** The recovered log. */
+  /** The recovered log, without the applied entries that were skipped or dropped. */
   public LogContent content() {
-    LogOutline before = new LogOutline(prevIndex, prevTerm, runs, outlineLast, confChanges);
+    return contentAfter(outline());
+  }
+
+  /**
+   * The recovered log, with an outline of all applied entries that {@code journal} can read. So a
+   * follower that lags behind the checkpoint needs no snapshot. Without a store it is {@link
+   * #content()}.
+   */
+  public LogContent content(LogReader journal) {
+    return appliedIndex == AS_COMMITTED
+        ? content()
+        : contentAfter(journal.withOlderEntries(outline()));
+  }
+
+  private LogOutline outline() {
+    return new LogOutline(prevIndex, prevTerm, runs, outlineLast, confChanges);
+  }
+
+  private LogContent contentAfter(LogOutline before) {
     return new LogContent(hardState, before, new ArrayList<>(entries), members, membersIndex);
   }
 

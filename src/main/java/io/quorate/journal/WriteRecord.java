@@ -64,7 +64,7 @@ final class WriteRecord {
    *
    * @param persistenceId its persistence id
    * @param lastSequenceNr the last sequence number of the write
-   * @param events its log events if it belongs to a Raft group, else empty
+   * @param events all of its messages if it belongs to a Raft group, else empty
    */
   record AppendedWrite(String persistenceId, long lastSequenceNr, List<LogEvent> events) {}
 

@@ -62,11 +62,24 @@ final class JournalFixture {
 
   /** All events of {@code group}, after the result of the deleted ones. */
   static List<LogEvent> replay(SegmentedLog log, int group) throws IOException {
+    return replay(log, group, 0);
+  }
+
+  /** The log of group 0 as a member recovers it that has applied {@code appliedIndex}. */
+  static LogContent recover(SegmentedLog log, long appliedIndex, long tailBytesMax)
+      throws IOException {
+    LogRecovery recovery = new LogRecovery(appliedIndex, tailBytesMax);
+    replay(log, 0, appliedIndex).forEach(recovery::apply);
+    return recovery.content(new LogReader(log, 0));
+  }
+
+  /** The events of {@code group} that a member needs that has applied {@code appliedIndex}. */
+  static List<LogEvent> replay(SegmentedLog log, int group, long appliedIndex) throws IOException {
     List<LogEvent> events = new ArrayList<>();
     JournalScan.Visitor visitor =
         new JournalScan.Visitor() {
           @Override
-          public void deletedPrefix(GroupState state, long sequenceNr) {
+          public void prefix(GroupState state, long sequenceNr) {
             events.add(state.toReset());
           }
 
@@ -76,7 +89,7 @@ final class JournalFixture {
           }
         };
     String id = LogEvent.persistenceId(group);
-    new JournalScan(log, id, 1, Long.MAX_VALUE, Long.MAX_VALUE, visitor).run();
+    new JournalScan(log, id, 1, Long.MAX_VALUE, Long.MAX_VALUE, visitor).run(appliedIndex);
     return events;
   }
 

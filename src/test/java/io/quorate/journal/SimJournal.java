@@ -91,9 +91,7 @@ public final class SimJournal {
   /** The log that a starting member recovers. */
   public LogContent content(long appliedIndex, long tailBytesMax) {
     try {
-      LogRecovery recovered = new LogRecovery(appliedIndex, tailBytesMax);
-      JournalFixture.replay(opened(), 0).forEach(recovered::apply);
-      return recovered.content();
+      return JournalFixture.recover(opened(), appliedIndex, tailBytesMax);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

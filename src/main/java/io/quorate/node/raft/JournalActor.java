@@ -5,6 +5,7 @@ import io.quorate.journal.JournalRegistry;
 import io.quorate.journal.LogContent;
 import io.quorate.journal.LogEvent;
 import io.quorate.journal.LogEventCodec;
+import io.quorate.journal.LogReader;
 import io.quorate.journal.LogRecovery;
 import io.quorate.journal.ReplayThrottle;
 import io.quorate.journal.SegmentedLog;
@@ -129,7 +130,8 @@ public final class JournalActor extends AbstractPersistentActor {
 
   private final Settings settings;
   private final ActorRef<? super Notice> receiver;
-  private final ReplayThrottle throttle = new ReplayThrottle(REPLAY_KIB_MAX);
+  private final JournalRegistry journals = JournalRegistry.get(getContext().getSystem());
+  private final JournalRegistry.Recovering recovering;
   private final DataDirVersion dataDirVersion;
   private @Nullable LogRecovery recovered;
   private long deletedTo;
@@ -139,7 +141,9 @@ public final class JournalActor extends AbstractPersistentActor {
     this.receiver = receiver;
     this.dataDirVersion = new DataDirVersion(settings.raiseDataDir());
     this.recovered = new LogRecovery(settings.appliedIndex(), settings.tailBytesMax());
-    JournalRegistry.get(getContext().getSystem()).setThrottle(persistenceId(), throttle);
+    this.recovering =
+        new JournalRegistry.Recovering(settings.appliedIndex(), new ReplayThrottle(REPLAY_KIB_MAX));
+    journals.beginRecovery(persistenceId(), recovering);
   }
 
   /** The properties of an actor that reports to {@code receiver}. */
@@ -196,7 +200,7 @@ public final class JournalActor extends AbstractPersistentActor {
 
   @Override
   public void postStop() throws Exception {
-    JournalRegistry.get(getContext().getSystem()).removeThrottle(persistenceId(), throttle);
+    journals.endRecovery(persistenceId(), recovering);
     super.postStop();
   }
 
@@ -222,17 +226,19 @@ public final class JournalActor extends AbstractPersistentActor {
   }
 
   private void replay(LogEvent event) {
-    throttle.release(LogEventCodec.sizeOf(event));
-    recovering().apply(event);
+    recovering.throttle().release(LogEventCodec.sizeOf(event));
+    logSoFar().apply(event);
   }
 
   private void finishRecovery() {
-    receiver.tell(new Recovered(recovering().content()));
+    LogReader reader = journals.reader(journalPluginId(), settings.group());
+    LogRecovery log = logSoFar();
+    receiver.tell(new Recovered(reader == null ? log.content() : log.content(reader)));
     recovered = null;
-    JournalRegistry.get(getContext().getSystem()).removeThrottle(persistenceId(), throttle);
+    journals.endRecovery(persistenceId(), recovering);
   }
 
-  private LogRecovery recovering() {
+  private LogRecovery logSoFar() {
     if (recovered == null) {
       throw new IllegalStateException("the log is already recovered");
     }
@@ -280,7 +286,7 @@ public final class JournalActor extends AbstractPersistentActor {
   }
 
   private void compactTo(CompactTo request) {
-    SegmentedLog log = JournalRegistry.get(getContext().getSystem()).log(journalPluginId());
+    SegmentedLog log = journals.log(journalPluginId());
     if (log == null) {
       LOG.warn("journal {} does not use files, and is not compacted", journalPluginId());
       return;

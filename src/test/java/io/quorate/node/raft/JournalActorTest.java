@@ -225,7 +225,7 @@ class JournalActorTest {
           LogContent recovered = member.recovered();
           assertThat(recovered.prevIndex()).isBetween(200L, 300L);
           assertThat(recovered.before().prevTerm()).isEqualTo(1);
-          assertThat(recovered.entries()).isEqualTo(entries(1, recovered.prevIndex() + 1, 500));
+          assertThat(recovered.entries()).isEqualTo(entries(1, recovered.before().last() + 1, 500));
           member.append(1, 1, 501, 501);
           member.expectPersisted(1);
         });
@@ -246,9 +246,31 @@ class JournalActorTest {
         3200,
         member -> {
           LogContent recovered = member.recovered();
-          assertThat(recovered.prevIndex()).isEqualTo(199_000);
+          assertThat(recovered.prevIndex()).isZero();
           assertThat(recovered.lastIndex()).isEqualTo(200_000);
           assertThat(recovered.entries()).hasSizeBetween(1, 100).endsWith(entry(1, 200_000));
+        });
+  }
+
+  @Test
+  void leavesAppliedEntriesInTheJournal() {
+    run(
+        member -> {
+          member.recovered();
+          for (int term = 1; term <= 3; term++) {
+            member.append(term, term, term * 1000 - 999, term * 1000);
+            member.expectPersisted(term);
+          }
+        });
+    run(
+        2500,
+        NO_BOUND,
+        member -> {
+          LogContent recovered = member.recovered();
+          List<LogOutline.Run> runs =
+              List.of(new LogOutline.Run(1, 1), new LogOutline.Run(1001, 2));
+          assertThat(recovered.before()).isEqualTo(new LogOutline(0, 0, runs, 2000, List.of()));
+          assertThat(recovered.entries()).isEqualTo(entries(3, 2001, 3000));
         });
   }
 
