@@ -32,6 +32,7 @@ final class TornWriteCheck {
   static final int SECTOR_BYTES = 512;
 
   private static final int CHUNK_BYTES = 64 << 10;
+  private static final byte[] ZEROS = new byte[CHUNK_BYTES];
 
   /**
    * The result of the check.
@@ -175,37 +176,37 @@ final class TornWriteCheck {
   }
 
   private long lastNonZero() throws IOException {
-    long end = size;
-    while (end > start) {
+    ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
+    for (long end = size; end > start; end -= chunk.limit()) {
       long from = Math.max(start, end - CHUNK_BYTES);
-      ByteBuffer chunk = readAt(from, (int) (end - from));
-      for (int i = chunk.limit() - 1; i >= 0; i--) {
-        if (chunk.get(i) != 0) {
-          return from + i + 1;
+      if (!isZero(read(chunk.clear().limit((int) (end - from)), from))) {
+        int length = chunk.limit();
+        while (chunk.get(length - 1) == 0) {
+          length--;
         }
+        return from + length;
       }
-      end = from;
     }
     return start;
   }
 
+  /** Compares many bytes at a time, since a start checks up to a whole segment of zeros. */
   private static boolean isZero(ByteBuffer bytes) {
-    for (int i = 0; i < bytes.limit(); i++) {
-      if (bytes.get(i) != 0) {
-        return false;
-      }
-    }
-    return true;
+    return bytes.mismatch(ByteBuffer.wrap(ZEROS, 0, bytes.remaining())) < 0;
   }
 
   /** The bytes at {@code offset}, with zeros for those after the end of the file. */
   private ByteBuffer readAt(long offset, int bytes) throws IOException {
-    ByteBuffer chunk = ByteBuffer.allocate(bytes);
+    return read(ByteBuffer.allocate(bytes), offset);
+  }
+
+  /** Fills {@code chunk} with the bytes at {@code offset}, as far as the file goes. */
+  private ByteBuffer read(ByteBuffer chunk, long offset) throws IOException {
     while (chunk.hasRemaining() && offset + chunk.position() < size) {
       if (file.read(chunk, offset + chunk.position()) < 0) {
         throw new IOException(path + " became shorter than " + size + " bytes");
       }
     }
-    return chunk.clear();
+    return chunk.rewind();
   }
 }
