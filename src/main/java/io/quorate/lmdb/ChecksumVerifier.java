@@ -40,8 +40,10 @@ public final class ChecksumVerifier {
   /** Verifies {@code view} of an open store, in {@code generation}. */
   static long rows(LmdbGeneration generation, LmdbView view) {
     try (Txn<ByteBuffer> txn = generation.env().txnRead()) {
-      return keys(view, new Count("keys", generation.keys(), txn))
-          + revisions(view, new Count("revs", generation.revs(), txn))
+      // The revisions come first, since their scan reads ahead. The keys refer to them in another
+      // order, and would wait for each page that is not in the page cache.
+      return revisions(view, new Count("revs", generation.revs(), txn))
+          + keys(view, new Count("keys", generation.keys(), txn))
           + raw(txn, generation.longKeys(), new Count("long", generation.longKeys(), txn))
           + raw(txn, generation.systemTables(), new Count("small", generation.systemTables(), txn));
     }
