@@ -33,6 +33,11 @@ final class BufferProxies {
     return MEMORY.getDirectBufferAddress(buffer) + buffer.position();
   }
 
+  /** A buffer over memory that is not the JVM's. */
+  static ByteBuffer at(long address, int bytes) {
+    return MEMORY.newDirectByteBuffer(address, bytes);
+  }
+
   /** The fastest proxy that the flags of this JVM allow. */
   static BufferProxy<ByteBuffer> proxy() {
     return isOpen("java.nio") && isOpen("sun.nio.ch")
@@ -98,9 +103,7 @@ final class BufferProxies {
     protected ByteBuffer out(ByteBuffer buffer, Pointer struct) {
       long address = struct.address();
       int size = Math.toIntExact(MEMORY.getLong(address + STRUCT_FIELD_OFFSET_SIZE));
-      return size == 0
-          ? NOTHING
-          : MEMORY.newDirectByteBuffer(MEMORY.getLong(address + STRUCT_FIELD_OFFSET_DATA), size);
+      return size == 0 ? NOTHING : at(MEMORY.getLong(address + STRUCT_FIELD_OFFSET_DATA), size);
     }
   }
 }

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -38,6 +39,12 @@ final class LmdbGeneration {
   /** The most snapshots that may be read at once. */
   static final int SNAPSHOTS_MAX = 16;
 
+  private static final String REVS = "revs";
+
+  /** The key of table {@code revs} in LMDB's table of tables. */
+  private static final ByteBuffer REVS_KEY =
+      ByteBuffer.allocateDirect(REVS.length()).put(REVS.getBytes(StandardCharsets.US_ASCII)).flip();
+
   /** Reader slots of LMDB for compaction, for a defragmentation, and for the search for damage. */
   private static final int SPARE_READERS = 3;
 
@@ -47,6 +54,7 @@ final class LmdbGeneration {
   private final Path dir;
   private final Env<ByteBuffer> env;
   private final int pageBytes;
+  private final Dbi<ByteBuffer> tables;
   private final Dbi<ByteBuffer> keys;
   private final Dbi<ByteBuffer> revs;
   private final Dbi<ByteBuffer> longKeys;
@@ -100,8 +108,9 @@ final class LmdbGeneration {
         confirm(GenerationDirs.dataFile(dir));
       }
       env.readerCheck();
+      this.tables = env.openDbi(txn, (byte[]) null, null, false);
       this.keys = openDbi(txn, "keys");
-      this.revs = openDbi(txn, "revs");
+      this.revs = openDbi(txn, REVS);
       this.longKeys = openDbi(txn, "long");
       this.systemTables = openDbi(txn, "small");
       txn.commit();
@@ -172,6 +181,11 @@ final class LmdbGeneration {
   /** All system tables; the first byte of a key is the code of its table. */
   Dbi<ByteBuffer> systemTables() {
     return systemTables;
+  }
+
+  /** LMDB's own record of table {@code revs}; valid until {@code txn} reads again. */
+  ByteBuffer revsRecord(Txn<ByteBuffer> txn) {
+    return Objects.requireNonNull(tables.get(txn, REVS_KEY), "the table is open");
   }
 
   /** The file with all pages. */

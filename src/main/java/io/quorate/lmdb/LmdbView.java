@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.GetOp;
@@ -19,12 +20,21 @@ import org.lmdbjava.Txn;
  */
 final class LmdbView implements DiskView {
   private final LmdbGeneration generation;
+  private final ReadAhead.Kernel kernel;
+  private final LongSupplier nanoTime;
   private final Txn<ByteBuffer> txn;
   private final LmdbKeys keys = new LmdbKeys();
   private final RowCodec codec = new RowCodec();
 
   LmdbView(LmdbGeneration generation) {
+    this(generation, Madvise::willNeed, System::nanoTime);
+  }
+
+  /** A view whose scans tell by {@code nanoTime} whether they wait for the device. */
+  LmdbView(LmdbGeneration generation, ReadAhead.Kernel kernel, LongSupplier nanoTime) {
     this.generation = generation;
+    this.kernel = kernel;
+    this.nanoTime = nanoTime;
     this.txn = generation.env().txnRead();
   }
 
@@ -135,12 +145,14 @@ final class LmdbView implements DiskView {
   /** Iterates over table {@code keys}. */
   private final class ShortKeyCursor implements KeyCursor {
     private final Cursor<ByteBuffer> cursor = generation.keys().openCursor(txn);
-    private final ReadAhead ahead = new ReadAhead();
+    private final ReadAhead ahead = new ReadAhead(kernel, nanoTime);
+    private final ValuePrefetch prefetch;
     private final Bytes from;
     private final @Nullable Bytes to;
     private boolean started;
 
     ShortKeyCursor(Bytes from, @Nullable Bytes to) {
+      this.prefetch = new ValuePrefetch(generation, txn, keys, codec, to, kernel);
       this.from = from;
       this.to = to;
     }
@@ -183,7 +195,13 @@ final class LmdbView implements DiskView {
     public RevisionRow row(boolean withValue) {
       ByteBuffer found = cursor.val();
       RevisionRow row = codec.decode(cursor.key(), found, LmdbKeys.toKey(cursor.key()), withValue);
-      return !withValue || RowCodec.isComplete(found) ? row : readWhole(row);
+      if (!withValue || RowCodec.isComplete(found)) {
+        return row;
+      }
+      long begin = nanoTime.getAsLong();
+      RevisionRow whole = readWhole(row);
+      prefetch.read(whole, nanoTime.getAsLong() - begin);
+      return whole;
     }
 
     @Override
@@ -195,7 +213,7 @@ final class LmdbView implements DiskView {
   /** Iterates over table {@code revs}. */
   private final class LmdbRevisionCursor implements RevisionCursor {
     private final Cursor<ByteBuffer> cursor = generation.revs().openCursor(txn);
-    private final ReadAhead ahead = new ReadAhead();
+    private final ReadAhead ahead = new ReadAhead(kernel, nanoTime);
     private final Revision from;
     private boolean started;
 

@@ -17,7 +17,8 @@ final class Madvise {
   /** Linux cuts a call to the read-ahead of the device, of which this is the default. */
   private static final long CALL_BYTES_MAX = 128 << 10;
 
-  private static final long PAGE_BYTES = PageManager.getInstance().pageSize();
+  /** The size of a page of this machine, in bytes. */
+  static final long PAGE_BYTES = PageManager.getInstance().pageSize();
 
   /** Zero on a system without this function. */
   private static final long FUNCTION = Library.getDefault().getSymbolAddress("posix_madvise");

@@ -24,7 +24,7 @@ final class ReadAhead {
   static final int PAGE_BYTES = 4 << 10;
 
   /** A scan that needs longer for a page has waited for the device, in nanoseconds. */
-  private static final long PAGE_NANOS_MAX = 30_000;
+  static final long PAGE_NANOS_MAX = 30_000;
 
   /** For how many blocks it remembers the misses. */
   private static final int BLOCKS_MAX = 1 << 14;

@@ -5,6 +5,7 @@ import io.quorate.mvcc.MvccKeyValue;
 import io.quorate.mvcc.RevisionRow;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the rows of tables {@code keys} and {@code revs}.
@@ -89,6 +90,16 @@ final class RowCodec {
   long main(ByteBuffer in) {
     at = in.position() + 1;
     return getVarLong(in);
+  }
+
+  /** Where the value of a row of the table of keys is; null if the row is complete. */
+  @Nullable Revision revisionOfValue(ByteBuffer lmdbKey, ByteBuffer in) {
+    verify(lmdbKey, in);
+    if (isComplete(in)) {
+      return null;
+    }
+    long main = main(in);
+    return new Revision(main, (int) getVarLong(in));
   }
 
   /**
