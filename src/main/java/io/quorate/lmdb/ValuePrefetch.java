@@ -17,7 +17,7 @@ import org.lmdbjava.Txn;
  *
  * <p>When the scan has waited for a value, the kernel is asked for the pages of the next ones, and
  * for no others. These are at most as many values as the scan has read, so a short scan pays for
- * few. A scan within the page cache asks for nothing. One thread.
+ * few. A scan within the page cache asks only if its thread is held up. One thread.
  */
 final class ValuePrefetch {
   /** The most rows of one prefetch. Their leaf pages are as large as a block of read-ahead. */
