@@ -1,30 +1,28 @@
 package io.quorate.seeded;
 
-import static org.junit.platform.engine.discovery.ClassNameFilter.includeClassNamePatterns;
-import static org.junit.platform.engine.discovery.DiscoverySelectors.selectPackage;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.platform.engine.TestExecutionResult;
-import org.junit.platform.engine.support.descriptor.MethodSource;
-import org.junit.platform.launcher.Launcher;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.engine.discovery.MethodSelector;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
 /**
- * Runs the unit tests of some packages, one package after the other, until the first test fails. It
- * is a separate process, since a seeded bug may keep a test from ending.
+ * Runs one unit test, and exits as soon as it fails. It is a separate process, since a seeded bug
+ * may keep the test from ending.
  */
 public final class ScriptsRun {
-  /** The exit status if all tests passed. */
-  static final int NONE_FAILED = 0;
+  /** The exit status if the test passed. */
+  static final int PASSED = 0;
 
-  /** The exit status if a test failed. */
+  /** The exit status if the test failed. */
   static final int FAILED = 3;
 
   private static final int MESSAGE_MAX = 100;
@@ -32,40 +30,34 @@ public final class ScriptsRun {
   private ScriptsRun() {}
 
   /**
-   * Runs the tests and exits.
+   * Runs the test and exits.
    *
-   * @param args the file for the name of the first failed test, and the packages in order
+   * @param args the file for the message of the failure, and the test as {@link SeededBug#test}
+   *     names it
    */
-  public static void main(String... args) {
-    Path result = Path.of(args[0]);
-    Launcher launcher = LauncherFactory.create();
-    for (String name : Arrays.asList(args).subList(1, args.length)) {
-      launcher.execute(
-          LauncherDiscoveryRequestBuilder.request()
-              .selectors(selectPackage("io.quorate." + name))
-              .filters(includeClassNamePatterns(".*Test"))
-              .build(),
-          new UntilOneFails(result));
-    }
-    System.exit(NONE_FAILED);
+  public static void main(String... args) throws ClassNotFoundException {
+    String[] test = args[1].split("#");
+    Class<?> type = Class.forName("io.quorate." + test[0]);
+    List<MethodSelector> methods =
+        Arrays.stream(type.getDeclaredMethods())
+            .filter(method -> method.getName().equals(test[1]))
+            .map(method -> DiscoverySelectors.selectMethod(type, method))
+            .toList();
+    LauncherFactory.create()
+        .execute(
+            LauncherDiscoveryRequestBuilder.request().selectors(methods).build(),
+            new UntilOneFails(Path.of(args[0])));
+    System.exit(PASSED);
   }
 
-  /** Exits as soon as a test fails. */
-  private static final class UntilOneFails implements TestExecutionListener {
-    private final Path result;
-
-    UntilOneFails(Path result) {
-      this.result = result;
-    }
-
+  private record UntilOneFails(Path result) implements TestExecutionListener {
     @Override
     public void executionFinished(TestIdentifier test, TestExecutionResult outcome) {
       if (outcome.getStatus() != TestExecutionResult.Status.FAILED) {
         return;
       }
-      String why = outcome.getThrowable().map(ScriptsRun::firstLine).orElse("");
       try {
-        Files.writeString(result, name(test) + " | " + why);
+        Files.writeString(result, outcome.getThrowable().map(ScriptsRun::firstLine).orElse(""));
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -73,29 +65,10 @@ public final class ScriptsRun {
     }
   }
 
-  private static String name(TestIdentifier test) {
-    String shown = test.getDisplayName();
-    return test.getSource()
-        .filter(MethodSource.class::isInstance)
-        .map(MethodSource.class::cast)
-        .map(
-            source -> {
-              String type = source.getClassName();
-              String method =
-                  type.substring(type.lastIndexOf('.') + 1) + "." + source.getMethodName();
-              return shown.startsWith("[") ? method + " " + plain(shown) : method;
-            })
-        .orElse(plain(shown));
-  }
-
+  /** Returns the message as one line that fits into a cell of a table. */
   private static String firstLine(Throwable failure) {
-    String type = failure.getClass().getSimpleName();
-    return failure.getMessage() == null ? type : plain(failure.getMessage());
-  }
-
-  /** Returns a text as one line that fits into a cell of a table. */
-  private static String plain(String text) {
-    String line = text.strip().replaceAll("[\\s|]+", " ");
+    String line = failure.toString().strip().replaceAll("[\\s|]+", " ");
+    line = line.substring(line.indexOf(':') + 1).strip();
     return line.substring(0, Math.min(line.length(), MESSAGE_MAX));
   }
 }

@@ -31,7 +31,7 @@ public final class SeededBug {
   public enum Ring {
     /** The simulator: a whole cluster in one thread with a virtual clock. */
     SIMULATOR,
-    /** Unit tests. */
+    /** The unit test that its file names. */
     SCRIPTS,
     /** The chaos harness, with members as processes. */
     HARNESS
@@ -41,7 +41,6 @@ public final class SeededBug {
   private static final Path SOURCES = Path.of("src/main/java");
   private static final String FOUND = ".bug";
   private static final String ESCAPES = ".escapes";
-  private static final String PACKAGE = "io/quorate/";
 
   private final String file;
   private final Map<String, String> fields;
@@ -135,10 +134,9 @@ public final class SeededBug {
     return fields.containsKey("found") ? Long.parseLong(field("found")) : firstSeed();
   }
 
-  /** Returns the package of the changed class, such as {@code raft} or {@code server.grpc}. */
-  public String packageName() {
-    String folder = changed().substring(PACKAGE.length(), changed().lastIndexOf('/'));
-    return folder.startsWith("server/") ? folder.replace('/', '.') : folder.split("/")[0];
+  /** Returns the unit test that finds it, such as {@code raft.RaftLogTest#keepsItsEntries}. */
+  public String test() {
+    return field("test");
   }
 
   /** Returns additional flags of the chaos harness; usually empty. */

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks the files of the seeded bugs. */
 class SeededBugTest {
   private static final Set<String> FIELDS =
-      Set.of("what", "file", "members", "seeds", "found", "rings", "chaos");
+      Set.of("what", "file", "members", "seeds", "found", "rings", "test", "chaos");
 
   private static final List<String> LINES =
       List.of("what: a", "file: io/quorate/server/grpc/A.java", "members: 3", "-  a();", "+  b();");
@@ -53,6 +53,22 @@ class SeededBugTest {
     }
   }
 
+  /** The chaos harness depends on timing, so it cannot be the only one to find a bug. */
+  @Test
+  void everyBugHasADeterministicTest() throws Exception {
+    for (SeededBug bug : SeededBug.all()) {
+      if (bug.isFor(SeededBug.Ring.SCRIPTS)) {
+        String[] test = bug.test().split("#");
+        assertThat(test).as("class and method in the test of %s", bug).hasSize(2);
+        assertThat(Class.forName("io.quorate." + test[0], false, getClass().getClassLoader()))
+            .as("the test of %s", bug)
+            .hasDeclaredMethods(test[1]);
+      } else {
+        assertThat(bug.isFor(SeededBug.Ring.SIMULATOR)).as("a test finds %s", bug).isTrue();
+      }
+    }
+  }
+
   @Test
   void isForTheSimulatorUnlessItSaysOtherwise() {
     assertThat(bug().isFor(SeededBug.Ring.SIMULATOR)).isTrue();
@@ -62,12 +78,6 @@ class SeededBugTest {
     assertThat(others.isFor(SeededBug.Ring.HARNESS)).isTrue();
     assertThatThrownBy(() -> bug("rings: nobody").isFor(SeededBug.Ring.HARNESS))
         .isInstanceOf(IllegalArgumentException.class);
-  }
-
-  @Test
-  void hasThePackageOfItsClass() {
-    assertThat(bug().packageName()).isEqualTo("server.grpc");
-    assertThat(bug("file: io/quorate/raft/quorum/A.java").packageName()).isEqualTo("raft");
   }
 
   @Test

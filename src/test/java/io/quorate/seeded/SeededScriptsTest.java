@@ -1,0 +1,86 @@
+package io.quorate.seeded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Seeds each bug that names a unit test into a copy of its class: that test must fail. It runs in a
+ * separate JVM, with the copy first on the class path. The regular build shows that it passes
+ * without the bug. {@code -Dseeded} selects bugs, as {@link SeededBug} says.
+ */
+@Tag("proof")
+class SeededScriptsTest {
+  /** The time limit for one test. */
+  private static final int SECONDS_MAX = 150;
+
+  private static final int LOG_LINES_MAX = 20;
+
+  @TempDir Path folder;
+
+  static List<SeededBug> bugs() throws IOException {
+    return SeededBug.foundBy(SeededBug.Ring.SCRIPTS);
+  }
+
+  @ParameterizedTest
+  @MethodSource("bugs")
+  void itsUnitTestFinds(SeededBug bug) throws Exception {
+    Path failure = folder.resolve("failure.txt");
+    Path log = folder.resolve("test.log");
+    List<String> command = command(bug, failure);
+    long begin = System.nanoTime();
+    Process child =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    try {
+      child.getOutputStream().close();
+      assertThat(child.waitFor(SECONDS_MAX, TimeUnit.SECONDS))
+          .as("%s ends with %s", bug.test(), bug)
+          .isTrue();
+    } finally {
+      child.destroyForcibly().waitFor();
+    }
+    assertThat(child.exitValue())
+        .as("status of %s with %s, which said: %s", bug.test(), bug, end(log))
+        .isEqualTo(ScriptsRun.FAILED);
+    System.out.printf(
+        Locale.ROOT,
+        "| %s | %s | %s | %.1f |%n",
+        bug,
+        bug.test(),
+        Files.readString(failure),
+        (System.nanoTime() - begin) / 1e9);
+  }
+
+  private List<String> command(SeededBug bug, Path failure) throws IOException {
+    String classPath =
+        bug.compile(folder) + File.pathSeparator + System.getProperty("java.class.path");
+    Path temporary = Files.createDirectories(folder.resolve("tmp"));
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    // The JVM arguments that surefire has set.
+    command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+    // A seeded bug often shows as something that never happens.
+    command.addAll(List.of("-Dwait.seconds=20", "-XX:TieredStopAtLevel=1"));
+    command.addAll(List.of("-ea", "-Djava.io.tmpdir=" + temporary, "-cp", classPath));
+    command.addAll(List.of(ScriptsRun.class.getName(), failure.toString(), bug.test()));
+    return command;
+  }
+
+  private static String end(Path log) throws IOException {
+    List<String> lines = Files.readAllLines(log);
+    int first = Math.max(0, lines.size() - LOG_LINES_MAX);
+    return String.join("\n", lines.subList(first, lines.size()));
+  }
+}
