@@ -104,4 +104,29 @@ class AsyncLogSourceTest {
     assertThat(failures).hasSize(1);
     assertThat(fetches).isZero();
   }
+
+  @Test
+  void fetchesAgainAfterEntriesWereReplaced() {
+    AsyncLogSource entries = over(log::reader);
+    entries.entries(3, 10, ANY_BYTES);
+    tasks.remove().run();
+    entries.invalidate();
+    assertThat(entries.entries(3, 10, ANY_BYTES)).isEmpty();
+    assertThat(tasks).hasSize(1);
+  }
+
+  @Test
+  void discardsAFetchDuringWhichEntriesWereReplaced() {
+    List<AsyncLogSource> toInvalidate = new ArrayList<>();
+    AsyncLogSource entries =
+        over(
+            () -> {
+              toInvalidate.forEach(AsyncLogSource::invalidate);
+              return log.reader();
+            });
+    toInvalidate.add(entries);
+    entries.entries(3, 10, ANY_BYTES);
+    tasks.remove().run();
+    assertThat(entries.entries(3, 10, ANY_BYTES)).isEmpty();
+  }
 }

@@ -79,4 +79,27 @@ class RaftRecoveryTest {
     assertThat(RaftRecovery.resetIfNeeded(restored, store(RaftRecovery.Origin.QUARANTINED)))
         .isNull();
   }
+
+  /** The member crashed after it had installed the snapshot, and before it reset its log. */
+  @Test
+  void dropsALogThatConflictsWithAnInstalledSnapshot() {
+    LogContent log =
+        new LogContent(
+            new HardState(1, 0, 1),
+            LogOutline.of(1, 1),
+            List.of(entry(2), entry(3), entry(4)),
+            TWO,
+            1);
+    LogContent reset = RaftRecovery.resetIfNeeded(log, installed(3, 2));
+    assertThat(reset).isNotNull();
+    assertThat(reset.entries()).isEmpty();
+    assertThat(reset.lastIndex()).isEqualTo(3);
+    assertThat(reset.termAt(3)).isEqualTo(2);
+    assertThat(RaftRecovery.resetIfNeeded(log, installed(3, 1))).as("the same history").isNull();
+  }
+
+  private static RaftRecovery.StoreState installed(long index, long term) {
+    return new RaftRecovery.StoreState(
+        RaftRecovery.Origin.INSTALLED, new SnapshotMeta(index, term, TWO));
+  }
 }

@@ -113,4 +113,11 @@ class StateMachineRepairTest {
     core.step(new Message.Append(2, 1, 1, 9, 1, 10, List.of(entry(10))));
     assertThat(applied()).containsExactly(10L);
   }
+
+  @Test
+  void takesTheMembershipOfTheSnapshot() {
+    Membership four = Membership.of(Set.of(1L, 2L, 3L, 4L));
+    core.rewind(new SnapshotMeta(3, 1, four));
+    assertThat(core.membership()).isEqualTo(four);
+  }
 }

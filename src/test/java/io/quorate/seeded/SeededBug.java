@@ -13,7 +13,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,8 +38,7 @@ public final class SeededBug {
 
   private static final Path BUGS = Path.of("src/test/seeded");
   private static final Path SOURCES = Path.of("src/main/java");
-  private static final String FOUND = ".bug";
-  private static final String ESCAPES = ".escapes";
+  private static final String EXTENSION = ".bug";
 
   private final String file;
   private final Map<String, String> fields;
@@ -54,23 +52,19 @@ public final class SeededBug {
     this.added = added;
   }
 
-  /** Returns all bugs by name, including those that no test finds reliably. */
-  public static List<SeededBug> all() throws IOException {
-    return list(name -> name.endsWith(FOUND) || name.endsWith(ESCAPES));
-  }
-
   /** Returns the bugs that {@code ring} must find, by name. */
   public static List<SeededBug> foundBy(Ring ring) throws IOException {
-    return list(name -> name.endsWith(FOUND)).stream().filter(bug -> bug.isFor(ring)).toList();
+    return all().stream().filter(bug -> bug.isFor(ring)).toList();
   }
 
-  private static List<SeededBug> list(Predicate<String> wanted) throws IOException {
+  /** Returns all bugs, by name. */
+  public static List<SeededBug> all() throws IOException {
     List<String> texts = List.of(System.getProperty("seeded", "").split(","));
     try (Stream<Path> files = Files.list(BUGS)) {
       List<String> names =
           files
               .map(file -> file.getFileName().toString())
-              .filter(wanted)
+              .filter(name -> name.endsWith(EXTENSION))
               .filter(name -> texts.stream().anyMatch(name::contains))
               .sorted()
               .toList();
@@ -102,11 +96,6 @@ public final class SeededBug {
   /** Returns its name, which is that of its file without the extension. */
   public String name() {
     return file.substring(0, file.lastIndexOf('.'));
-  }
-
-  /** Returns whether no test finds it reliably. */
-  public boolean escapes() {
-    return file.endsWith(ESCAPES);
   }
 
   /** Describes the bug in a few words. */

@@ -47,7 +47,7 @@ class SeededBugTest {
       assertThat(bug.what()).isNotBlank();
       assertThat(bug.members()).isBetween(1, 7);
       assertThat(bug.chaosFlags()).allMatch(flag -> flag.matches("--[a-z]+=[a-z0-9,-]+"));
-      if (!bug.escapes() && bug.isFor(SeededBug.Ring.SIMULATOR)) {
+      if (bug.isFor(SeededBug.Ring.SIMULATOR)) {
         assertThat(bug.firstSeed()).isLessThan(bug.lastSeed());
       }
     }

@@ -1,0 +1,35 @@
+package io.quorate.server.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.proto.etcd.WatchResponse;
+import io.quorate.watch.Delivery;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class WatchResponseSenderTest {
+  private static final int QUEUE_BYTES = 200;
+
+  @Test
+  void keepsAShortResponseBehindALongOneThatTheStreamRefused()
+      throws InvalidProtocolBufferException {
+    FakeMemberFacts facts = new FakeMemberFacts();
+    FakeResponseStream out = new FakeResponseStream();
+    out.bytesMax = QUEUE_BYTES;
+    out.read(false);
+    WatchResponseSender sender =
+        new WatchResponseSender(
+            out, new WatchEncoder(facts, 1 << 20), facts, () -> 0, () -> QUEUE_BYTES, () -> {});
+    sender.send(new Delivery.Created(1, 1));
+    sender.send(new Delivery.Refused(2, "x".repeat(QUEUE_BYTES)));
+    sender.send(new Delivery.Canceled(1, 3));
+    out.read(true);
+    List<Long> revisions = new ArrayList<>();
+    for (byte[] message : out.messages()) {
+      revisions.add(WatchResponse.parseFrom(message).getHeader().getRevision());
+    }
+    assertThat(revisions).containsExactly(1L, 2L, 3L);
+  }
+}
