@@ -4,8 +4,8 @@ import io.quorate.mvcc.KvOp;
 import java.util.function.Supplier;
 
 /**
- * Refuses what the client of the entry at hand may not do. Compactions are checked before they are
- * proposed, as in etcd, and everybody who has logged in may grant leases.
+ * Refuses what the client of the entry at hand may not do. The right to compact is that of the
+ * entry's {@link Requester}, and everybody who has logged in may grant leases.
  */
 final class AuthApplier implements Applier {
   private final Applier inner;

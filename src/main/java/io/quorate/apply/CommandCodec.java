@@ -37,11 +37,22 @@ public final class CommandCodec {
    * @param proposalId the id that the proposer waits for
    * @param client whom the command acts for; null if authentication was disabled, or for a client
    *     that has not logged in
+   * @param requester who must be root for the command to take effect
    * @param command the command
    * @param checksum CRC-32C of the bytes that it came from
    */
   public record DecodedCommand(
-      long proposalId, @Nullable AuthInfo client, StateMachineCommand command, int checksum) {}
+      long proposalId,
+      @Nullable AuthInfo client,
+      Requester requester,
+      StateMachineCommand command,
+      int checksum) {
+    /** A command that names no requester. */
+    public DecodedCommand(
+        long proposalId, @Nullable AuthInfo client, StateMachineCommand command, int checksum) {
+      this(proposalId, client, Requester.MEMBER, command, checksum);
+    }
+  }
 
   private CommandCodec() {}
 
@@ -65,6 +76,19 @@ public final class CommandCodec {
     if (client != null) {
       out.putText(client.username()).putVarLong(client.revision());
     }
+    out.put(command.kind().code());
+    putBody(out, command);
+    return out.toBytes();
+  }
+
+  /** Encodes {@code command} as proposal {@code id}, which is refused unless root asked for it. */
+  public static Bytes encodeRequested(long id, Requester requester, StateMachineCommand command) {
+    if (!(requester instanceof Requester.Client client)) {
+      return encode(id, command);
+    }
+    ByteWriter out = new ByteWriter(sizeHint(command));
+    out.put(FormatVersions.COMMAND_WITH_REQUESTER).putVarLong(KEYSPACE).putLong(id);
+    client.writeTo(out);
     out.put(command.kind().code());
     putBody(out, command);
     return out.toBytes();
@@ -116,18 +140,23 @@ public final class CommandCodec {
 
   /** The version of the data directory that a log with the command in {@code bytes} needs. */
   public static int dataDirVersion(Bytes bytes) {
-    return bytes.at(0) == FormatVersions.COMMAND
-        ? CodedEnum.ofCode(KINDS, bytes.at(KIND_AT)).dataDirVersion()
-        : FormatVersions.DATA_DIR_WITH_USERS;
+    return switch (bytes.at(0)) {
+      case FormatVersions.COMMAND -> CodedEnum.ofCode(KINDS, bytes.at(KIND_AT)).dataDirVersion();
+      case FormatVersions.COMMAND_WITH_CLIENT -> FormatVersions.DATA_DIR_WITH_USERS;
+      default -> FormatVersions.DATA_DIR_WITH_REQUESTERS;
+    };
   }
 
   /** Decodes the data of an entry; {@link IllegalArgumentException} for anything else. */
   public static DecodedCommand decode(Bytes bytes) {
     ByteReader in = new ByteReader(bytes);
     int version = in.get();
-    if (version != FormatVersions.COMMAND && version != FormatVersions.COMMAND_WITH_CLIENT) {
+    if (version < FormatVersions.COMMAND || version > FormatVersions.COMMAND_WITH_REQUESTER) {
       throw new IllegalArgumentException(
-          "command format " + version + ", expected at most " + FormatVersions.COMMAND_WITH_CLIENT);
+          "command format "
+              + version
+              + ", expected at most "
+              + FormatVersions.COMMAND_WITH_REQUESTER);
     }
     long keyspace = in.getVarLong();
     if (keyspace != KEYSPACE) {
@@ -138,11 +167,15 @@ public final class CommandCodec {
         version == FormatVersions.COMMAND_WITH_CLIENT
             ? new AuthInfo(in.getText(), in.getVarLong())
             : null;
+    Requester requester =
+        version == FormatVersions.COMMAND_WITH_REQUESTER
+            ? Requester.Client.read(in)
+            : Requester.MEMBER;
     StateMachineCommand command = getBody(in);
     if (!in.isAtEnd()) {
       throw new IllegalArgumentException("bytes after the command");
     }
-    return new DecodedCommand(id, client, command, checksum(bytes));
+    return new DecodedCommand(id, client, requester, command, checksum(bytes));
   }
 
   private static StateMachineCommand getBody(ByteReader in) {

@@ -16,13 +16,21 @@ import java.util.List;
  * @param steps the steps, in order
  * @param learnersMax the most learners at a time. The proposer decides it, so that members with
  *     different settings agree on the result
+ * @param requester who must be root for the change to take effect
  */
-public record MemberChange(long proposalId, List<Step> steps, int learnersMax) {
+public record MemberChange(
+    long proposalId, List<Step> steps, int learnersMax, Requester requester) {
   /** The most learners by default, which entries do not mention. */
   public static final int LEARNERS_MAX_DEFAULT = 1;
 
   /** Leaves the joint configuration: members do not change, and nobody waits. */
   public static final MemberChange LEAVE_JOINT = new MemberChange(0, List.of());
+
+  /**
+   * The code of the requester, which is encoded like a step. An earlier release would overlook a
+   * field at the end and apply what the others refuse; at an unknown step it stops.
+   */
+  private static final int REQUESTER_CODE = 0;
 
   /** What happens to a member; the log holds the codes, so they never change. */
   public enum Kind implements CodedEnum {
@@ -63,6 +71,11 @@ public record MemberChange(long proposalId, List<Step> steps, int learnersMax) {
     steps = List.copyOf(steps);
   }
 
+  /** A change that a member makes by itself. */
+  public MemberChange(long proposalId, List<Step> steps, int learnersMax) {
+    this(proposalId, steps, learnersMax, Requester.MEMBER);
+  }
+
   /** A change with the default limit of learners. */
   public MemberChange(long proposalId, List<Step> steps) {
     this(proposalId, steps, LEARNERS_MAX_DEFAULT);
@@ -80,7 +93,12 @@ public record MemberChange(long proposalId, List<Step> steps, int learnersMax) {
 
   /** Encodes this. */
   public Bytes encode() {
-    ByteWriter out = new ByteWriter(128).putLong(proposalId).putVarLong(steps.size());
+    ByteWriter out = new ByteWriter(128).putLong(proposalId);
+    if (requester instanceof Requester.Client client) {
+      client.writeTo(out.putVarLong(1L + steps.size()).put(REQUESTER_CODE));
+    } else {
+      out.putVarLong(steps.size());
+    }
     for (Step step : steps) {
       out.put(step.kind().code()).putLong(step.member().id()).putBytes(step.member().encode());
     }
@@ -92,6 +110,9 @@ public record MemberChange(long proposalId, List<Step> steps, int learnersMax) {
 
   /** The version of the data directory that a log with this change needs. */
   public int dataDirVersion() {
+    if (requester instanceof Requester.Client) {
+      return FormatVersions.DATA_DIR_WITH_REQUESTERS;
+    }
     boolean isNew =
         learnersMax != LEARNERS_MAX_DEFAULT
             || steps.stream().anyMatch(step -> step.kind() == Kind.KEEP_ONLY);
@@ -103,11 +124,17 @@ public record MemberChange(long proposalId, List<Step> steps, int learnersMax) {
     ByteReader in = new ByteReader(bytes);
     long proposal = in.getLong();
     List<Step> steps = new ArrayList<>();
+    Requester requester = Requester.MEMBER;
     for (int left = in.getVarInt(); left > 0; left--) {
-      Kind kind = CodedEnum.ofCode(Kind.values(), in.get());
-      long id = in.getLong();
-      steps.add(new Step(kind, ClusterMember.decode(id, in.getBytes())));
+      int code = in.get();
+      if (code == REQUESTER_CODE) {
+        requester = Requester.Client.read(in);
+      } else {
+        Kind kind = CodedEnum.ofCode(Kind.values(), code);
+        steps.add(new Step(kind, ClusterMember.decode(in.getLong(), in.getBytes())));
+      }
     }
-    return new MemberChange(proposal, steps, in.isAtEnd() ? LEARNERS_MAX_DEFAULT : in.getVarInt());
+    int learnersMax = in.isAtEnd() ? LEARNERS_MAX_DEFAULT : in.getVarInt();
+    return new MemberChange(proposal, steps, learnersMax, requester);
   }
 }

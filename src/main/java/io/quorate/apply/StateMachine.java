@@ -3,10 +3,8 @@ package io.quorate.apply;
 import io.quorate.auth.AuthChange;
 import io.quorate.auth.AuthInfo;
 import io.quorate.auth.AuthState;
-import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.Check;
-import io.quorate.base.CodedEnum;
 import io.quorate.base.Digest;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
@@ -26,9 +24,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,8 +66,7 @@ public final class StateMachine {
 
   private final KvStore store;
   private final LeaseTable leases;
-  // Each active alarm, and whether the quota raised it.
-  private final SortedMap<Alarm, Boolean> alarms = new TreeMap<>();
+  private final AlarmTable alarms;
   private final MemberTable members;
   private final VersionTable versions;
   private final AuthTable auth;
@@ -109,15 +103,7 @@ public final class StateMachine {
           leases.restore(ReplicatedLease.decode(key.longAt(0), value));
           return true;
         });
-    disk.scan(
-        SystemTable.ALARM,
-        Bytes.EMPTY,
-        (key, value) -> {
-          alarms.put(
-              new Alarm(key.longAt(0), CodedEnum.ofCode(Alarm.Type.values(), key.at(8))),
-              value.at(0) != 0);
-          return true;
-        });
+    this.alarms = new AlarmTable(disk, store);
     this.members = new MemberTable(disk, store);
     this.versions = new VersionTable(disk, store);
     this.auth = new AuthTable(disk, store);
@@ -166,6 +152,7 @@ public final class StateMachine {
     digest.add(decoded.checksum());
     client = decoded.client();
     try {
+      decoded.requester().checkRoot(auth.state());
       CommandResponse response = perform(decoded.command());
       events.forEach(this::digest);
       return applied(decoded.proposalId(), response, null);
@@ -217,6 +204,7 @@ public final class StateMachine {
   public Applied changeMembers(long index, long term, MemberChange change, Membership next) {
     advance(index, term);
     try {
+      change.requester().checkRoot(auth.state());
       members.change(change);
     } catch (EtcdException error) {
       return refused(change.proposalId(), error);
@@ -281,37 +269,9 @@ public final class StateMachine {
   }
 
   private CommandResponse changeAlarm(StateMachineCommand.ChangeAlarm command) {
-    Alarm alarm = command.alarm();
-    if (alarm.type() == Alarm.Type.NONE && command.raise()) {
-      return new CommandResponse.Alarms(store.revision(), List.of());
-    }
-    Boolean before = alarms.get(alarm);
-    Boolean after = raisedBy(command, before);
-    boolean changed = !Objects.equals(before, after);
-    if (changed) {
-      if (after == null) {
-        alarms.remove(alarm);
-        store.putTable(SystemTable.ALARM, alarm.key(), null);
-      } else {
-        alarms.put(alarm, after);
-        store.putTable(SystemTable.ALARM, alarm.key(), new ByteWriter(1).put(after).toBytes());
-      }
-      chooseApplier();
-    }
-    boolean reported = command.raise() || changed;
-    return new CommandResponse.Alarms(store.revision(), reported ? List.of(alarm) : List.of());
-  }
-
-  /** Whether the alarm is then one that the quota raised; null when it is not active. */
-  private static @Nullable Boolean raisedBy(
-      StateMachineCommand.ChangeAlarm command, @Nullable Boolean before) {
-    if (command.raise()) {
-      // An alarm that an operator has raised, perhaps over that of the quota, stays until an
-      // operator disarms it.
-      return command.byQuota() && !Boolean.FALSE.equals(before);
-    }
-    boolean stays = command.byQuota() && Boolean.FALSE.equals(before);
-    return stays ? before : null;
+    List<Alarm> reported = alarms.change(command);
+    chooseApplier();
+    return new CommandResponse.Alarms(store.revision(), reported);
   }
 
   private CommandResponse publish(ClusterMember member) {
@@ -325,17 +285,13 @@ public final class StateMachine {
   }
 
   private void chooseApplier() {
-    boolean corrupt = isRaised(Alarm.Type.CORRUPT);
-    boolean full = isRaised(Alarm.Type.NOSPACE);
+    boolean corrupt = alarms.isRaised(Alarm.Type.CORRUPT);
+    boolean full = alarms.isRaised(Alarm.Type.NOSPACE);
     Applier allowed =
         auth.state().isEnabled()
             ? new AuthApplier(backendApplier, () -> new AccessCheck(auth.state(), client), leases)
             : backendApplier;
     applier = corrupt ? new CorruptApplier() : full ? new NoSpaceApplier(allowed) : allowed;
-  }
-
-  private boolean isRaised(Alarm.Type type) {
-    return alarms.keySet().stream().anyMatch(alarm -> alarm.type() == type);
   }
 
   /** Executes commands without any policy. */
@@ -411,12 +367,12 @@ public final class StateMachine {
 
   /** The active alarms, in order. */
   public List<Alarm> alarms() {
-    return List.copyOf(alarms.keySet());
+    return alarms.all();
   }
 
   /** Those of {@link #alarms} that the quota raised. */
   public List<Alarm> alarmsByQuota() {
-    return alarms.keySet().stream().filter(alarm -> alarms.get(alarm)).toList();
+    return alarms.byQuota();
   }
 
   /** The users and roles. */

@@ -19,6 +19,12 @@ public final class FormatVersions {
    */
   public static final int DATA_DIR_WITH_USERS = 2;
 
+  /** A data directory whose log has entries that name their requester. */
+  public static final int DATA_DIR_WITH_REQUESTERS = 3;
+
+  /** The latest version of the data directory. */
+  public static final int DATA_DIR_LATEST = DATA_DIR_WITH_REQUESTERS;
+
   /** The metadata of a store. */
   public static final int STORE = 2;
 
@@ -30,6 +36,9 @@ public final class FormatVersions {
 
   /** A command that names its client. */
   public static final int COMMAND_WITH_CLIENT = 2;
+
+  /** A command that names its requester, who must be root. */
+  public static final int COMMAND_WITH_REQUESTER = 3;
 
   /** A change of the membership in the log. */
   public static final int CONF_CHANGE = 1;

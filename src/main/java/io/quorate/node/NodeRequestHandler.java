@@ -10,6 +10,7 @@ import io.quorate.node.apply.StateSummary;
 import io.quorate.node.lease.LeaseActor;
 import io.quorate.node.lease.LeaseTimeToLive;
 import io.quorate.node.members.ClusterMembers;
+import io.quorate.node.members.PeerFormats;
 import io.quorate.node.members.PeerRequest;
 import io.quorate.node.members.VersionMonitor;
 import java.time.Duration;
@@ -37,8 +38,7 @@ final class NodeRequestHandler implements PeerRequest.Handler {
             case MEMBERS -> CompletableFuture.completedFuture(members(request));
             case RENEW -> renew(request.longAt(0));
             case TIME_TO_LIVE -> timeToLive(request.longAt(0), request.at(Long.BYTES) != 0);
-            case PROMOTE ->
-                node.cluster().changes().promoteAsLeader(request.longAt(0)).thenApply(done -> done);
+            case PROMOTE -> node.cluster().changes().promoteAsLeader(request);
             case WIPED_DISK_CHECK -> node.cluster().wipedDiskCheck().answer(request.longAt(0));
             case DIGEST -> node.corruptionChecker().answerDigest(request.longAt(0));
             case QUARANTINE -> node.corruptionChecker().answerQuarantine(request);
@@ -49,6 +49,7 @@ final class NodeRequestHandler implements PeerRequest.Handler {
             case REPLACE -> node.cluster().changes().replace(request, from != 0);
             case JOIN -> node.cluster().changes().join(request, from != 0);
             case VERSION -> CompletableFuture.completedFuture(VersionMonitor.answer());
+            case FORMAT -> CompletableFuture.completedFuture(PeerFormats.answer());
           };
     } catch (RuntimeException e) {
       answer = CompletableFuture.failedFuture(e);

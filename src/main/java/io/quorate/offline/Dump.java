@@ -2,6 +2,7 @@ package io.quorate.offline;
 
 import io.quorate.apply.CommandCodec;
 import io.quorate.apply.MemberChange;
+import io.quorate.apply.Requester;
 import io.quorate.apply.StateMachine;
 import io.quorate.apply.StoreMeta;
 import io.quorate.base.Bytes;
@@ -140,6 +141,9 @@ public final class Dump {
         CommandCodec.DecodedCommand decoded = CommandCodec.decode(entry.data());
         RecordTree.put(fields, "proposalId", decoded.proposalId());
         RecordTree.put(fields, "client", decoded.client());
+        if (decoded.requester() instanceof Requester.Client requester) {
+          RecordTree.put(fields, "requester", requester);
+        }
         RecordTree.put(fields, "command", decoded.command());
       }
       return fields;

@@ -8,10 +8,14 @@ import io.quorate.auth.Permission;
 import io.quorate.auth.User;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
+import io.quorate.base.FormatVersions;
+import io.quorate.base.Membership;
 import io.quorate.mvcc.KeyRange;
 import io.quorate.mvcc.KvOp;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -95,6 +99,67 @@ class AuthApplyTest {
     assertThat(as("alice", new KvOp.DeleteRange(keys("a", "d"), false)))
         .isEqualTo(EtcdError.PERMISSION_DENIED.text());
     assertThat(harness.all().kvs()).hasSize(1);
+  }
+
+  private String requested(Requester requester, StateMachineCommand command) {
+    return text(harness.applyEntry(CommandCodec.encodeRequested(1, requester, command)));
+  }
+
+  @Test
+  void compactsAndChangesAlarmsAndVersionsOnlyForRootOrAMember() {
+    enable();
+    as("root", put("a", 0, false));
+    as("root", put("a", 0, false));
+    for (StateMachineCommand command :
+        List.of(
+            new StateMachineCommand.Compact(2),
+            StateMachineCommand.ChangeAlarm.of(true, new Alarm(1, Alarm.Type.NOSPACE)),
+            new StateMachineCommand.SetDowngrade(Optional.of(new ClusterVersion(3, 6))))) {
+      assertThat(requested(new Requester.Client(null), command))
+          .isEqualTo(EtcdError.USER_EMPTY.text());
+      assertThat(requested(new Requester.Client(client("alice")), command))
+          .isEqualTo(EtcdError.PERMISSION_DENIED.text());
+    }
+    assertThat(harness.state().meta().compacted()).isNegative();
+    assertThat(harness.state().alarms()).isEmpty();
+    assertThat(harness.state().versions()).isEqualTo(ClusterVersions.INITIAL);
+    assertThat(requested(new Requester.Client(client("root")), new StateMachineCommand.Compact(2)))
+        .isEqualTo(OK);
+    assertThat(requested(Requester.MEMBER, new StateMachineCommand.Compact(3))).isEqualTo(OK);
+  }
+
+  private String addMember(long id, Requester requester) {
+    ClusterMember member = new ClusterMember(id, "", List.of("http://h:" + id), List.of(), false);
+    MemberChange change =
+        new MemberChange(
+            1, List.of(new MemberChange.Step(MemberChange.Kind.ADD, member)), 2, requester);
+    assertThat(MemberChange.decode(change.encode())).isEqualTo(change);
+    return text(harness.change(change, Membership.of(Set.of(1L, id))));
+  }
+
+  @Test
+  void changesMembersOnlyForRootOrAMember() {
+    assertThat(addMember(2, new Requester.Client(null))).isEqualTo(OK);
+    enable();
+    assertThat(addMember(3, new Requester.Client(null))).isEqualTo(EtcdError.USER_EMPTY.text());
+    assertThat(addMember(4, new Requester.Client(client("alice"))))
+        .isEqualTo(EtcdError.PERMISSION_DENIED.text());
+    assertThat(harness.state().membership()).isEqualTo(Membership.of(Set.of(1L, 2L)));
+    assertThat(addMember(5, new Requester.Client(client("root")))).isEqualTo(OK);
+    assertThat(addMember(6, Requester.MEMBER)).isEqualTo(OK);
+    assertThat(harness.state().members()).extracting(ClusterMember::id).containsExactly(2L, 5L, 6L);
+  }
+
+  @Test
+  void needsANewFormatOnlyForEntriesThatNameAClient() {
+    StateMachineCommand compact = new StateMachineCommand.Compact(2);
+    Requester nobody = new Requester.Client(null);
+    assertThat(CommandCodec.encodeRequested(1, Requester.MEMBER, compact))
+        .isEqualTo(CommandCodec.encode(1, compact));
+    assertThat(CommandCodec.dataDirVersion(CommandCodec.encodeRequested(1, nobody, compact)))
+        .isEqualTo(FormatVersions.DATA_DIR_WITH_REQUESTERS);
+    assertThat(new MemberChange(1, List.of(), 1, nobody).dataDirVersion())
+        .isEqualTo(FormatVersions.DATA_DIR_WITH_REQUESTERS);
   }
 
   /** The rights at the time of the proposal do not count. */

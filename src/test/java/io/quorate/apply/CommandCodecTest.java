@@ -204,9 +204,9 @@ class CommandCodecTest {
 
   @Test
   void refusesAFormatOrAKeyspaceItDoesNotKnow() {
-    assertThatThrownBy(() -> CommandCodec.decode(changed(0, 3)))
+    assertThatThrownBy(() -> CommandCodec.decode(changed(0, 4)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("command format 3, expected at most 2");
+        .hasMessage("command format 4, expected at most 3");
     assertThatThrownBy(() -> CommandCodec.decode(changed(1, 1)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("keyspace 1, expected 0");

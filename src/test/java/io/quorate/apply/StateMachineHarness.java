@@ -52,9 +52,13 @@ final class StateMachineHarness implements AutoCloseable {
 
   /** Applies {@code command} of {@code client}. */
   StateMachine.Applied apply(@Nullable AuthInfo client, StateMachineCommand command) {
+    return applyEntry(CommandCodec.encode(machine.appliedIndex() + 1, client, command));
+  }
+
+  /** Applies an entry with {@code data}. */
+  StateMachine.Applied applyEntry(Bytes data) {
     long index = machine.appliedIndex() + 1;
-    CommandCodec.DecodedCommand proposal =
-        CommandCodec.decode(CommandCodec.encode(index, client, command));
+    CommandCodec.DecodedCommand proposal = CommandCodec.decode(data);
     try (DiskView view = disk.openView()) {
       machine.beginBatch(view);
       StateMachine.Applied applied = machine.apply(index, 1, proposal);

@@ -4,6 +4,7 @@ import io.quorate.apply.ClusterMember;
 import io.quorate.apply.CommandResponse;
 import io.quorate.apply.MemberChange;
 import io.quorate.apply.MemberIds;
+import io.quorate.apply.Requester;
 import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
@@ -45,6 +46,7 @@ public final class MemberChanges {
   private final RaftRequests requests;
   private final NodeCluster cluster;
   private final PromotionListener promotions;
+  private final Requester requester;
 
   /** Hears of the promotions that this member, as leader, was asked for. */
   public interface PromotionListener {
@@ -56,16 +58,23 @@ public final class MemberChanges {
   }
 
   MemberChanges(
-      NodeSettings settings,
+      NodeSettings.Peers settings,
       MemberState state,
       RaftRequests requests,
       NodeCluster cluster,
-      PromotionListener promotions) {
-    this.settings = settings.peers();
+      PromotionListener promotions,
+      Requester requester) {
+    this.settings = settings;
     this.state = state;
     this.requests = requests;
     this.cluster = cluster;
     this.promotions = promotions;
+    this.requester = requester;
+  }
+
+  /** The same changes, but they are refused unless {@code other} is root. */
+  public MemberChanges requestedBy(Requester other) {
+    return new MemberChanges(settings, state, requests, cluster, promotions, other);
   }
 
   /** Adds {@code member}, whose id must be new. The response contains all members. */
@@ -81,7 +90,7 @@ public final class MemberChanges {
       }
     }
     ConfChange.Op op = member.learner() ? ConfChange.Op.ADD_LEARNER : ConfChange.Op.ADD_VOTER;
-    return cluster.change(op, new MemberChange.Step(MemberChange.Kind.ADD, member));
+    return change(op, new MemberChange.Step(MemberChange.Kind.ADD, member));
   }
 
   private static boolean isReadyToAdd(List<ClusterMember> voters) {
@@ -102,7 +111,7 @@ public final class MemberChanges {
         return refused(error);
       }
     }
-    return cluster.change(ConfChange.Op.REMOVE, MemberChange.step(MemberChange.Kind.REMOVE, id));
+    return change(ConfChange.Op.REMOVE, MemberChange.step(MemberChange.Kind.REMOVE, id));
   }
 
   private @Nullable EtcdError refusalToRemove(long id) {
@@ -125,7 +134,7 @@ public final class MemberChanges {
     if (id == HardState.NOBODY) {
       return refused(EtcdError.MEMBER_NOT_FOUND);
     }
-    return cluster.change(
+    return change(
         ConfChange.Op.UPDATE,
         new MemberChange.Step(
             MemberChange.Kind.UPDATE, new ClusterMember(id, "", peerUrls, List.of(), false)));
@@ -143,9 +152,19 @@ public final class MemberChanges {
     return state.isLeader()
         ? promoteAtLeader(id)
         : cluster
-            .askLeader(PeerRequest.PROMOTE, Bytes.ofLong(id))
+            .rootRequests()
+            .toName(requester)
+            .thenCompose(named -> cluster.askLeader(PeerRequest.PROMOTE, promoteRequest(id, named)))
             .thenApply(
                 done -> new CommandResponse.Members(0, ClusterMembers.decode(done).members()));
+  }
+
+  private static Bytes promoteRequest(long id, Requester requester) {
+    ByteWriter out = new ByteWriter(64).putLong(id);
+    if (requester instanceof Requester.Client client) {
+      client.writeTo(out);
+    }
+    return out.toBytes();
   }
 
   /** Whether the request may succeed once there is a leader. */
@@ -158,11 +177,14 @@ public final class MemberChanges {
    * {@link #promote} for a request of another member; fails with "not leader" unless this one
    * leads.
    */
-  public CompletionStage<Bytes> promoteAsLeader(long id) {
+  public CompletionStage<Bytes> promoteAsLeader(Bytes request) {
     if (!state.isLeader()) {
       return refused(EtcdError.NOT_LEADER);
     }
-    return promoteAtLeader(id).thenApply(this::encodeMembers);
+    ByteReader in = new ByteReader(request);
+    long id = in.getLong();
+    Requester named = in.isAtEnd() ? Requester.MEMBER : Requester.Client.read(in);
+    return requestedBy(named).promoteAtLeader(id).thenApply(this::encodeMembers);
   }
 
   /** A new member id. */
@@ -261,7 +283,7 @@ public final class MemberChanges {
     }
     long id = newId(lost.peerUrls());
     LOG.info("replacing lost member {} by {}", Long.toHexString(lost.id()), Long.toHexString(id));
-    return cluster.change(
+    return change(
         List.of(
             new ConfChange.Step(ConfChange.Op.REMOVE, lost.id()),
             new ConfChange.Step(ConfChange.Op.ADD_LEARNER, id)),
@@ -270,6 +292,16 @@ public final class MemberChanges {
             new MemberChange.Step(
                 MemberChange.Kind.ADD,
                 new ClusterMember(id, "", lost.peerUrls(), List.of(), true))));
+  }
+
+  /** Proposes a change of one {@code step}; completes when it is applied here. */
+  private CompletionStage<CommandResponse> change(ConfChange.Op op, MemberChange.Step step) {
+    return change(List.of(new ConfChange.Step(op, step.member().id())), List.of(step));
+  }
+
+  private CompletionStage<CommandResponse> change(
+      List<ConfChange.Step> voting, List<MemberChange.Step> steps) {
+    return cluster.rootRequests().proposeChange(voting, steps, settings.learnersMax(), requester);
   }
 
   private static EtcdException failedPrecondition(String text) {
@@ -300,7 +332,7 @@ public final class MemberChanges {
               if (settings.strictReconfigCheck() && started < (voters.size() + 1) / 2 + 1) {
                 return refused(EtcdError.MEMBER_NOT_ENOUGH_STARTED);
               }
-              return cluster.change(
+              return change(
                   ConfChange.Op.ADD_VOTER, MemberChange.step(MemberChange.Kind.PROMOTE, id));
             })
         .whenComplete(

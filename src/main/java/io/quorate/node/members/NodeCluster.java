@@ -1,8 +1,7 @@
 package io.quorate.node.members;
 
 import io.quorate.apply.ClusterMember;
-import io.quorate.apply.CommandResponse;
-import io.quorate.apply.MemberChange;
+import io.quorate.apply.Requester;
 import io.quorate.base.ByteReader;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
@@ -18,7 +17,6 @@ import io.quorate.node.raft.RaftTransport;
 import io.quorate.node.request.EtcdExceptions;
 import io.quorate.node.snapshot.SnapshotStore;
 import io.quorate.node.threads.MemberThreads;
-import io.quorate.raft.ConfChange;
 import io.quorate.raft.HardState;
 import io.quorate.raft.Message;
 import io.quorate.raft.RoleKind;
@@ -58,6 +56,8 @@ public final class NodeCluster implements RaftTransport {
   private final MemberState state;
   private final MemberThreads threads;
   private final RaftRequests requests;
+  private final PeerFormats formats;
+  private final RootRequests rootRequests;
   private final MemberChanges changes;
   private final WipedDiskCheck wipedDiskCheck;
   private final VersionMonitor versions;
@@ -77,7 +77,10 @@ public final class NodeCluster implements RaftTransport {
     this.state = state;
     this.threads = threads;
     this.requests = requests;
-    this.changes = new MemberChanges(settings, state, requests, this, promotions);
+    this.formats = new PeerFormats(state, this);
+    this.rootRequests = new RootRequests(state, requests, formats);
+    this.changes =
+        new MemberChanges(settings.peers(), state, requests, this, promotions, Requester.MEMBER);
     this.wipedDiskCheck = new WipedDiskCheck(state, threads, requests, this);
     this.versions = new VersionMonitor(state, requests, this);
   }
@@ -93,6 +96,7 @@ public final class NodeCluster implements RaftTransport {
       router = newRouter;
       // Members that were published before this line have not reached the router.
       newRouter.updateMembers(state.members());
+      formats.start(threads);
       versions.start(threads, settings.timing().downgradeCheck());
       if (settings.peers().joinPolicy().autoPromote()) {
         threads.scheduleRepeatedly(AUTO_PROMOTE, this::promoteLearners);
@@ -161,7 +165,17 @@ public final class NodeCluster implements RaftTransport {
     return open == null ? page -> {} : open.metrics();
   }
 
-  /** Membership changes. */
+  /** Which formats the other members read. */
+  public PeerFormats formats() {
+    return formats;
+  }
+
+  /** Proposes what only root may request. */
+  public RootRequests rootRequests() {
+    return rootRequests;
+  }
+
+  /** Membership changes that this member makes by itself. */
   public MemberChanges changes() {
     return changes;
   }
@@ -177,17 +191,6 @@ public final class NodeCluster implements RaftTransport {
   /** Answers the {@link WipedDiskCheck} of other members. */
   public WipedDiskCheck wipedDiskCheck() {
     return wipedDiskCheck;
-  }
-
-  /** Proposes a membership change of one {@code step}; completes when it is applied here. */
-  CompletionStage<CommandResponse> change(ConfChange.Op op, MemberChange.Step step) {
-    return change(List.of(new ConfChange.Step(op, step.member().id())), List.of(step));
-  }
-
-  /** Proposes a membership change of several steps; completes when it is applied here. */
-  CompletionStage<CommandResponse> change(
-      List<ConfChange.Step> voting, List<MemberChange.Step> steps) {
-    return requests.proposeChange(voting, steps, settings.peers().learnersMax());
   }
 
   /**

@@ -45,7 +45,9 @@ public enum PeerRequest implements CodedEnum {
   /** Adds the process that asks as a learner: {@link MemberChanges#join}. */
   JOIN(13),
   /** Asks which version of the cluster the member supports: {@link VersionMonitor}. */
-  VERSION(24);
+  VERSION(24),
+  /** Asks which version of the data directory the member reads: {@link PeerFormats}. */
+  FORMAT(25);
 
   /** Answers requests of other members. */
   public interface Handler {

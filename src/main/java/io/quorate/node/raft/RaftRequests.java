@@ -3,6 +3,7 @@ package io.quorate.node.raft;
 import io.quorate.apply.CommandCodec;
 import io.quorate.apply.CommandResponse;
 import io.quorate.apply.MemberChange;
+import io.quorate.apply.Requester;
 import io.quorate.apply.StateMachineCommand;
 import io.quorate.auth.AuthInfo;
 import io.quorate.auth.AuthState;
@@ -100,6 +101,16 @@ public final class RaftRequests {
     }
   }
 
+  /** Proposes a command that is refused when it is applied, unless {@code requester} is root. */
+  public CompletionStage<CommandResponse> proposeRequested(
+      Requester requester, StateMachineCommand command) {
+    CompletableFuture<CommandResponse> future = new CompletableFuture<>();
+    long id = inFlight.proposals().newId();
+    Bytes data = CommandCodec.encodeRequested(id, requester, command);
+    propose(RaftInbox.Proposal.command(id, data), Completion.of(future));
+    return future;
+  }
+
   /**
    * Proposes what only the leader of {@code term} can know, for instance that a lease has expired.
    * Fails with "not leader" unless this member leads that term: a decision of a deposed leader must
@@ -126,12 +137,16 @@ public final class RaftRequests {
    * @param voting what changes for Raft
    * @param steps what changes in the list of members
    * @param learnersMax the most learners that the cluster may have afterwards
+   * @param requester who must be root when the change is applied
    */
   public CompletionStage<CommandResponse> proposeChange(
-      List<ConfChange.Step> voting, List<MemberChange.Step> steps, int learnersMax) {
+      List<ConfChange.Step> voting,
+      List<MemberChange.Step> steps,
+      int learnersMax,
+      Requester requester) {
     CompletableFuture<CommandResponse> future = new CompletableFuture<>();
     long id = inFlight.proposals().newId();
-    Bytes context = new MemberChange(id, steps, learnersMax).encode();
+    Bytes context = new MemberChange(id, steps, learnersMax, requester).encode();
     ConfChange change = new ConfChange(ConfChange.Mode.AUTO, voting, context);
     propose(RaftInbox.Proposal.change(id, change), Completion.of(future));
     return future;

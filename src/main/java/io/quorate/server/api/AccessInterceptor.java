@@ -12,7 +12,8 @@ import java.util.Map;
 
 /**
  * An interceptor for calls that need more than rights on keys: a login, or the role root. The list
- * is etcd's. Rights on keys, and the changes of users, are checked where they are executed.
+ * is etcd's. Rights on keys, and the changes of users, are checked where they are executed. A call
+ * that becomes an entry of the log is checked again when that is applied.
  */
 final class AccessInterceptor implements MethodTable.Interceptor {
   private static final String ALARM = "/etcdserverpb.Maintenance/Alarm";

@@ -1,6 +1,7 @@
 package io.quorate.server.api;
 
 import io.quorate.apply.AccessCheck;
+import io.quorate.apply.Requester;
 import io.quorate.auth.AuthInfo;
 import io.quorate.auth.AuthState;
 import io.quorate.base.Bytes;
@@ -59,6 +60,11 @@ final class Authenticator {
   /** Whom a call acts for; null if nobody has logged in, or while authentication is off. */
   @Nullable AuthInfo client(RequestContext context) {
     return client(context, auth.get());
+  }
+
+  /** The client of a call that only root may make. */
+  Requester requester(RequestContext context) {
+    return new Requester.Client(client(context));
   }
 
   /** The name of the user whom a call acts for; empty if that is nobody whom this member knows. */

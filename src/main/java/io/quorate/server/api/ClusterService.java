@@ -41,14 +41,20 @@ public final class ClusterService {
   private final MemberState state;
   private final MemberChanges changes;
   private final RaftRequests requests;
+  private final Authenticator authenticator;
 
   /** The service of {@code node}. */
-  public ClusterService(
-      MemberFacts facts, MemberState state, MemberChanges changes, RaftRequests requests) {
+  ClusterService(
+      MemberFacts facts,
+      MemberState state,
+      MemberChanges changes,
+      RaftRequests requests,
+      Authenticator authenticator) {
     this.facts = facts;
     this.state = state;
     this.changes = changes;
     this.requests = requests;
+    this.authenticator = authenticator;
   }
 
   /** Adds the methods of the service. */
@@ -67,7 +73,7 @@ public final class ClusterService {
     long id = changes.newId(urls);
     var added = new io.quorate.apply.ClusterMember(id, "", urls, List.of(), request.getIsLearner());
     send(
-        changes.add(added),
+        changesOf(context).add(added),
         reply,
         (header, members) ->
             MemberAddResponse.newBuilder()
@@ -81,7 +87,7 @@ public final class ClusterService {
       throws InvalidProtocolBufferException {
     long id = MemberRemoveRequest.parseFrom(ByteBuffer.wrap(array, offset, length)).getID();
     send(
-        changes.remove(id),
+        changesOf(context).remove(id),
         reply,
         (header, members) ->
             MemberRemoveResponse.newBuilder().setHeader(header).addAllMembers(members));
@@ -94,7 +100,7 @@ public final class ClusterService {
         MemberUpdateRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
     List<String> urls = validUrls(request.getPeerURLsList());
     send(
-        changes.update(request.getID(), urls),
+        changesOf(context).update(request.getID(), urls),
         reply,
         (header, members) ->
             MemberUpdateResponse.newBuilder().setHeader(header).addAllMembers(members));
@@ -105,7 +111,7 @@ public final class ClusterService {
       throws InvalidProtocolBufferException {
     long id = MemberPromoteRequest.parseFrom(ByteBuffer.wrap(array, offset, length)).getID();
     send(
-        changes.promote(id),
+        changesOf(context).promote(id),
         reply,
         (header, members) ->
             MemberPromoteResponse.newBuilder().setHeader(header).addAllMembers(members));
@@ -119,6 +125,10 @@ public final class ClusterService {
             ? requests.readIndex()
             : CompletableFuture.completedFuture(ReadConfirmed.CONFIRMED);
     AsyncReply.send(ready, reply, confirmed -> members());
+  }
+
+  private MemberChanges changesOf(RequestContext context) {
+    return changes.requestedBy(authenticator.requester(context));
   }
 
   /** The sorted peer URLs of a request. Refuses an empty list and malformed URLs. */

@@ -2,8 +2,10 @@ package io.quorate.server.api;
 
 import io.quorate.apply.ClusterVersion;
 import io.quorate.apply.ClusterVersions;
+import io.quorate.apply.Requester;
 import io.quorate.apply.StateMachineCommand;
 import io.quorate.base.EtcdError;
+import io.quorate.node.members.RootRequests;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.request.EtcdExceptions;
 import java.util.Optional;
@@ -21,13 +23,15 @@ final class Downgrade {
   private static final Logger LOG = LoggerFactory.getLogger(Downgrade.class);
 
   private final RaftRequests requests;
+  private final RootRequests rootRequests;
   private final Supplier<ClusterVersions> versions;
 
   /**
    * @param versions returns the applied versions
    */
-  Downgrade(RaftRequests requests, Supplier<ClusterVersions> versions) {
+  Downgrade(RaftRequests requests, RootRequests rootRequests, Supplier<ClusterVersions> versions) {
     this.requests = requests;
+    this.rootRequests = rootRequests;
     this.versions = versions;
   }
 
@@ -45,9 +49,9 @@ final class Downgrade {
   }
 
   /** Begins a downgrade to {@code target}. */
-  CompletionStage<ClusterVersion> enable(String target) {
+  CompletionStage<ClusterVersion> enable(Requester requester, String target) {
     return validate(target)
-        .thenCompose(valid -> set(Optional.of(ClusterVersion.parse(target))))
+        .thenCompose(valid -> set(requester, Optional.of(ClusterVersion.parse(target))))
         .whenComplete(
             (version, failure) -> {
               if (failure != null) {
@@ -59,13 +63,13 @@ final class Downgrade {
   }
 
   /** Ends the downgrade under way; as in etcd, no error if there is none. */
-  CompletionStage<ClusterVersion> cancel() {
+  CompletionStage<ClusterVersion> cancel(Requester requester) {
     return requests
         .readIndex()
         .thenCompose(
             confirmed -> {
               if (versions.get().downgradeTarget().isPresent()) {
-                return set(Optional.empty());
+                return set(requester, Optional.empty());
               }
               LOG.atWarn()
                   .addKeyValue("error", EtcdError.NO_INFLIGHT_DOWNGRADE.text())
@@ -74,9 +78,10 @@ final class Downgrade {
             });
   }
 
-  private CompletionStage<ClusterVersion> set(Optional<ClusterVersion> target) {
-    return requests
-        .propose(new StateMachineCommand.SetDowngrade(target))
+  private CompletionStage<ClusterVersion> set(
+      Requester requester, Optional<ClusterVersion> target) {
+    return rootRequests
+        .propose(requester, new StateMachineCommand.SetDowngrade(target))
         .thenApply(done -> versions.get().current());
   }
 }

@@ -51,8 +51,9 @@ public final class EtcdServices {
         new Authenticator(node.state()::auth, logins.tokens(), logins.certificates());
     MethodTable.Builder table = MethodTable.builder(metrics);
     new KvService(node, authenticator, txnOpsMax, requestBytesMax).addTo(table);
-    new MaintenanceService(node, version).addTo(table);
-    new ClusterService(node, node.state(), node.cluster().changes(), node.requests()).addTo(table);
+    new MaintenanceService(node, authenticator, version).addTo(table);
+    new ClusterService(node, node.state(), node.cluster().changes(), node.requests(), authenticator)
+        .addTo(table);
     auth(node, logins, authenticator).addTo(table);
     RequireLeaderInterceptor leader = new RequireLeaderInterceptor(node);
     node.threads().scheduleRepeatedly(LEADER_CHECK, leader::check);

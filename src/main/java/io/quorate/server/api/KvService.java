@@ -13,6 +13,7 @@ import io.quorate.node.MemberFacts;
 import io.quorate.node.Node;
 import io.quorate.node.ReadAccess;
 import io.quorate.node.StoreMaintenance;
+import io.quorate.node.members.RootRequests;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.request.Completion;
 import io.quorate.proto.etcd.CompactionRequest;
@@ -37,6 +38,7 @@ public final class KvService {
   private static final int ENVELOPE_BYTES = 15;
 
   private final RaftRequests requests;
+  private final RootRequests rootRequests;
   private final StoreMaintenance maintenance;
   private final MemberFacts facts;
   private final ReadAccess access;
@@ -57,6 +59,7 @@ public final class KvService {
    */
   KvService(Node node, Authenticator authenticator, long txnOpsMax, long requestBytesMax) {
     this.requests = node.requests();
+    this.rootRequests = node.cluster().rootRequests();
     this.maintenance = node.maintenance();
     this.facts = node;
     this.access = node.readAccess();
@@ -195,8 +198,10 @@ public final class KvService {
       throws InvalidProtocolBufferException {
     CompactionRequest request = CompactionRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
     AsyncReply.send(
-        requests
-            .propose(new StateMachineCommand.Compact(request.getRevision()))
+        rootRequests
+            .propose(
+                authenticator.requester(context),
+                new StateMachineCommand.Compact(request.getRevision()))
             .thenCompose(
                 response ->
                     request.getPhysical()

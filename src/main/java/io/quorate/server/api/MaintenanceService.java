@@ -42,6 +42,7 @@ public final class MaintenanceService {
   public static final String NAME = "etcdserverpb.Maintenance";
 
   private final Node node;
+  private final Authenticator authenticator;
   private final String version;
   private final Downgrade downgrade;
 
@@ -50,10 +51,15 @@ public final class MaintenanceService {
    *
    * @param version the version of etcd's API
    */
-  public MaintenanceService(Node node, String version) {
+  MaintenanceService(Node node, Authenticator authenticator, String version) {
     this.node = node;
+    this.authenticator = authenticator;
     this.version = version;
-    this.downgrade = new Downgrade(node.requests(), () -> node.state().summary().versions());
+    this.downgrade =
+        new Downgrade(
+            node.requests(),
+            node.cluster().rootRequests(),
+            () -> node.state().summary().versions());
   }
 
   /** Adds the methods of the service. */
@@ -143,8 +149,8 @@ public final class MaintenanceService {
     AsyncReply.send(
         switch (request.getAction()) {
           case VALIDATE -> downgrade.validate(request.getVersion());
-          case ENABLE -> downgrade.enable(request.getVersion());
-          case CANCEL -> downgrade.cancel();
+          case ENABLE -> downgrade.enable(authenticator.requester(context), request.getVersion());
+          case CANCEL -> downgrade.cancel(authenticator.requester(context));
           case UNRECOGNIZED ->
               throw new EtcdException(EtcdError.Code.UNKNOWN, "etcdserver: unknown method");
         },
@@ -195,8 +201,11 @@ public final class MaintenanceService {
           case ACTIVATE, DEACTIVATE -> {
             boolean raise = request.getAction() == AlarmRequest.AlarmAction.ACTIVATE;
             Alarm alarm = new Alarm(request.getMemberID(), type);
-            yield node.requests()
-                .propose(StateMachineCommand.ChangeAlarm.of(raise, alarm))
+            yield node.cluster()
+                .rootRequests()
+                .propose(
+                    authenticator.requester(context),
+                    StateMachineCommand.ChangeAlarm.of(raise, alarm))
                 .thenApply(response -> ((CommandResponse.Alarms) response).alarms());
           }
         };

@@ -45,13 +45,13 @@ final class IdentityFile {
     }
     Map<String, String> lines = lines(file);
     int format = format(file, lines);
-    if (format > FormatVersions.DATA_DIR_WITH_USERS) {
+    if (format > FormatVersions.DATA_DIR_LATEST) {
       String reader = lines.getOrDefault(READER, "");
       throw ConfigException.start(
           "data directory of "
               + file
               + " has "
-              + FormatVersions.refusal(format, FormatVersions.DATA_DIR_WITH_USERS, reader));
+              + FormatVersions.refusal(format, FormatVersions.DATA_DIR_LATEST, reader));
     }
     String name = lines.get("name");
     if (name == null) {

@@ -35,7 +35,7 @@ class LongMaintenanceTest {
   private static TestServer serve(Node node) {
     MethodTable.Builder table = MethodTable.builder();
     new KvService(node, TestClients.withoutUsers(), 128, 1024).addTo(table);
-    new MaintenanceService(node, "3.7.3").addTo(table);
+    new MaintenanceService(node, TestClients.withoutUsers(), "3.7.3").addTo(table);
     table.unary("t.T", "Silent", (context, array, offset, length, reply) -> {});
     return new TestServer(table.build(), HttpRoutes.NONE, ONE_MILLISECOND);
   }

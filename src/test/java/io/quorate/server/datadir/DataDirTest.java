@@ -3,6 +3,7 @@ package io.quorate.server.datadir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.base.FormatVersions;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.DataDirLayout;
 import io.quorate.server.datadir.MemberIdentity.InitialMember;
@@ -170,10 +171,12 @@ class DataDirTest {
     initialize(dir, A);
     Path file = dir.resolve("member/identity");
     String first = Files.readString(file);
-    Files.writeString(file, first.replace("format=1", "format=3"));
+    Files.writeString(file, first.replace("format=1", "format=99"));
     assertThatThrownBy(() -> DataDir.open(dir))
-        .hasMessageEndingWith("has format 3, but this version only knows formats up to 2");
-    Files.writeString(file, first.replace("format=1", "format=3\nreader=0.9.0"));
+        .hasMessageEndingWith(
+            "has format 99, but this version only knows formats up to "
+                + FormatVersions.DATA_DIR_LATEST);
+    Files.writeString(file, first.replace("format=1", "format=99\nreader=0.9.0"));
     assertThatThrownBy(() -> DataDir.open(dir)).hasMessageEndingWith("; Quorate 0.9.0 reads it");
   }
 

@@ -1,0 +1,87 @@
+package io.quorate.node.members;
+
+import io.quorate.apply.ClusterMember;
+import io.quorate.base.ByteReader;
+import io.quorate.base.ByteWriter;
+import io.quorate.base.Bytes;
+import io.quorate.base.FormatVersions;
+import io.quorate.node.raft.MemberState;
+import io.quorate.node.threads.MemberThreads;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The latest version of the data directory that each other member reads, so that this one proposes
+ * no entry at which another would stop. A member is asked once for each connection, since it may
+ * have started with another release. One that is down counts with its last answer, and one that has
+ * never answered with the first version. Any thread.
+ */
+public final class PeerFormats {
+  /** How often new connections are looked for. */
+  private static final Duration ASK_EVERY = Duration.ofSeconds(4);
+
+  /** How long a member may take to answer. */
+  private static final Duration ANSWER_WITHIN = Duration.ofSeconds(2);
+
+  private record Answer(int version, long askedNanos) {}
+
+  private final MemberState state;
+  private final NodeCluster cluster;
+  private final ConcurrentHashMap<Long, Answer> answers = new ConcurrentHashMap<>();
+
+  PeerFormats(MemberState state, NodeCluster cluster) {
+    this.state = state;
+    this.cluster = cluster;
+  }
+
+  /** What a member answers to {@link PeerRequest#FORMAT}. */
+  public static Bytes answer() {
+    return new ByteWriter(4).putVarLong(FormatVersions.DATA_DIR_LATEST).toBytes();
+  }
+
+  /** Asks the members while they are up, so that their answers are known when they are down. */
+  void start(MemberThreads threads) {
+    threads.scheduleRepeatedly(ASK_EVERY, () -> allRead(FormatVersions.DATA_DIR));
+  }
+
+  /** Whether all members read {@code version} of the data directory; never fails. */
+  public CompletionStage<Boolean> allRead(int version) {
+    List<Long> others =
+        state.members().stream()
+            .map(ClusterMember::id)
+            .filter(id -> id != state.memberId())
+            .toList();
+    answers.keySet().retainAll(others);
+    CompletionStage<Boolean> all = CompletableFuture.completedFuture(true);
+    for (long member : others) {
+      all = all.thenCombine(versionOf(member), (soFar, read) -> soFar && read >= version);
+    }
+    return all;
+  }
+
+  private CompletionStage<Integer> versionOf(long member) {
+    long now = System.nanoTime();
+    Answer known = answers.get(member);
+    if (known != null
+        && (!cluster.isReachable(member)
+            || cluster.connectedFor(member).toNanos() >= now - known.askedNanos())) {
+      return CompletableFuture.completedFuture(known.version());
+    }
+    return cluster
+        .askIfReachable(member, PeerRequest.FORMAT, Bytes.EMPTY, ANSWER_WITHIN)
+        .handle(
+            (answer, failure) -> {
+              if (failure != null) {
+                // An earlier release does not know the request.
+                answers.remove(member);
+                return FormatVersions.DATA_DIR;
+              }
+              int version = new ByteReader(answer).getVarInt();
+              answers.put(member, new Answer(version, now));
+              return version;
+            });
+  }
+}

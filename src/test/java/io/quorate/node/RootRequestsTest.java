@@ -1,0 +1,86 @@
+package io.quorate.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.apply.Requester;
+import io.quorate.apply.StateMachineCommand;
+import io.quorate.auth.AuthChange;
+import io.quorate.auth.AuthInfo;
+import io.quorate.auth.User;
+import io.quorate.base.EtcdError;
+import io.quorate.base.FormatVersions;
+import io.quorate.node.members.MemberChanges;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Requests for root at a member that did not refuse them when they arrived. */
+class RootRequestsTest extends InProcessCluster {
+  private static final Requester NOBODY = new Requester.Client(null);
+  private static final Requester ROOT = new Requester.Client(new AuthInfo(User.ROOT, 0));
+  private static final StateMachineCommand COMPACT = new StateMachineCommand.Compact(2);
+
+  private void enableAuthentication() {
+    put(leader(), "a", "1");
+    for (AuthChange change :
+        List.of(
+            new AuthChange.UserAdd(User.ROOT, User.Password.DISABLED),
+            new AuthChange.UserGrantRole(User.ROOT, "root"),
+            new AuthChange.Enable())) {
+      join(leader().requests().propose(new StateMachineCommand.ChangeAuth(change)));
+    }
+  }
+
+  private static boolean allReadRequesters(Node node) {
+    return join(node.cluster().formats().allRead(FormatVersions.DATA_DIR_WITH_REQUESTERS));
+  }
+
+  private static long appliedIndex(Node node) {
+    readIndex(node);
+    return node.state().summary().appliedIndex();
+  }
+
+  @Test
+  void areRefusedWhenTheirEntriesAreApplied() throws IOException {
+    bootstrap(2);
+    members.put(3L, member(3, true));
+    add(members.get(3L));
+    Node follower = follower();
+    readIndex(start(3, List.copyOf(members.values()), true));
+    enableAuthentication();
+    await().until(() -> allReadRequesters(follower) && allReadRequesters(leader()));
+    long before = appliedIndex(follower);
+
+    MemberChanges changes = follower.cluster().changes().requestedBy(NOBODY);
+    assertThat(refusal(follower.cluster().rootRequests().propose(NOBODY, COMPACT)))
+        .isEqualTo(EtcdError.USER_EMPTY);
+    assertThat(refusal(changes.remove(3))).isEqualTo(EtcdError.USER_EMPTY);
+    await().until(() -> refusal(changes.promote(3)) == EtcdError.USER_EMPTY);
+    assertThat(appliedIndex(follower)).isGreaterThanOrEqualTo(before + 3);
+    assertThat(follower.state().members()).hasSize(3);
+    assertThat(follower.state().voters()).hasSize(2);
+
+    join(follower.cluster().rootRequests().propose(ROOT, COMPACT));
+    stop(3);
+    assertThat(allReadRequesters(follower))
+        .as("with the last answer of a member that is down")
+        .isTrue();
+  }
+
+  @Test
+  void areRefusedWithoutAnEntryWhileAMemberMayBeOfAnEarlierRelease() throws IOException {
+    bootstrap(1);
+    add(member(2, true));
+    enableAuthentication();
+    Node node = leader();
+    long before = appliedIndex(node);
+
+    assertThat(refusal(node.cluster().rootRequests().propose(NOBODY, COMPACT)))
+        .isEqualTo(EtcdError.USER_EMPTY);
+    assertThat(refusal(node.cluster().changes().requestedBy(NOBODY).remove(2)))
+        .isEqualTo(EtcdError.USER_EMPTY);
+    assertThat(appliedIndex(node)).isEqualTo(before);
+    join(node.cluster().rootRequests().propose(ROOT, COMPACT));
+  }
+}
