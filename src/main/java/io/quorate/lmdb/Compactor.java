@@ -1,9 +1,12 @@
 package io.quorate.lmdb;
 
+import io.quorate.mvcc.Revision;
 import io.quorate.mvcc.RevisionRow;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.GetOp;
 import org.lmdbjava.Txn;
@@ -36,7 +39,7 @@ final class Compactor {
 
   /** What one step removes, and where the next one continues. */
   final class Slice {
-    private final List<Revision> revisions = new ArrayList<>();
+    private final Set<Revision> revisions = new LinkedHashSet<>();
     private final List<RevisionRow> keys = new ArrayList<>();
     private long countedBytes;
     private LmdbStore.CompactionProgress progress;
@@ -58,10 +61,17 @@ final class Compactor {
       return revisions.size();
     }
 
+    /** A superseded tombstone is found twice, and counts once. */
+    private void add(RevisionRow obsolete) {
+      if (revisions.add(obsolete.revision())) {
+        countedBytes += obsolete.countedBytes();
+      }
+    }
+
     void remove(Txn<ByteBuffer> txn) {
       LmdbKeys lmdbKeys = new LmdbKeys();
       for (Revision revision : revisions) {
-        generation.revs().delete(txn, lmdbKeys.ofRevision(revision.main(), revision.sub()));
+        generation.revs().delete(txn, lmdbKeys.ofRevision(revision));
       }
       LmdbWriter writer = new LmdbWriter(generation);
       keys.forEach(row -> writer.removeKey(txn, row));
@@ -69,8 +79,8 @@ final class Compactor {
   }
 
   /**
-   * Scans rows below C from where the last step ended, until {@code rowsMax} are to be removed, and
-   * all at C. It ends earlier where it finds few of them, or large ones.
+   * Scans rows up to C from where the last step ended, until {@code rowsMax} are to be removed. It
+   * ends earlier where it finds few of them, or large ones.
    */
   Slice slice(LmdbStore.CompactionProgress before, long at, int rowsMax) {
     Slice slice = new Slice(before);
@@ -78,60 +88,38 @@ final class Compactor {
     try (Txn<ByteBuffer> txn = generation.env().txnRead();
         Cursor<ByteBuffer> cursor = generation.revs().openCursor(txn)) {
       ReadAhead readAhead = new ReadAhead();
-      long fromMain = Math.max(before.cursorMain(), Math.max(0, before.finished()));
-      boolean found =
-          cursor.get(scannedKeys.ofRevision(fromMain, before.cursorSub()), GetOp.MDB_SET_RANGE);
+      boolean found = cursor.get(scannedKeys.ofRevision(before.cursor()), GetOp.MDB_SET_RANGE);
       long scannedBytes = 0;
-      for (long scanned = 0; found; scanned++) {
-        long main = LmdbKeys.main(cursor.key());
-        boolean full =
-            scanned >= scannedMax
-                || slice.removed() >= rowsMax
-                || scannedBytes + slice.countedBytes >= STEP_BYTES_MAX;
-        // A step never ends within revision C: a later compaction would continue behind the
-        // tombstones there, and never remove them.
-        if (main > at || (full && main < at)) {
-          break;
+      for (long scanned = 0; found && LmdbKeys.main(cursor.key()) <= at; scanned++) {
+        if (scanned >= scannedMax
+            || slice.removed() >= rowsMax
+            || scannedBytes + slice.countedBytes >= STEP_BYTES_MAX) {
+          return slice;
         }
         readAhead.reached(cursor.key(), cursor.val());
         scannedBytes += cursor.val().remaining();
         RevisionRow row = codec.decodeWithoutValue(cursor.key(), cursor.val());
         collectObsolete(slice, txn, row, at);
-        slice.progress =
-            new LmdbStore.CompactionProgress(before.finished(), row.main(), row.sub() + 1);
+        slice.progress = new LmdbStore.CompactionProgress(before.finished(), row.revision().next());
         found = cursor.next();
       }
-      if (!found || LmdbKeys.main(cursor.key()) > at) {
-        slice.progress = new LmdbStore.CompactionProgress(at, at, 0);
-      }
+      slice.progress = LmdbStore.CompactionProgress.finishedAt(at);
     }
     return slice;
   }
 
   private void collectObsolete(Slice slice, Txn<ByteBuffer> txn, RevisionRow row, long at) {
-    if (row.hasPrevious()) {
-      ByteBuffer key = obsoleteKeys.ofRevision(row.prevMain(), row.prevSub());
+    Revision previous = row.previous();
+    if (previous != null) {
+      ByteBuffer key = obsoleteKeys.ofRevision(previous);
       ByteBuffer found = generation.revs().get(txn, key);
       if (found != null) {
-        RevisionRow obsolete = codec.decode(key, ReadAhead.whole(found));
-        // The scan has already counted a superseded tombstone. Removing it twice is harmless,
-        // counting it twice is not.
-        boolean counted =
-            obsolete.isTombstone() && obsolete.main() < at && wasScanned(slice, obsolete);
-        if (!counted) {
-          slice.revisions.add(new Revision(obsolete.main(), obsolete.sub()));
-          slice.countedBytes += obsolete.countedBytes();
-        }
+        slice.add(codec.decode(key, ReadAhead.whole(found)));
       }
     }
     if (row.isTombstone() && row.main() < at) {
-      slice.revisions.add(new Revision(row.main(), row.sub()));
-      slice.countedBytes += row.countedBytes();
+      slice.add(row);
       slice.keys.add(row);
     }
-  }
-
-  private static boolean wasScanned(Slice slice, RevisionRow row) {
-    return row.main() >= Math.max(0, slice.progress.finished());
   }
 }

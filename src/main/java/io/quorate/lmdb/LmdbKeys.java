@@ -1,6 +1,7 @@
 package io.quorate.lmdb;
 
 import io.quorate.base.Bytes;
+import io.quorate.mvcc.Revision;
 import io.quorate.mvcc.SystemTable;
 import java.nio.ByteBuffer;
 
@@ -39,8 +40,8 @@ final class LmdbKeys {
   }
 
   /** The LMDB key of a revision. */
-  ByteBuffer ofRevision(long main, int sub) {
-    return revision.clear().putInt(KEYSPACE).putLong(main).putInt(sub).flip();
+  ByteBuffer ofRevision(Revision at) {
+    return revision.clear().putInt(KEYSPACE).putLong(at.main()).putInt(at.sub()).flip();
   }
 
   /** The LMDB key of a row of a system table. */
@@ -71,8 +72,10 @@ final class LmdbKeys {
     return lmdbKey.getLong(lmdbKey.position() + Integer.BYTES);
   }
 
-  static int sub(ByteBuffer lmdbKey) {
-    return lmdbKey.getInt(lmdbKey.position() + Integer.BYTES + Long.BYTES);
+  /** The revision in an LMDB key of {@code revs}. */
+  static Revision toRevision(ByteBuffer lmdbKey) {
+    return new Revision(
+        main(lmdbKey), lmdbKey.getInt(lmdbKey.position() + Integer.BYTES + Long.BYTES));
   }
 
   /** Compares the user key in an LMDB key of {@code keys} with {@code userKey}. */

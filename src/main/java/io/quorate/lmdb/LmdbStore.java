@@ -8,6 +8,7 @@ import io.quorate.base.Check;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.KvStore;
 import io.quorate.mvcc.Memtable;
+import io.quorate.mvcc.Revision;
 import io.quorate.mvcc.SystemTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,19 +31,32 @@ public final class LmdbStore implements AutoCloseable {
    * The progress of the physical compaction.
    *
    * @param finished the revision of the last compaction whose rows are all removed
-   * @param cursorMain the main revision from which the next step scans
-   * @param cursorSub its sub revision from which the next step scans
+   * @param cursor the revision from which the next step scans
    */
-  public record CompactionProgress(long finished, long cursorMain, int cursorSub) {
-    static final CompactionProgress NONE = new CompactionProgress(KvStore.NEVER_COMPACTED, 0, 0);
+  public record CompactionProgress(long finished, Revision cursor) {
+    static final CompactionProgress NONE = finishedAt(KvStore.NEVER_COMPACTED);
+
+    /** The next compaction begins with {@code finished}, whose tombstones this one has kept. */
+    static CompactionProgress finishedAt(long finished) {
+      return new CompactionProgress(finished, Revision.firstOf(Math.max(0, finished)));
+    }
 
     static CompactionProgress decode(Bytes bytes) {
       ByteReader in = new ByteReader(bytes);
-      return new CompactionProgress(in.getLong(), in.getLong(), in.getInt());
+      return new CompactionProgress(in.getLong(), new Revision(in.getLong(), in.getInt()));
+    }
+
+    /** This progress, from the beginning of the cursor's transaction on. */
+    CompactionProgress rewound() {
+      return new CompactionProgress(finished, Revision.firstOf(cursor.main()));
     }
 
     Bytes encode() {
-      return new ByteWriter(20).putLong(finished).putLong(cursorMain).putInt(cursorSub).toBytes();
+      return new ByteWriter(20)
+          .putLong(finished)
+          .putLong(cursor.main())
+          .putInt(cursor.sub())
+          .toBytes();
     }
   }
 
@@ -57,6 +71,7 @@ public final class LmdbStore implements AutoCloseable {
   private @Nullable StoreMeta meta;
   private long diskBytes;
   private CompactionProgress compactionProgress = CompactionProgress.NONE;
+  private long compactingAt;
   private long installedIndex;
   private volatile LongConsumer commitObserver = nanos -> {};
 
@@ -299,11 +314,16 @@ public final class LmdbStore implements AutoCloseable {
    * Removes some of the rows that a compaction at {@code at} makes obsolete, in one synced
    * transaction. A checkpoint with that compact revision must have been written.
    *
-   * @param rowsMax how many rows below {@code at} to remove at most
+   * @param rowsMax how many rows to remove at most
    */
   public CompactionStep compact(long at, int rowsMax) {
     StoreMeta state = meta;
     Check.that(state != null && state.compacted() >= at, "compaction before its checkpoint");
+    if (at != compactingAt) {
+      // An earlier compaction may have stopped within its own revision, whose tombstones it kept.
+      compactionProgress = compactionProgress.rewound();
+      compactingAt = at;
+    }
     Compactor.Slice slice = new Compactor(current).slice(compactionProgress, at, rowsMax);
     CompactionProgress next = slice.progress();
     if (slice.removed() == 0 && next.finished() != at) {
@@ -316,7 +336,7 @@ public final class LmdbStore implements AutoCloseable {
     try (Txn<ByteBuffer> txn = current.env().txnWrite()) {
       slice.remove(txn);
       writer.putMeta(txn, META_DISK_BYTES, Bytes.ofLong(bytes));
-      writer.putMeta(txn, META_COMPACTION, next.encode());
+      writer.putMeta(txn, META_COMPACTION, next.rewound().encode());
       commit(txn);
     }
     diskBytes = bytes;

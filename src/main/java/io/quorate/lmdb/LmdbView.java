@@ -3,6 +3,7 @@ package io.quorate.lmdb;
 import io.quorate.apply.StoreMeta;
 import io.quorate.base.Bytes;
 import io.quorate.mvcc.DiskView;
+import io.quorate.mvcc.Revision;
 import io.quorate.mvcc.RevisionRow;
 import io.quorate.mvcc.SystemTable;
 import java.nio.ByteBuffer;
@@ -53,57 +54,71 @@ final class LmdbView implements DiskView {
   }
 
   @Override
-  public @Nullable RevisionRow newest(Bytes key) {
+  public @Nullable RevisionRow newest(Bytes key, boolean withValue) {
     if (LmdbKeys.isLong(key)) {
       LongKeyTable.LongKeyEntry entry = LongKeyTable.find(generation, txn, key);
-      return entry == null ? null : at(entry.main(), entry.sub());
+      return entry == null ? null : rowOf(key, entry.revision(), withValue);
     }
     ByteBuffer lmdbKey = keys.ofKey(key);
     ByteBuffer found = generation.keys().get(txn, lmdbKey);
     if (found == null) {
       return null;
     }
-    RevisionRow row = codec.decode(lmdbKey, found, key, true);
-    return RowCodec.isComplete(found) ? row : readWhole(row);
+    RevisionRow row = codec.decode(lmdbKey, found, key, withValue);
+    return !withValue || RowCodec.isComplete(found) ? row : rowOf(key, row.revision(), true);
   }
 
   @Override
-  public @Nullable RevisionRow at(long main, int sub) {
-    ByteBuffer lmdbKey = keys.ofRevision(main, sub);
-    ByteBuffer found = generation.revs().get(txn, lmdbKey);
-    return found == null ? null : codec.decode(lmdbKey, ReadAhead.whole(found));
+  public @Nullable RevisionRow at(Revision revision) {
+    return at(revision, true);
   }
 
-  private RevisionRow readWhole(RevisionRow row) {
-    RevisionRow found = at(row.main(), row.sub());
+  private @Nullable RevisionRow at(Revision revision, boolean withValue) {
+    ByteBuffer lmdbKey = keys.ofRevision(revision);
+    ByteBuffer found = generation.revs().get(txn, lmdbKey);
+    return found == null
+        ? null
+        : codec.decode(lmdbKey, ReadAhead.whole(found), Bytes.EMPTY, withValue);
+  }
+
+  /** The row of {@code revs} that {@code key} points to. */
+  private RevisionRow rowOf(Bytes key, Revision revision, boolean withValue) {
+    RevisionRow found = at(revision, withValue);
     if (found == null) {
       throw new CorruptStoreException(
-          "key " + row.key() + " points to revision " + row.main() + ", which is not there");
+          "key " + key + " points to revision " + revision + ", which is not there");
     }
     return found;
   }
 
   @Override
   public KeyCursor keys(Bytes from, @Nullable Bytes to) {
-    KeyCursor shorts = new ShortKeyCursor(from, to);
-    return LongKeyTable.isEmpty(generation, txn)
-        ? shorts
-        : new MergingKeyCursor(shorts, LongKeyTable.cursor(generation, txn, from, to, this::at));
+    return keys(from, to, false);
   }
 
   @Override
-  public RevisionCursor revisions(long main) {
-    return new LmdbRevisionCursor(new Revision(main, 0));
+  public KeyCursor keysDescending(Bytes from, @Nullable Bytes to) {
+    return keys(from, to, true);
   }
 
-  /** The rows that follow the one at {@code last}. */
-  RevisionCursor revisionsAfter(Revision last) {
-    return new LmdbRevisionCursor(new Revision(last.main(), last.sub() + 1));
+  private KeyCursor keys(Bytes from, @Nullable Bytes to, boolean descending) {
+    KeyCursor shorts = new ShortKeyCursor(from, to, descending);
+    if (LongKeyTable.isEmpty(generation, txn)) {
+      return shorts;
+    }
+    LongKeyCursor longs =
+        new LongKeyCursor(generation.longKeys().openCursor(txn), from, to, descending, this::rowOf);
+    return new MergingKeyCursor(shorts, longs, descending);
+  }
+
+  @Override
+  public RevisionCursor revisions(Revision from) {
+    return new LmdbRevisionCursor(from);
   }
 
   /** All of table {@code keys}, which has all keys but the long ones. */
   KeyCursor shortKeys() {
-    return new ShortKeyCursor(Bytes.EMPTY, null);
+    return new ShortKeyCursor(Bytes.EMPTY, null, false);
   }
 
   /** The metadata of the last checkpoint; null if there is none. */
@@ -122,19 +137,17 @@ final class LmdbView implements DiskView {
   /** The revision of the last row; null if there is none. */
   @Nullable Revision lastRevision() {
     try (Cursor<ByteBuffer> cursor = generation.revs().openCursor(txn)) {
-      return cursor.last()
-          ? new Revision(LmdbKeys.main(cursor.key()), LmdbKeys.sub(cursor.key()))
-          : null;
+      return cursor.last() ? LmdbKeys.toRevision(cursor.key()) : null;
     }
   }
 
   @Override
-  public void scan(SystemTable table, Bytes prefix, BiPredicate<Bytes, Bytes> visitor) {
+  public void scanFrom(SystemTable table, Bytes from, BiPredicate<Bytes, Bytes> visitor) {
     try (Cursor<ByteBuffer> cursor = generation.systemTables().openCursor(txn)) {
-      boolean found = cursor.get(keys.ofTable(table, prefix), GetOp.MDB_SET_RANGE);
+      boolean found = cursor.get(keys.ofTable(table, from), GetOp.MDB_SET_RANGE);
       while (found && LmdbKeys.isOf(cursor.key(), table)) {
         Bytes key = LmdbKeys.toTableKey(cursor.key());
-        if (!key.startsWith(prefix) || !visitor.test(key, Bytes.copyOf(cursor.val()))) {
+        if (!visitor.test(key, Bytes.copyOf(cursor.val()))) {
           return;
         }
         found = cursor.next();
@@ -149,9 +162,11 @@ final class LmdbView implements DiskView {
     private final ValuePrefetch prefetch;
     private final Bytes from;
     private final @Nullable Bytes to;
+    private final boolean descending;
     private boolean started;
 
-    ShortKeyCursor(Bytes from, @Nullable Bytes to) {
+    ShortKeyCursor(Bytes from, @Nullable Bytes to, boolean descending) {
+      this.descending = descending;
       this.prefetch = new ValuePrefetch(generation, txn, keys, codec, to, kernel);
       this.from = from;
       this.to = to;
@@ -159,21 +174,24 @@ final class LmdbView implements DiskView {
 
     @Override
     public boolean next() {
-      boolean found;
-      if (started) {
-        found = cursor.next();
-      } else {
-        started = true;
-        found = cursor.get(keys.ofKeyPrefix(from), GetOp.MDB_SET_RANGE);
-        if (found && LmdbKeys.compare(cursor.key(), from) < 0) {
-          // The seek used only a prefix of a long bound.
-          found = cursor.next();
-        }
+      boolean first = !started;
+      started = true;
+      if (descending) {
+        boolean found = first && (to == null || !seek(to)) ? cursor.last() : cursor.prev();
+        return found && compareKey(from) >= 0;
       }
+      boolean found = first ? seek(from) : cursor.next();
       if (found) {
         ahead.reached(cursor.key(), cursor.val());
       }
-      return found && (to == null || LmdbKeys.compare(cursor.key(), to) < 0);
+      return found && (to == null || compareKey(to) < 0);
+    }
+
+    /** Moves to the first key that is not below {@code bound}; false if there is none. */
+    private boolean seek(Bytes bound) {
+      // The seek uses only a prefix of a long bound.
+      return cursor.get(keys.ofKeyPrefix(bound), GetOp.MDB_SET_RANGE)
+          && (compareKey(bound) >= 0 || cursor.next());
     }
 
     @Override
@@ -199,8 +217,10 @@ final class LmdbView implements DiskView {
         return row;
       }
       long begin = nanoTime.getAsLong();
-      RevisionRow whole = readWhole(row);
-      prefetch.read(whole, nanoTime.getAsLong() - begin);
+      RevisionRow whole = rowOf(row.key(), row.revision(), true);
+      if (!descending) {
+        prefetch.read(whole, nanoTime.getAsLong() - begin);
+      }
       return whole;
     }
 
@@ -224,9 +244,7 @@ final class LmdbView implements DiskView {
     @Override
     public boolean next() {
       boolean found =
-          started
-              ? cursor.next()
-              : cursor.get(keys.ofRevision(from.main(), from.sub()), GetOp.MDB_SET_RANGE);
+          started ? cursor.next() : cursor.get(keys.ofRevision(from), GetOp.MDB_SET_RANGE);
       started = true;
       if (found) {
         ahead.reached(cursor.key(), cursor.val());
@@ -240,8 +258,8 @@ final class LmdbView implements DiskView {
     }
 
     @Override
-    public RevisionRow row() {
-      return codec.decode(cursor.key(), cursor.val());
+    public RevisionRow row(boolean withValue) {
+      return codec.decode(cursor.key(), cursor.val(), Bytes.EMPTY, withValue);
     }
 
     @Override

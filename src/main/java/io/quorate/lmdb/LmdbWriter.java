@@ -6,6 +6,7 @@ import io.quorate.apply.StoreMeta;
 import io.quorate.base.Bytes;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.Memtable;
+import io.quorate.mvcc.Revision;
 import io.quorate.mvcc.RevisionRow;
 import io.quorate.mvcc.SystemTable;
 import java.io.IOException;
@@ -67,7 +68,7 @@ final class LmdbWriter {
 
   /** Removes {@code rows} from {@code revs}. */
   void removeRevisions(Txn<ByteBuffer> txn, List<RevisionRow> rows) {
-    rows.forEach(row -> generation.revs().delete(txn, keys.ofRevision(row.main(), row.sub())));
+    rows.forEach(row -> generation.revs().delete(txn, keys.ofRevision(row.revision())));
   }
 
   /**
@@ -110,11 +111,7 @@ final class LmdbWriter {
     try (Cursor<ByteBuffer> keyCursor = generation.keys().openCursor(txn);
         Cursor<ByteBuffer> revCursor = generation.revs().openCursor(txn)) {
       for (RevisionRow row : rows) {
-        Revision before = newest(txn, row.key());
-        RevisionRow linked =
-            before == null
-                ? row
-                : new RevisionRow(row.kv(), row.sub(), before.main(), before.sub());
+        RevisionRow linked = new RevisionRow(row.kv(), row.sub(), newest(txn, row.key()));
         putKey(txn, keyCursor, linked);
         putRevision(revCursor, linked);
       }
@@ -124,26 +121,22 @@ final class LmdbWriter {
   private @Nullable Revision newest(Txn<ByteBuffer> txn, Bytes key) {
     if (LmdbKeys.isLong(key)) {
       LongKeyTable.LongKeyEntry entry = LongKeyTable.find(generation, txn, key);
-      return entry == null ? null : new Revision(entry.main(), entry.sub());
+      return entry == null ? null : entry.revision();
     }
     ByteBuffer lmdbKey = keys.ofKey(key);
     ByteBuffer found = generation.keys().get(txn, lmdbKey);
-    if (found == null) {
-      return null;
-    }
-    RevisionRow row = codec.decode(lmdbKey, found, key, false);
-    return new Revision(row.main(), row.sub());
+    return found == null ? null : codec.decode(lmdbKey, found, key, false).revision();
   }
 
   /** Removes the key of {@code row} if that is its newest row. */
   void removeKey(Txn<ByteBuffer> txn, RevisionRow row) {
     if (LmdbKeys.isLong(row.key())) {
-      LongKeyTable.remove(generation, txn, row.key(), row.main());
+      LongKeyTable.remove(generation, txn, row.key(), row.revision());
       return;
     }
     ByteBuffer key = keys.ofKey(row.key());
     ByteBuffer newest = generation.keys().get(txn, key);
-    if (newest != null && codec.main(newest) == row.main()) {
+    if (newest != null && codec.revision(newest).equals(row.revision())) {
       generation.keys().delete(txn, key);
     }
   }
@@ -163,7 +156,7 @@ final class LmdbWriter {
   }
 
   private void putRevision(Cursor<ByteBuffer> cursor, RevisionRow row) {
-    ByteBuffer lmdbKey = keys.ofRevision(row.main(), row.sub());
+    ByteBuffer lmdbKey = keys.ofRevision(row.revision());
     cursor.put(lmdbKey, codec.encode(lmdbKey, row, true, !row.isTombstone()), MDB_APPEND);
   }
 
@@ -201,7 +194,7 @@ final class LmdbWriter {
    * have removed rows of {@code source} since this generation was copied from it.
    */
   boolean copyNewRows(LmdbView source, long bytesMax) {
-    try (DiskView.RevisionCursor rows = source.revisionsAfter(lastRevision());
+    try (DiskView.RevisionCursor rows = source.revisions(lastRevision().next());
         Txn<ByteBuffer> txn = generation.env().txnWrite()) {
       boolean more = rows.next();
       try (Cursor<ByteBuffer> keyCursor = generation.keys().openCursor(txn);

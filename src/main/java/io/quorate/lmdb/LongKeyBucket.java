@@ -3,6 +3,7 @@ package io.quorate.lmdb;
 import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
+import io.quorate.mvcc.Revision;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,8 +52,8 @@ final class LongKeyBucket {
     ByteWriter out = new ByteWriter(sizeOf(entries) + Integer.BYTES);
     for (LongKeyTable.LongKeyEntry entry : entries) {
       out.putBytes(entry.suffix())
-          .putVarLong(entry.main())
-          .putVarLong(entry.sub())
+          .putVarLong(entry.revision().main())
+          .putVarLong(entry.revision().sub())
           .put(entry.tombstone());
     }
     Bytes bytes = out.toBytes();
@@ -76,7 +77,9 @@ final class LongKeyBucket {
     while (!reader.isAtEnd()) {
       entries.add(
           new LongKeyTable.LongKeyEntry(
-              reader.getBytes(), reader.getVarLong(), reader.getVarInt(), reader.getBoolean()));
+              reader.getBytes(),
+              new Revision(reader.getVarLong(), reader.getVarInt()),
+              reader.getBoolean()));
     }
     return entries;
   }

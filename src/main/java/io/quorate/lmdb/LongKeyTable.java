@@ -1,11 +1,12 @@
 package io.quorate.lmdb;
 
 import io.quorate.base.Bytes;
-import io.quorate.mvcc.DiskView.KeyCursor;
+import io.quorate.mvcc.Revision;
 import io.quorate.mvcc.RevisionRow;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.GetOp;
@@ -29,7 +30,7 @@ final class LongKeyTable {
   private static final long ORDINAL_STEP = 1L << 32;
 
   /** The newest revision of a long key. */
-  record LongKeyEntry(Bytes suffix, long main, int sub, boolean tombstone) {}
+  record LongKeyEntry(Bytes suffix, Revision revision, boolean tombstone) {}
 
   /** A bucket that was read, with its ordinal. */
   private record LocatedBucket(long ordinal, List<LongKeyEntry> entries) {}
@@ -54,7 +55,7 @@ final class LongKeyTable {
   /** Makes the revision of {@code row} the newest of its key. */
   static void put(LmdbGeneration generation, Txn<ByteBuffer> txn, RevisionRow row) {
     Bytes key = row.key();
-    LongKeyEntry entry = new LongKeyEntry(suffixOf(key), row.main(), row.sub(), row.isTombstone());
+    LongKeyEntry entry = new LongKeyEntry(suffixOf(key), row.revision(), row.isTombstone());
     try (Cursor<ByteBuffer> cursor = generation.longKeys().openCursor(txn)) {
       LocatedBucket bucket = locate(cursor, key);
       if (bucket == null) {
@@ -76,12 +77,12 @@ final class LongKeyTable {
     }
   }
 
-  /** Removes {@code key} if {@code main} is still its newest revision. */
-  static void remove(LmdbGeneration generation, Txn<ByteBuffer> txn, Bytes key, long main) {
+  /** Removes {@code key} if {@code revision} is still its newest revision. */
+  static void remove(LmdbGeneration generation, Txn<ByteBuffer> txn, Bytes key, Revision revision) {
     try (Cursor<ByteBuffer> cursor = generation.longKeys().openCursor(txn)) {
       LocatedBucket bucket = locate(cursor, key);
       int index = bucket == null ? -1 : LongKeyBucket.indexOf(bucket.entries(), suffixOf(key));
-      if (bucket == null || index < 0 || bucket.entries().get(index).main() != main) {
+      if (bucket == null || index < 0 || !bucket.entries().get(index).revision().equals(revision)) {
         return;
       }
       bucket.entries().remove(index);
@@ -107,7 +108,7 @@ final class LongKeyTable {
             : bucket.ordinal() + (next - bucket.ordinal()) / 2;
     if (upper == bucket.ordinal() || upper < 0) {
       renumber(generation, txn, cursor, key);
-      LocatedBucket again = java.util.Objects.requireNonNull(locate(cursor, key));
+      LocatedBucket again = Objects.requireNonNull(locate(cursor, key));
       split(generation, txn, cursor, key, new LocatedBucket(again.ordinal(), bucket.entries()));
       return;
     }
@@ -117,21 +118,31 @@ final class LongKeyTable {
 
   private static void renumber(
       LmdbGeneration generation, Txn<ByteBuffer> txn, Cursor<ByteBuffer> cursor, Bytes key) {
-    List<List<LongKeyEntry>> all = new ArrayList<>();
     List<Long> ordinals = new ArrayList<>();
     long ordinal = -1;
     while ((ordinal = ordinalAfter(cursor, key, ordinal)) != Long.MAX_VALUE) {
       ordinals.add(ordinal);
-      all.add(LongKeyBucket.decode(cursor.key(), cursor.val()));
     }
-    for (long old : ordinals) {
-      generation.longKeys().delete(txn, lmdbKey(key, old));
+    // One bucket at a time. In this order none moves onto another one, or past it.
+    for (int i = 0; i < ordinals.size(); i++) {
+      if (ordinals.get(i) > ORDINAL_FIRST + i * ORDINAL_STEP) {
+        move(generation, txn, key, ordinals.get(i), ORDINAL_FIRST + i * ORDINAL_STEP);
+      }
     }
-    long fresh = ORDINAL_FIRST;
-    for (List<LongKeyEntry> entries : all) {
-      store(generation, txn, key, fresh, entries);
-      fresh += ORDINAL_STEP;
+    for (int i = ordinals.size() - 1; i >= 0; i--) {
+      if (ordinals.get(i) < ORDINAL_FIRST + i * ORDINAL_STEP) {
+        move(generation, txn, key, ordinals.get(i), ORDINAL_FIRST + i * ORDINAL_STEP);
+      }
     }
+  }
+
+  private static void move(
+      LmdbGeneration generation, Txn<ByteBuffer> txn, Bytes key, long from, long to) {
+    ByteBuffer old = lmdbKey(key, from);
+    List<LongKeyEntry> entries =
+        LongKeyBucket.decode(old, Objects.requireNonNull(generation.longKeys().get(txn, old)));
+    generation.longKeys().delete(txn, old);
+    store(generation, txn, key, to, entries);
   }
 
   private static void store(
@@ -204,119 +215,15 @@ final class LongKeyTable {
     return key.slice(PREFIX_BYTES, key.size());
   }
 
-  /** Reads rows by revision. */
-  interface RowReader {
-    @Nullable RevisionRow at(long main, int sub);
-  }
-
-  static LongKeyCursor cursor(
-      LmdbGeneration generation,
-      Txn<ByteBuffer> txn,
-      Bytes from,
-      @Nullable Bytes to,
-      RowReader rows) {
-    return new LongKeyCursor(generation.longKeys().openCursor(txn), from, to, rows);
-  }
-
-  /** Iterates over the long keys of a range, in order. */
-  static final class LongKeyCursor implements KeyCursor {
-    private final Cursor<ByteBuffer> cursor;
-    private final Bytes from;
-    private final @Nullable Bytes to;
-    private final RowReader rows;
-    private boolean started;
-    private Bytes prefix = Bytes.EMPTY;
-    private List<LongKeyEntry> entries = List.of();
-    private int index;
-    private Bytes key = Bytes.EMPTY;
-
-    private LongKeyCursor(
-        Cursor<ByteBuffer> cursor, Bytes from, @Nullable Bytes to, RowReader rows) {
-      this.cursor = cursor;
-      this.from = from;
-      this.to = to;
-      this.rows = rows;
+  /**
+   * Moves to the bucket that has {@code key} or would have it, or else to the first one above;
+   * false if there is none.
+   */
+  static boolean seek(Cursor<ByteBuffer> cursor, Bytes key) {
+    if (key.size() <= PREFIX_BYTES) {
+      return cursor.get(new LmdbKeys().ofKeyPrefix(key), GetOp.MDB_SET_RANGE);
     }
-
-    Bytes key() {
-      return key;
-    }
-
-    @Override
-    public boolean next() {
-      boolean found = started ? step() : start();
-      while (found && key.compareTo(from) < 0) {
-        found = step();
-      }
-      return found && (to == null || key.compareTo(to) < 0);
-    }
-
-    private boolean start() {
-      started = true;
-      boolean found;
-      if (from.size() > PREFIX_BYTES) {
-        LocatedBucket bucket = locate(cursor, from);
-        found =
-            cursor.get(lmdbKey(from, bucket == null ? 0 : bucket.ordinal()), GetOp.MDB_SET_RANGE);
-      } else {
-        LmdbKeys keys = new LmdbKeys();
-        found = cursor.get(keys.ofKeyPrefix(from), GetOp.MDB_SET_RANGE);
-      }
-      return found && open();
-    }
-
-    private boolean step() {
-      index++;
-      if (index < entries.size()) {
-        return take();
-      }
-      return cursor.next() && open();
-    }
-
-    private boolean open() {
-      ByteBuffer bucketKey = cursor.key();
-      byte[] bytes = new byte[PREFIX_BYTES];
-      bucketKey.get(bucketKey.position() + Integer.BYTES, bytes);
-      prefix = Bytes.wrap(bytes);
-      entries = LongKeyBucket.decode(bucketKey, cursor.val());
-      index = 0;
-      return take();
-    }
-
-    private boolean take() {
-      key = prefix.concat(entries.get(index).suffix());
-      return true;
-    }
-
-    @Override
-    public int compareKey(Bytes other) {
-      return key.compareTo(other);
-    }
-
-    @Override
-    public long main() {
-      return entries.get(index).main();
-    }
-
-    @Override
-    public boolean isTombstone() {
-      return entries.get(index).tombstone();
-    }
-
-    @Override
-    public RevisionRow row(boolean withValue) {
-      LongKeyEntry entry = entries.get(index);
-      RevisionRow row = rows.at(entry.main(), entry.sub());
-      if (row == null) {
-        throw new CorruptStoreException(
-            "a long key points to revision " + entry.main() + ", which is not there");
-      }
-      return row;
-    }
-
-    @Override
-    public void close() {
-      cursor.close();
-    }
+    LocatedBucket bucket = locate(cursor, key);
+    return cursor.get(lmdbKey(key, bucket == null ? 0 : bucket.ordinal()), GetOp.MDB_SET_RANGE);
   }
 }

@@ -4,18 +4,20 @@ import io.quorate.base.Bytes;
 import io.quorate.mvcc.DiskView.KeyCursor;
 import io.quorate.mvcc.RevisionRow;
 
-/** Merges two cursors, which have no key in common, in key order. */
+/** Merges two cursors, which have no key in common, in their order. */
 final class MergingKeyCursor implements KeyCursor {
   private final KeyCursor first;
-  private final LongKeyTable.LongKeyCursor second;
+  private final LongKeyCursor second;
+  private final boolean descending;
   private boolean started;
   private boolean hasFirst;
   private boolean hasSecond;
   private KeyCursor current;
 
-  MergingKeyCursor(KeyCursor first, LongKeyTable.LongKeyCursor second) {
+  MergingKeyCursor(KeyCursor first, LongKeyCursor second, boolean descending) {
     this.first = first;
     this.second = second;
+    this.descending = descending;
     this.current = first;
   }
 
@@ -30,7 +32,9 @@ final class MergingKeyCursor implements KeyCursor {
     } else {
       hasSecond = second.next();
     }
-    current = hasSecond && (!hasFirst || first.compareKey(second.key()) > 0) ? second : first;
+    boolean takesSecond =
+        hasSecond && (!hasFirst || (first.compareKey(second.key()) > 0) != descending);
+    current = takesSecond ? second : first;
     return hasFirst || hasSecond;
   }
 

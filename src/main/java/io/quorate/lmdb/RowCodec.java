@@ -2,6 +2,7 @@ package io.quorate.lmdb;
 
 import io.quorate.base.Bytes;
 import io.quorate.mvcc.MvccKeyValue;
+import io.quorate.mvcc.Revision;
 import io.quorate.mvcc.RevisionRow;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
@@ -48,8 +49,8 @@ final class RowCodec {
     putVarLong(row.sub());
     putVarLong(kv.createRevision());
     putVarLong(kv.version());
-    putVarLong(row.prevMain());
-    putVarLong(row.prevSub());
+    putVarLong(row.storedPrevious().main());
+    putVarLong(row.storedPrevious().sub());
     if (kv.lease() != 0) {
       out.putLong(kv.lease());
     }
@@ -95,9 +96,11 @@ final class RowCodec {
   /** Where the value of a row of the table of keys is; null if the row is complete. */
   @Nullable Revision revisionOfValue(ByteBuffer lmdbKey, ByteBuffer in) {
     verify(lmdbKey, in);
-    if (isComplete(in)) {
-      return null;
-    }
+    return isComplete(in) ? null : revision(in);
+  }
+
+  /** The revision of the row in {@code in}. */
+  Revision revision(ByteBuffer in) {
     long main = main(in);
     return new Revision(main, (int) getVarLong(in));
   }
@@ -139,7 +142,9 @@ final class RowCodec {
     Bytes key = (flags & HAS_KEY) != 0 ? getBytes(in) : knownKey;
     Bytes value = withValue && (flags & HAS_VALUE) != 0 ? getBytes(in) : Bytes.EMPTY;
     return new RevisionRow(
-        new MvccKeyValue(key, create, main, version, value, lease), sub, prevMain, prevSub);
+        new MvccKeyValue(key, create, main, version, value, lease),
+        sub,
+        RevisionRow.previousOf(prevMain, prevSub));
   }
 
   private void verify(ByteBuffer lmdbKey, ByteBuffer in) {

@@ -70,7 +70,7 @@ public final class StoreBuilder implements AutoCloseable {
    * @throws IOException if the disk is full or fails
    */
   public void add(MvccKeyValue kv, int sub) throws IOException {
-    RevisionRow row = new RevisionRow(kv, sub, 0, 0);
+    RevisionRow row = new RevisionRow(kv, sub, null);
     batch.add(row);
     batchBytes += row.countedBytes();
     countedBytes += row.countedBytes();
@@ -119,7 +119,7 @@ public final class StoreBuilder implements AutoCloseable {
           writer.putMeta(
               txn,
               LmdbStore.META_COMPACTION,
-              new LmdbStore.CompactionProgress(finished, Math.max(0, finished), 0).encode());
+              LmdbStore.CompactionProgress.finishedAt(finished).encode());
           writer.putState(txn, state);
         });
     try {

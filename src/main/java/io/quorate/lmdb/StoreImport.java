@@ -4,6 +4,7 @@ import io.quorate.apply.StoreMeta;
 import io.quorate.base.Bytes;
 import io.quorate.base.Check;
 import io.quorate.base.Digest;
+import io.quorate.mvcc.Revision;
 import io.quorate.mvcc.RevisionRow;
 import io.quorate.mvcc.SystemTable;
 import java.io.IOException;
@@ -113,7 +114,7 @@ public final class StoreImport implements AutoCloseable {
       List<RevisionRow> kept = new ArrayList<>();
       List<RevisionRow> obsolete = new ArrayList<>();
       for (RevisionRow row : presentRows(to)) {
-        if (new Revision(row.main(), row.sub()).equals(left.peek())) {
+        if (row.revision().equals(left.peek())) {
           left.remove();
           kept.add(row);
           count(row);
@@ -138,12 +139,12 @@ public final class StoreImport implements AutoCloseable {
         Cursor<ByteBuffer> cursor = generation.revs().openCursor(txn)) {
       RowCodec codec = new RowCodec();
       ReadAhead readAhead = new ReadAhead();
-      ByteBuffer from = new LmdbKeys().ofRevision(reviewed.main(), reviewed.sub() + 1);
+      ByteBuffer from = new LmdbKeys().ofRevision(reviewed.next());
       boolean more = cursor.get(from, GetOp.MDB_SET_RANGE);
       while (more && found.size() < BATCH_ROWS_MAX && bytes < BATCH_BYTES_MAX) {
         readAhead.reached(cursor.key(), cursor.val());
         RevisionRow row = codec.decode(cursor.key(), cursor.val());
-        Revision revision = new Revision(row.main(), row.sub());
+        Revision revision = row.revision();
         more = revision.compareTo(to) <= 0;
         if (more) {
           found.add(row);

@@ -1,6 +1,7 @@
 package io.quorate.lmdb;
 
 import io.quorate.base.Bytes;
+import io.quorate.mvcc.Revision;
 import io.quorate.mvcc.RevisionRow;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -99,7 +100,7 @@ final class ValuePrefetch {
 
   private void prefetchLeaves(BranchPages branches, List<Revision> revisions) {
     for (Revision revision : revisions) {
-      long leaf = branches.leafOf(keys.ofRevision(revision.main(), revision.sub()));
+      long leaf = branches.leafOf(keys.ofRevision(revision));
       if (leaf != BranchPages.NOWHERE) {
         kernel.willNeed(leaf, generation.pageBytes());
       }
@@ -116,7 +117,7 @@ final class ValuePrefetch {
     int done = 0;
     for (long bytes = 0; done < revisions.size() && bytes < ReadAhead.BLOCK_BYTES; done++) {
       Revision revision = revisions.get(done);
-      ByteBuffer row = generation.revs().get(txn, keys.ofRevision(revision.main(), revision.sub()));
+      ByteBuffer row = generation.revs().get(txn, keys.ofRevision(revision));
       if (row != null && row.remaining() > generation.pageBytes() / 3) {
         kernel.willNeed(BufferProxies.address(row), row.remaining());
         bytes += row.remaining();

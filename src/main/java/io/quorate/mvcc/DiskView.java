@@ -10,11 +10,19 @@ import org.jspecify.annotations.Nullable;
  * when it meets a row with a wrong checksum.
  */
 public interface DiskView extends AutoCloseable {
+  /**
+   * The newest row of {@code key}, or null when it was never written; without its value when {@code
+   * withValue} is false.
+   */
+  @Nullable RevisionRow newest(Bytes key, boolean withValue);
+
   /** The newest row of {@code key}, with its value, or null when it was never written. */
-  @Nullable RevisionRow newest(Bytes key);
+  default @Nullable RevisionRow newest(Bytes key) {
+    return newest(key, true);
+  }
 
   /** The row of a revision, with its value, or null when there is none. */
-  @Nullable RevisionRow at(long main, int sub);
+  @Nullable RevisionRow at(Revision revision);
 
   /**
    * The newest row of each key from {@code from}, inclusive, to {@code to}, exclusive, in key
@@ -22,14 +30,30 @@ public interface DiskView extends AutoCloseable {
    */
   KeyCursor keys(Bytes from, @Nullable Bytes to);
 
-  /** All rows from revision ({@code main}, 0) on, in revision order. */
-  RevisionCursor revisions(long main);
+  /** The rows of {@link #keys} in descending key order. */
+  KeyCursor keysDescending(Bytes from, @Nullable Bytes to);
+
+  /** All rows from {@code from} on, in revision order. */
+  RevisionCursor revisions(Revision from);
+
+  /** All rows from the transaction {@code main} on, in revision order. */
+  default RevisionCursor revisions(long main) {
+    return revisions(Revision.firstOf(main));
+  }
 
   /**
    * Passes the rows of a system table whose keys begin with {@code prefix} to {@code visitor}, in
    * key order, until it returns false.
    */
-  void scan(SystemTable table, Bytes prefix, BiPredicate<Bytes, Bytes> visitor);
+  default void scan(SystemTable table, Bytes prefix, BiPredicate<Bytes, Bytes> visitor) {
+    scanFrom(table, prefix, (key, value) -> key.startsWith(prefix) && visitor.test(key, value));
+  }
+
+  /**
+   * Passes the rows of a system table from the key {@code from} on to {@code visitor}, in key
+   * order, until it returns false.
+   */
+  void scanFrom(SystemTable table, Bytes from, BiPredicate<Bytes, Bytes> visitor);
 
   @Override
   void close();
@@ -42,7 +66,7 @@ public interface DiskView extends AutoCloseable {
     /** Compares the key under the cursor with {@code other}. */
     int compareKey(Bytes other);
 
-    /** The revision of the row under the cursor. */
+    /** The main revision of the row under the cursor. */
     long main();
 
     /** Whether the row under the cursor is a tombstone. */
@@ -63,8 +87,13 @@ public interface DiskView extends AutoCloseable {
     /** The main revision of the row under the cursor. */
     long main();
 
-    /** The row under the cursor. */
-    RevisionRow row();
+    /** The row under the cursor; without its value when {@code withValue} is false. */
+    RevisionRow row(boolean withValue);
+
+    /** The row under the cursor, with its value. */
+    default RevisionRow row() {
+      return row(true);
+    }
 
     @Override
     void close();

@@ -61,7 +61,7 @@ public final class EventReader {
     }
 
     boolean takeAll(RowsByRevision.Snapshot log, long from) {
-      for (int i = log.firstAtOrAbove(from, 0); i < log.size(); i++) {
+      for (int i = log.firstAtOrAbove(Revision.firstOf(from)); i < log.size(); i++) {
         if (!take(log.get(i))) {
           return false;
         }
@@ -90,7 +90,7 @@ public final class EventReader {
      * compact revision.
      */
     private @Nullable MvccKeyValue previous(RevisionRow row) {
-      if (row.main() - 1 < view.compacted()) {
+      if (row.main() - 1 < view.compacted() || row.kv().createRevision() == row.main()) {
         return null;
       }
       RevisionRow before = view.superseded(row);

@@ -114,7 +114,7 @@ public record KeyValueHash(int hash, long compactRevision, long revision) {
 
     private boolean isNewest(RevisionRow row, long at) {
       @Nullable RevisionRow newest = view.get(row.key(), at);
-      return newest != null && newest.main() == row.main() && newest.sub() == row.sub();
+      return newest != null && newest.revision().equals(row.revision());
     }
   }
 }

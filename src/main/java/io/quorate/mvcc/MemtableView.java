@@ -60,9 +60,9 @@ public final class MemtableView {
   }
 
   /** The row of a revision, or null when it is not in memory. */
-  @Nullable RevisionRow at(long main, int sub) {
-    RevisionRow row = activeByRevision.find(main, sub);
-    return row != null ? row : immutableByRevision.find(main, sub);
+  @Nullable RevisionRow at(Revision revision) {
+    RevisionRow row = activeByRevision.find(revision);
+    return row != null ? row : immutableByRevision.find(revision);
   }
 
   RowMap.Cursor activeFrom(Bytes from) {

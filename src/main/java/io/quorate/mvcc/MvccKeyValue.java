@@ -27,6 +27,13 @@ public record MvccKeyValue(
     return version == 0;
   }
 
+  /** This pair with an empty value. */
+  public MvccKeyValue withoutValue() {
+    return value.isEmpty()
+        ? this
+        : new MvccKeyValue(key, createRevision, modRevision, version, Bytes.EMPTY, lease);
+  }
+
   /** Writes this as etcd does, as a message {@code mvccpb.KeyValue}. */
   public void writeTo(ByteWriter out) {
     out.put(0x0a).putBytes(key);

@@ -212,12 +212,8 @@ public final class RangeReader {
 
   /** The pair as the response shows it. */
   private static MvccKeyValue project(MvccKeyValue kv, KvOp.Range range) {
-    if (!range.keysOnly()) {
-      return kv;
-    }
     // Clients recognize their locks by the lease, so it stays, unlike in etcd 3.7.
-    return new MvccKeyValue(
-        kv.key(), kv.createRevision(), kv.modRevision(), kv.version(), Bytes.EMPTY, kv.lease());
+    return range.keysOnly() ? kv.withoutValue() : kv;
   }
 
   private static Comparator<MvccKeyValue> order(KvOp.Range range) {

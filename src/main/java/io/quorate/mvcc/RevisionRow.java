@@ -2,23 +2,25 @@ package io.quorate.mvcc;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Digest;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One revision of one key as the store keeps it: the key-value pair, its sub revision, and the
- * revision that it superseded. The {@code prev} links are the history of a key. They end at its
- * first write, or at a row that compaction has removed.
+ * revision that it superseded. These links are the history of a key. They end at its first write,
+ * or at a row that compaction has removed.
  *
  * @param kv the pair; {@code kv.value()} is empty when a scan was asked for no values
  * @param sub the sub revision: the position of the write within its transaction, from 0
- * @param prevMain the main revision of the superseded row, 0 for none
- * @param prevSub the sub revision of the superseded row
+ * @param previous the revision of the superseded row, or null
  */
-public record RevisionRow(MvccKeyValue kv, int sub, long prevMain, int prevSub) {
+public record RevisionRow(MvccKeyValue kv, int sub, @Nullable Revision previous) {
   /** What a row counts against the quota beyond its key and value, in bytes. */
   public static final int OVERHEAD_BYTES = 96;
 
   /** The heap that a row takes beyond its key and value, in bytes; measured, rounded up. */
   public static final int HEAP_OVERHEAD_BYTES = 320;
+
+  private static final Revision NO_PREVIOUS = new Revision(0, 0);
 
   /** The key. */
   public Bytes key() {
@@ -35,9 +37,24 @@ public record RevisionRow(MvccKeyValue kv, int sub, long prevMain, int prevSub) 
     return kv.isTombstone();
   }
 
-  /** Whether the write superseded a row of the same key. */
-  public boolean hasPrevious() {
-    return prevMain != 0;
+  /** The revision of the write. */
+  public Revision revision() {
+    return new Revision(kv.modRevision(), sub);
+  }
+
+  /** This row without its value. */
+  public RevisionRow withoutValue() {
+    return new RevisionRow(kv.withoutValue(), sub, previous);
+  }
+
+  /** {@link #previous} as all formats store it: 0.0 stands for none. */
+  public Revision storedPrevious() {
+    return previous == null ? NO_PREVIOUS : previous;
+  }
+
+  /** The inverse of {@link #storedPrevious}. */
+  public static @Nullable Revision previousOf(long main, int sub) {
+    return main == 0 ? null : new Revision(main, sub);
   }
 
   /** Adds all fields of this row to {@code digest}. */
@@ -47,8 +64,8 @@ public record RevisionRow(MvccKeyValue kv, int sub, long prevMain, int prevSub) 
     digest.add(kv.createRevision());
     digest.add(kv.version());
     digest.add(kv.lease());
-    digest.add(prevMain);
-    digest.add(prevSub);
+    digest.add(storedPrevious().main());
+    digest.add(storedPrevious().sub());
     digest.add(kv.key());
     digest.add(kv.value());
   }

@@ -51,24 +51,23 @@ final class RowsByRevision {
       return rows[index];
     }
 
-    /** The row of revision ({@code main}, {@code sub}), or null. */
-    @Nullable RevisionRow find(long main, int sub) {
-      int index = firstAtOrAbove(main, sub);
+    /** The row of {@code revision}, or null. */
+    @Nullable RevisionRow find(Revision revision) {
+      int index = firstAtOrAbove(revision);
       if (index == size) {
         return null;
       }
       RevisionRow row = rows[index];
-      return row.main() == main && row.sub() == sub ? row : null;
+      return row.revision().equals(revision) ? row : null;
     }
 
-    /** The index of the first row whose revision is not below ({@code main}, {@code sub}). */
-    int firstAtOrAbove(long main, int sub) {
+    /** The index of the first row whose revision is not below {@code revision}. */
+    int firstAtOrAbove(Revision revision) {
       int low = 0;
       int high = size;
       while (low < high) {
         int middle = (low + high) >>> 1;
-        RevisionRow row = rows[middle];
-        if (row.main() < main || (row.main() == main && row.sub() < sub)) {
+        if (rows[middle].revision().isBefore(revision)) {
           low = middle + 1;
         } else {
           high = middle;

@@ -43,9 +43,9 @@ public final class StoreView {
   }
 
   /** The row of a revision, or null when it does not exist or was compacted. */
-  @Nullable RevisionRow at(long main, int sub) {
-    RevisionRow row = memtables.at(main, sub);
-    return row != null ? row : disk.at(main, sub);
+  @Nullable RevisionRow at(Revision revision) {
+    RevisionRow row = memtables.at(revision);
+    return row != null ? row : disk.at(revision);
   }
 
   /** The newest row of the same key below the revision of {@code row}, perhaps a tombstone. */
@@ -57,7 +57,8 @@ public final class StoreView {
   private @Nullable RevisionRow newestUpTo(RevisionRow newest, long revision) {
     RevisionRow row = newest;
     while (row != null && row.main() > revision) {
-      row = row.hasPrevious() ? at(row.prevMain(), row.prevSub()) : null;
+      Revision previous = row.previous();
+      row = previous == null ? null : at(previous);
     }
     return row;
   }

@@ -106,11 +106,14 @@ public final class WriteTxn {
     if (events.isEmpty()) {
       events = new ArrayList<>(4);
     }
-    long prevMain = old == null ? 0 : old.main();
-    int prevSub = old == null ? 0 : old.sub();
-    RevisionRow row = new RevisionRow(kv, events.size(), prevMain, prevSub);
+    RevisionRow row = new RevisionRow(kv, events.size(), old == null ? null : old.revision());
     store.append(row);
-    events.add(new Event(kv, prevMain == next ? beforeTxn(row) : before));
+    events.add(
+        new Event(
+            kv,
+            kv.createRevision() == next
+                ? null
+                : old != null && old.main() == next ? beforeTxn(row) : before));
   }
 
   /**

@@ -10,6 +10,7 @@ import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.KeyRange;
 import io.quorate.mvcc.KvOp;
 import io.quorate.mvcc.Memtable;
+import io.quorate.mvcc.Revision;
 import io.quorate.mvcc.RevisionRow;
 import io.quorate.mvcc.SystemTable;
 import java.util.List;
@@ -44,12 +45,12 @@ class AlarmChangeTest {
     private final SortedMap<Bytes, Bytes> alarms = new TreeMap<>();
 
     @Override
-    public RevisionRow newest(Bytes key) {
+    public RevisionRow newest(Bytes key, boolean withValue) {
       return null;
     }
 
     @Override
-    public RevisionRow at(long main, int sub) {
+    public RevisionRow at(Revision revision) {
       return null;
     }
 
@@ -59,12 +60,17 @@ class AlarmChangeTest {
     }
 
     @Override
-    public RevisionCursor revisions(long main) {
+    public KeyCursor keysDescending(Bytes from, Bytes to) {
       throw new AssertionError("no scan is needed");
     }
 
     @Override
-    public void scan(SystemTable table, Bytes prefix, BiPredicate<Bytes, Bytes> visitor) {
+    public RevisionCursor revisions(Revision from) {
+      throw new AssertionError("no scan is needed");
+    }
+
+    @Override
+    public void scanFrom(SystemTable table, Bytes from, BiPredicate<Bytes, Bytes> visitor) {
       if (table == SystemTable.ALARM) {
         alarms.forEach(visitor::test);
       }

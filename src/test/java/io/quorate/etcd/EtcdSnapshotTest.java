@@ -114,7 +114,7 @@ class EtcdSnapshotTest {
       List<Long> history = new ArrayList<>();
       for (var row = disk.newest(Bytes.utf8("k6"));
           row != null;
-          row = row.hasPrevious() ? disk.at(row.prevMain(), row.prevSub()) : null) {
+          row = row.previous() == null ? null : disk.at(row.previous())) {
         history.add(row.main());
       }
       assertThat(history).containsExactly(20L, 19L, 17L, 7L);

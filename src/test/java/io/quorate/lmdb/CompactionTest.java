@@ -16,6 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CompactionTest {
   @TempDir Path dir;
@@ -141,6 +143,37 @@ class CompactionTest {
     assertThat(hasKey("a")).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, LmdbKeys.SHORT_BYTES_MAX + 1})
+  void keepsAKeyThatATransactionDeletesAndPutsAgain(int keyBytes) {
+    String key = "k".repeat(keyBytes);
+    put(key); // 2
+    harness.write(
+        txn(new KvOp.DeleteRange(new KeyRange(Bytes.EMPTY, null), false), putOf(key, "new")));
+    put("z"); // 4
+    harness.compact(4);
+    assertThat(harness.removeRows(100)).isTrue();
+    assertThat(harness.range(KvOp.Range.of(KeyRange.single(Bytes.utf8(key)))).kvs())
+        .extracting(kv -> kv.value().utf8())
+        .containsExactly("new");
+    assertThat(disk.bytes()).isEqualTo(recountedBytes());
+  }
+
+  @Test
+  void aStepEndsWithinALargeRevision() {
+    for (int i = 0; i < 10; i++) {
+      put("k" + i);
+    }
+    deleteAll("k", "l");
+    harness.compact(harness.store().revision());
+    assertThat(harness.removeRows(3)).isFalse();
+    assertThat(rows()).hasSize(17);
+  }
+
+  private static KvOp.Txn txn(KvOp... ops) {
+    return new KvOp.Txn(List.of(), List.of(ops), List.of());
+  }
+
   @Test
   void aStepIsNotFullOfRowsThatStay() {
     for (int i = 0; i < 30; i++) {
@@ -203,7 +236,7 @@ class CompactionTest {
     deleteAll("a", "z"); // 5
     harness.compact(5);
     // A wrong implementation ends behind the first two tombstones, which this compaction must keep.
-    harness.removeRows(5);
+    assertThat(harness.removeRows(2)).isFalse();
     put("d"); // 6
     put("b"); // 7
     harness.compact(7);

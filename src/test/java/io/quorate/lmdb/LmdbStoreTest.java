@@ -12,6 +12,7 @@ import io.quorate.mvcc.KeyRange;
 import io.quorate.mvcc.KvOp;
 import io.quorate.mvcc.KvStore;
 import io.quorate.mvcc.KvStoreHarness;
+import io.quorate.mvcc.Revision;
 import io.quorate.mvcc.RevisionRow;
 import io.quorate.mvcc.SystemTable;
 import java.io.IOException;
@@ -66,7 +67,7 @@ class LmdbStoreTest {
       assertThat(store.compactionProgress().finished()).isEqualTo(KvStore.NEVER_COMPACTED);
       assertThat(rows(view)).isEmpty();
       assertThat(view.newest(Bytes.utf8("a"))).isNull();
-      assertThat(view.at(2, 0)).isNull();
+      assertThat(view.at(new Revision(2, 0))).isNull();
     }
   }
 

@@ -10,6 +10,7 @@ import io.quorate.mvcc.KvOp;
 import io.quorate.mvcc.KvOpResult;
 import io.quorate.mvcc.KvStoreHarness;
 import io.quorate.mvcc.MvccKeyValue;
+import io.quorate.mvcc.Revision;
 import io.quorate.mvcc.RevisionRow;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -151,7 +152,8 @@ class LongKeyTableTest {
       assertThat(ordinals.size()).isGreaterThan(70);
       assertThat(ordinals.get(ordinals.size() - 1)).isGreaterThan((1L << 40) + (60L << 32));
       expected.forEach(
-          (key, at) -> assertThat(LongKeyTable.find(generation, txn, key).main()).isEqualTo(at));
+          (key, at) ->
+              assertThat(LongKeyTable.find(generation, txn, key).revision().main()).isEqualTo(at));
       assertThat(walk(generation, txn)).containsExactlyElementsOf(expected.keySet());
     }
     generation.release();
@@ -169,9 +171,9 @@ class LongKeyTableTest {
         Long there = expected.get(key);
         if (there != null && random.chance(450)) {
           // With another revision it must do nothing.
-          LongKeyTable.remove(generation, txn, key, there + 1);
-          assertThat(LongKeyTable.find(generation, txn, key).main()).isEqualTo(there);
-          LongKeyTable.remove(generation, txn, key, there);
+          LongKeyTable.remove(generation, txn, key, new Revision(there, 1));
+          assertThat(LongKeyTable.find(generation, txn, key).revision().main()).isEqualTo(there);
+          LongKeyTable.remove(generation, txn, key, Revision.firstOf(there));
           expected.remove(key);
           assertThat(LongKeyTable.find(generation, txn, key)).isNull();
         } else {
@@ -181,21 +183,28 @@ class LongKeyTableTest {
       }
       assertThat(walk(generation, txn)).containsExactlyElementsOf(expected.keySet());
       expected.forEach(
-          (key, at) -> assertThat(LongKeyTable.find(generation, txn, key).main()).isEqualTo(at));
-      expected.forEach((key, at) -> LongKeyTable.remove(generation, txn, key, at));
+          (key, at) ->
+              assertThat(LongKeyTable.find(generation, txn, key).revision().main()).isEqualTo(at));
+      expected.forEach(
+          (key, at) -> LongKeyTable.remove(generation, txn, key, Revision.firstOf(at)));
       assertThat(LongKeyTable.isEmpty(generation, txn)).isTrue();
     }
     generation.release();
   }
 
   private static RevisionRow rowOf(Bytes key, long main) {
-    return new RevisionRow(new MvccKeyValue(key, main, main, 1, Bytes.EMPTY, 0), 0, 0, 0);
+    return new RevisionRow(new MvccKeyValue(key, main, main, 1, Bytes.EMPTY, 0), 0, null);
   }
 
   private static List<Bytes> walk(LmdbGeneration generation, Txn<ByteBuffer> txn) {
     List<Bytes> keys = new ArrayList<>();
-    try (LongKeyTable.LongKeyCursor walk =
-        LongKeyTable.cursor(generation, txn, Bytes.EMPTY, null, (main, sub) -> null)) {
+    try (LongKeyCursor walk =
+        new LongKeyCursor(
+            generation.longKeys().openCursor(txn),
+            Bytes.EMPTY,
+            null,
+            false,
+            (key, revision, withValue) -> null)) {
       while (walk.next()) {
         keys.add(walk.key());
       }

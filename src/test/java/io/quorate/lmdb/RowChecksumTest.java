@@ -9,6 +9,7 @@ import io.quorate.mvcc.KeyRange;
 import io.quorate.mvcc.KvOp;
 import io.quorate.mvcc.KvStoreHarness;
 import io.quorate.mvcc.MvccKeyValue;
+import io.quorate.mvcc.Revision;
 import io.quorate.mvcc.RevisionRow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -28,7 +29,8 @@ class RowChecksumTest {
   @TempDir Path dir;
 
   private static RevisionRow row(long lease) {
-    return new RevisionRow(new MvccKeyValue(KEY, 2, 300, 7, Bytes.utf8("value"), lease), 3, 200, 1);
+    return new RevisionRow(
+        new MvccKeyValue(KEY, 2, 300, 7, Bytes.utf8("value"), lease), 3, new Revision(200, 1));
   }
 
   private static ByteBuffer copyOf(ByteBuffer buffer) {
@@ -38,7 +40,7 @@ class RowChecksumTest {
   @Test
   void roundTripsARow() {
     RowCodec codec = new RowCodec();
-    ByteBuffer lmdbKey = new LmdbKeys().ofRevision(300, 3);
+    ByteBuffer lmdbKey = new LmdbKeys().ofRevision(new Revision(300, 3));
     for (long lease : new long[] {0, 1, -1}) {
       RevisionRow row = row(lease);
       ByteBuffer bytes = copyOf(codec.encode(lmdbKey, row, true, true));
@@ -47,7 +49,8 @@ class RowChecksumTest {
       assertThat(RowCodec.isTombstone(bytes)).isFalse();
       assertThat(RowCodec.isComplete(bytes)).isTrue();
     }
-    RevisionRow deleted = new RevisionRow(MvccKeyValue.tombstone(KEY, 301), 0, 300, 3);
+    RevisionRow deleted =
+        new RevisionRow(MvccKeyValue.tombstone(KEY, 301), 0, new Revision(300, 3));
     ByteBuffer bytes = copyOf(codec.encode(lmdbKey, deleted, true, false));
     assertThat(codec.decode(lmdbKey, bytes)).isEqualTo(deleted);
     assertThat(RowCodec.isTombstone(bytes)).isTrue();
@@ -56,7 +59,7 @@ class RowChecksumTest {
   @Test
   void refusesARowInWhichAnyByteHasChanged() {
     RowCodec codec = new RowCodec();
-    ByteBuffer lmdbKey = new LmdbKeys().ofRevision(300, 3);
+    ByteBuffer lmdbKey = new LmdbKeys().ofRevision(new Revision(300, 3));
     ByteBuffer good = copyOf(codec.encode(lmdbKey, row(9), true, true));
     for (int i = 0; i < good.remaining(); i++) {
       for (int bit = 0; bit < 8; bit++) {
@@ -79,8 +82,9 @@ class RowChecksumTest {
   @Test
   void refusesARowUnderTheKeyOfAnother() {
     RowCodec codec = new RowCodec();
-    ByteBuffer bytes = copyOf(codec.encode(new LmdbKeys().ofRevision(300, 3), row(0), true, true));
-    assertThatThrownBy(() -> codec.decode(new LmdbKeys().ofRevision(300, 4), bytes))
+    ByteBuffer bytes =
+        copyOf(codec.encode(new LmdbKeys().ofRevision(new Revision(300, 3)), row(0), true, true));
+    assertThatThrownBy(() -> codec.decode(new LmdbKeys().ofRevision(new Revision(300, 4)), bytes))
         .isInstanceOf(IllegalStateException.class);
   }
 
@@ -132,8 +136,9 @@ class RowChecksumTest {
     corruptLast(LmdbGeneration::revs);
     try (LmdbDisk disk = new LmdbDisk(dir);
         DiskView view = disk.openView()) {
-      assertThat(view.at(4, 0).key()).isEqualTo(LONG_KEY);
-      assertThatThrownBy(() -> view.at(5, 0)).isInstanceOf(IllegalStateException.class);
+      assertThat(view.at(new Revision(4, 0)).key()).isEqualTo(LONG_KEY);
+      assertThatThrownBy(() -> view.at(new Revision(5, 0)))
+          .isInstanceOf(IllegalStateException.class);
       assertThatThrownBy(() -> view.newest(LONG_KEY)).isInstanceOf(IllegalStateException.class);
       try (DiskView.RevisionCursor cursor = view.revisions(5)) {
         assertThat(cursor.next()).isTrue();
@@ -172,7 +177,7 @@ class RowChecksumTest {
         DiskView view = disk.openView()) {
       assertThatThrownBy(() -> view.newest(KEY)).isInstanceOf(IllegalStateException.class);
       assertThatThrownBy(() -> view.newest(LONG_KEY)).isInstanceOf(IllegalStateException.class);
-      assertThat(view.at(2, 0).kv().value()).isEqualTo(Bytes.utf8("first value"));
+      assertThat(view.at(new Revision(2, 0)).kv().value()).isEqualTo(Bytes.utf8("first value"));
     }
   }
 }

@@ -30,7 +30,7 @@ class StoreImportTest {
   private static RevisionRow row(long revision) {
     Bytes key = Bytes.utf8("k" + revision);
     return new RevisionRow(
-        new MvccKeyValue(key, revision, revision, 1, Bytes.utf8("v"), 0), 0, 0, 0);
+        new MvccKeyValue(key, revision, revision, 1, Bytes.utf8("v"), 0), 0, null);
   }
 
   private static List<StoreImport.TableRow> state(long index) {

@@ -3,6 +3,7 @@ package io.quorate.lmdb;
 import io.quorate.base.Bytes;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.MvccKeyValue;
+import io.quorate.mvcc.Revision;
 import io.quorate.mvcc.RevisionRow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -45,11 +46,11 @@ public final class Tampering {
             kv.version(),
             Bytes.utf8(value),
             kv.lease());
-    RevisionRow changed = new RevisionRow(other, row.sub(), row.prevMain(), row.prevSub());
+    RevisionRow changed = new RevisionRow(other, row.sub(), row.previous());
     RowCodec codec = new RowCodec();
     LmdbKeys keys = new LmdbKeys();
     try (Txn<ByteBuffer> txn = generation.env().txnWrite()) {
-      ByteBuffer revision = keys.ofRevision(row.main(), row.sub());
+      ByteBuffer revision = keys.ofRevision(row.revision());
       generation.revs().put(txn, revision, codec.encode(revision, changed, true, true));
       if (inKeys) {
         ByteBuffer lmdbKey = keys.ofKey(kv.key());
@@ -70,7 +71,7 @@ public final class Tampering {
   public static int setDuplicatesFlag(Path generation, long main) throws IOException {
     Path file = generation.resolve("data.mdb");
     byte[] bytes = Files.readAllBytes(file);
-    ByteBuffer key = new LmdbKeys().ofRevision(main, 0);
+    ByteBuffer key = new LmdbKeys().ofRevision(new Revision(main, 0));
     byte[] wanted = new byte[key.remaining()];
     key.get(wanted);
     int found = 0;

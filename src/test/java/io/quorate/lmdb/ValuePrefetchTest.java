@@ -7,6 +7,7 @@ import io.quorate.base.Bytes;
 import io.quorate.mvcc.DiskView.KeyCursor;
 import io.quorate.mvcc.KvOp;
 import io.quorate.mvcc.KvStoreHarness;
+import io.quorate.mvcc.Revision;
 import io.quorate.mvcc.RevisionRow;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -84,7 +85,7 @@ class ValuePrefetchTest {
   }
 
   private List<Long> pagesOf(RevisionRow row) {
-    ByteBuffer found = generation.revs().get(txn, keys.ofRevision(row.main(), row.sub()));
+    ByteBuffer found = generation.revs().get(txn, keys.ofRevision(row.revision()));
     return pages(BufferProxies.address(found), found.remaining());
   }
 
@@ -184,7 +185,7 @@ class ValuePrefetchTest {
         .isGreaterThan(generation.pageBytes() > 4096 ? 1 : 2);
     BranchPages branches = BranchPages.of(generation, txn, firstKey());
     for (long main = 2; main < 2 + KEYS; main++) {
-      ByteBuffer key = keys.ofRevision(main, 0);
+      ByteBuffer key = keys.ofRevision(new Revision(main, 0));
       long row = BufferProxies.address(generation.revs().get(txn, key));
       assertThat(branches.leafOf(key)).isEqualTo(row & -generation.pageBytes());
     }
@@ -196,6 +197,6 @@ class ValuePrefetchTest {
     fill(1024);
     ByteBuffer page = ByteBuffer.allocate(4096).order(ByteOrder.LITTLE_ENDIAN);
     Arrays.fill(page.array(), filling);
-    assertThat(BranchPages.childOf(page, keys.ofRevision(2, 0))).isNegative();
+    assertThat(BranchPages.childOf(page, keys.ofRevision(new Revision(2, 0)))).isNegative();
   }
 }

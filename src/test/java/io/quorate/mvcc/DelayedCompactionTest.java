@@ -58,6 +58,6 @@ class DelayedCompactionTest {
   void tombstoneAtTheCompactRevisionIsKeptByAllMembers() {
     List<RevisionRow> late = rows(false, true);
     assertThat(late).isEqualTo(rows(true, true)).hasSize(2);
-    assertThat(late.get(1).prevMain()).isEqualTo(late.get(0).main());
+    assertThat(late.get(1).previous()).isEqualTo(late.get(0).revision());
   }
 }

@@ -2,7 +2,6 @@ package io.quorate.mvcc;
 
 import io.quorate.base.Bytes;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
@@ -14,17 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A disk in memory: rows in sorted maps. Its compaction scans all rows. */
 public final class MemoryDisk implements TestDisk {
-  private record RevisionKey(long main, int sub) implements Comparable<RevisionKey> {
-    @Override
-    public int compareTo(RevisionKey other) {
-      return Comparator.comparingLong(RevisionKey::main)
-          .thenComparingInt(RevisionKey::sub)
-          .compare(this, other);
-    }
-  }
-
   private final TreeMap<Bytes, RevisionRow> keys = new TreeMap<>();
-  private final TreeMap<RevisionKey, RevisionRow> revisions = new TreeMap<>();
+  private final TreeMap<Revision, RevisionRow> revisions = new TreeMap<>();
   private final Map<SystemTable, TreeMap<Bytes, Bytes>> tables = new EnumMap<>(SystemTable.class);
 
   /** An empty disk. */
@@ -51,7 +41,7 @@ public final class MemoryDisk implements TestDisk {
   @Override
   public void write(Memtable memtable, long revision, long compacted) {
     memtable.forEachKey(row -> keys.put(row.key(), row));
-    memtable.forEachRevision(row -> revisions.put(new RevisionKey(row.main(), row.sub()), row));
+    memtable.forEachRevision(row -> revisions.put(row.revision(), row));
     for (SystemTable table : SystemTable.values()) {
       memtable
           .changes(table)
@@ -68,8 +58,8 @@ public final class MemoryDisk implements TestDisk {
 
   @Override
   public boolean compact(long at, int rowsMax) {
-    NavigableMap<RevisionKey, RevisionRow> below =
-        revisions.headMap(new RevisionKey(at, Integer.MAX_VALUE), true);
+    NavigableMap<Revision, RevisionRow> below =
+        revisions.headMap(new Revision(at, Integer.MAX_VALUE), true);
     Map<Bytes, RevisionRow> newest = new TreeMap<>();
     below.values().forEach(row -> newest.put(row.key(), row));
     List<RevisionRow> outdated = new ArrayList<>();
@@ -79,7 +69,7 @@ public final class MemoryDisk implements TestDisk {
       }
     }
     for (RevisionRow row : outdated.subList(0, Math.min(rowsMax, outdated.size()))) {
-      revisions.remove(new RevisionKey(row.main(), row.sub()));
+      revisions.remove(row.revision());
       keys.remove(row.key(), row);
     }
     return outdated.size() <= rowsMax;
@@ -102,33 +92,41 @@ public final class MemoryDisk implements TestDisk {
 
   private final class View implements DiskView {
     @Override
-    public @Nullable RevisionRow newest(Bytes key) {
-      return keys.get(key);
+    public @Nullable RevisionRow newest(Bytes key, boolean withValue) {
+      RevisionRow row = keys.get(key);
+      return row == null || withValue ? row : row.withoutValue();
     }
 
     @Override
-    public @Nullable RevisionRow at(long main, int sub) {
-      return revisions.get(new RevisionKey(main, sub));
+    public @Nullable RevisionRow at(Revision revision) {
+      return revisions.get(revision);
     }
 
     @Override
     public KeyCursor keys(Bytes from, @Nullable Bytes to) {
+      return new Keys(keysIn(from, to).values().iterator());
+    }
+
+    @Override
+    public KeyCursor keysDescending(Bytes from, @Nullable Bytes to) {
+      return new Keys(keysIn(from, to).descendingMap().values().iterator());
+    }
+
+    private NavigableMap<Bytes, RevisionRow> keysIn(Bytes from, @Nullable Bytes to) {
       boolean empty = to != null && to.compareTo(from) <= 0;
       NavigableMap<Bytes, RevisionRow> tail = keys.tailMap(from, true);
-      NavigableMap<Bytes, RevisionRow> part =
-          to == null ? tail : tail.headMap(empty ? from : to, false);
-      return new Keys(part.values().iterator());
+      return to == null ? tail : tail.headMap(empty ? from : to, false);
     }
 
     @Override
-    public RevisionCursor revisions(long main) {
-      return new Revisions(revisions.tailMap(new RevisionKey(main, 0), true).values().iterator());
+    public RevisionCursor revisions(Revision from) {
+      return new Revisions(revisions.tailMap(from, true).values().iterator());
     }
 
     @Override
-    public void scan(SystemTable table, Bytes prefix, BiPredicate<Bytes, Bytes> visitor) {
-      for (var row : tables.get(table).tailMap(prefix).entrySet()) {
-        if (!row.getKey().startsWith(prefix) || !visitor.test(row.getKey(), row.getValue())) {
+    public void scanFrom(SystemTable table, Bytes from, BiPredicate<Bytes, Bytes> visitor) {
+      for (var row : tables.get(table).tailMap(from).entrySet()) {
+        if (!visitor.test(row.getKey(), row.getValue())) {
           return;
         }
       }
@@ -152,6 +150,10 @@ public final class MemoryDisk implements TestDisk {
       boolean more = rows.hasNext();
       row = more ? rows.next() : null;
       return more;
+    }
+
+    public RevisionRow row(boolean withValue) {
+      return withValue ? row : row.withoutValue();
     }
 
     public long main() {
@@ -178,30 +180,11 @@ public final class MemoryDisk implements TestDisk {
     public boolean isTombstone() {
       return row.isTombstone();
     }
-
-    @Override
-    public RevisionRow row(boolean withValue) {
-      MvccKeyValue kv = row.kv();
-      MvccKeyValue bare =
-          new MvccKeyValue(
-              kv.key(),
-              kv.createRevision(),
-              kv.modRevision(),
-              kv.version(),
-              Bytes.EMPTY,
-              kv.lease());
-      return withValue ? row : new RevisionRow(bare, row.sub(), row.prevMain(), row.prevSub());
-    }
   }
 
   private static final class Revisions extends Walk implements DiskView.RevisionCursor {
     Revisions(Iterator<RevisionRow> rows) {
       super(rows);
-    }
-
-    @Override
-    public RevisionRow row() {
-      return row;
     }
   }
 }

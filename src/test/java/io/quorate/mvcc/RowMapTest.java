@@ -16,7 +16,7 @@ class RowMapTest {
   private final RowMap map = new RowMap();
 
   private static RevisionRow row(Bytes key, long main) {
-    return new RevisionRow(new MvccKeyValue(key, 1, main, 1, Bytes.EMPTY, 0), 0, 0, 0);
+    return new RevisionRow(new MvccKeyValue(key, 1, main, 1, Bytes.EMPTY, 0), 0, null);
   }
 
   private static Bytes key(int number) {

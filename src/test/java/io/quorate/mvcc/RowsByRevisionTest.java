@@ -12,7 +12,7 @@ class RowsByRevisionTest {
 
   private RevisionRow append(long main, int sub) {
     RevisionRow row =
-        new RevisionRow(new MvccKeyValue(Bytes.utf8("k"), 1, main, 1, Bytes.EMPTY, 0), sub, 0, 0);
+        new RevisionRow(new MvccKeyValue(Bytes.utf8("k"), 1, main, 1, Bytes.EMPTY, 0), sub, null);
     byRevision.append(row);
     return row;
   }
@@ -24,12 +24,12 @@ class RowsByRevisionTest {
     RevisionRow next = append(4, 1);
     append(7, 0);
     RowsByRevision.Snapshot rows = byRevision.snapshot();
-    assertThat(rows.find(4, 0)).isSameAs(sub);
-    assertThat(rows.find(4, 1)).isSameAs(next);
-    assertThat(rows.find(4, 2)).isNull();
-    assertThat(rows.find(3, 0)).isNull();
-    assertThat(rows.find(1, 0)).isNull();
-    assertThat(rows.find(8, 0)).isNull();
+    assertThat(rows.find(new Revision(4, 0))).isSameAs(sub);
+    assertThat(rows.find(new Revision(4, 1))).isSameAs(next);
+    assertThat(rows.find(new Revision(4, 2))).isNull();
+    assertThat(rows.find(new Revision(3, 0))).isNull();
+    assertThat(rows.find(new Revision(1, 0))).isNull();
+    assertThat(rows.find(new Revision(8, 0))).isNull();
   }
 
   @Test
@@ -39,11 +39,11 @@ class RowsByRevisionTest {
     append(4, 1);
     append(7, 0);
     RowsByRevision.Snapshot rows = byRevision.snapshot();
-    assertThat(rows.firstAtOrAbove(0, 0)).isEqualTo(0);
-    assertThat(rows.firstAtOrAbove(3, 5)).isEqualTo(1);
-    assertThat(rows.firstAtOrAbove(4, 1)).isEqualTo(2);
-    assertThat(rows.firstAtOrAbove(4, 2)).isEqualTo(3);
-    assertThat(rows.firstAtOrAbove(8, 0)).isEqualTo(4);
+    assertThat(rows.firstAtOrAbove(new Revision(0, 0))).isEqualTo(0);
+    assertThat(rows.firstAtOrAbove(new Revision(3, 5))).isEqualTo(1);
+    assertThat(rows.firstAtOrAbove(new Revision(4, 1))).isEqualTo(2);
+    assertThat(rows.firstAtOrAbove(new Revision(4, 2))).isEqualTo(3);
+    assertThat(rows.firstAtOrAbove(new Revision(8, 0))).isEqualTo(4);
   }
 
   @Test
@@ -60,7 +60,7 @@ class RowsByRevisionTest {
       for (int i = 0; i < size; i++) {
         assertThat(snapshot.get(i)).isSameAs(rows.get(i));
       }
-      assertThat(snapshot.find(size + 2, 0)).isNull();
+      assertThat(snapshot.find(new Revision(size + 2, 0))).isNull();
     }
     assertThat(byRevision.size()).isEqualTo(300);
   }
@@ -68,7 +68,7 @@ class RowsByRevisionTest {
   @Test
   void findsNothingInTheEmptySnapshot() {
     assertThat(RowsByRevision.Snapshot.EMPTY.size()).isZero();
-    assertThat(RowsByRevision.Snapshot.EMPTY.find(1, 0)).isNull();
-    assertThat(RowsByRevision.Snapshot.EMPTY.firstAtOrAbove(1, 0)).isZero();
+    assertThat(RowsByRevision.Snapshot.EMPTY.find(new Revision(1, 0))).isNull();
+    assertThat(RowsByRevision.Snapshot.EMPTY.firstAtOrAbove(new Revision(1, 0))).isZero();
   }
 }

@@ -252,7 +252,10 @@ final class StoreModel {
     for (Write write : writes) {
       long main = write.kv().modRevision();
       if (main >= from && main <= to) {
-        MvccKeyValue previous = main - 1 < compacted ? null : at(main - 1).get(write.kv().key());
+        MvccKeyValue previous =
+            main - 1 < compacted || write.kv().createRevision() == main
+                ? null
+                : at(main - 1).get(write.kv().key());
         changes.add(new Change(write.kv(), previous));
       }
     }

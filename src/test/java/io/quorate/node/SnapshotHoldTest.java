@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.apply.StateMachineCommand;
-import io.quorate.lmdb.Revision;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.KvStore;
+import io.quorate.mvcc.Revision;
 import io.quorate.node.snapshot.SnapshotReader;
 import io.quorate.node.store.Checkpointer;
 import java.io.IOException;

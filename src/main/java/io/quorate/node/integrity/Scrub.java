@@ -165,8 +165,8 @@ final class Scrub {
   private static void checkKey(DiskView view, RevisionRow row) {
     RevisionRow newest = view.newest(row.key());
     if (newest == null
-        || newest.main() < row.main()
-        || (newest.main() == row.main() && !newest.equals(row))) {
+        || newest.revision().isBefore(row.revision())
+        || (newest.revision().equals(row.revision()) && !newest.equals(row))) {
       throw new CorruptStoreException(
           "key " + row.key() + " differs from its row at revision " + row.main());
     }

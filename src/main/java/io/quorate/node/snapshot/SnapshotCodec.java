@@ -7,9 +7,9 @@ import io.quorate.base.Check;
 import io.quorate.base.CodedEnum;
 import io.quorate.link.MessageCodec;
 import io.quorate.lmdb.LmdbStore;
-import io.quorate.lmdb.Revision;
 import io.quorate.lmdb.StoreImport;
 import io.quorate.mvcc.MvccKeyValue;
+import io.quorate.mvcc.Revision;
 import io.quorate.mvcc.RevisionRow;
 import io.quorate.mvcc.SystemTable;
 import io.quorate.raft.Message;
@@ -100,7 +100,7 @@ final class SnapshotCodec {
       MvccKeyValue kv = row.kv();
       out.putVarLong(kv.modRevision()).putVarLong(row.sub());
       out.putVarLong(kv.createRevision()).putVarLong(kv.version()).putLong(kv.lease());
-      out.putVarLong(row.prevMain()).putVarLong(row.prevSub());
+      out.putVarLong(row.storedPrevious().main()).putVarLong(row.storedPrevious().sub());
       out.putBytes(kv.key()).putBytes(kv.value());
     }
     return sealed(out);
@@ -208,6 +208,8 @@ final class SnapshotCodec {
     Bytes key = in.getBytes();
     Bytes value = in.getBytes();
     return new RevisionRow(
-        new MvccKeyValue(key, create, main, version, value, lease), sub, prevMain, prevSub);
+        new MvccKeyValue(key, create, main, version, value, lease),
+        sub,
+        RevisionRow.previousOf(prevMain, prevSub));
   }
 }

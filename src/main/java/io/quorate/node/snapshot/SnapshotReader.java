@@ -4,9 +4,9 @@ import io.quorate.apply.StoreMeta;
 import io.quorate.base.Bytes;
 import io.quorate.base.Digest;
 import io.quorate.lmdb.LmdbStore;
-import io.quorate.lmdb.Revision;
 import io.quorate.lmdb.StoreImport;
 import io.quorate.mvcc.DiskView;
+import io.quorate.mvcc.Revision;
 import io.quorate.mvcc.RevisionRow;
 import io.quorate.mvcc.SystemTable;
 import io.quorate.node.store.CompactionHold;
@@ -183,10 +183,10 @@ public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
     boolean more =
         read(
             row -> {
-              if (placeOf(row).compareTo(resumed) > 0) {
+              if (row.revision().compareTo(resumed) > 0) {
                 return false;
               }
-              kept.add(placeOf(row));
+              kept.add(row.revision());
               bytes[0] += row.countedBytes();
               return true;
             },
@@ -216,10 +216,6 @@ public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
     return chunk;
   }
 
-  private static Revision placeOf(RevisionRow row) {
-    return new Revision(row.main(), row.sub());
-  }
-
   /**
    * Passes the next rows to {@code consumer} while there is {@code room}, until it rejects one.
    * False if it has rejected one, or there are no more rows.
@@ -227,14 +223,14 @@ public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
   private boolean read(Predicate<RevisionRow> consumer, BooleanSupplier room) {
     boolean more = true;
     try (DiskView view = disk.openView();
-        DiskView.RevisionCursor cursor = view.revisions(last.main())) {
+        DiskView.RevisionCursor cursor = view.revisions(last.next())) {
       while (more && room.getAsBoolean()) {
         more = cursor.next();
         RevisionRow row = more ? cursor.row() : null;
-        if (row != null && placeOf(row).compareTo(last) > 0) {
+        if (row != null) {
           more = consumer.test(row);
           if (more) {
-            last = placeOf(row);
+            last = row.revision();
             rows++;
             row.addTo(digest);
           }
