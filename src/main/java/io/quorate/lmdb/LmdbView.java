@@ -177,7 +177,8 @@ final class LmdbView implements DiskView {
       boolean first = !started;
       started = true;
       if (descending) {
-        boolean found = first && (to == null || !seek(to)) ? cursor.last() : cursor.prev();
+        boolean fromEnd = first && (to == null || !seek(to));
+        boolean found = fromEnd ? cursor.last() : cursor.prev();
         return found && compareKey(from) >= 0;
       }
       boolean found = first ? seek(from) : cursor.next();
