@@ -108,6 +108,11 @@ public final class SeededBug {
     return Integer.parseInt(field("members"));
   }
 
+  /** Returns the workload of the simulator that shows it, in upper case. */
+  public String workload() {
+    return fields.getOrDefault("workload", "consensus").toUpperCase(Locale.ROOT);
+  }
+
   /** Returns the first seed of the simulator to try. */
   public long firstSeed() {
     return Long.parseLong(field("seeds").split("-")[0]);

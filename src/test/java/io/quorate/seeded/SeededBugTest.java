@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks the files of the seeded bugs. */
 class SeededBugTest {
   private static final Set<String> FIELDS =
-      Set.of("what", "file", "members", "seeds", "found", "rings", "test", "chaos");
+      Set.of("what", "file", "members", "workload", "seeds", "found", "rings", "test", "chaos");
 
   private static final List<String> LINES =
       List.of("what: a", "file: io/quorate/server/grpc/A.java", "members: 3", "-  a();", "+  b();");

@@ -63,7 +63,13 @@ class SeededBugsTest {
           (Function<long[], String>)
               loader.loadClass(SeededRun.class.getName()).getConstructor().newInstance();
       return search.apply(
-          new long[] {bug.members(), bug.knownSeed(), bug.firstSeed(), bug.lastSeed()});
+          new long[] {
+            bug.members(),
+            Workload.valueOf(bug.workload()).ordinal(),
+            bug.knownSeed(),
+            bug.firstSeed(),
+            bug.lastSeed()
+          });
     }
   }
 }

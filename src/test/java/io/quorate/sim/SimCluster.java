@@ -41,9 +41,9 @@ final class SimCluster implements SimNode.Listener {
   private long lastId;
   private long changedNanos;
 
-  SimCluster(long seed, int size) {
+  SimCluster(long seed, int size, Workload workload) {
     random = new SeededRandom(seed);
-    swarm = new SwarmConfig(random);
+    swarm = new SwarmConfig(workload, random);
     network = new SimNetwork(time, random, stats, swarm, this::deliver, this::deliverBulk);
     world = new SimNode.World(time, random, stats, invariants, network, swarm, this);
     Set<Long> initialMembers = new TreeSet<>();
@@ -54,7 +54,8 @@ final class SimCluster implements SimNode.Listener {
         id ->
             nodes.put(
                 id,
-                new SimNode(id, SimDurableState.ofInitialMember(initialMembers, random), world)));
+                new SimNode(
+                    id, SimDurableState.ofInitialMember(initialMembers, workload, random), world)));
     lastId = size;
   }
 
@@ -150,7 +151,7 @@ final class SimCluster implements SimNode.Listener {
 
   /** Starts a member that will join. */
   void join(long id) {
-    nodes.put(id, new SimNode(id, SimDurableState.empty(random), world));
+    nodes.put(id, new SimNode(id, SimDurableState.empty(swarm.workload, random), world));
   }
 
   /** A member that a client connects to. */

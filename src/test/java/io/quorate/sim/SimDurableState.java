@@ -1,5 +1,6 @@
 package io.quorate.sim;
 
+import io.quorate.apply.StateMachine;
 import io.quorate.apply.StoreMeta;
 import io.quorate.base.Membership;
 import io.quorate.base.SeededRandom;
@@ -9,7 +10,6 @@ import io.quorate.journal.LogEvent;
 import io.quorate.journal.RaftRecovery;
 import io.quorate.journal.SimJournal;
 import io.quorate.mvcc.KvStore;
-import io.quorate.mvcc.MemoryDisk;
 import io.quorate.mvcc.Memtable;
 import io.quorate.raft.HardState;
 import io.quorate.raft.LogEntry;
@@ -28,21 +28,20 @@ final class SimDurableState {
   private static final int GROUP = 0;
 
   /** A checkpoint with its rows, as it is sent to a member that lags too far. */
-  record Checkpoint(StoreMeta meta, MemoryDisk rows) {}
+  record Checkpoint(StoreMeta meta, SimRows.Snapshot rows) {}
 
   final SimJournal journal;
   StoreMeta meta;
-  MemoryDisk rows = new MemoryDisk();
+  final SimRows rows;
   // The store is quarantined: it is empty, and the membership comes from the log.
   boolean quarantined;
-  // The revision up to which compacted rows have been removed.
-  long removed = KvStore.NEVER_COMPACTED;
   // Membership events that are not written yet.
   private final List<LogEvent> notes = new ArrayList<>();
   // The index of the last installed snapshot, which LmdbStore stores, too.
   private long installedIndex;
 
-  private SimDurableState(StoreMeta meta, SeededRandom random) {
+  private SimDurableState(StoreMeta meta, SimRows rows, SeededRandom random) {
+    this.rows = rows;
     this.meta = meta;
     this.journal = new SimJournal(random);
   }
@@ -51,21 +50,24 @@ final class SimDurableState {
    * The disk of an initial member: its log begins after entry 1, so that later members need a
    * snapshot.
    */
-  static SimDurableState ofInitialMember(Set<Long> initialMembers, SeededRandom random) {
-    return new SimDurableState(
+  static SimDurableState ofInitialMember(
+      Set<Long> initialMembers, Workload workload, SeededRandom random) {
+    StoreMeta first =
         new StoreMeta(
             RaftRecovery.BOOTSTRAP_INDEX,
             1,
             KvStore.FIRST_REVISION,
             KvStore.NEVER_COMPACTED,
             0,
-            Membership.of(initialMembers)),
-        random);
+            Membership.of(initialMembers));
+    SimDurableState disk = empty(workload, random);
+    disk.checkpoint(StateMachine.bootstrapMemtable(List.of()), first);
+    return disk;
   }
 
   /** The disk of a member that will join. */
-  static SimDurableState empty(SeededRandom random) {
-    return new SimDurableState(nothing(), random);
+  static SimDurableState empty(Workload workload, SeededRandom random) {
+    return new SimDurableState(nothing(), workload.newRows(), random);
   }
 
   private static StoreMeta nothing() {
@@ -170,8 +172,7 @@ final class SimDurableState {
   /** Replaces the store by a snapshot of another member. */
   void repair(Checkpoint checkpoint) {
     meta = checkpoint.meta();
-    rows = checkpoint.rows().copy();
-    removed = meta.compacted();
+    rows.install(checkpoint.rows());
     installedIndex = meta.appliedIndex();
     quarantined = false;
   }
@@ -179,8 +180,7 @@ final class SimDurableState {
   /** Removes a damaged store; the log stays. */
   void quarantine() {
     meta = nothing();
-    rows = new MemoryDisk();
-    removed = meta.compacted();
+    rows.clear();
     installedIndex = 0;
     quarantined = true;
   }
@@ -240,20 +240,24 @@ final class SimDurableState {
   }
 
   void checkpoint(Memtable memtable, StoreMeta now) {
-    rows.write(memtable, now.revision(), now.compacted());
+    rows.write(memtable, now);
     meta = now;
   }
 
-  /** Removes the compacted rows, once the checkpoint with their compaction is durable. */
+  /** Whether the checkpoint has a compaction whose rows are not all removed yet. */
+  boolean isCompacting() {
+    return meta.compacted() > rows.removed();
+  }
+
+  /** Takes a step of the compaction, if there is one. */
   void removeRows() {
-    if (meta.compacted() > removed) {
-      rows.compact(meta.compacted(), Integer.MAX_VALUE);
-      removed = meta.compacted();
+    if (isCompacting()) {
+      rows.remove(meta.compacted());
     }
   }
 
   /** The snapshot for a lagging member. */
   Checkpoint copy() {
-    return new Checkpoint(meta, rows.copy());
+    return new Checkpoint(meta, rows.snapshot());
   }
 }

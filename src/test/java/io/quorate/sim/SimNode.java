@@ -156,6 +156,7 @@ final class SimNode {
   /** Starts the process from its disk. */
   void start() {
     process.start();
+    disk.rows.reopen();
     disk.open(id, world.invariants());
     LogSource source =
         new AsyncLogSource(
@@ -182,6 +183,7 @@ final class SimNode {
     }
     process.tick(world.swarm().tick(), () -> core.tick());
     checkpoints.start();
+    SimMaintenance.start(this, world);
     repair.start();
   }
 
@@ -196,7 +198,7 @@ final class SimNode {
     if (store.isCheckpointing()) {
       world.stats().count(SimFault.LOST_CHECKPOINT);
     }
-    if (SimStore.isCompactionUnfinished(disk)) {
+    if (disk.isCompacting()) {
       world.stats().count(SimFault.UNFINISHED_COMPACTION);
     }
     applying.clear();
@@ -216,7 +218,8 @@ final class SimNode {
    */
   void wipe() {
     crash();
-    disk = SimDurableState.empty(world.random());
+    disk.rows.close();
+    disk = SimDurableState.empty(world.swarm().workload, world.random());
     wiped = true;
     start();
   }

@@ -203,9 +203,4 @@ final class SimStore {
     disk.removeRows();
     machine.setDiskBytes(disk.rows.bytes());
   }
-
-  /** Whether the disk has compacted rows that are not removed yet. */
-  static boolean isCompactionUnfinished(SimDurableState disk) {
-    return disk.meta.compacted() > disk.removed;
-  }
 }

@@ -27,9 +27,9 @@ final class Simulation {
   private long steadyTerm;
   private long steadyNanos;
 
-  Simulation(long seed, int size) {
+  Simulation(long seed, int size, Workload workload) {
     this.size = size;
-    this.cluster = new SimCluster(seed, size);
+    this.cluster = new SimCluster(seed, size, workload);
     SimClient.NewestRevision newest = new SimClient.NewestRevision();
     for (int i = 0; i < cluster.swarm.clients; i++) {
       new SimClient("c" + i, cluster.world, newest, () -> quiet ? null : cluster.pick()).start();
@@ -53,9 +53,13 @@ final class Simulation {
     long begin = System.nanoTime();
     new SimNemesis(cluster, Math.max(size, VOTERS_MIN)).start();
     new SimOperator(cluster, size).start();
-    cluster.time.run(seconds * VirtualTime.SECONDS);
-    cluster.heal();
-    converge();
+    try {
+      cluster.time.run(seconds * VirtualTime.SECONDS);
+      cluster.heal();
+      converge();
+    } finally {
+      cluster.nodes().forEach(node -> node.disk().rows.close());
+    }
     SimStats stats = cluster.stats;
     stats.steps = cluster.time.steps();
     stats.virtualNanos = cluster.time.now();

@@ -26,6 +26,9 @@ class SimulationTest {
   /** The seeds of the long run, all of them new. */
   private static final int MANY_SEEDS = Integer.getInteger("sim.seeds", 200);
 
+  private static final int API_SEEDS = Integer.getInteger("sim.seeds", 3);
+  private static final int MANY_API_SEEDS = Integer.getInteger("sim.seeds", 20);
+
   /** With this limit, a fault that occurs once in 7 runs is missed in one build of a million. */
   private static final int RUNS_MAX = 100;
 
@@ -42,6 +45,9 @@ class SimulationTest {
           SimFault.WATCH_RECONNECT,
           SimFault.WATCH_COMPACTED);
 
+  /** What occurs only with the workload {@link Workload#API}. */
+  private static final EnumSet<SimFault> OF_API = EnumSet.of(SimFault.DEFRAGMENTATION);
+
   private static final int SEEDS_OF_ONE_MEMBER = 3;
 
   private static final long SECONDS = Long.getLong("sim.seconds", 60);
@@ -49,7 +55,12 @@ class SimulationTest {
   @ParameterizedTest
   @ValueSource(ints = {3, 5})
   void keepsAllInvariantsWithFaults(int size) {
-    simulate(size, SEEDS, FIXED);
+    simulate(size, Workload.CONSENSUS, SEEDS, FIXED);
+  }
+
+  @Test
+  void answersGeneratedRequestsAsTheModel() {
+    simulate(3, Workload.API, API_SEEDS, API_SEEDS - 1);
   }
 
   /**
@@ -58,18 +69,32 @@ class SimulationTest {
    */
   @Test
   void keepsAllInvariantsOfOneMemberAlone() {
-    simulate(1, SEEDS_OF_ONE_MEMBER, SEEDS_OF_ONE_MEMBER);
+    simulate(1, Workload.CONSENSUS, SEEDS_OF_ONE_MEMBER, SEEDS_OF_ONE_MEMBER);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 5})
   @Tag("proof")
   void keepsAllInvariantsWithManySeeds(int size) {
-    simulate(size, MANY_SEEDS, 0);
+    simulate(size, Workload.CONSENSUS, MANY_SEEDS, 0);
   }
 
-  private static void simulate(int size, int seeds, int fixed) {
-    Set<SimFault> expected = size == 1 ? OF_ONE_MEMBER : EnumSet.allOf(SimFault.class);
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 5})
+  @Tag("proof")
+  void answersGeneratedRequestsWithManySeeds(int size) {
+    simulate(size, Workload.API, MANY_API_SEEDS, 0);
+  }
+
+  private static Set<SimFault> expected(int size, Workload workload) {
+    if (workload == Workload.API) {
+      return OF_API;
+    }
+    return size == 1 ? OF_ONE_MEMBER : EnumSet.complementOf(OF_API);
+  }
+
+  private static void simulate(int size, Workload workload, int seeds, int fixed) {
+    Set<SimFault> expected = expected(size, workload);
     Long only = Long.getLong("sim.seed");
     SimStats all = new SimStats();
     long fresh = System.currentTimeMillis();
@@ -77,9 +102,9 @@ class SimulationTest {
     int runsMax = only == null ? Math.max(seeds, RUNS_MAX) : 1;
     for (int i = 1; i <= runs || i <= runsMax && !never(all, expected).isEmpty(); i++) {
       long seed = only != null ? only : i <= fixed ? i : fresh + i;
-      all.add(run(seed, size));
+      all.add(run(seed, size, workload));
     }
-    System.out.printf(Locale.ROOT, "%d members: %s%n", size, all);
+    System.out.printf(Locale.ROOT, "%s, %d members: %s%n", workload, size, all);
     if (only == null) {
       assertThat(never(all, expected)).as("faults that never took effect").isEmpty();
     }
@@ -89,13 +114,15 @@ class SimulationTest {
     return stats.never().stream().filter(expected::contains).toList();
   }
 
-  private static SimStats run(long seed, int size) {
-    Simulation simulation = new Simulation(seed, size);
+  private static SimStats run(long seed, int size, Workload workload) {
+    Simulation simulation = new Simulation(seed, size, workload);
     try {
       return simulation.run(SECONDS);
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError(
-          "seed " + seed + " of " + size + " members: " + e.getMessage() + "\n" + simulation, e);
+          "seed %d of %d members, workload %s: %s%n%s"
+              .formatted(seed, size, workload, e.getMessage(), simulation),
+          e);
     }
   }
 }

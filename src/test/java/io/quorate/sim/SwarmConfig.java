@@ -46,6 +46,7 @@ final class SwarmConfig {
   private static final int REVOKES_MAX = 200;
   private static final int CHECKPOINTS_MAX = 50;
 
+  final Workload workload;
   final int faultMillis;
   final int faultDurationMillis;
   final int lossPerMilleMax;
@@ -76,7 +77,8 @@ final class SwarmConfig {
   private int weight;
   private boolean faultFree;
 
-  SwarmConfig(SeededRandom random) {
+  SwarmConfig(Workload workload, SeededRandom random) {
+    this.workload = workload;
     faultMillis = draw(random, 20, 100, 500, 1_500, 4_000);
     faultDurationMillis = draw(random, 5, 40, 300, 3_000);
     lossPerMilleMax = draw(random, 20, 60, 300);

@@ -1,0 +1,33 @@
+package io.quorate.node.snapshot;
+
+import io.quorate.base.Bytes;
+import io.quorate.lmdb.LmdbStore;
+import io.quorate.lmdb.StoreImport;
+import io.quorate.mvcc.Revision;
+import io.quorate.node.store.CompactionHold;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A snapshot as it passes between members, read and installed at once. For the simulator. */
+public record SnapshotChunks(List<Bytes> chunks) {
+  /** Reads the newest checkpoint of {@code store}. */
+  public static SnapshotChunks of(LmdbStore store) {
+    CompactionHold holds = new CompactionHold(() -> 0, CompactionHold.HOLD_MAX);
+    List<Bytes> chunks = new ArrayList<>();
+    try (SnapshotReader reader =
+        new SnapshotReader(store, SnapshotReader.hold(holds), Revision.START)) {
+      reader.forEachRemaining(chunks::add);
+    }
+    return new SnapshotChunks(chunks);
+  }
+
+  /** Replaces the content of {@code store}. */
+  public void installIn(LmdbStore store) throws IOException {
+    try (StoreImport content = store.beginImport()) {
+      chunks.forEach(chunk -> SnapshotCodec.add(chunk, content));
+      content.finish();
+      store.install(content);
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package io.quorate.sim;
+
+/** The background work of a process on its LMDB store: compaction in steps, and defragmentation. */
+final class SimMaintenance {
+  private static final int PAUSE_MILLIS_MAX = 200;
+  private static final int DEFRAGMENTATION_BEGINS_PER_MILLE = 15;
+  private static final int DEFRAGMENTATION_ENDS_PER_MILLE = 200;
+
+  private final SimNode node;
+  private final SimNode.World world;
+  private final LmdbRows rows;
+
+  private SimMaintenance(SimNode node, SimNode.World world, LmdbRows rows) {
+    this.node = node;
+    this.world = world;
+    this.rows = rows;
+  }
+
+  /** The process has started. Rows in memory need no maintenance. */
+  static void start(SimNode node, SimNode.World world) {
+    if (node.disk().rows instanceof LmdbRows rows) {
+      new SimMaintenance(node, world, rows).later();
+    }
+  }
+
+  private void later() {
+    long pause = (1 + world.random().nextInt(PAUSE_MILLIS_MAX)) * VirtualTime.MILLIS;
+    node.process().later(pause, this::step);
+  }
+
+  private void step() {
+    if (rows.isDefragmenting()) {
+      if (world.random().chance(DEFRAGMENTATION_ENDS_PER_MILLE)) {
+        world.stats().count(SimFault.DEFRAGMENTATION);
+        rows.finishDefragmentation();
+      }
+    } else if (world.random().chance(DEFRAGMENTATION_BEGINS_PER_MILLE)) {
+      rows.beginDefragmentation();
+    } else {
+      node.store().removeRows();
+    }
+    later();
+  }
+}

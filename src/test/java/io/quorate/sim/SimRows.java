@@ -1,0 +1,40 @@
+package io.quorate.sim;
+
+import io.quorate.apply.StoreMeta;
+import io.quorate.mvcc.DiskView;
+import io.quorate.mvcc.Memtable;
+
+/** The store of a member on disk. Each change is atomic, and durable when its call returns. */
+interface SimRows extends AutoCloseable {
+  /** The rows of a checkpoint on their way to a store of the same kind. */
+  interface Snapshot {}
+
+  DiskView openView();
+
+  /** What the rows count against the quota, in bytes. */
+  long bytes();
+
+  /** Writes a checkpoint. */
+  void write(Memtable memtable, StoreMeta meta);
+
+  /** The revision up to which compaction has removed all obsolete rows. */
+  long removed();
+
+  /** Removes some or all of the rows that a compaction at {@code revision} makes obsolete. */
+  void remove(long revision);
+
+  /** The rows of the newest checkpoint. */
+  Snapshot snapshot();
+
+  /** Replaces all rows. */
+  void install(Snapshot snapshot);
+
+  /** Removes all rows. */
+  void clear();
+
+  /** Forgets what only the process knew. */
+  void reopen();
+
+  @Override
+  void close();
+}
