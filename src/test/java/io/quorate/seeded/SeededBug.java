@@ -105,7 +105,7 @@ public final class SeededBug {
 
   /** Returns the size of the cluster that shows it. */
   public int members() {
-    return Integer.parseInt(field("members"));
+    return Integer.parseInt(fields.getOrDefault("members", "3"));
   }
 
   /** Returns the workload of the simulator that shows it, in upper case. */
@@ -140,14 +140,16 @@ public final class SeededBug {
   }
 
   /**
-   * Returns whether {@code ring} must find it. That is the simulator, unless the file names others.
+   * Returns whether {@code ring} must find it. Unless the file names rings, that is its unit test
+   * if it has one, and otherwise the simulator.
    */
   public boolean isFor(Ring ring) {
     return rings().contains(ring);
   }
 
   private Set<Ring> rings() {
-    return Arrays.stream(fields.getOrDefault("rings", "simulator").split(", "))
+    String usual = fields.containsKey("test") ? "scripts" : "simulator";
+    return Arrays.stream(fields.getOrDefault("rings", usual).split(", "))
         .map(label -> Ring.valueOf(label.toUpperCase(Locale.ROOT)))
         .collect(Collectors.toCollection(() -> EnumSet.noneOf(Ring.class)));
   }

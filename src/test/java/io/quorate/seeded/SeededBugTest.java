@@ -72,6 +72,8 @@ class SeededBugTest {
   @Test
   void isForTheSimulatorUnlessItSaysOtherwise() {
     assertThat(bug().isFor(SeededBug.Ring.SIMULATOR)).isTrue();
+    assertThat(bug("test: a.ATest#b").isFor(SeededBug.Ring.SIMULATOR)).isFalse();
+    assertThat(bug("test: a.ATest#b").isFor(SeededBug.Ring.SCRIPTS)).isTrue();
     SeededBug others = bug("rings: scripts, harness");
     assertThat(others.isFor(SeededBug.Ring.SIMULATOR)).isFalse();
     assertThat(others.isFor(SeededBug.Ring.SCRIPTS)).isTrue();
