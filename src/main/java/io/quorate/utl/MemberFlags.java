@@ -62,6 +62,11 @@ final class MemberFlags {
     return List.of(endpoints.split(",", -1));
   }
 
+  /** Whether the client logs in with a password. */
+  boolean hasUser() {
+    return !user.isEmpty();
+  }
+
   /** The time-out of the whole command. */
   Duration timeout() throws UtlException {
     return timeout.isEmpty() ? ClientBuilder.TIMEOUT_MAX : parsed(timeout);

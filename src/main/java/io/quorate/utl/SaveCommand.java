@@ -23,12 +23,21 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = {
       "Saves a snapshot of one member, with all writes that it has applied. The member needs no",
-      "leader. Environment variables such as ETCDCTL_ENDPOINTS can replace the flags.",
+      "leader, except for a login with a password. Environment variables such as",
+      "ETCDCTL_ENDPOINTS can replace the flags.",
       ""
     })
 final class SaveCommand implements Callable<Integer> {
-  /** The time-out of the first request, which tests whether the member is reachable. */
-  private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
+  /**
+   * The time-out of the first request, which tests whether the member is reachable. A lone survivor
+   * that has just started answers after its own request time-out of 7 s.
+   */
+  private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final String LOGIN_NEEDS_MAJORITY =
+      "; a login with a password needs a majority of the members: without one, use --cert of a"
+          + " user with the role root, restore a copy of the member's data.mdb, or start it with"
+          + " --force-new-cluster";
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -73,7 +82,7 @@ final class SaveCommand implements Callable<Integer> {
    * The approximate size of the snapshot; 0 if the user may not read the status. Reports an
    * unreachable member within seconds.
    */
-  private static long storeBytes(Client client) throws UtlException {
+  private long storeBytes(Client client) throws UtlException {
     try {
       Maintenance.Status status = client.maintenance().status().toCompletableFuture().join();
       return status.db().sizeBytes();
@@ -82,8 +91,8 @@ final class SaveCommand implements Callable<Integer> {
         return 0;
       }
       Throwable cause = e.getCause() == null ? e : e.getCause();
-      throw new UtlException(
-          UtlException.Exit.INTERRUPTED, String.valueOf(cause.getMessage()), cause);
+      String hint = member.hasUser() ? LOGIN_NEEDS_MAJORITY : "";
+      throw new UtlException(UtlException.Exit.INTERRUPTED, cause.getMessage() + hint, cause);
     }
   }
 

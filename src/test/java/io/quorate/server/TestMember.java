@@ -18,6 +18,18 @@ import java.util.concurrent.TimeUnit;
 public record TestMember(int clients, int peers, EmbeddedMember member) implements AutoCloseable {
   /** Starts a cluster of one in {@code dir}. */
   public static TestMember start(Path dir, String... flags) throws Exception {
+    TestMember started = startUnready(dir, flags);
+    try {
+      started.member().ready().toCompletableFuture().get(WaitLimit.SECONDS, TimeUnit.SECONDS);
+    } catch (Exception e) {
+      started.close();
+      throw e;
+    }
+    return started;
+  }
+
+  /** Starts the member in {@code dir}, and does not wait until it is ready. */
+  static TestMember startUnready(Path dir, String... flags) throws Exception {
     List<Integer> ports = FreePorts.find(2);
     String clientUrl = "http://127.0.0.1:" + ports.get(0);
     String peerUrl = "http://127.0.0.1:" + ports.get(1);
@@ -29,14 +41,7 @@ public record TestMember(int clients, int peers, EmbeddedMember member) implemen
     args.add("--initial-cluster=default=" + peerUrl);
     ServerConfig config = EmbeddedMember.config(List.of(), args, dir);
     EmbeddedMember member = EmbeddedMember.start(config, DataDir.open(config.dataDir()), false);
-    TestMember started = new TestMember(ports.get(0), ports.get(1), member);
-    try {
-      member.ready().toCompletableFuture().get(WaitLimit.SECONDS, TimeUnit.SECONDS);
-    } catch (Exception e) {
-      started.close();
-      throw e;
-    }
-    return started;
+    return new TestMember(ports.get(0), ports.get(1), member);
   }
 
   @Override

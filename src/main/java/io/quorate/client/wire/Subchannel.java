@@ -323,7 +323,8 @@ final class Subchannel implements Http2ClientConnection.Listener {
       isAnonymous = true;
       markReady();
     } else {
-      if (!RetryDecision.isEtcdError(text)) {
+      // A member that has not caught up says nothing of the cluster, but may be sending a snapshot.
+      if (!RetryDecision.isEtcdError(text) && state != State.UNIDENTIFIED) {
         cancelStreams(text);
       }
       setState(state == State.READY ? State.SUSPECTED : state, text);

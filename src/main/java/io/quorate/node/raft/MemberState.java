@@ -15,6 +15,10 @@ import java.util.concurrent.CompletionStage;
  * why it failed. All of it is as of a moment ago. Any thread; nothing blocks.
  */
 public final class MemberState {
+  /** Why a member refuses clients until it {@link #hasCaughtUp}. */
+  public static final String NOT_CAUGHT_UP =
+      "etcdserver: member has not caught up with the cluster since it started";
+
   private final long clusterId;
   private final long memberId;
   private final List<ClusterMember> initialMembers;
@@ -22,6 +26,8 @@ public final class MemberState {
   private volatile StateSummary summary;
   private volatile RaftStatus status = RaftStatus.NONE;
   private volatile boolean learner;
+  private volatile boolean caughtUp;
+  private volatile boolean catchUpOverdue;
   private volatile AuthState auth = AuthState.INITIAL;
 
   /**
@@ -83,6 +89,27 @@ public final class MemberState {
   /** Whether this member knows a leader. */
   public boolean hasLeader() {
     return status.leader() != HardState.NOBODY;
+  }
+
+  /**
+   * Whether a linearizable read has been confirmed since the start. Until then {@link #auth} may be
+   * of any age, or empty.
+   */
+  public boolean hasCaughtUp() {
+    return caughtUp;
+  }
+
+  /** Whether this member has tried in vain to catch up since its start, and knows no leader. */
+  public boolean isLoneSurvivor() {
+    return !caughtUp && catchUpOverdue && !hasLeader();
+  }
+
+  void markCaughtUp() {
+    caughtUp = true;
+  }
+
+  void markCatchUpOverdue() {
+    catchUpOverdue = true;
   }
 
   /** Whether this member is a learner. */

@@ -10,6 +10,7 @@ import io.quorate.auth.AuthState;
 import io.quorate.auth.User;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
+import io.quorate.base.EtcdException;
 import io.quorate.node.request.Completion;
 import io.quorate.node.request.PendingProposals;
 import io.quorate.node.request.PendingReads;
@@ -154,13 +155,7 @@ public final class RaftRequests {
 
   /** Done when a read on this member is linearizable (ReadIndex); possibly at once. */
   public void readIndex(Completion<ReadConfirmed> completion) {
-    if (inFlight.reads().isImmediate() && storeIsCurrent.getAsBoolean()) {
-      completion.done(ReadConfirmed.CONFIRMED);
-    } else if (inFlight.reads().add(completion, System.nanoTime())) {
-      inFlight.inbox().wake();
-    } else {
-      completion.failed(EtcdError.REQUEST_TOO_MANY_REQUESTS.exception());
-    }
+    confirm(state.hasCaughtUp() ? completion : catchingUp(completion));
   }
 
   /** {@link #readIndex(Completion)} as a stage. */
@@ -168,6 +163,35 @@ public final class RaftRequests {
     CompletableFuture<ReadConfirmed> future = new CompletableFuture<>();
     readIndex(Completion.of(future));
     return future;
+  }
+
+  /** Records the outcome in the state before {@code completion} hears of it. */
+  private Completion<ReadConfirmed> catchingUp(Completion<ReadConfirmed> completion) {
+    return new Completion<>() {
+      @Override
+      public void done(ReadConfirmed confirmed) {
+        state.markCaughtUp();
+        completion.done(confirmed);
+      }
+
+      @Override
+      public void failed(EtcdException error) {
+        if (error.text().equals(EtcdError.TIMEOUT.text())) {
+          state.markCatchUpOverdue();
+        }
+        completion.failed(error);
+      }
+    };
+  }
+
+  private void confirm(Completion<ReadConfirmed> completion) {
+    if (inFlight.reads().isImmediate() && storeIsCurrent.getAsBoolean()) {
+      completion.done(ReadConfirmed.CONFIRMED);
+    } else if (inFlight.reads().add(completion, System.nanoTime())) {
+      inFlight.inbox().wake();
+    } else {
+      completion.failed(EtcdError.REQUEST_TOO_MANY_REQUESTS.exception());
+    }
   }
 
   /**

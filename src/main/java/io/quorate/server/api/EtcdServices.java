@@ -80,9 +80,7 @@ public final class EtcdServices {
     MethodTable methods =
         table
             .intercept(new AccessInterceptor(authenticator))
-            .intercept(
-                new LoginInterceptor(
-                    authenticator, node.requests(), () -> node.state().summary().appliedIndex()))
+            .intercept(new CatchUpInterceptor(authenticator, node.requests(), node.state()))
             .intercept(state)
             .build();
     metrics.initialize();

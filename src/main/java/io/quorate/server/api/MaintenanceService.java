@@ -86,7 +86,9 @@ public final class MaintenanceService {
                 new SnapshotHandler(
                     node.maintenance()::openSnapshot,
                     BulkWorkThrottle.ofDiskReads(node.threads().system()),
-                    node.readAccess(),
+                    node.readAccess()
+                        .subjectTo(
+                            () -> authenticator.requester(context).checkRoot(node.state().auth())),
                     storageVersion(),
                     out));
   }

@@ -19,9 +19,9 @@ import java.util.function.BooleanSupplier;
  * member serves nothing but health checks. Thread-safe.
  */
 final class MemberStateInterceptor implements MethodTable.Interceptor {
-  private static final String STATUS = "/etcdserverpb.Maintenance/Status";
-  private static final String HEALTH = "/grpc.health.v1.Health/";
-  private static final String SNAPSHOT = "/etcdserverpb.Maintenance/Snapshot";
+  static final String STATUS = "/etcdserverpb.Maintenance/Status";
+  static final String HEALTH = "/grpc.health.v1.Health/";
+  static final String SNAPSHOT = "/etcdserverpb.Maintenance/Snapshot";
   private static final String RANGE = "/etcdserverpb.KV/Range";
   private static final String LEADER_KEY = "hasleader";
   private static final String LEADER_VALUE = "true";

@@ -78,6 +78,13 @@ final class SnapshotHandler implements StreamHandler {
     synchronized (this) {
       pages = opened;
     }
+    try {
+      // The client decides when its request follows the start of the call. Its rights must hold
+      // for the state that it gets.
+      access.permission().run();
+    } catch (EtcdException refusal) {
+      out.close(refusal.code(), refusal.text());
+    }
     send();
   }
 

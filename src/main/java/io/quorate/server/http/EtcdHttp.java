@@ -4,6 +4,7 @@ import io.quorate.fleet.FleetView;
 import io.quorate.metrics.MetricsSource;
 import io.quorate.metrics.MetricsText;
 import io.quorate.node.Node;
+import io.quorate.node.raft.MemberState;
 import io.quorate.server.grpc.HttpRoutes;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The routes of etcd's plain HTTP paths, {@code /version}, {@code /health}, {@code /livez}, {@code
  * /readyz}, {@code /metrics} and {@code /debug}, and of {@code /fleet}, which only Quorate has.
+ * Until the member has caught up, only version, health and metrics answer.
  */
 public final class EtcdHttp implements HttpRoutes {
   /**
@@ -65,14 +67,21 @@ public final class EtcdHttp implements HttpRoutes {
 
   @Override
   public @Nullable Handler find(String path) {
+    Handler early = path.equals(VersionPath.PATH) ? version : findMetricsRoute(path);
+    if (early != null) {
+      return early;
+    }
+    Handler page = findPage(path);
+    return page == null || node.state().hasCaughtUp()
+        ? page
+        : (call, reply) -> HttpReplies.unavailable(reply, MemberState.NOT_CAUGHT_UP);
+  }
+
+  private @Nullable Handler findPage(String path) {
     return switch (path) {
-      case VersionPath.PATH -> version;
       case "/fleet" -> (call, reply) -> HttpReplies.get(call, reply, () -> fleet(reply));
       case "/debug/vars" -> (call, reply) -> HttpReplies.get(call, reply, () -> vars(reply));
-      default -> {
-        Handler metricsRoute = findMetricsRoute(path);
-        yield metricsRoute == null ? profiles.find(path) : metricsRoute;
-      }
+      default -> profiles.find(path);
     };
   }
 

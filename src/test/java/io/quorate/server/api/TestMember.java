@@ -141,6 +141,11 @@ final class TestMember implements AutoCloseable {
     return start(token, method, request, MethodType.BIDI_STREAMING);
   }
 
+  /** Begins a stream without a message. */
+  TestCall open(String token, String method) {
+    return call(channel, "etcdserverpb." + method, MethodType.BIDI_STREAMING, token);
+  }
+
   private TestCall start(String token, String method, MessageLite request, MethodType type) {
     TestCall call = call(channel, "etcdserverpb." + method, type, token);
     call.read(2).send(request.toByteArray());

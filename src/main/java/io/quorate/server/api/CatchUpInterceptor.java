@@ -2,6 +2,7 @@ package io.quorate.server.api;
 
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
+import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.request.Completion;
 import io.quorate.node.request.ReadConfirmed;
@@ -16,41 +17,62 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An interceptor for calls whose token is from a login at another member that this member has not
- * applied yet. They wait until it has, as in etcd. A client often sends its first calls to another
- * member than its login.
+ * An interceptor that holds a call until this member knows the users well enough to judge it. Such
+ * a call waits for a linearizable read, and fails if that does. There are two reasons to wait:
  *
- * <p>The token may as well be nonsense, so waiting calls hold only {@value #WAITING_BYTES_MAX}
- * bytes; further ones fail with "too many requests".
+ * <ul>
+ *   <li>The member has not caught up since it started. It may have no users yet, or those of long
+ *       ago. Only the health service answers. A lone survivor, which cannot catch up, also shows
+ *       its status and saves its snapshot, to the clients that its own users allow.
+ *   <li>The token is from a login that this member has not applied yet. A client often sends its
+ *       first calls to another member than its login.
+ * </ul>
+ *
+ * <p>Anybody can make calls wait, so they hold only {@value #WAITING_BYTES_MAX} bytes; further ones
+ * fail with "too many requests".
  */
-final class LoginInterceptor implements MethodTable.Interceptor {
+final class CatchUpInterceptor implements MethodTable.Interceptor {
   static final int WAITING_BYTES_MAX = 32 << 20;
 
   private final Semaphore waitingBytes = new Semaphore(WAITING_BYTES_MAX);
   private final Authenticator authenticator;
   private final RaftRequests requests;
-  private final LongSupplier appliedIndex;
+  private final MemberState state;
 
-  LoginInterceptor(Authenticator authenticator, RaftRequests requests, LongSupplier appliedIndex) {
+  CatchUpInterceptor(Authenticator authenticator, RaftRequests requests, MemberState state) {
     this.authenticator = authenticator;
     this.requests = requests;
-    this.appliedIndex = appliedIndex;
+    this.state = state;
+  }
+
+  private boolean mustWait(String path, RequestContext context) {
+    return state.hasCaughtUp()
+        ? authenticator.isAhead(context, state.summary().appliedIndex())
+        : !isServedEarly(path);
+  }
+
+  /** A member that has applied nothing saves no snapshot, which could be taken for a backup. */
+  private boolean isServedEarly(String path) {
+    boolean savesState =
+        path.equals(MemberStateInterceptor.SNAPSHOT) && state.summary().appliedIndex() > 0;
+    return path.startsWith(MemberStateInterceptor.HEALTH)
+        || (state.isLoneSurvivor() && (savesState || path.equals(MemberStateInterceptor.STATUS)));
   }
 
   @Override
   public UnaryHandler unary(String path, UnaryHandler next) {
     return (context, array, offset, length, reply) -> {
-      if (!authenticator.isAhead(context, appliedIndex.getAsLong())) {
+      if (!mustWait(path, context)) {
         next.call(context, array, offset, length, reply);
         return;
       }
       reserve(length);
       byte[] request = Arrays.copyOfRange(array, offset, offset + length);
       whenApplied(
+          path,
           () -> {
             waitingBytes.release(length);
             try {
@@ -75,12 +97,13 @@ final class LoginInterceptor implements MethodTable.Interceptor {
   @Override
   public StreamMethod stream(String path, StreamMethod next) {
     return (context, out) -> {
-      if (!authenticator.isAhead(context, appliedIndex.getAsLong())) {
+      if (!mustWait(path, context)) {
         return next.open(context, out);
       }
       out.pauseRequests();
       WaitingStream waiting = new WaitingStream(out);
       whenApplied(
+          path,
           () -> waiting.open(next, context),
           refusal -> {
             out.close(refusal);
@@ -90,8 +113,8 @@ final class LoginInterceptor implements MethodTable.Interceptor {
     };
   }
 
-  /** Runs {@code then} once every login is applied here that was answered until now. */
-  private void whenApplied(Runnable then, Consumer<EtcdException> otherwise) {
+  /** Runs {@code then} once every write is applied here that was answered until now. */
+  private void whenApplied(String path, Runnable then, Consumer<EtcdException> otherwise) {
     requests.readIndex(
         new Completion<ReadConfirmed>() {
           @Override
@@ -101,7 +124,14 @@ final class LoginInterceptor implements MethodTable.Interceptor {
 
           @Override
           public void failed(EtcdException error) {
-            otherwise.accept(error);
+            if (state.hasCaughtUp() || !error.text().equals(EtcdError.TIMEOUT.text())) {
+              otherwise.accept(error);
+            } else if (isServedEarly(path)) {
+              then.run();
+            } else {
+              otherwise.accept(
+                  new EtcdException(EtcdError.Code.UNAVAILABLE, MemberState.NOT_CAUGHT_UP));
+            }
           }
         });
   }

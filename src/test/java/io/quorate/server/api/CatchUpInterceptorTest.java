@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.MethodDescriptor.MethodType;
 import io.quorate.base.EtcdError;
 import io.quorate.base.WaitLimit;
+import io.quorate.node.raft.MemberState;
 import io.quorate.proto.etcd.AuthEnableRequest;
 import io.quorate.server.grpc.FramedMessage;
 import io.quorate.server.grpc.MethodTable;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -29,8 +31,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Calls whose login the member seems not to have applied yet: they take the way round. */
-class LoginInterceptorTest {
+/** Calls that wait for a linearizable read, since the member seems to be behind. */
+class CatchUpInterceptorTest {
   private static final String SERVICE = "test.Echo";
 
   @TempDir static Path folder;
@@ -56,7 +58,7 @@ class LoginInterceptorTest {
                     })
                 .bidiStream(SERVICE, "Stream", (context, out) -> new Echo(out))
                 .intercept(
-                    new LoginInterceptor(member.clients(), member.node().requests(), () -> 0))
+                    new CatchUpInterceptor(member.clients(), member.node().requests(), behind()))
                 .build());
   }
 
@@ -64,6 +66,10 @@ class LoginInterceptorTest {
   static void stop() {
     server.close();
     member.close();
+  }
+
+  private static MemberState behind() {
+    return new MemberState(1, 1, List.of(), 0);
   }
 
   private static FramedMessage echo(byte[] message) {
@@ -113,11 +119,11 @@ class LoginInterceptorTest {
   /** Whoever sends nonsense must not fill the memory with requests that wait. */
   @Test
   void boundsTheMemoryOfWaitingCalls() throws Exception {
-    LoginInterceptor interceptor =
-        new LoginInterceptor(member.clients(), member.node().requests(), () -> 0);
+    CatchUpInterceptor interceptor =
+        new CatchUpInterceptor(member.clients(), member.node().requests(), behind());
     UnaryHandler handler = interceptor.unary("/a.B/C", (context, array, from, length, reply) -> {});
     RequestContext context = RequestContext.of("/a.B/C", Map.of("token", token));
-    byte[] request = new byte[LoginInterceptor.WAITING_BYTES_MAX + 1];
+    byte[] request = new byte[CatchUpInterceptor.WAITING_BYTES_MAX + 1];
     assertThatThrownBy(() -> handler.call(context, request, 0, request.length, new NoReply()))
         .hasMessage(EtcdError.REQUEST_TOO_MANY_REQUESTS.text());
     for (int i = 0; i < 3; i++) {
