@@ -5,12 +5,15 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.text.ParseException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import jdk.jfr.Configuration;
+import jdk.jfr.FlightRecorder;
 import jdk.jfr.Recording;
+import jdk.jfr.RecordingState;
 
 /** Makes flight recordings of the JVM, one at a time. Thread-safe. */
 final class FlightRecording {
@@ -22,6 +25,21 @@ final class FlightRecording {
 
   /** The events of the JDK's profile, of which most are samples of running methods. */
   private static final String EVENTS = "profile";
+
+  /** Events that can show secrets. Whoever reaches the port gets a recording, without a login. */
+  private static final List<String> PRIVATE_EVENTS =
+      List.of(
+          "jdk.InitialEnvironmentVariable",
+          "jdk.InitialSystemProperty",
+          "jdk.InitialSecurityProperty",
+          "jdk.SecurityPropertyModification",
+          "jdk.JVMInformation",
+          "jdk.StringFlag",
+          "jdk.StringFlagChanged",
+          "jdk.JavaAgent",
+          "jdk.NativeAgent",
+          "jdk.SystemProcess",
+          "jdk.ProcessStart");
 
   private final AtomicBoolean running = new AtomicBoolean();
 
@@ -45,8 +63,10 @@ final class FlightRecording {
   }
 
   private static Recording begin() {
+    checkNoneRuns();
     try {
       Recording recording = new Recording(Configuration.getConfiguration(EVENTS));
+      PRIVATE_EVENTS.forEach(recording::disable);
       recording.setName("quorate");
       recording.setMaxSize(BYTES_MAX);
       recording.start();
@@ -58,9 +78,19 @@ final class FlightRecording {
     }
   }
 
+  /** The recordings of a JVM share their files, so each contains the events of all others. */
+  private static void checkNoneRuns() {
+    for (Recording other : FlightRecorder.getFlightRecorder().getRecordings()) {
+      if (other.getState() == RecordingState.RUNNING) {
+        throw new IllegalStateException("another flight recording is running in this JVM");
+      }
+    }
+  }
+
   private static byte[] end(Recording running) {
     try (Recording recording = running) {
       recording.stop();
+      checkNoneRuns();
       try (InputStream file = recording.getStream(null, null)) {
         return file == null ? new byte[0] : file.readAllBytes();
       }
