@@ -1,0 +1,112 @@
+package io.quorate.compat;
+
+import io.quorate.chaos.grammar.Answers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Sends the same generated requests to etcd and to the server under test. Each answer of each must
+ * be that of the model, so they answer alike, and the model is right.
+ *
+ * <p>{@code -Dcompat.seeds=200} sets the number of seeds, {@code -Dcompat.seed=7} the first one,
+ * {@code -Dcompat.requests} the number of requests for each, {@code -Dcompat.restarts} the restarts
+ * on the way. No sync is needed, since only processes are killed.
+ */
+@Tag("proof")
+class EtcdDifferentialIT {
+  /** Most of the time is spent waiting for etcd's watchers, so that several servers fit. */
+  private static final int CONCURRENT_SERVERS_MAX = 6;
+
+  /** A short election, since a sole etcd waits for one at each start. */
+  private static final List<String> FLAGS =
+      List.of("--unsafe-no-fsync", "--heartbeat-interval=10", "--election-timeout=100");
+
+  @TempDir Path folder;
+
+  private final ExecutorService pool = Executors.newFixedThreadPool(CONCURRENT_SERVERS_MAX);
+
+  @AfterEach
+  void end() {
+    pool.shutdownNow();
+  }
+
+  @TestFactory
+  List<DynamicTest> answersEqualThoseOfEtcd() {
+    if (Servers.etcd().isEmpty()) {
+      Servers.printSkipped("the comparison of answers with etcd", "QUORATE_PEERS is not set");
+      return List.of();
+    }
+    int first = Servers.intProperty("compat.seed", 1);
+    List<DynamicTest> tests = new ArrayList<>();
+    for (int seed = first; seed < first + Servers.intProperty("compat.seeds", 4); seed++) {
+      tests.add(test("etcd", Servers.etcd().orElseThrow(), Answers.OF_ETCD, seed));
+      tests.add(test("tested", Servers.underTest(), Answers.EXACT, seed));
+    }
+    return tests;
+  }
+
+  private DynamicTest test(String name, List<String> command, Answers answers, long seed) {
+    ModelCheck.Plan plan =
+        new ModelCheck.Plan(
+            seed,
+            Servers.intProperty("compat.requests", 2000),
+            Servers.intProperty("compat.restarts", 1),
+            true);
+    Future<?> running =
+        pool.submit(
+            () -> {
+              Path dir = Files.createDirectories(folder.resolve(name + "-" + seed));
+              try (ServerProcess process = ServerProcess.start(command, dir, FLAGS)) {
+                ModelCheck.run(plan, new Process(process), answers);
+              } finally {
+                deleteTree(dir);
+              }
+              return null;
+            });
+    return DynamicTest.dynamicTest(name + ", seed " + seed, running::get);
+  }
+
+  /** At once, since each server reserves more than 100 MB. */
+  private static void deleteTree(Path dir) throws IOException {
+    try (Stream<Path> paths = Files.walk(dir)) {
+      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(path);
+      }
+    }
+  }
+
+  private record Process(ServerProcess process) implements ModelCheck.Server {
+    @Override
+    public String endpoint() {
+      return process.endpoint();
+    }
+
+    @Override
+    public void restart(boolean kill) {
+      if (kill) {
+        process.kill();
+      } else {
+        process.terminate();
+      }
+      process.start();
+    }
+
+    @Override
+    public String diagnosis() {
+      return process.logTail();
+    }
+  }
+}
