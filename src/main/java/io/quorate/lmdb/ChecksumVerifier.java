@@ -1,11 +1,14 @@
 package io.quorate.lmdb;
 
 import io.quorate.base.Bytes;
+import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.DiskView.KeyCursor;
 import io.quorate.mvcc.DiskView.RevisionCursor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Function;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.Txn;
@@ -22,30 +25,46 @@ public final class ChecksumVerifier {
    * Verifies the store in {@code dir}, which must not be open.
    *
    * @param mapBytes the address space to reserve, in bytes
-   * @return the number of rows
+   * @param check runs once the revisions and the system tables are verified, and before the keys
+   * @return what {@code check} has found; that ends the verification
    * @throws CorruptStoreException when it is corrupt; other exceptions may mean the same, see
    *     {@link CorruptStoreException#reason}
    * @throws IOException when the directory cannot be read
    */
-  public static long verify(Path dir, long mapBytes) throws IOException {
+  public static <T> Optional<T> verify(
+      Path dir, long mapBytes, Function<DiskView, Optional<T>> check) throws IOException {
     LmdbGeneration generation = new LmdbGeneration(GenerationDirs.openCurrent(dir), mapBytes);
     generation.retain();
     try (LmdbView view = generation.view()) {
-      return rows(generation, view);
+      sources(generation, view);
+      Optional<T> found = check.apply(view);
+      if (found.isEmpty()) {
+        derived(generation, view);
+      }
+      return found;
     } finally {
       generation.release();
     }
   }
 
-  /** Verifies {@code view} of an open store, in {@code generation}. */
+  /** Verifies {@code view} of an open store, in {@code generation}; returns the number of rows. */
   static long rows(LmdbGeneration generation, LmdbView view) {
+    // The revisions come first, since their scan reads ahead. The keys refer to them in another
+    // order, and would wait for each page that is not in the page cache.
+    return sources(generation, view) + derived(generation, view);
+  }
+
+  private static long sources(LmdbGeneration generation, LmdbView view) {
     try (Txn<ByteBuffer> txn = generation.env().txnRead()) {
-      // The revisions come first, since their scan reads ahead. The keys refer to them in another
-      // order, and would wait for each page that is not in the page cache.
       return revisions(view, new Count("revs", generation.revs(), txn))
-          + keys(view, new Count("keys", generation.keys(), txn))
-          + raw(txn, generation.longKeys(), new Count("long", generation.longKeys(), txn))
           + raw(txn, generation.systemTables(), new Count("small", generation.systemTables(), txn));
+    }
+  }
+
+  private static long derived(LmdbGeneration generation, LmdbView view) {
+    try (Txn<ByteBuffer> txn = generation.env().txnRead()) {
+      return keys(view, new Count("keys", generation.keys(), txn))
+          + raw(txn, generation.longKeys(), new Count("long", generation.longKeys(), txn));
     }
   }
 

@@ -38,7 +38,9 @@ final class GenerationDirs {
 
   /**
    * The directory of the current generation, created when there is none. Removes left-overs, but
-   * not an incomplete import, which may be resumed.
+   * neither other generations nor an incomplete import, which may be resumed.
+   *
+   * @throws CorruptStoreException if it is not known which generation is the current one
    */
   static Path openCurrent(Path dir) throws IOException {
     // The last process may have ended between a rename and its sync. The name of a new generation
@@ -47,17 +49,29 @@ final class GenerationDirs {
     freeAll(dir, SNAPSHOT_COPY, dir);
     freeAll(dir, IMPORT, dir.resolve(PARTIAL));
     freeAll(dir, OLD_PARTIAL, dir);
-    Path pointer = dir.resolve(CURRENT);
-    if (Files.exists(pointer)) {
-      Path current = current(dir);
-      removeOthers(dir, current);
-      return current;
+    boolean named = Files.exists(dir.resolve(CURRENT));
+    Path current = named ? current(dir) : dir.resolve(PREFIX + 1);
+    if (!Files.exists(dataFile(current))) {
+      // Only the first start may find no file. Otherwise another generation may be the store.
+      boolean first = current.equals(dir.resolve(PREFIX + 1));
+      if (!first || !others(dir, PREFIX, current).isEmpty()) {
+        throw new CorruptStoreException(dir.resolve(CURRENT) + " does not name a generation");
+      }
+      Files.createDirectories(current);
     }
-    Path first = dir.resolve(PREFIX + 1);
-    removeOthers(dir, first);
-    Files.createDirectories(first);
-    makeCurrent(dir, first);
-    return first;
+    if (!named) {
+      makeCurrent(dir, current);
+    }
+    return current;
+  }
+
+  /**
+   * The {@code current} generation could be opened: makes the name of its file durable, and only
+   * then removes the other ones.
+   */
+  static void opened(Path dir, Path current) throws IOException {
+    fsync(current);
+    removeOthers(dir, current);
   }
 
   /** The directory of the current generation, which exists. */
@@ -131,7 +145,22 @@ final class GenerationDirs {
     return Long.parseLong(generation.getFileName().toString().substring(PREFIX.length()));
   }
 
+  /** Moves all generations, and the file that names the current one, durably. */
+  static void moveAll(Path from, Path to) throws IOException {
+    for (String prefix : List.of(PREFIX, CURRENT)) {
+      for (Path each : others(from, prefix, from)) {
+        Files.move(each, to.resolve(each.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+      }
+    }
+    fsync(to);
+    fsync(from);
+  }
+
+  /** Makes {@code generation}, whose file is synced, the current one, durably. */
   static void makeCurrent(Path dir, Path generation) throws IOException {
+    // LMDB syncs the content of its file, but not its name.
+    fsync(generation);
+    fsync(dir);
     Path fresh = dir.resolve(CURRENT + ".new");
     Files.writeString(
         fresh,

@@ -87,7 +87,16 @@ public final class LmdbStore implements AutoCloseable {
     this.current = new LmdbGeneration(GenerationDirs.openCurrent(dir), mapBytes);
     try (DiskView view = openView()) {
       readMeta(view);
+    } catch (RuntimeException e) {
+      close();
+      throw e;
     }
+    GenerationDirs.opened(dir, current.dir());
+  }
+
+  /** The current generation. For the writer's thread. */
+  LmdbGeneration generation() {
+    return current;
   }
 
   /** Removes the store in {@code dir}, which must not be open. */
@@ -142,14 +151,6 @@ public final class LmdbStore implements AutoCloseable {
   }
 
   /**
-   * A state of the disk in which compaction has removed all obsolete rows.
-   *
-   * @param compacted the compact revision, or {@link KvStore#NEVER_COMPACTED}
-   * @param revision the newest revision that is on disk
-   */
-  public record FullyCompacted(long compacted, long revision) {}
-
-  /**
    * The metadata of a view.
    *
    * @param meta that of its checkpoint
@@ -176,16 +177,6 @@ public final class LmdbStore implements AutoCloseable {
     CompactionProgress progress =
         progresses.isEmpty() ? CompactionProgress.NONE : progresses.get(0);
     return states.isEmpty() ? null : new DiskState(states.get(0), progress.finished());
-  }
-
-  /**
-   * The state of {@code view} if compaction has removed all obsolete rows from it; otherwise null.
-   */
-  public static @Nullable FullyCompacted fullyCompacted(DiskView view) {
-    DiskState state = stateOf(view);
-    return state != null && state.compactionFinished() == state.meta().compacted()
-        ? new FullyCompacted(state.meta().compacted(), state.meta().revision())
-        : null;
   }
 
   /**

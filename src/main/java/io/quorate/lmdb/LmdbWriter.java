@@ -141,6 +141,13 @@ final class LmdbWriter {
     }
   }
 
+  /** Makes {@code row} the newest of its key. */
+  void putKey(Txn<ByteBuffer> txn, RevisionRow row) {
+    try (Cursor<ByteBuffer> cursor = generation.keys().openCursor(txn)) {
+      putKey(txn, cursor, row);
+    }
+  }
+
   private void putKey(Txn<ByteBuffer> txn, Cursor<ByteBuffer> cursor, RevisionRow row) {
     if (LmdbKeys.isLong(row.key())) {
       LongKeyTable.put(generation, txn, row);

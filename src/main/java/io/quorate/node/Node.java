@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import io.quorate.apply.ClusterMember;
 import io.quorate.apply.StateMachine;
 import io.quorate.apply.StoreMeta;
+import io.quorate.lmdb.CorruptStoreException;
 import io.quorate.lmdb.LmdbStore;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.KvStore;
@@ -106,7 +107,7 @@ public final class Node implements MemberFacts {
     }
     this.reader =
         new StoreReader(
-            disk, new KvStore(meta.revision(), meta.compacted(), 0).memtables(), this::fail);
+            disk, new KvStore(meta.revision(), meta.compacted(), 0).memtables(), this::readFailed);
     this.inFlight = inFlight(listeners.proposals());
     this.metrics =
         new NodeMetrics(inFlight.proposals(), inFlight.reads(), settings.timing().slowApply());
@@ -217,7 +218,11 @@ public final class Node implements MemberFacts {
     cluster.updateMembers(state.members());
   }
 
-  /** The member cannot continue; if its store is corrupt, it is put into quarantine. */
+  private void readFailed(CorruptStoreException cause) {
+    corruptionChecker.readFailed(cause);
+  }
+
+  /** The member cannot continue; if its store is corrupt, its next start may repair it. */
   void fail(Throwable cause) {
     corruptionChecker.fail(cause);
   }

@@ -43,7 +43,8 @@ final class NodeRequestHandler implements PeerRequest.Handler {
             case DIGEST -> node.corruptionChecker().answerDigest(request.longAt(0));
             case QUARANTINE -> node.corruptionChecker().answerQuarantine(request);
             case REPAIR -> node.corruptionChecker().answerRepair(request.longAt(0));
-            case RANGE_DIGEST -> node.corruptionChecker().rangeDigests().answer(request);
+            case SCRUB -> node.corruptionChecker().answerScrub(request);
+            case SOUNDNESS -> node.corruptionChecker().answerSoundness();
             case PARTIAL_SNAPSHOT -> node.cluster().partialSnapshot();
             case FLEET_PORT -> CompletableFuture.completedFuture(fleetPort());
             case REPLACE -> node.cluster().changes().replace(request, from != 0);

@@ -14,7 +14,6 @@ import io.quorate.raft.SnapshotMeta;
 import io.quorate.server.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,14 +22,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param log the log; null if it is damaged
  * @param logDamage what is damaged in the log; null if nothing is
- * @param store the store; null if it is damaged
+ * @param store the store; null if more than its derived tables is damaged
  * @param storeDamage what is damaged in the store, in one line; empty if nothing is
+ * @param quarantined whether the store waits for a snapshot
  */
 record Diagnosis(
     @Nullable LogFiles log,
     @Nullable CorruptJournalException logDamage,
     @Nullable StoreFacts store,
-    String storeDamage) {
+    String storeDamage,
+    boolean quarantined) {
   /**
    * What an intact store says of itself.
    *
@@ -55,13 +56,17 @@ record Diagnosis(
     }
     Path dir = files.store();
     Quarantine quarantine = Quarantine.read(dir);
-    Optional<String> damage =
-        quarantine == null
-            ? StoreVerifier.verify(dir, InitialStore.MAP_BYTES)
-            : Optional.of("it is in quarantine: " + quarantine.reason());
-    StoreFacts store = damage.isEmpty() ? facts(dir) : null;
+    if (quarantine != null && !Quarantine.isReplaced(dir)) {
+      return new Diagnosis(
+          log, logDamage, null, "it is in quarantine: " + quarantine.reason(), true);
+    }
+    StoreVerifier.Damage damage = StoreVerifier.verify(dir, InitialStore.MAP_BYTES).orElse(null);
+    if (damage != null && damage.kind() != StoreVerifier.Kind.DERIVED) {
+      return new Diagnosis(log, logDamage, null, damage.what(), false);
+    }
+    StoreFacts store = facts(dir);
     String unread = store == null ? "it has no checkpoint" : "";
-    return new Diagnosis(log, logDamage, store, damage.orElse(unread));
+    return new Diagnosis(log, logDamage, store, damage == null ? unread : damage.what(), false);
   }
 
   private static @Nullable StoreFacts facts(Path dir) throws IOException {

@@ -3,8 +3,9 @@ package io.quorate.offline;
 import io.quorate.journal.CorruptJournalException;
 import io.quorate.journal.LogCut;
 import io.quorate.journal.LogFiles;
-import io.quorate.journal.RaftRecovery;
 import io.quorate.lmdb.LmdbStore;
+import io.quorate.node.integrity.QuarantineExit;
+import io.quorate.node.integrity.Rebuild;
 import io.quorate.node.integrity.SuspectMark;
 import io.quorate.node.store.DurableFile;
 import io.quorate.node.store.InitialStore;
@@ -14,14 +15,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 
 /**
  * What makes a damaged member start again. It is planned first, and nothing has changed until
  * {@link #execute}. What is removed from log or store is kept in {@code member/repaired}.
  *
  * <p>A member of a cluster gets what it lacks from the others: it must not forget entries that it
- * has acknowledged. Only a sole member is repaired from its own files. Not thread-safe; blocks.
+ * has acknowledged. Only a sole member is repaired from its own files, and a member in quarantine,
+ * which may have nobody else to ask. Not thread-safe; blocks.
  */
 public final class Repair {
   /** Holds what repairs have removed, beside log and store. */
@@ -35,6 +37,7 @@ public final class Repair {
   private final List<Action> actions = new ArrayList<>();
   private final MemberFiles files;
   private final Path aside;
+  private boolean setsAside;
 
   private Repair(MemberFiles files) throws IOException {
     this.files = files;
@@ -58,10 +61,14 @@ public final class Repair {
     if (logDamage != null) {
       repair.planLog(logDamage, diagnosis, isSole);
     }
-    if (diagnosis.store() == null) {
+    if (diagnosis.quarantined()) {
+      repair.planQuarantine(Objects.requireNonNull(diagnosis.log()), diagnosis.storeDamage());
+    } else if (diagnosis.store() == null) {
       repair.planStore(diagnosis, isSole);
+    } else if (!diagnosis.storeDamage().isEmpty()) {
+      repair.plan("rebuild the keys from their revisions: nothing is lost", repair::rebuild);
     }
-    if (!repair.steps.isEmpty() && Files.exists(repair.aside)) {
+    if (repair.setsAside && Files.exists(repair.aside)) {
       throw cannot(repair.aside + " holds what an earlier repair has removed; move it away first");
     }
     return repair;
@@ -99,6 +106,7 @@ public final class Repair {
     if (store == null) {
       throw cannot(damage.getMessage() + "; the store is damaged, too: restore a snapshot");
     }
+    setsAside = true;
     LogCut cut = LogCut.at(damage);
     long applied = store.meta().appliedIndex();
     long last = lastIndexAfter(cut, applied);
@@ -140,7 +148,8 @@ public final class Repair {
           () -> SuspectMark.write(store, diagnosis.storeDamage()));
       return;
     }
-    if (!isWhole(diagnosis.log())) {
+    LogFiles log = diagnosis.log();
+    if (log == null || !QuarantineExit.isWhole(log)) {
       throw cannot(
           "store is corrupt: "
               + store
@@ -148,6 +157,7 @@ public final class Repair {
               + diagnosis.storeDamage()
               + "; the log no longer has all writes: restore a snapshot");
     }
+    setsAside = true;
     plan(
         "move the store to " + aside + ": the next start builds it again from the log",
         () -> {
@@ -157,10 +167,23 @@ public final class Repair {
         });
   }
 
-  /** Whether the log has every entry since the bootstrap of a cluster that was not restored. */
-  private static boolean isWhole(@Nullable LogFiles log) throws IOException {
-    return log != null
-        && log.firstIndex() == RaftRecovery.BOOTSTRAP_INDEX + 1
-        && log.content(0).termAt(RaftRecovery.BOOTSTRAP_INDEX) == InitialStore.BOOTSTRAP_TERM;
+  private void planQuarantine(LogFiles log, String damage) throws IOException, ConfigException {
+    Path store = files.store();
+    QuarantineExit exit = QuarantineExit.find(store, log).orElse(null);
+    if (exit == null || exit == QuarantineExit.SALVAGE) {
+      String salvage = exit == null ? "" : ", or with --force-new-cluster to read the intact rows";
+      throw cannot(
+          "store is corrupt: %s: %s; start this member while another one leads%s"
+                  .formatted(store, damage, salvage)
+              + "; or restore a snapshot");
+    }
+    plan(exit.step(), () -> exit.take(store));
+  }
+
+  private void rebuild() throws IOException {
+    Rebuild.request(files.store());
+    try (LmdbStore disk = new LmdbStore(files.store(), InitialStore.MAP_BYTES)) {
+      Rebuild.runIfDue(files.store(), disk);
+    }
   }
 }

@@ -42,7 +42,8 @@ public record Verification(List<String> found, List<String> damage) {
           "store: revision %d, applied entry %d"
               .formatted(
                   diagnosis.store().meta().revision(), diagnosis.store().meta().appliedIndex()));
-    } else {
+    }
+    if (!diagnosis.storeDamage().isEmpty()) {
       damage.add("store is corrupt: " + files.store() + ": " + diagnosis.storeDamage());
     }
     String contradiction = diagnosis.contradiction();

@@ -3,6 +3,7 @@ package io.quorate.server;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.journal.CorruptJournalException;
 import io.quorate.node.integrity.QuarantinedException;
+import io.quorate.node.integrity.RebuildException;
 import io.quorate.node.members.MemberGoneException;
 import io.quorate.server.Signals.Signal;
 import io.quorate.server.bootstrap.MemberStarter;
@@ -262,7 +263,7 @@ public final class Serve {
    * How to restart a member that failed with {@code cause}:
    *
    * <ul>
-   *   <li>A damaged store is replaced by a snapshot from the leader.
+   *   <li>A damaged store is replaced by a snapshot from the leader, or its keys are rebuilt.
    *   <li>A member whose log is damaged or lost starts as a new member, if it may be replaced.
    *   <li>A pod whose membership has ended starts as a new member.
    * </ul>
@@ -276,6 +277,10 @@ public final class Serve {
       LOG.atError()
           .addKeyValue("reason", cause.getMessage())
           .log("store is damaged; starting again");
+    } else if (cause instanceof RebuildException) {
+      LOG.atError()
+          .addKeyValue("reason", cause.getMessage())
+          .log("store is damaged; starting again to rebuild its keys");
     } else if (isJournalCorruption(cause) && mayBeReplaced(config)) {
       LOG.atError()
           .addKeyValue("reason", cause.getMessage())

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,10 +37,13 @@ class ChecksumVerifierTest {
   }
 
   @Test
-  void readsEveryRowOfEveryTable() throws IOException {
-    // Three revisions, two short keys, a long one, and the metadata.
-    assertThat(ChecksumVerifier.verify(dir, LmdbDisk.MAP_BYTES))
-        .isGreaterThanOrEqualTo(3 + 2 + 1 + 2);
+  void readsEveryRowOfEveryTable() {
+    try (LmdbDisk disk = new LmdbDisk(dir);
+        LmdbView view = (LmdbView) disk.openView()) {
+      // Three revisions, two short keys, a long one, and the metadata.
+      assertThat(ChecksumVerifier.rows(disk.store().generation(), view))
+          .isGreaterThanOrEqualTo(3 + 2 + 1 + 2);
+    }
   }
 
   @Test
@@ -55,7 +59,8 @@ class ChecksumVerifierTest {
   }
 
   private void assertDamaged() {
-    assertThatThrownBy(() -> ChecksumVerifier.verify(dir, LmdbDisk.MAP_BYTES))
+    assertThatThrownBy(
+            () -> ChecksumVerifier.verify(dir, LmdbDisk.MAP_BYTES, view -> Optional.empty()))
         .isInstanceOf(CorruptStoreException.class)
         .hasMessageContaining("checksum");
   }

@@ -10,9 +10,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.function.BiConsumer;
+import org.lmdbjava.Dbi;
 import org.lmdbjava.Txn;
 
-/** Corrupts a store in ways that no checksum of a row detects. */
+/** Corrupts single rows of a store, with and without their checksums. */
 public final class Tampering {
   // Offsets within a node of LMDB's B+ tree: the size of the key and the flags precede the key,
   // little-endian.
@@ -56,6 +58,36 @@ public final class Tampering {
         ByteBuffer lmdbKey = keys.ofKey(kv.key());
         generation.keys().put(txn, lmdbKey, codec.encode(lmdbKey, changed, false, true));
       }
+      txn.commit();
+    }
+    generation.release();
+  }
+
+  /** Removes a short {@code key} from table {@code keys}, in a store as for {@link #replace}. */
+  public static void removeKey(Path store, String key) {
+    change(store, (lmdb, txn) -> lmdb.keys().delete(txn, new LmdbKeys().ofKey(Bytes.utf8(key))));
+  }
+
+  /** Breaks the checksum of a short {@code key} in table {@code keys}. */
+  public static void damageKey(Path store, String key) {
+    change(store, (lmdb, txn) -> flip(lmdb.keys(), txn, new LmdbKeys().ofKey(Bytes.utf8(key))));
+  }
+
+  /** Breaks the checksum of a row in table {@code revs}. */
+  public static void damageRevision(Path store, Revision revision) {
+    change(store, (lmdb, txn) -> flip(lmdb.revs(), txn, new LmdbKeys().ofRevision(revision)));
+  }
+
+  static void flip(Dbi<ByteBuffer> table, Txn<ByteBuffer> txn, ByteBuffer key) {
+    ByteBuffer found = table.get(txn, key);
+    ByteBuffer row = ByteBuffer.allocateDirect(found.remaining()).put(found).flip();
+    table.put(txn, key, row.put(row.limit() - 1, (byte) ~row.get(row.limit() - 1)));
+  }
+
+  static void change(Path store, BiConsumer<LmdbGeneration, Txn<ByteBuffer>> change) {
+    LmdbGeneration generation = new LmdbGeneration(store.resolve("gen-1"), LmdbDisk.MAP_BYTES);
+    try (Txn<ByteBuffer> txn = generation.env().txnWrite()) {
+      change.accept(generation, txn);
       txn.commit();
     }
     generation.release();

@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.apply.Alarm;
 import io.quorate.apply.StateMachine;
 import io.quorate.apply.StateMachineCommand;
 import io.quorate.apply.StoreMeta;
 import io.quorate.base.EtcdError;
+import io.quorate.lmdb.CorruptStoreException;
 import io.quorate.lmdb.LmdbStore;
 import io.quorate.lmdb.Tampering;
+import io.quorate.node.integrity.Quarantine;
 import io.quorate.node.integrity.QuarantinedException;
+import io.quorate.node.integrity.RebuildException;
 import io.quorate.node.integrity.SuspectMark;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +30,10 @@ import org.junit.jupiter.api.Test;
 @Tag("clusters")
 class CorruptStoreTest extends InProcessCluster {
   private static final int MAGIC_AT = 16;
+
+  private Path store(long id) {
+    return dir.resolve("m" + id).resolve("store");
+  }
 
   /** Restarts a member, as its process does after a failure. */
   private Node startAgain(long id) throws IOException {
@@ -39,6 +48,7 @@ class CorruptStoreTest extends InProcessCluster {
     put(leader(), "after", "that");
     assertThat(keys(repaired)).isEqualTo(keys(leader()));
     assertThat(hash(repaired)).isEqualTo(hash(leader()));
+    assertThat(store(id).resolve("damaged/gen-1/data.mdb")).isRegularFile();
     long again = repaired.memberId();
     assertThat(startAgain(again).isQuarantined()).isFalse();
     assertThat(keys(nodes.get(again))).isEqualTo(keys(leader()));
@@ -51,7 +61,7 @@ class CorruptStoreTest extends InProcessCluster {
     long id = follower().memberId();
     join(nodes.get(id).maintenance().checkpoint());
     stop(id);
-    Path store = dir.resolve("m" + id).resolve("store");
+    Path store = store(id);
     try (LmdbStore disk = new LmdbStore(store, 1 << 30)) {
       StoreMeta meta = disk.meta();
       // The member looks as if an entry had another effect here than on the other members.
@@ -69,18 +79,83 @@ class CorruptStoreTest extends InProcessCluster {
     put(leader(), "a", "1");
     assertThat(join(corrupt.failed()))
         .isInstanceOf(QuarantinedException.class)
-        .hasMessageContaining("differs from that of a majority");
+        .hasMessageContaining("differs from that of other members");
     awaitRepaired(id);
   }
 
   @Test
-  void repairsALeaderWithADifferentState() throws IOException {
+  void repairsALeaderWhoseStateMachineMeetsADamagedRow() throws IOException {
     bootstrap(3);
     put(leader(), "a", "1");
     Node leader = leader();
-    leader.corruptionChecker().quarantine("as a test says");
+    leader.fail(new CorruptStoreException("as a test says"));
     assertThat(join(leader.failed())).isInstanceOf(QuarantinedException.class);
     awaitRepaired(leader.memberId());
+  }
+
+  @Test
+  void nobodyEntersQuarantineIfAllStateMachinesMeetADamagedRow() throws IOException {
+    bootstrap(3);
+    put(leader(), "a", "1");
+    stop(follower().memberId());
+    nodes.values().forEach(node -> node.fail(new CorruptStoreException("as a test says")));
+    for (Node node : nodes.values()) {
+      assertThat(join(node.failed())).isInstanceOf(RebuildException.class);
+      assertThat(Quarantine.isIn(store(node.memberId()))).isFalse();
+    }
+  }
+
+  /** Starts {@code count} members whose stores all had the same {@code change}. */
+  private void startAllTampered(int count, Consumer<Path> change) throws IOException {
+    bootstrap(count);
+    putMany(10);
+    for (Node node : nodes.values()) {
+      readIndex(node);
+      join(node.maintenance().checkpoint());
+    }
+    members.keySet().forEach(this::stop);
+    for (long id : members.keySet()) {
+      change.accept(store(id));
+      start(id, List.copyOf(members.values()), false);
+    }
+  }
+
+  @Test
+  void theSameFindingOnAllMembersRaisesTheAlarmAndReadsGoOn() throws IOException {
+    startAllTampered(3, store -> Tampering.replace(store, "k7", "other", false));
+    for (Node node : nodes.values()) {
+      await().until(() -> !node.state().summary().alarms().isEmpty());
+      assertThat(node.state().summary().alarms()).allMatch(a -> a.type() == Alarm.Type.CORRUPT);
+    }
+    for (Node node : nodes.values()) {
+      assertThat(keys(node)).hasSize(10).contains("k7=v7");
+      join(node.maintenance().checkpoint());
+      node.disk().openSnapshot().close();
+      assertThat(node.failed().toCompletableFuture()).isNotDone();
+      assertThat(Quarantine.isIn(store(node.memberId()))).isFalse();
+    }
+  }
+
+  @Test
+  void aSoleMemberRebuildsItsKeys() throws IOException {
+    startAllTampered(1, store -> Tampering.damageKey(store, "k7"));
+    assertThat(join(nodes.get(1L).failed())).isInstanceOf(RebuildException.class);
+    assertThat(keys(startAgain(1))).hasSize(10).contains("k7=v7");
+  }
+
+  @Test
+  void aMemberInQuarantineKeepsItsStoreAndContinuesAloneIfForced() throws IOException {
+    Node corrupt = startTampered(true);
+    long id = corrupt.memberId();
+    assertThat(join(corrupt.failed())).isInstanceOf(QuarantinedException.class);
+    members.keySet().forEach(this::stop);
+    for (int starts = 0; starts < 2; starts++) {
+      assertThat(start(id, List.copyOf(members.values()), false).isQuarantined()).isTrue();
+      stop(id);
+    }
+    forcesNew = true;
+    Node alone = start(id, List.copyOf(members.values()), false);
+    assertThat(keys(alone)).hasSize(50).contains("k7=other");
   }
 
   @Test
@@ -107,7 +182,9 @@ class CorruptStoreTest extends InProcessCluster {
     await().until(corrupt::hasLeader);
     assertThat(refusal(CompletableFuture.supplyAsync(() -> keys(corrupt))))
         .isEqualTo(EtcdError.STOPPED);
-    assertThat(join(corrupt.failed()))
+    // The scrub meets the row of the key first, but its revision is damaged as well.
+    assertThat(join(corrupt.failed())).isInstanceOf(RebuildException.class);
+    assertThat(join(startAgain(id).failed()))
         .isInstanceOf(QuarantinedException.class)
         .hasMessageContaining("checksum");
     awaitRepaired(id);
@@ -124,7 +201,7 @@ class CorruptStoreTest extends InProcessCluster {
       join(node.maintenance().whenCompacted());
     }
     stop(id);
-    Tampering.replace(dir.resolve("m" + id).resolve("store"), "k7", "other", inKeys);
+    Tampering.replace(store(id), "k7", "other", inKeys);
     return start(id, List.copyOf(members.values()), false);
   }
 
@@ -133,13 +210,13 @@ class CorruptStoreTest extends InProcessCluster {
     Node corrupt = startTampered(true);
     assertThat(join(corrupt.failed()))
         .isInstanceOf(QuarantinedException.class)
-        .hasMessageContaining("differ from those of a majority");
+        .hasMessageContaining("differ from those of other members");
     awaitRepaired(corrupt.memberId());
     assertThat(keys(nodes.get(corrupt.memberId()))).contains("k7=v7");
   }
 
   @Test
-  void findsInconsistentTablesWithoutOtherMembers() throws IOException {
+  void repairsTablesThatContradictEachOther() throws IOException {
     Node corrupt = startTampered(false);
     assertThat(join(corrupt.failed()))
         .isInstanceOf(QuarantinedException.class)
@@ -202,7 +279,7 @@ class CorruptStoreTest extends InProcessCluster {
     await().until(() -> !repaired.isQuarantined());
     assertThat(keys(repaired)).isEqualTo(keys(leader())).contains("k=v");
     assertThat(hash(repaired)).isEqualTo(hash(leader()));
-    assertThat(SuspectMark.read(dir.resolve("m" + id).resolve("store"))).isEmpty();
+    assertThat(SuspectMark.read(store(id))).isEmpty();
   }
 
   @Test
@@ -210,7 +287,7 @@ class CorruptStoreTest extends InProcessCluster {
     long id = suspected(false);
     Node kept = start(id, List.copyOf(members.values()), false);
     assertThat(kept.isQuarantined()).isFalse();
-    assertThat(SuspectMark.read(dir.resolve("m" + id).resolve("store"))).isEmpty();
+    assertThat(SuspectMark.read(store(id))).isEmpty();
   }
 
   /** Changes the magic number of the first page, so that LMDB does not recognize the file. */

@@ -4,19 +4,23 @@ import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Properties;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** Data that the first release has written; {@code compat/freeze} made it. */
-public final class ReleasedData {
-  private static final Path FOLDER = Path.of("src/test/resources/released/f7fd05d");
+/** Data that a release has written; {@code compat/freeze} made it. */
+public enum ReleasedData {
+  F7FD05D,
+  BEFF47E1;
 
-  private ReleasedData() {}
+  private Path file(String name) {
+    return Path.of("src/test/resources/released", name().toLowerCase(Locale.ROOT), name);
+  }
 
   /** Unpacks {@code archive} into the directory {@code to}. */
-  public static void unzip(String archive, Path to) throws IOException {
-    try (ZipInputStream in = new ZipInputStream(Files.newInputStream(FOLDER.resolve(archive)))) {
+  public void unzip(String archive, Path to) throws IOException {
+    try (ZipInputStream in = new ZipInputStream(Files.newInputStream(file(archive)))) {
       for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
         Path path = to.resolve(entry.getName());
         if (entry.isDirectory()) {
@@ -29,9 +33,9 @@ public final class ReleasedData {
   }
 
   /** What the member said when its data was frozen. */
-  public static Properties said(String file) throws IOException {
+  public Properties said(String file) throws IOException {
     Properties said = new Properties();
-    try (Reader in = Files.newBufferedReader(FOLDER.resolve(file))) {
+    try (Reader in = Files.newBufferedReader(file(file))) {
       said.load(in);
     }
     return said;

@@ -1,6 +1,7 @@
 package io.quorate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
 import io.quorate.client.Client;
@@ -8,15 +9,20 @@ import io.quorate.client.Interval;
 import io.quorate.client.Leases;
 import io.quorate.server.datadir.SnapshotRestore;
 import io.quorate.server.datadir.SnapshotSource;
+import io.quorate.utl.UtlMain;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Opens data that the first release has written; {@code compat/freeze} made it. */
+/** Opens data that earlier releases have written; {@code compat/freeze} made it. */
 class ReleasedDataTest {
   @TempDir Path dir;
 
@@ -46,10 +52,11 @@ class ReleasedDataTest {
     return Files.readString(dir.resolve("member/identity"));
   }
 
-  @Test
-  void opensTheDataOfAStoppedMember() throws Exception {
-    ReleasedData.unzip("stopped.zip", dir);
-    Properties said = ReleasedData.said("stopped.txt");
+  @ParameterizedTest
+  @EnumSource
+  void opensTheDataOfAStoppedMember(ReleasedData release) throws Exception {
+    release.unzip("stopped.zip", dir);
+    Properties said = release.said("stopped.txt");
     try (TestMember member = start();
         Client client = client(member)) {
       assertThat(get(client.maintenance().status()).revision()).isEqualTo(number(said, "revision"));
@@ -66,10 +73,11 @@ class ReleasedDataTest {
   }
 
   /** Each writer puts the numbers from 1 on, and has heard of all up to the one that is noted. */
-  @Test
-  void findsAllThatAKilledMemberHadAcknowledged() throws Exception {
-    ReleasedData.unzip("killed.zip", dir);
-    Properties said = ReleasedData.said("killed.txt");
+  @ParameterizedTest
+  @EnumSource
+  void findsAllThatAKilledMemberHadAcknowledged(ReleasedData release) throws Exception {
+    release.unzip("killed.zip", dir);
+    Properties said = release.said("killed.txt");
     assertThat(said).isNotEmpty();
     try (TestMember member = start();
         Client client = client(member)) {
@@ -81,10 +89,11 @@ class ReleasedDataTest {
     }
   }
 
-  @Test
-  void restoresASnapshot() throws Exception {
-    ReleasedData.unzip("backup.zip", dir);
-    Properties said = ReleasedData.said("stopped.txt");
+  @ParameterizedTest
+  @EnumSource
+  void restoresASnapshot(ReleasedData release) throws Exception {
+    release.unzip("backup.zip", dir);
+    Properties said = release.said("stopped.txt");
     Path restored = dir.resolve("restored");
     SnapshotRestore.restore(
         new SnapshotRestore.Request(
@@ -102,7 +111,7 @@ class ReleasedDataTest {
 
   @Test
   void leavesTheDataToThatReleaseUntilThereAreUsers() throws Exception {
-    ReleasedData.unzip("stopped.zip", dir);
+    ReleasedData.F7FD05D.unzip("stopped.zip", dir);
     String before = identity();
     try (TestMember member = start();
         Client client = client(member)) {
@@ -112,6 +121,68 @@ class ReleasedDataTest {
       assertThat(identity())
           .isEqualTo(before.replace("format=1\n", "format=2\nreader=0.1.0\n"))
           .isNotEqualTo(before);
+    }
+  }
+
+  @Test
+  void opensUsersAndTheWritesOfAUser() throws Exception {
+    ReleasedData.BEFF47E1.unzip("users.zip", dir);
+    assertThat(identity()).startsWith("format=2\n");
+    try (TestMember member = start();
+        Client nobody = client(member);
+        Client app = Client.at("127.0.0.1:" + member.clients()).user("app", "secret").open()) {
+      assertThat(get(app.get("app/stored"))).isPresent();
+      assertThat(get(app.get("app/logged"))).isPresent();
+      assertThatThrownBy(() -> get(app.get("other"))).hasMessageContaining("permission denied");
+      assertThatThrownBy(() -> get(nobody.get("app/stored"))).hasMessageContaining("user name");
+    }
+  }
+
+  @Test
+  void restoresABackup() throws Exception {
+    ReleasedData.BEFF47E1.unzip("chain.zip", dir);
+    Properties said = ReleasedData.BEFF47E1.said("stopped.txt");
+    Path restored = dir.resolve("restored");
+    StringWriter output = new StringWriter();
+    int status =
+        UtlMain.execute(
+            new PrintWriter(output),
+            new PrintWriter(output),
+            "backup",
+            "restore",
+            "--target=" + dir.resolve("chain"),
+            "--work-dir=" + dir,
+            "--data-dir=" + restored);
+    assertThat(status).as("%s", output).isZero();
+    try (TestMember member = TestMember.start(dir, "--data-dir=" + restored);
+        Client client = client(member)) {
+      checkHash(client, said, number(said, "revision"));
+    }
+  }
+
+  /** One transaction has deleted and put them; {@code compat/freeze-faults} made the data. */
+  @Test
+  void restoresTheKeysThatACompactionHasDropped() throws Exception {
+    ReleasedData.BEFF47E1.unzip("dropped.zip", dir);
+    try (TestMember member = start();
+        Client client = client(member)) {
+      for (String key : new String[] {"app/short", "app/leased", "app/" + "k".repeat(600)}) {
+        assertThat(get(client.get(key)).orElseThrow().valueText()).isEqualTo("new");
+      }
+      assertThat(get(client.get("app/deleted"))).isEmpty();
+      get(client.leases().revoke(get(client.get("app/leased")).orElseThrow().lease()));
+      assertThat(get(client.get("app/leased"))).isEmpty();
+    }
+  }
+
+  @Test
+  void continuesAloneWithAMemberThatHasDiscardedItsStore() throws Exception {
+    ReleasedData.BEFF47E1.unzip("quarantined.zip", dir);
+    try (TestMember member =
+            TestMember.start(dir, "--name=m1", "--data-dir=" + dir, "--force-new-cluster");
+        Client client = client(member)) {
+      assertThat(get(client.get("aaa")).orElseThrow().valueText()).isEqualTo("kept");
+      assertThat(get(client.get("app/short")).orElseThrow().valueText()).isEqualTo("new");
     }
   }
 }

@@ -45,7 +45,7 @@ class OfflineToolsTest {
   }
 
   private String unzipped(String archive) throws IOException {
-    ReleasedData.unzip(archive, dir);
+    ReleasedData.F7FD05D.unzip(archive, dir);
     return dir.toString();
   }
 
@@ -91,7 +91,7 @@ class OfflineToolsTest {
   @Test
   void hashesASnapshotLikeTheMemberThatSavedIt() throws Exception {
     String file = unzipped("backup.zip") + "/backup.db";
-    Properties said = ReleasedData.said("stopped.txt");
+    Properties said = ReleasedData.F7FD05D.said("stopped.txt");
     String newest = said.getProperty("hash.14");
     prints(newest + ", 14, 11\n", "hashkv", file);
     assertThat(run("hashkv", file, "--rev", "11")).isZero();
@@ -167,7 +167,7 @@ class OfflineToolsTest {
     assertThat(run("dump", "log", data, "-w=json")).isZero();
     assertThat(out.toString().lines()).allMatch(line -> line.startsWith("{\"type\":\""));
     assertThat(run("dump", "store", data)).as(err.toString()).isZero();
-    String lease = ReleasedData.said("stopped.txt").getProperty("lease");
+    String lease = ReleasedData.F7FD05D.said("stopped.txt").getProperty("lease");
     assertThat(out.toString())
         .contains("key=\"leased/kkkkk\" value=\"value\"", "lease=" + lease)
         .contains("\nlease id=" + lease + " ttl=1000000000\n", "\nmember id=");

@@ -4,14 +4,12 @@ import io.quorate.apply.Alarm;
 import io.quorate.apply.ClusterMember;
 import io.quorate.apply.CorruptMembers;
 import io.quorate.apply.StateMachineCommand;
-import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.base.Membership;
 import io.quorate.lmdb.CorruptStoreException;
-import io.quorate.lmdb.LmdbStore;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.members.NodeCluster;
 import io.quorate.node.members.PeerRequest;
@@ -28,22 +26,23 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks whether all members have the same state, and repairs the store of a member that differs.
- * Any thread.
+ * Checks whether all members have the same state, and executes each {@link Verdict} on the store of
+ * this member. Any thread.
  *
- * <p>Each second the leader compares the digests of all members at one index. A member that differs
- * from a majority is told so, and puts its store into quarantine; the leader does the same with its
- * own. If there is no majority, nobody can say which state is right, and the CORRUPT alarm is
- * raised. A member in quarantine requests a snapshot.
+ * <p>Each second the leader compares the digests of all members at one index, and tells a member
+ * that differs from a majority. That member asks all others itself. The {@link Scrub} does the same
+ * for the rows on disk. A member in quarantine requests a snapshot.
  */
 public final class CorruptionChecker {
   private static final Logger LOG = LoggerFactory.getLogger(CorruptionChecker.class);
@@ -53,6 +52,9 @@ public final class CorruptionChecker {
 
   /** The time-out of a request. */
   private static final Duration ANSWER_WITHIN = Duration.ofSeconds(1);
+
+  /** How often a member that cannot continue asks the others before it ends. */
+  private static final int FAILING_TRIES_MAX = 5;
 
   /** How often a member in quarantine requests a snapshot. */
   private static final Duration REPAIR_EVERY = Duration.ofSeconds(1);
@@ -64,17 +66,21 @@ public final class CorruptionChecker {
   private static final SnapshotMeta NEWEST = new SnapshotMeta(0, 0, Membership.of(Set.of()));
 
   private final Path storeDir;
-  private final LmdbStore disk;
   private final MemberState state;
   private final MemberThreads threads;
   private final RaftRequests requests;
   private final NodeCluster cluster;
   private final AppliedDigests digests = new AppliedDigests();
-  private final RangeDigests rangeDigests;
+  private final ScrubRunner scrub;
+  private final boolean mayRebuild;
+  private final AtomicBoolean awaitsSnapshot;
+  private final AtomicBoolean failing = new AtomicBoolean();
   private long target;
   // The last index at which all members had the same digest.
   private volatile long compared;
   private volatile boolean quarantined;
+  // An operator who disarms the alarm has seen the finding, so it is not raised for it again.
+  private volatile boolean findingAlarmed;
   private volatile long snapshotReceivedNanos = System.nanoTime() - INSTALLED_WITHIN.toNanos();
 
   /** A checker of the {@code opened} store in {@code storeDir}. */
@@ -86,13 +92,15 @@ public final class CorruptionChecker {
       RaftRequests requests,
       NodeCluster cluster) {
     this.storeDir = storeDir;
-    this.disk = opened.disk();
     this.state = state;
     this.threads = threads;
     this.requests = requests;
     this.cluster = cluster;
-    this.rangeDigests = new RangeDigests(this, disk, state, threads);
+    this.mayRebuild = !opened.rebuilt();
+    this.scrub =
+        new ScrubRunner(this, new Scrub(state.memberId(), mayRebuild), opened.disk(), threads);
     this.quarantined = opened.quarantine() != null;
+    this.awaitsSnapshot = new AtomicBoolean(quarantined);
   }
 
   /** Whether the store is corrupt, so that no client may be answered from it. */
@@ -100,32 +108,76 @@ public final class CorruptionChecker {
     return quarantined;
   }
 
-  /** The member cannot continue; if the store is corrupt, it is put into quarantine. */
-  public void fail(Throwable cause) {
-    String corruption = CorruptStoreException.reason(cause);
-    if (corruption == null) {
-      state.fail(cause);
-    } else {
-      quarantine(corruption);
+  /** A read has met a damaged row, and has failed. The scrub finds out what that means. */
+  public void readFailed(CorruptStoreException cause) {
+    if (scrub.hurry() && !scrub.hasFinding()) {
+      LOG.atError().addKeyValue("finding", cause.getMessage()).log("a read has found damage");
     }
   }
 
   /**
-   * Puts the store into quarantine: clients get no more answers, and the member fails. If there are
-   * other members, the quarantine is recorded on disk, and the next start gets the state from them.
+   * The member cannot continue. If its store is corrupt, it first asks whether a majority has a
+   * sound one; otherwise it keeps its own.
    */
-  public synchronized void quarantine(String reason) {
+  public void fail(Throwable cause) {
+    String corruption = CorruptStoreException.reason(cause);
+    if (corruption != null && failing.compareAndSet(false, true)) {
+      failWith(corruption, FAILING_TRIES_MAX);
+    } else if (!failing.get()) {
+      state.fail(cause);
+    }
+  }
+
+  private void failWith(String corruption, int triesLeft) {
+    askOthers(PeerRequest.SOUNDNESS, Bytes.EMPTY)
+        .thenApply(others -> verdict(new Answer.Damaged(), others))
+        .whenComplete(
+            (verdict, failure) -> {
+              if (verdict == Verdict.ASK_AGAIN && triesLeft > 1) {
+                threads.schedule(ANSWER_WITHIN, () -> failWith(corruption, triesLeft - 1));
+              } else if (quarantined) {
+                state.fail(new IllegalStateException("the new store is corrupt: " + corruption));
+              } else if (verdict == Verdict.QUARANTINE) {
+                quarantine(corruption);
+              } else if (mayRebuild) {
+                rebuild(corruption);
+              } else {
+                state.fail(new IllegalStateException("the store is corrupt: " + corruption));
+              }
+            });
+  }
+
+  /** Executes the {@code verdict} on this member's store; {@code reason} is what was found. */
+  void execute(Verdict verdict, String reason) {
+    switch (verdict) {
+      case SOUND, ASK_AGAIN -> {}
+      case REBUILD -> rebuild(reason);
+      case QUARANTINE -> quarantine(reason);
+      case ALARM -> raiseAlarm(reason);
+    }
+  }
+
+  /** Ends the member, whose next start rebuilds the derived tables. */
+  private void rebuild(String reason) {
+    try {
+      Rebuild.request(storeDir);
+      state.fail(new RebuildException(reason));
+    } catch (IOException e) {
+      state.fail(e);
+    }
+  }
+
+  /**
+   * Puts the store into quarantine, durably: clients get no more answers, and the member fails. The
+   * next start gets the state from other members.
+   */
+  private synchronized void quarantine(String reason) {
     if (quarantined) {
       return;
     }
     quarantined = true;
-    List<ClusterMember> members = state.members();
-    if (members.size() < 2) {
-      state.fail(new IllegalStateException("the store is corrupt: " + reason));
-      return;
-    }
     try {
-      new Quarantine(reason, new ClusterMembers(state.clusterId(), members, List.of()))
+      new Quarantine(reason, new ClusterMembers(state.clusterId(), state.members(), List.of()))
           .write(storeDir);
       state.fail(new QuarantinedException(reason));
     } catch (IOException e) {
@@ -133,22 +185,34 @@ public final class CorruptionChecker {
     }
   }
 
-  /**
-   * A snapshot has replaced the corrupt store. The record on disk is removed on the reader pool.
-   */
+  private void raiseAlarm(String reason) {
+    boolean forFinding = scrub.hasFinding();
+    if (state.summary().alarms().stream().anyMatch(alarm -> alarm.type() == Alarm.Type.CORRUPT)) {
+      findingAlarmed = forFinding;
+    } else if (!(forFinding && findingAlarmed)) {
+      LOG.atError()
+          .addKeyValue("finding", reason)
+          .log("no majority has a sound store; raising the CORRUPT alarm");
+      Alarm alarm = new Alarm(state.memberId(), Alarm.Type.CORRUPT);
+      requests.propose(StateMachineCommand.ChangeAlarm.of(true, alarm));
+    }
+  }
+
+  /** A snapshot has replaced the corrupt store. The quarantine ends on the reader pool. */
   public void repaired() {
-    threads
-        .readerPool()
-        .execute(
-            () -> {
-              try {
-                Quarantine.clear(storeDir);
-                quarantined = false;
-                LOG.info("the store is repaired");
-              } catch (IOException e) {
-                state.fail(e);
-              }
-            });
+    threads.readerPool().execute(this::endQuarantine);
+  }
+
+  private void endQuarantine() {
+    try {
+      if (awaitsSnapshot.compareAndSet(true, false)) {
+        Quarantine.end(storeDir);
+        quarantined = false;
+        LOG.info("the store is repaired");
+      }
+    } catch (IOException e) {
+      state.fail(e);
+    }
   }
 
   /** The digests of the newest applied entries. */
@@ -156,14 +220,9 @@ public final class CorruptionChecker {
     return digests;
   }
 
-  /** Compares ranges of revisions. */
-  public RangeDigests rangeDigests() {
-    return rangeDigests;
-  }
-
   /** Begins to scrub the store, to compare digests, and to request a repair if one is needed. */
   public void start() {
-    new Scrub(this, disk, state, threads).start();
+    scrub.start();
     threads.scheduleRepeatedly(COMPARE_EVERY, this::compare);
     if (quarantined) {
       threads.scheduleRepeatedly(REPAIR_EVERY, this::requestSnapshot);
@@ -183,23 +242,45 @@ public final class CorruptionChecker {
     if (!state.isLeader() || own == null || at == compared) {
       return;
     }
-    collectDigests(PeerRequest.DIGEST, Bytes.ofLong(at), own)
+    askOthers(PeerRequest.DIGEST, Bytes.ofLong(at))
         .thenAccept(
-            digestsByMember -> {
-              boolean complete = digestsByMember.size() >= state.members().size();
-              if (findCorrupt(at, digestsByMember).ids().isEmpty() && complete) {
+            others -> {
+              Verdict verdict = verdict(answerOf(own), others);
+              Set<Long> differing = differing(answerOf(own), others);
+              differing.stream().filter(others::containsKey).forEach(id -> tell(id, at, own));
+              if (!scrub.hasFinding()) {
+                execute(verdict, reason(at));
+              }
+              if (differing.isEmpty() && others.size() + 1 >= state.members().size()) {
                 compared = at;
               }
             });
   }
 
-  /**
-   * Asks all other members for a digest. The result maps members to digests, and contains {@code
-   * own}.
-   */
-  CompletionStage<Map<Long, Long>> collectDigests(PeerRequest type, Bytes request, long own) {
-    Map<Long, Long> digestsByMember = new ConcurrentHashMap<>();
-    digestsByMember.put(state.memberId(), own);
+  private Set<Long> differing(Answer own, Map<Long, Answer> others) {
+    return CorruptMembers.of(Verdict.digests(with(own, others)), voters()).ids();
+  }
+
+  private void tell(long member, long at, long own) {
+    LOG.error(
+        "the state of member {} at index {} differs from that of a majority",
+        Long.toHexString(member),
+        at);
+    Bytes request = new ByteWriter(2 * Long.BYTES).putLong(at).putLong(own).toBytes();
+    cluster
+        .ask(member, PeerRequest.QUARANTINE, request, ANSWER_WITHIN)
+        .exceptionally(unreached -> Bytes.EMPTY);
+  }
+
+  private static String reason(long at) {
+    return "its state at index " + at + " differs from that of other members";
+  }
+
+  // ---- questions to other members
+
+  /** Asks all other members; completes with the answers of those that reply in time, by id. */
+  CompletionStage<Map<Long, Answer>> askOthers(PeerRequest type, Bytes request) {
+    Map<Long, Answer> answers = new ConcurrentHashMap<>();
     CompletionStage<Void> all = CompletableFuture.completedStage(null);
     for (ClusterMember member : state.members()) {
       if (member.id() != state.memberId()) {
@@ -207,82 +288,70 @@ public final class CorruptionChecker {
             all.thenCombine(
                 cluster
                     .askIfReachable(member.id(), type, request, ANSWER_WITHIN)
-                    .thenAccept(answer -> digestsByMember.put(member.id(), answer.longAt(0)))
+                    .thenAccept(answer -> answers.put(member.id(), Answer.decode(answer)))
                     .exceptionally(unknown -> null),
                 (before, now) -> null);
       }
     }
-    return all.thenApply(done -> digestsByMember);
+    return all.thenApply(done -> answers);
   }
 
-  /** Finds the corrupt members from their digests; raises the alarm if there is no majority. */
-  CorruptMembers findCorrupt(Map<Long, Long> digestsByMember, String what) {
-    Set<Long> voters =
-        state.voters().stream()
-            .map(ClusterMember::id)
-            .collect(Collectors.toCollection(TreeSet::new));
-    CorruptMembers corrupt = CorruptMembers.of(digestsByMember, voters);
-    if (corrupt.undecided()
-        && state.summary().alarms().stream().noneMatch(CorruptionChecker::isCorrupt)) {
-      LOG.error("members have different {}, without a majority", what);
-      Alarm alarm = new Alarm(state.memberId(), Alarm.Type.CORRUPT);
-      requests.propose(StateMachineCommand.ChangeAlarm.of(true, alarm));
-    }
-    return corrupt;
+  Set<Long> voters() {
+    return state.voters().stream()
+        .map(ClusterMember::id)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private CorruptMembers findCorrupt(long at, Map<Long, Long> digestsByMember) {
-    CorruptMembers corrupt = findCorrupt(digestsByMember, "states at index " + at);
-    for (long id : corrupt.ids()) {
-      LOG.error(
-          "the state of member {} at index {} differs from that of a majority",
-          Long.toHexString(id),
-          at);
-      if (id == state.memberId()) {
-        quarantine(reason(at));
-      } else {
-        cluster
-            .ask(id, PeerRequest.QUARANTINE, quarantineRequest(at, digestsByMember), ANSWER_WITHIN)
-            .exceptionally(unreached -> Bytes.EMPTY);
-      }
-    }
-    return corrupt;
+  private Verdict verdict(Answer own, Map<Long, Answer> others) {
+    return Verdict.of(state.memberId(), with(own, others), voters());
   }
 
-  private static boolean isCorrupt(Alarm alarm) {
-    return alarm.type() == Alarm.Type.CORRUPT;
+  private Map<Long, Answer> with(Answer own, Map<Long, Answer> others) {
+    Map<Long, Answer> answers = new TreeMap<>(others);
+    answers.put(state.memberId(), own);
+    return answers;
   }
 
-  private Bytes quarantineRequest(long at, Map<Long, Long> digestsByMember) {
-    long own = digestsByMember.getOrDefault(state.memberId(), 0L);
-    return new ByteWriter(2 * Long.BYTES).putLong(at).putLong(own).toBytes();
-  }
-
-  private static String reason(long at) {
-    return "its state at index " + at + " differs from that of a majority";
+  /** A member with a finding vouches for no digest. */
+  private Answer answerOf(long digest) {
+    return failing.get() || scrub.hasFinding() ? new Answer.Damaged() : new Answer.Sound(digest);
   }
 
   // ---- requests of other members
 
-  /** The digest at {@code index}; fails if it is unknown. */
+  /** The digest at {@code index}; fails if it is unknown, or if this member has a finding. */
   public CompletionStage<Bytes> answerDigest(long index) {
     Long digest = quarantined ? null : digests.at(index);
-    return digest == null
-        ? refused("no digest of index " + index)
-        : CompletableFuture.completedFuture(Bytes.ofLong(digest));
+    return digest != null && answerOf(digest) instanceof Answer.Sound sound
+        ? CompletableFuture.completedFuture(sound.encode())
+        : refused("no digest of index " + index);
   }
 
-  /** The leader says that this member differs; this member checks that itself. */
+  /** Whether this member knows of damage in its store. */
+  public CompletionStage<Bytes> answerSoundness() {
+    return quarantined
+        ? refused(QuarantinedException.REFUSAL)
+        : CompletableFuture.completedFuture(answerOf(0).encode());
+  }
+
+  /** Reads the step of the scrub that another member asks for. */
+  public CompletionStage<Bytes> answerScrub(Bytes request) {
+    return quarantined || failing.get() ? answerSoundness() : scrub.answer(request);
+  }
+
+  /** The leader says that this member differs; this member asks all others itself. */
   public CompletionStage<Bytes> answerQuarantine(Bytes request) {
-    ByteReader in = new ByteReader(request);
-    long at = in.getLong();
-    long expected = in.getLong();
+    long at = request.longAt(0);
     Long own = digests.at(at);
-    if (own == null || own == expected || quarantined) {
+    if (own == null || quarantined) {
       return refused("the state at index " + at + " is not known to differ");
     }
-    quarantine(reason(at));
-    return CompletableFuture.completedFuture(Bytes.EMPTY);
+    return askOthers(PeerRequest.DIGEST, Bytes.ofLong(at))
+        .thenApply(
+            others -> {
+              execute(verdict(new Answer.Sound(own), others), reason(at));
+              return Bytes.EMPTY;
+            });
   }
 
   /** A complete snapshot was received, and will be installed. */

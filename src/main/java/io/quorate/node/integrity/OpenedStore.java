@@ -1,5 +1,7 @@
 package io.quorate.node.integrity;
 
+import io.quorate.base.Membership;
+import io.quorate.journal.LogFiles;
 import io.quorate.lmdb.CorruptStoreException;
 import io.quorate.lmdb.LmdbStore;
 import io.quorate.node.config.NodeSettings;
@@ -9,17 +11,20 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The store of a starting member. If it is too corrupt to be opened, it is put into quarantine, and
- * an empty store replaces it until a snapshot of the leader does.
+ * The store of a starting member. A store in quarantine is kept, and the member runs on an empty
+ * one until a snapshot of the leader replaces that. A store on which no member could run, since it
+ * cannot be opened or has crashed its process, enters quarantine here, without a majority.
  *
  * @param quarantine the quarantine of the store; null if it has none
+ * @param rebuilt whether this start has rebuilt the derived tables
  */
-public record OpenedStore(LmdbStore disk, @Nullable Quarantine quarantine) {
+public record OpenedStore(LmdbStore disk, @Nullable Quarantine quarantine, boolean rebuilt) {
   private static final Logger LOG = LoggerFactory.getLogger(OpenedStore.class);
 
   /**
@@ -30,27 +35,53 @@ public record OpenedStore(LmdbStore disk, @Nullable Quarantine quarantine) {
    */
   public static OpenedStore open(NodeSettings settings) throws IOException {
     Path dir = settings.storeDir();
-    Quarantine found = Quarantine.read(dir);
+    Quarantine found = Quarantine.resume(dir);
     if (found == null) {
       found = verifySuspect(settings);
+    } else if (settings.cluster().forcesNew()) {
+      leaveQuarantine(settings);
+      found = null;
     }
     if (found == null) {
       try {
-        return new OpenedStore(new LmdbStore(dir, InitialStore.MAP_BYTES), null);
+        return openRebuilt(dir);
       } catch (RuntimeException e) {
-        found = quarantined(settings, e);
+        String corruption = CorruptStoreException.reason(e);
+        if (corruption == null || isAlone(settings)) {
+          throw e;
+        }
+        found = quarantined(settings, corruption);
       }
     }
     LOG.warn("the store is in quarantine until a snapshot replaces it: {}", found.reason());
+    // What is left beside the kept store has no data.
     LmdbStore.discard(dir);
-    return new OpenedStore(new LmdbStore(dir, InitialStore.MAP_BYTES), found);
+    return new OpenedStore(new LmdbStore(dir, InitialStore.MAP_BYTES), found, false);
   }
 
-  /**
-   * Verifies a store in which the last process crashed. The crash alone proves nothing. If a sound
-   * store were discarded for it, a bug that crashes every process could cost each member its store
-   * in turn.
-   */
+  private static OpenedStore openRebuilt(Path dir) throws IOException {
+    LmdbStore disk = new LmdbStore(dir, InitialStore.MAP_BYTES);
+    try {
+      return new OpenedStore(disk, null, Rebuild.runIfDue(dir, disk));
+    } catch (IOException | RuntimeException e) {
+      disk.close();
+      throw e;
+    }
+  }
+
+  private static void leaveQuarantine(NodeSettings settings) throws IOException {
+    QuarantineExit exit =
+        QuarantineExit.find(settings.storeDir(), LogFiles.open(settings.journalDir()))
+            .orElseThrow(
+                () ->
+                    new IllegalStateException(
+                        "--force-new-cluster needs a store that can be read, or a log with all"
+                            + " writes: choose another member, or restore a snapshot"));
+    LOG.atWarn().addKeyValue("step", exit.step()).log("leaving the quarantine");
+    exit.take(settings.storeDir());
+  }
+
+  /** Verifies a store in which the last process crashed. The crash alone proves nothing. */
   private static @Nullable Quarantine verifySuspect(NodeSettings settings) throws IOException {
     Path dir = settings.storeDir();
     Optional<String> suspect = SuspectMark.read(dir);
@@ -58,27 +89,20 @@ public record OpenedStore(LmdbStore disk, @Nullable Quarantine quarantine) {
       return null;
     }
     LOG.warn("verifying the store before it is used: {}", suspect.get());
-    Optional<String> corruption = StoreVerifier.verify(dir, InitialStore.MAP_BYTES);
+    StoreVerifier.Damage damage = StoreVerifier.verify(dir, InitialStore.MAP_BYTES).orElse(null);
     Quarantine found = null;
-    if (corruption.isEmpty()) {
+    if (damage == null) {
       LOG.info("the store is intact");
-    } else if (isSoleMember(settings)) {
-      LOG.error("the store is corrupt, and there is no other member: {}", corruption.get());
+    } else if (damage.kind() == StoreVerifier.Kind.DERIVED) {
+      Rebuild.request(dir);
+    } else if (isAlone(settings)) {
+      LOG.error("the store is corrupt, and there is no other member: {}", damage.what());
     } else {
-      found = quarantined(settings, corruption.get());
+      found = quarantined(settings, damage.what());
     }
     // The quarantine is recorded first, so that it survives a crash here.
     SuspectMark.clear(dir);
     return found;
-  }
-
-  private static Quarantine quarantined(NodeSettings settings, RuntimeException failure)
-      throws IOException {
-    String corruption = CorruptStoreException.reason(failure);
-    if (corruption == null || isSoleMember(settings)) {
-      throw failure;
-    }
-    return quarantined(settings, corruption);
   }
 
   private static Quarantine quarantined(NodeSettings settings, String corruption)
@@ -89,11 +113,19 @@ public record OpenedStore(LmdbStore disk, @Nullable Quarantine quarantine) {
             corruption,
             new ClusterMembers(settings.cluster().id(), settings.cluster().members(), List.of()));
     found.write(settings.storeDir());
+    Quarantine.resume(settings.storeDir());
     return found;
   }
 
-  private static boolean isSoleMember(NodeSettings settings) {
+  /** Whether no other member could lead, and send a snapshot. */
+  private static boolean isAlone(NodeSettings settings) throws IOException {
+    if (settings.cluster().forcesNew()) {
+      return true;
+    }
     long self = settings.self().id();
-    return settings.cluster().members().stream().allMatch(member -> member.id() == self);
+    Membership logged = LogFiles.open(settings.journalDir()).content(0).members();
+    return logged != null
+        ? logged.voters().equals(Set.of(self))
+        : settings.cluster().members().stream().allMatch(member -> member.id() == self);
   }
 }

@@ -4,22 +4,26 @@ import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.FormatVersions;
+import io.quorate.lmdb.KeptStore;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.store.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The quarantine of a corrupt store, as recorded on disk. While it lasts, nothing of the store is
- * read and no client is answered. The member takes part in consensus with its log, which is intact,
- * until a snapshot has replaced the store.
+ * The quarantine of a corrupt store, as recorded on disk. While it lasts, the store is kept but not
+ * read, and no client is answered. The member takes part in consensus with its log, which is
+ * intact, until a snapshot has replaced the store.
  *
  * @param reason what was found, in one line
  * @param cluster the members known then, which are asked for a snapshot
  */
 public record Quarantine(String reason, ClusterMembers cluster) {
+  private static final Logger LOG = LoggerFactory.getLogger(Quarantine.class);
   private static final String NAME = "quarantine";
 
   /** Whether the store in {@code dir} is in quarantine. */
@@ -42,6 +46,29 @@ public record Quarantine(String reason, ClusterMembers cluster) {
     return new Quarantine(in.getText(), ClusterMembers.decode(in.getBytes()));
   }
 
+  /**
+   * Finishes what the last process has left undone in {@code dir}: keeps a store that is in
+   * quarantine, or ends the quarantine if its replacement is installed. Blocks.
+   *
+   * @return the quarantine, if it lasts; otherwise null
+   */
+  static @Nullable Quarantine resume(Path dir) throws IOException {
+    Quarantine found = read(dir);
+    if (found != null) {
+      KeptStore.keep(dir);
+    }
+    if (found != null && !isReplaced(dir)) {
+      return found;
+    }
+    end(dir);
+    return null;
+  }
+
+  /** Whether a snapshot is installed beside the kept store in {@code dir}. Blocks. */
+  public static boolean isReplaced(Path dir) throws IOException {
+    return KeptStore.isKept(dir) && QuarantineExit.appliedIndex(dir) > 0;
+  }
+
   /** Records the quarantine of the store in {@code dir}, durably. */
   void write(Path dir) throws IOException {
     Bytes bytes =
@@ -53,8 +80,16 @@ public record Quarantine(String reason, ClusterMembers cluster) {
     DurableFile.replace(dir.resolve(NAME), bytes.toArray());
   }
 
-  /** Removes the record, durably, after the store was replaced. */
-  static void clear(Path dir) throws IOException {
-    DurableFile.remove(dir.resolve(NAME));
+  /** Removes the record, durably, and then sets the kept store aside, if there is one. */
+  static void end(Path dir) throws IOException {
+    if (isIn(dir)) {
+      DurableFile.remove(dir.resolve(NAME));
+    }
+    KeptStore.setAside(dir)
+        .ifPresent(
+            aside ->
+                LOG.atWarn()
+                    .addKeyValue("path", aside)
+                    .log("the replaced store is set aside; delete it when you no longer need it"));
   }
 }

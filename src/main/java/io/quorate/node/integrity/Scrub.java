@@ -1,197 +1,178 @@
 package io.quorate.node.integrity;
 
+import io.quorate.base.ByteReader;
+import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
-import io.quorate.lmdb.CorruptStoreException;
-import io.quorate.lmdb.LmdbStore;
 import io.quorate.mvcc.DiskView;
-import io.quorate.mvcc.RevisionRow;
-import io.quorate.node.raft.MemberState;
-import io.quorate.node.threads.MemberThreads;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
+import io.quorate.mvcc.Revision;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Reads the whole store periodically, in small steps, to find corruption while other members can
- * still repair it. It checks the checksum of each row in the tables of keys and of revisions. It
+ * Reads the whole store in small steps, again and again, to find corruption while other members can
+ * still repair it: first the keys, then the revisions. It verifies the checksum of each row. It
  * also compares digests of revisions with other members, since a row may be wrong together with its
- * checksum. One step at a time, on the reader pool.
+ * checksum. It stays at a finding until that is gone.
+ *
+ * <p>Pure; {@link ScrubRunner} is its shell. One step is:
+ *
+ * <pre>
+ * question = scrub.read(view, checkpoint)
+ * answers  = other.answer(itsView, itsCheckpoint, question), of each other member that replies
+ * verdict  = scrub.judge(answers, voters)
+ * </pre>
+ *
+ * <p>One step at a time. Any thread may call {@link #answer} and {@link #finding}.
  */
-final class Scrub {
-  private static final Logger LOG = LoggerFactory.getLogger(Scrub.class);
-
-  /** The rows that one step reads, in a few milliseconds. */
-  static final int STEP_ROWS = 1_000;
-
-  /** The bytes of rows after which a step ends. */
-  static final long STEP_BYTES = 1L << 20;
-
-  /** The pause between two steps: a million keys take one or two minutes. */
-  private static final Duration STEP_EVERY = Duration.ofMillis(50);
-
+public final class Scrub {
   /**
-   * How many times as long as a step the pause after it is at least. A store beyond the page cache
-   * would otherwise keep the disk busy all the time.
-   */
-  private static final int PAUSE_FACTOR = 20;
-
-  /** The most steps skipped after a slow one, which something else may have delayed: 2 s. */
-  private static final int SLOW_STEPS_MAX = 40;
-
-  /** The steps skipped after one that other members took part in: 200 ms. */
-  private static final int COMPARED_STEPS = 3;
-
-  /** The steps skipped before a failed comparison is repeated: one second. */
-  private static final int AGAIN_STEPS = 20;
-
-  /**
-   * How often a comparison is tried: other members may have to write the rows first, or to finish a
+   * How often a step is compared: other members may have to write the rows first, or to finish a
    * compaction.
    */
-  private static final int TRIES_MAX = 15;
+  static final int TRIES_MAX = 15;
 
-  /** The steps skipped between two scrubs of the store: ten minutes. */
-  private static final int IDLE_STEPS = 12_000;
+  private static final ScrubStep.Place FIRST = new ScrubStep.Keys(Bytes.EMPTY);
 
-  private static final CompletionStage<?> NO_COMPARISON = CompletableFuture.completedStage(false);
+  /**
+   * The checkpoint that a view shows. Members have equal rows where the same compaction has
+   * finished.
+   *
+   * @param revision its newest revision; rows above it belong to an unfinished one
+   * @param compacted its compact revision
+   * @param settled whether that compaction has removed all obsolete rows
+   */
+  public record Checkpoint(long revision, long compacted, boolean settled) {}
 
-  private final CorruptionChecker checker;
-  private final LmdbStore disk;
-  private final MemberState state;
-  private final MemberThreads threads;
-  private @Nullable Bytes nextKey = Bytes.EMPTY;
-  private long nextRevision;
+  /**
+   * Asks another member to read the same step.
+   *
+   * @param last the last revision to read; the checkpoint of that member must contain it
+   * @param compacted the revision of the last compaction, which must have finished there, too
+   */
+  public record Question(ScrubStep.Place from, Revision last, long compacted) {
+    Bytes encode() {
+      ByteWriter out = new ByteWriter(64).putLong(compacted);
+      out.putLong(last.main()).putInt(last.sub());
+      if (from instanceof ScrubStep.Keys keys) {
+        return out.put(true).putBytes(keys.from()).toBytes();
+      }
+      Revision after = ((ScrubStep.Revisions) from).after();
+      return out.put(false).putLong(after.main()).putInt(after.sub()).toBytes();
+    }
+
+    static Question decode(Bytes bytes) {
+      ByteReader in = new ByteReader(bytes);
+      long compacted = in.getLong();
+      Revision last = new Revision(in.getLong(), in.getInt());
+      ScrubStep.Place from =
+          in.getBoolean()
+              ? new ScrubStep.Keys(in.getBytes())
+              : new ScrubStep.Revisions(new Revision(in.getLong(), in.getInt()));
+      return new Question(from, last, compacted);
+    }
+  }
+
+  private final long self;
+  private final boolean mayRebuild;
+  private ScrubStep.Place place = FIRST;
+  // Repeated steps keep it, so that other members can catch up with it.
+  private Revision limit = Revision.START;
   private int tries;
-  private int idle;
-  private long rows;
-  // The thread that has set it owns the fields above.
-  private final AtomicBoolean running = new AtomicBoolean();
+  private volatile @Nullable ScrubStep step;
 
-  Scrub(CorruptionChecker checker, LmdbStore disk, MemberState state, MemberThreads threads) {
-    this.checker = checker;
-    this.disk = disk;
-    this.state = state;
-    this.threads = threads;
+  /**
+   * A scrub of the store of member {@code self}.
+   *
+   * @param mayRebuild false if the derived tables have just been rebuilt: doing that again would
+   *     not help
+   */
+  public Scrub(long self, boolean mayRebuild) {
+    this.self = self;
+    this.mayRebuild = mayRebuild;
   }
 
-  void start() {
-    threads.scheduleRepeatedly(STEP_EVERY, this::tick);
-  }
-
-  /** Starts a step on the reader pool, since the shared threads must not wait for the disk. */
-  private void tick() {
-    if (!running.compareAndSet(false, true)) {
-      return;
+  /** Reads the next step. Returns what to ask the other members; null if there is nothing. */
+  public @Nullable Question read(DiskView view, Checkpoint checkpoint) {
+    if (tries == 0 || limit.main() > checkpoint.revision()) {
+      limit = new Revision(checkpoint.revision(), Integer.MAX_VALUE);
     }
-    if (idle > 0) {
-      idle--;
-    } else if (!checker.isQuarantined()) {
-      threads.readerPool().execute(this::step);
-      return;
+    ScrubStep read = ScrubStep.read(view, place, limit);
+    step = read;
+    if (!checkpoint.settled() || !needsOthers(read)) {
+      return null;
     }
-    running.set(false);
+    if (read.finding() != null) {
+      return new Question(read.end(), limit, checkpoint.compacted());
+    }
+    Revision last = read.more() ? ((ScrubStep.Revisions) read.end()).after() : limit;
+    return new Question(place, last, checkpoint.compacted());
   }
 
-  private void step() {
-    long begin = System.nanoTime();
-    CompletionStage<?> comparison = NO_COMPARISON;
-    try (DiskView view = disk.openView()) {
-      if (nextKey != null) {
-        nextKey = readKeys(view, nextKey);
-      } else {
-        comparison = readRevisions(view);
-      }
-    } catch (CorruptStoreException e) {
-      checker.fail(e);
-    } catch (IllegalStateException e) {
-      // The store was closed, or replaced by a snapshot.
-      LOG.debug("a step of the scrub failed", e);
-    } finally {
-      int skipped = stepsSkippedAfter(Duration.ofNanos(System.nanoTime() - begin));
-      comparison.whenComplete(
-          (done, failure) -> {
-            idle = Math.max(idle, skipped);
-            running.set(false);
-          });
+  /** What this member answers to the {@code question} of another one; null if it cannot tell. */
+  public @Nullable Answer answer(DiskView view, Checkpoint checkpoint, Question question) {
+    if (finding() != null) {
+      return new Answer.Damaged();
     }
+    boolean comparable =
+        checkpoint.settled()
+            && checkpoint.compacted() == question.compacted()
+            && checkpoint.revision() >= question.last().main();
+    return comparable ? answerOf(ScrubStep.read(view, question.from(), question.last())) : null;
   }
 
-  /** The steps to skip after one that has read for the time {@code took}. */
-  static int stepsSkippedAfter(Duration took) {
-    return (int) Math.min(SLOW_STEPS_MAX, took.toNanos() * PAUSE_FACTOR / STEP_EVERY.toNanos());
+  /**
+   * Ends the step that was read.
+   *
+   * @param others the answers of other members, by id; empty if there was no question
+   * @param voters all voters, whether they have answered or not
+   */
+  public Verdict judge(Map<Long, Answer> others, Set<Long> voters) {
+    ScrubStep read = Objects.requireNonNull(step, "no step was read");
+    Map<Long, Answer> answers = new TreeMap<>(others);
+    answers.put(self, answerOf(read));
+    tries = Math.min(tries + 1, TRIES_MAX);
+    ScrubStep.Finding finding = read.finding();
+    if (finding != null) {
+      return finding.derived() && mayRebuild
+          ? Verdict.ofDerived(self, answers, voters, tries < TRIES_MAX)
+          : Verdict.of(self, answers, voters);
+    }
+    Verdict verdict = needsOthers(read) ? Verdict.of(self, answers, voters) : Verdict.SOUND;
+    if (verdict != Verdict.ASK_AGAIN || tries == TRIES_MAX) {
+      advance(read);
+    }
+    return verdict;
   }
 
-  /** Reads keys from {@code from} on; returns the next key, or null at the end. */
-  static @Nullable Bytes readKeys(DiskView view, Bytes from) {
-    long bytes = 0;
-    try (DiskView.KeyCursor cursor = view.keys(from, null)) {
-      for (int left = STEP_ROWS; cursor.next(); left--) {
-        if (left <= 0 || bytes >= STEP_BYTES) {
-          return cursor.row(false).key();
-        }
-        bytes += cursor.row(true).countedBytes();
-      }
-    }
-    return null;
+  /** The finding of the last step; null if it had none. */
+  public ScrubStep.@Nullable Finding finding() {
+    ScrubStep read = step;
+    return read == null ? null : read.finding();
   }
 
-  /** Reads some revisions; completes when the other members have answered, if they are asked. */
-  private CompletionStage<?> readRevisions(DiskView view) {
-    RangeDigests.Scanned scanned =
-        RangeDigests.scan(
-            view, nextRevision, Long.MAX_VALUE, STEP_ROWS, STEP_BYTES, row -> checkKey(view, row));
-    if (scanned.rows() == 0 || state.members().size() < 2) {
-      advance(scanned);
-      return NO_COMPARISON;
-    }
-    LmdbStore.FullyCompacted settled = LmdbStore.fullyCompacted(view);
-    if (settled == null) {
-      compared(scanned, false);
-      return NO_COMPARISON;
-    }
-    RangeDigests.Range range =
-        new RangeDigests.Range(nextRevision, scanned.last(), settled.compacted(), scanned.rows());
-    return checker
-        .rangeDigests()
-        .compare(range, scanned.digest())
-        .whenComplete((heard, failure) -> compared(scanned, failure == null && heard));
+  /** Whether the next step begins a new pass over the store. */
+  public boolean isBetweenPasses() {
+    return tries == 0 && place.equals(FIRST);
   }
 
-  /** Compares the row of a revision with that of its key: both were written together. */
-  private static void checkKey(DiskView view, RevisionRow row) {
-    RevisionRow newest = view.newest(row.key());
-    if (newest == null
-        || newest.revision().isBefore(row.revision())
-        || (newest.revision().equals(row.revision()) && !newest.equals(row))) {
-      throw new CorruptStoreException(
-          "key " + row.key() + " differs from its row at revision " + row.main());
-    }
+  private static boolean needsOthers(ScrubStep read) {
+    return read.finding() != null
+        || (read.end() instanceof ScrubStep.Revisions end && !end.after().equals(Revision.START));
   }
 
-  private void compared(RangeDigests.Scanned scanned, boolean heard) {
-    tries++;
-    if (heard || tries >= TRIES_MAX) {
-      idle = COMPARED_STEPS;
-      advance(scanned);
-    } else {
-      idle = AGAIN_STEPS;
-    }
+  private static Answer answerOf(ScrubStep read) {
+    return read.finding() == null ? new Answer.Sound(read.digest()) : new Answer.Damaged();
   }
 
-  private void advance(RangeDigests.Scanned scanned) {
+  private void advance(ScrubStep read) {
     tries = 0;
-    rows += scanned.rows();
-    nextRevision = scanned.last() + 1;
-    if (!scanned.more()) {
-      LOG.debug("read all {} revisions of the store", rows);
-      nextKey = Bytes.EMPTY;
-      nextRevision = 0;
-      rows = 0;
-      idle = IDLE_STEPS;
+    if (read.more()) {
+      place = read.end();
+    } else {
+      place = place instanceof ScrubStep.Keys ? new ScrubStep.Revisions(Revision.START) : FIRST;
     }
   }
 }

@@ -1,15 +1,21 @@
 package io.quorate.node.integrity;
 
+import io.quorate.base.Bytes;
 import io.quorate.lmdb.ChecksumVerifier;
 import io.quorate.lmdb.CorruptStoreException;
+import io.quorate.lmdb.LmdbStore;
+import io.quorate.mvcc.DiskView;
+import io.quorate.mvcc.Revision;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -17,31 +23,54 @@ import java.util.concurrent.TimeUnit;
  * process that reads it.
  */
 public final class StoreVerifier {
-  /** The exit status for a corrupt store. */
-  private static final int CORRUPT = 1;
-
-  /** The exit status if the store could not be verified. */
+  /** The exit status if the store could not be verified. A JVM that crashes ends with 1. */
   private static final int UNKNOWN = 2;
 
-  /**
-   * The time-out of the process. A terabyte takes less at 100 MiB a second. A process that takes
-   * longer follows a cycle of pages that no counter has found.
-   */
+  /** The exit status for damage that only another store can repair. */
+  private static final int CORRUPT = 3;
+
+  /** The exit status for damage in a derived table. */
+  private static final int DERIVED = 4;
+
+  /** The exit statuses after SIGHUP, SIGINT, SIGKILL and SIGTERM, which no page causes. */
+  private static final Set<Integer> KILLED = Set.of(129, 130, 137, 143);
+
+  /** The first line of the process: what ends it before that is not the store. */
+  private static final String BEGUN = "verifying";
+
+  /** The time-out of the process. A terabyte takes less at 100 MiB a second. */
   private static final long HOURS_MAX = 3;
 
   private static final int TEXT_BYTES_MAX = 1_000;
 
   private static final String HEAP = "-Xmx128m";
 
+  /**
+   * What is wrong with a store.
+   *
+   * @param what the damage, in one line
+   */
+  public record Damage(Kind kind, String what) {}
+
+  /** How far a damaged store can be used. */
+  public enum Kind {
+    /** Only tables that follow from the revisions are damaged. */
+    DERIVED,
+    /** Some rows cannot be read. */
+    ROWS,
+    /** The store crashes the process that reads it. */
+    CRASH
+  }
+
   private StoreVerifier() {}
 
   /**
    * Verifies the store in {@code storeDir}, which must not be open. Blocks until all of it is read.
    *
-   * @return what is corrupt, in one line; empty if nothing is
+   * @return empty if nothing is damaged
    * @throws IOException if the store cannot be verified
    */
-  public static Optional<String> verify(Path storeDir, long mapBytes) throws IOException {
+  public static Optional<Damage> verify(Path storeDir, long mapBytes) throws IOException {
     Process process =
         new ProcessBuilder(commandLine(storeDir, mapBytes))
             .redirectError(ProcessBuilder.Redirect.DISCARD)
@@ -49,23 +78,38 @@ public final class StoreVerifier {
     try {
       process.getOutputStream().close();
       if (!process.waitFor(HOURS_MAX, TimeUnit.HOURS)) {
-        return Optional.of("it cannot be read completely in " + HOURS_MAX + " hours");
+        throw new IOException("the store cannot be verified in " + HOURS_MAX + " hours");
       }
       byte[] output = process.getInputStream().readNBytes(TEXT_BYTES_MAX);
-      String text = new String(output, StandardCharsets.UTF_8).strip();
-      return switch (process.exitValue()) {
-        case 0 -> Optional.empty();
-        case CORRUPT -> Optional.of(text);
-        case UNKNOWN -> throw new IOException("the store cannot be verified: " + text);
-        default ->
-            Optional.of("it crashes the process that reads it, with status " + process.exitValue());
-      };
+      return damage(process.exitValue(), new String(output, StandardCharsets.UTF_8));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while the store was verified");
     } finally {
       process.destroyForcibly();
     }
+  }
+
+  /** What a process has found that has printed {@code output} and ended with {@code status}. */
+  static Optional<Damage> damage(int status, String output) throws IOException {
+    int begun = output.indexOf(BEGUN);
+    String text = output.substring(begun < 0 ? 0 : begun + BEGUN.length()).strip();
+    if (begun < 0 || status == UNKNOWN || KILLED.contains(status)) {
+      throw new IOException(
+          "the store cannot be verified: "
+              + (text.isEmpty() ? "the process that reads it ended with status " + status : text));
+    }
+    return switch (status) {
+      case 0 -> Optional.empty();
+      case CORRUPT -> Optional.of(new Damage(Kind.ROWS, text));
+      case DERIVED -> Optional.of(new Damage(Kind.DERIVED, text));
+      default ->
+          Optional.of(
+              new Damage(
+                  Kind.CRASH,
+                  "a page is damaged or missing: it crashes the process that reads it, with status "
+                      + status));
+    };
   }
 
   private static List<String> commandLine(Path storeDir, long mapBytes) {
@@ -97,10 +141,17 @@ public final class StoreVerifier {
   }
 
   private static int run(Path storeDir, long mapBytes, PrintStream out) {
+    out.println(BEGUN);
+    out.flush();
     try {
-      ChecksumVerifier.verify(storeDir, mapBytes);
-      return 0;
-    } catch (IOException e) {
+      ScrubStep.Finding finding =
+          ChecksumVerifier.verify(storeDir, mapBytes, StoreVerifier::scrub).orElse(null);
+      if (finding == null) {
+        return 0;
+      }
+      out.println(finding.what());
+      return finding.derived() ? DERIVED : CORRUPT;
+    } catch (IOException | UncheckedIOException | OutOfMemoryError | LinkageError e) {
       out.println(e);
       return UNKNOWN;
     } catch (RuntimeException e) {
@@ -109,5 +160,22 @@ public final class StoreVerifier {
       out.println(corruption == null ? e.toString() : corruption);
       return CORRUPT;
     }
+  }
+
+  /** The first finding of a whole pass of the scrub. */
+  private static Optional<ScrubStep.Finding> scrub(DiskView view) {
+    LmdbStore.DiskState state = LmdbStore.stateOf(view);
+    Revision last = new Revision(state == null ? 0 : state.meta().revision(), Integer.MAX_VALUE);
+    for (ScrubStep.Place first :
+        List.of(new ScrubStep.Keys(Bytes.EMPTY), new ScrubStep.Revisions(Revision.START))) {
+      ScrubStep step = ScrubStep.read(view, first, last);
+      while (step.more() && step.finding() == null) {
+        step = ScrubStep.read(view, step.end(), last);
+      }
+      if (step.finding() != null) {
+        return Optional.of(step.finding());
+      }
+    }
+    return Optional.empty();
   }
 }

@@ -38,8 +38,10 @@ public enum PeerRequest implements CodedEnum {
   REPAIR(9),
   /** Asks how much of an interrupted snapshot the receiver has. */
   PARTIAL_SNAPSHOT(10),
-  /** Asks for the digest of the rows of a range of revisions. */
-  RANGE_DIGEST(11),
+  /** Asks to read a step of the scrub. It replaces request 11, which knew only main revisions. */
+  SCRUB(30),
+  /** Asks whether the member knows of damage in its store. */
+  SOUNDNESS(31),
   /** Asks for the port of the fleet. */
   FLEET_PORT(12),
   /** Adds the process that asks as a learner: {@link MemberChanges#join}. */

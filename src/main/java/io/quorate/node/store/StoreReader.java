@@ -80,8 +80,8 @@ public final class StoreReader {
   }
 
   /**
-   * Runs {@code read} on the newest state, on this thread. If the store is corrupt, the read fails
-   * with "server stopped", since the member is about to stop.
+   * Runs {@code read} on the newest state, on this thread. If it meets a damaged row, it fails with
+   * "server stopped", after which clients try another member.
    */
   public <T> T read(Function<StoreView, T> read) {
     while (true) {

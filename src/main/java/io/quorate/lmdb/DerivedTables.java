@@ -1,0 +1,215 @@
+package io.quorate.lmdb;
+
+import io.quorate.apply.AttachedKey;
+import io.quorate.base.Bytes;
+import io.quorate.mvcc.DiskView;
+import io.quorate.mvcc.Revision;
+import io.quorate.mvcc.RevisionRow;
+import io.quorate.mvcc.SystemTable;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.lmdbjava.Cursor;
+import org.lmdbjava.Dbi;
+import org.lmdbjava.Txn;
+
+/**
+ * Rebuilds in place what follows from {@code revs}: tables {@code keys} and {@code long}, and the
+ * keys attached to leases. Only rows that are damaged, missing or outdated are written, in bounded
+ * transactions, so a rebuild needs no room for a copy and can be repeated after a crash. An intact
+ * row of a key that contradicts its revision stays: either may be the right one.
+ *
+ * <p>Nothing else may use the store meanwhile. Blocks.
+ */
+public final class DerivedTables {
+  /** The bounds of one transaction, in rows and in bytes. */
+  static final int BATCH_ROWS_MAX = 1_000;
+
+  private static final long BATCH_BYTES_MAX = 4L << 20;
+
+  private static final Bytes SUCCESSOR = Bytes.wrap(new byte[1]);
+
+  private final LmdbStore store;
+  private final LmdbGeneration generation;
+  private final LmdbWriter writer;
+  private long written;
+
+  private DerivedTables(LmdbStore store) {
+    this.store = store;
+    this.generation = store.generation();
+    this.writer = new LmdbWriter(generation);
+  }
+
+  /**
+   * Rebuilds all derived tables.
+   *
+   * @return the number of rows that were written or removed
+   * @throws CorruptStoreException if a revision is damaged; nothing has changed then
+   */
+  public static long rebuild(LmdbStore store) {
+    DerivedTables tables = new DerivedTables(store);
+    // All revisions are verified first: an older one must not stand in for a damaged one.
+    tables.restoreKeys(Long.MAX_VALUE, row -> false, key -> {});
+    RowCodec codec = new RowCodec();
+    tables.removeDamaged(
+        tables.generation.keys(), (key, row) -> codec.decode(key, row, Bytes.EMPTY, false));
+    tables.removeDamaged(tables.generation.longKeys(), LongKeyBucket::decode);
+    tables.restoreKeys(Long.MAX_VALUE, row -> true, key -> {});
+    tables.detachKeys();
+    tables.attachKeys();
+    return tables.written;
+  }
+
+  /**
+   * Restores the keys that a compaction of commits f7fd05d and beff47e1 has dropped, because one
+   * transaction had deleted and then put them. Reads the compacted revisions once, in order.
+   *
+   * @param restored hears of each such key
+   * @throws CorruptStoreException if a revision is damaged
+   */
+  public static void restoreDroppedKeys(LmdbStore store, Consumer<Bytes> restored) {
+    long compacted = store.meta() == null ? 0 : store.meta().compacted();
+    new DerivedTables(store).restoreKeys(compacted, DerivedTables::isSecondWrite, restored);
+  }
+
+  /** Gives each key its newest row among the {@code candidates} up to revision {@code last}. */
+  private void restoreKeys(long last, Predicate<RevisionRow> candidates, Consumer<Bytes> restored) {
+    Revision reached = Revision.START;
+    boolean more = true;
+    while (more) {
+      List<RevisionRow> batch = new ArrayList<>();
+      try (DiskView view = store.openView();
+          DiskView.RevisionCursor cursor = view.revisions(reached.next())) {
+        long bytes = 0;
+        while (more && batch.size() < BATCH_ROWS_MAX && bytes < BATCH_BYTES_MAX) {
+          more = cursor.next() && cursor.main() <= last;
+          if (more) {
+            RevisionRow row = cursor.row();
+            reached = row.revision();
+            if (candidates.test(row) && isNewer(row, view.newest(row.key(), false))) {
+              batch.add(row);
+              bytes += row.countedBytes();
+            }
+          }
+        }
+      }
+      write(batch, writer::putKey);
+      batch.forEach(row -> restored.accept(row.key()));
+    }
+  }
+
+  private static boolean isSecondWrite(RevisionRow row) {
+    return row.storedPrevious().main() == row.main();
+  }
+
+  private static boolean isNewer(RevisionRow row, @Nullable RevisionRow newest) {
+    return newest == null || newest.revision().isBefore(row.revision());
+  }
+
+  /** Removes the rows of {@code table} that {@code decoder} rejects. */
+  private void removeDamaged(Dbi<ByteBuffer> table, BiConsumer<ByteBuffer, ByteBuffer> decoder) {
+    int removed;
+    do {
+      removed = 0;
+      try (Txn<ByteBuffer> txn = generation.env().txnWrite()) {
+        // The key itself may be damaged, so that only the cursor finds its row.
+        try (Cursor<ByteBuffer> cursor = table.openCursor(txn)) {
+          for (boolean at = cursor.first(); at && removed < BATCH_ROWS_MAX; at = cursor.next()) {
+            try {
+              decoder.accept(cursor.key(), cursor.val());
+            } catch (CorruptStoreException e) {
+              cursor.delete();
+              removed++;
+            }
+          }
+        }
+        txn.commit();
+      }
+      written += removed;
+    } while (removed == BATCH_ROWS_MAX);
+  }
+
+  /** Detaches from each lease the keys that do not have it. */
+  private void detachKeys() {
+    List<Bytes> stale = new ArrayList<>();
+    do {
+      stale.clear();
+      try (DiskView view = store.openView()) {
+        view.scan(
+            SystemTable.LEASE_KEY,
+            Bytes.EMPTY,
+            (row, value) -> {
+              if (!isAttached(view, row, value)) {
+                stale.add(row);
+              }
+              return stale.size() < BATCH_ROWS_MAX;
+            });
+      }
+      write(stale, (txn, row) -> writer.putTable(txn, SystemTable.LEASE_KEY, row, null));
+    } while (stale.size() == BATCH_ROWS_MAX);
+  }
+
+  private static boolean isAttached(DiskView view, Bytes row, Bytes value) {
+    AttachedKey attached = AttachedKey.decode(row, value);
+    RevisionRow newest = attached == null ? null : view.newest(attached.key(), false);
+    return newest != null
+        && !newest.isTombstone()
+        && new AttachedKey(newest.kv().lease(), newest.key()).row().equals(row);
+  }
+
+  /** Attaches each key to its lease, if that exists. */
+  private void attachKeys() {
+    Bytes from = Bytes.EMPTY;
+    boolean more = true;
+    while (more) {
+      List<AttachedKey> batch = new ArrayList<>();
+      try (DiskView view = store.openView();
+          DiskView.KeyCursor cursor = view.keys(from, null)) {
+        long bytes = 0;
+        while (more && batch.size() < BATCH_ROWS_MAX && bytes < BATCH_BYTES_MAX) {
+          more = cursor.next();
+          RevisionRow row = more && !cursor.isTombstone() ? cursor.row(false) : null;
+          if (row != null && row.kv().lease() != 0 && lacksRow(view, row)) {
+            batch.add(new AttachedKey(row.kv().lease(), row.key()));
+            bytes += row.key().size();
+            from = row.key().concat(SUCCESSOR);
+          }
+        }
+      }
+      write(
+          batch, (txn, key) -> writer.putTable(txn, SystemTable.LEASE_KEY, key.row(), key.value()));
+    }
+  }
+
+  private static boolean lacksRow(DiskView view, RevisionRow row) {
+    long lease = row.kv().lease();
+    return has(view, SystemTable.LEASE, Bytes.ofLong(lease))
+        && !has(view, SystemTable.LEASE_KEY, new AttachedKey(lease, row.key()).row());
+  }
+
+  private static boolean has(DiskView view, SystemTable table, Bytes key) {
+    boolean[] found = {false};
+    view.scan(
+        table,
+        key,
+        (first, value) -> {
+          found[0] = first.equals(key);
+          return false;
+        });
+    return found[0];
+  }
+
+  private <T> void write(List<T> batch, BiConsumer<Txn<ByteBuffer>, T> change) {
+    if (!batch.isEmpty()) {
+      try (Txn<ByteBuffer> txn = generation.env().txnWrite()) {
+        batch.forEach(each -> change.accept(txn, each));
+        txn.commit();
+      }
+      written += batch.size();
+    }
+  }
+}

@@ -1,0 +1,22 @@
+package io.quorate.node.integrity;
+
+import io.quorate.base.Bytes;
+
+/** What a member says of a part of its store, or of its state at an index. */
+public sealed interface Answer {
+  /** The member knows of no damage, and the part has this {@code digest}. */
+  record Sound(long digest) implements Answer {}
+
+  /** The member has a finding, in this part or in another one. */
+  record Damaged() implements Answer {}
+
+  /** The encoding for other members. */
+  default Bytes encode() {
+    return this instanceof Sound sound ? Bytes.ofLong(sound.digest()) : Bytes.EMPTY;
+  }
+
+  /** Decodes what {@link #encode} has encoded. */
+  static Answer decode(Bytes bytes) {
+    return bytes.isEmpty() ? new Damaged() : new Sound(bytes.longAt(0));
+  }
+}

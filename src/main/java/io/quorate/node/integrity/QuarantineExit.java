@@ -1,0 +1,90 @@
+package io.quorate.node.integrity;
+
+import io.quorate.apply.StoreMeta;
+import io.quorate.journal.LogFiles;
+import io.quorate.journal.RaftRecovery;
+import io.quorate.lmdb.CorruptStoreException;
+import io.quorate.lmdb.KeptStore;
+import io.quorate.lmdb.LmdbStore;
+import io.quorate.node.store.InitialStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * A way out of a quarantine that needs no other member, for {@code utl repair} and {@code
+ * --force-new-cluster}. None of them deletes a store that holds data. Blocks.
+ */
+public enum QuarantineExit {
+  /** The kept store has intact revisions. */
+  TAKE_BACK("end the quarantine: the revisions of the kept store are intact"),
+  /** The log has all entries. */
+  REPLAY("end the quarantine: the next start builds the store again from the log"),
+  /** The kept store has damaged rows, but the others can be read. The last resort. */
+  SALVAGE("end the quarantine: the kept store is damaged, and its other rows can be read");
+
+  private final String step;
+
+  QuarantineExit(String step) {
+    this.step = step;
+  }
+
+  /** The best way out for the store in {@code storeDir}; empty if there is none. */
+  public static Optional<QuarantineExit> find(Path storeDir, LogFiles log) throws IOException {
+    Path kept = KeptStore.find(storeDir);
+    StoreVerifier.Kind damage =
+        StoreVerifier.verify(kept, InitialStore.MAP_BYTES)
+            .map(StoreVerifier.Damage::kind)
+            .orElse(null);
+    boolean usable = damage != StoreVerifier.Kind.CRASH && continues(log, kept);
+    if (usable && damage != StoreVerifier.Kind.ROWS) {
+      return Optional.of(TAKE_BACK);
+    }
+    if (isWhole(log)) {
+      return Optional.of(REPLAY);
+    }
+    return usable ? Optional.of(SALVAGE) : Optional.empty();
+  }
+
+  /** Whether the log has every entry since the bootstrap of a cluster that was not restored. */
+  public static boolean isWhole(LogFiles log) throws IOException {
+    return log.firstIndex() == RaftRecovery.BOOTSTRAP_INDEX + 1
+        && log.content(0).termAt(RaftRecovery.BOOTSTRAP_INDEX) == InitialStore.BOOTSTRAP_TERM;
+  }
+
+  /** What {@link #take} does, in one line. */
+  public String step() {
+    return step;
+  }
+
+  /** Ends the quarantine of the store in {@code storeDir}, which is not open. */
+  public void take(Path storeDir) throws IOException {
+    KeptStore.keep(storeDir);
+    if (this == REPLAY) {
+      LmdbStore.discard(storeDir);
+    } else {
+      Rebuild.request(storeDir);
+      KeptStore.takeBack(storeDir);
+    }
+    Quarantine.end(storeDir);
+  }
+
+  /** Whether {@code log} continues the store. Earlier releases kept only an empty one. */
+  private static boolean continues(LogFiles log, Path store) throws IOException {
+    long applied = appliedIndex(store);
+    return applied > 0 && log.firstIndex() <= applied + 1;
+  }
+
+  /** The applied index of a store; 0 if it has none, or cannot be opened. */
+  static long appliedIndex(Path store) throws IOException {
+    try (LmdbStore disk = new LmdbStore(store, InitialStore.MAP_BYTES)) {
+      StoreMeta meta = disk.meta();
+      return meta == null ? 0 : meta.appliedIndex();
+    } catch (RuntimeException e) {
+      if (CorruptStoreException.reason(e) == null) {
+        throw e;
+      }
+      return 0;
+    }
+  }
+}

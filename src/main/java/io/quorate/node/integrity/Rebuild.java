@@ -1,0 +1,69 @@
+package io.quorate.node.integrity;
+
+import io.quorate.lmdb.CorruptStoreException;
+import io.quorate.lmdb.DerivedTables;
+import io.quorate.lmdb.LmdbStore;
+import io.quorate.node.store.DurableFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides by two files beside a store whether its derived tables are rebuilt before it is used. So
+ * an ordinary start reads no rows, and a rebuild that a crash has interrupted is repeated. Blocks.
+ */
+public final class Rebuild {
+  private static final Logger LOG = LoggerFactory.getLogger(Rebuild.class);
+
+  /** Exists until the derived tables are rebuilt. */
+  private static final String REQUESTED = "rebuild";
+
+  /**
+   * Exists once the store was searched for keys that a compaction of an earlier release dropped.
+   */
+  private static final String SEARCHED = "keys-complete";
+
+  private Rebuild() {}
+
+  /** Requests, durably, that the next start rebuilds the derived tables in {@code storeDir}. */
+  public static void request(Path storeDir) throws IOException {
+    DurableFile.replace(storeDir.resolve(REQUESTED), new byte[0]);
+  }
+
+  /**
+   * Does what is due for the store {@code disk} in {@code storeDir}, which nothing else uses yet.
+   * Damaged revisions end the work, and are left to the scrub.
+   *
+   * @return whether a rebuild was requested
+   */
+  public static boolean runIfDue(Path storeDir, LmdbStore disk) throws IOException {
+    boolean requested = Files.exists(storeDir.resolve(REQUESTED));
+    boolean searched = Files.exists(storeDir.resolve(SEARCHED));
+    try {
+      if (requested) {
+        LOG.warn("rebuilding the tables that follow from the revisions");
+        LOG.atWarn().addKeyValue("rows", DerivedTables.rebuild(disk)).log("rebuilt the tables");
+      } else if (!searched) {
+        DerivedTables.restoreDroppedKeys(
+            disk,
+            key -> LOG.atWarn().addKeyValue("key", key).log("restored a key from its revision"));
+      }
+    } catch (RuntimeException e) {
+      String corruption = CorruptStoreException.reason(e);
+      if (corruption == null) {
+        throw e;
+      }
+      LOG.atError().addKeyValue("finding", corruption).log("cannot rebuild from the revisions");
+    }
+    if (!searched) {
+      // Not synced: if it is lost, the search is repeated.
+      Files.createFile(storeDir.resolve(SEARCHED));
+    }
+    if (requested) {
+      DurableFile.remove(storeDir.resolve(REQUESTED));
+    }
+    return requested;
+  }
+}

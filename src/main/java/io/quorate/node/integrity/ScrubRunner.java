@@ -1,0 +1,171 @@
+package io.quorate.node.integrity;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.EtcdError;
+import io.quorate.base.EtcdException;
+import io.quorate.lmdb.LmdbStore;
+import io.quorate.mvcc.DiskView;
+import io.quorate.node.members.PeerRequest;
+import io.quorate.node.threads.MemberThreads;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The shell of {@link Scrub}: paces its steps, runs them on the reader pool, and passes questions
+ * and answers between members. Any thread.
+ */
+final class ScrubRunner {
+  private static final Logger LOG = LoggerFactory.getLogger(ScrubRunner.class);
+
+  /** The pause between two steps: a million keys take one or two minutes. */
+  private static final Duration STEP_EVERY = Duration.ofMillis(50);
+
+  /**
+   * How many times as long as a step the pause after it is at least. A store beyond the page cache
+   * would otherwise keep the disk busy all the time.
+   */
+  private static final int PAUSE_FACTOR = 20;
+
+  /** The most steps skipped after a slow one, which something else may have delayed: 2 s. */
+  private static final int SLOW_STEPS_MAX = 40;
+
+  /** The steps skipped after one that other members took part in: 200 ms. */
+  private static final int COMPARED_STEPS = 3;
+
+  /** The steps skipped before a step is repeated: one second. */
+  private static final int AGAIN_STEPS = 20;
+
+  /** The steps skipped between two passes over the store: ten minutes. */
+  private static final int IDLE_STEPS = 12_000;
+
+  private final CorruptionChecker checker;
+  private final Scrub scrub;
+  private final LmdbStore disk;
+  private final MemberThreads threads;
+  private volatile boolean urgent;
+  private int idle;
+  private boolean reported;
+  // The thread that has set it owns the step of the scrub, and the two fields above.
+  private final AtomicBoolean running = new AtomicBoolean();
+
+  ScrubRunner(CorruptionChecker checker, Scrub scrub, LmdbStore disk, MemberThreads threads) {
+    this.checker = checker;
+    this.scrub = scrub;
+    this.disk = disk;
+    this.threads = threads;
+  }
+
+  void start() {
+    threads.scheduleRepeatedly(STEP_EVERY, this::tick);
+  }
+
+  /** Begins the next pass without the usual pause; false if that was requested already. */
+  boolean hurry() {
+    boolean before = urgent;
+    urgent = true;
+    return !before;
+  }
+
+  /** Whether the scrub stands at a finding. */
+  boolean hasFinding() {
+    return scrub.finding() != null;
+  }
+
+  /** Answers the question of another member; fails if this one cannot tell. */
+  CompletionStage<Bytes> answer(Bytes request) {
+    Scrub.Question question = Scrub.Question.decode(request);
+    return CompletableFuture.supplyAsync(
+        () -> {
+          Answer answer;
+          try (DiskView view = disk.openView()) {
+            answer = scrub.answer(view, checkpointOf(view), question);
+          }
+          if (answer == null) {
+            throw new EtcdException(EtcdError.Code.FAILED_PRECONDITION, "these rows are unknown");
+          }
+          if (answer instanceof Answer.Damaged) {
+            hurry();
+          }
+          return answer.encode();
+        },
+        threads.readerPool());
+  }
+
+  /** The steps to skip after one that has read for the time {@code took}. */
+  static int stepsSkippedAfter(Duration took) {
+    return (int) Math.min(SLOW_STEPS_MAX, took.toNanos() * PAUSE_FACTOR / STEP_EVERY.toNanos());
+  }
+
+  /** Starts a step on the reader pool, since the shared threads must not wait for the disk. */
+  private void tick() {
+    if (!running.compareAndSet(false, true)) {
+      return;
+    }
+    if (urgent && scrub.isBetweenPasses()) {
+      urgent = false;
+      idle = Math.min(idle, AGAIN_STEPS);
+    }
+    if (idle > 0) {
+      idle--;
+    } else if (!checker.isQuarantined()) {
+      threads.readerPool().execute(this::step);
+      return;
+    }
+    running.set(false);
+  }
+
+  private void step() {
+    long begin = System.nanoTime();
+    Scrub.Question question;
+    try (DiskView view = disk.openView()) {
+      question = scrub.read(view, checkpointOf(view));
+    } catch (RuntimeException e) {
+      // The store was closed, or replaced by a snapshot.
+      LOG.debug("a step of the scrub failed", e);
+      idle = AGAIN_STEPS;
+      running.set(false);
+      return;
+    }
+    idle = stepsSkippedAfter(Duration.ofNanos(System.nanoTime() - begin));
+    CompletionStage<Map<Long, Answer>> answers =
+        question == null
+            ? CompletableFuture.completedStage(Map.of())
+            : checker.askOthers(PeerRequest.SCRUB, question.encode());
+    answers.thenAccept(this::judge).whenComplete((done, failure) -> running.set(false));
+  }
+
+  private void judge(Map<Long, Answer> answers) {
+    Verdict verdict = scrub.judge(answers, checker.voters());
+    ScrubStep.Finding finding = scrub.finding();
+    if (finding == null) {
+      checker.execute(verdict, "the rows of some revisions differ from those of other members");
+    } else {
+      if (!reported) {
+        LOG.atError().addKeyValue("finding", finding.what()).log("the scrub has found damage");
+      }
+      checker.execute(verdict, finding.what());
+    }
+    reported = finding != null;
+    if (scrub.isBetweenPasses()) {
+      LOG.debug("read all rows of the store");
+      idle = IDLE_STEPS;
+    } else if (finding != null || verdict == Verdict.ASK_AGAIN) {
+      idle = Math.max(idle, AGAIN_STEPS);
+    } else if (!answers.isEmpty()) {
+      idle = Math.max(idle, COMPARED_STEPS);
+    }
+  }
+
+  private static Scrub.Checkpoint checkpointOf(DiskView view) {
+    LmdbStore.DiskState state = Objects.requireNonNull(LmdbStore.stateOf(view), "no checkpoint");
+    long compacted = state.meta().compacted();
+    return new Scrub.Checkpoint(
+        state.meta().revision(), compacted, state.compactionFinished() == compacted);
+  }
+}
