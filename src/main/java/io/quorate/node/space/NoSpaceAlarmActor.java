@@ -4,6 +4,7 @@ import io.quorate.apply.Alarm;
 import io.quorate.apply.CommandResponse;
 import io.quorate.node.apply.StateSummary;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -23,8 +24,9 @@ import org.jspecify.annotations.Nullable;
  * of an operator; the state machine checks that again.
  *
  * <p>There is space if the counted bytes are below {@value #ROOM_PERCENT} % of the quota and the
- * disk has its reserve. A leader knows only its own free space. Therefore in a cluster of several
- * members an operator must disarm the alarm, as in etcd.
+ * disk has its reserve. A member knows only its own disk and quota, so each disarms its own alarm,
+ * and writes resume when the last one has. The leader also disarms the alarms of members that no
+ * longer exist.
  */
 public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.Command> {
   /** The actor receives only its own messages. */
@@ -81,7 +83,7 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
 
   private final Dependencies dependencies;
   private final Alarm ownAlarm;
-  // Checks in a row that found an alarm, and space; at most CHECKS_WITH_SPACE_MIN.
+  // Checks in a row that found an alarm to disarm, and space; at most CHECKS_WITH_SPACE_MIN.
   private int checksWithSpace;
   private boolean proposing;
   private boolean loggedShortage;
@@ -124,17 +126,23 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
               dependencies.freeBytesMin());
     }
     loggedShortage = isDiskShort;
-    boolean couldDisarm =
-        state.alarmsByQuota().contains(ownAlarm) && !isDiskShort && hasRoom(state);
+    Optional<Alarm> mine =
+        state.alarmsByQuota().stream().filter(alarm -> isMine(alarm, state)).findFirst();
+    boolean couldDisarm = mine.isPresent() && !isDiskShort && hasRoom(state);
     checksWithSpace = couldDisarm ? Math.min(checksWithSpace + 1, CHECKS_WITH_SPACE_MIN) : 0;
     if (isDiskShort && !state.alarms().contains(ownAlarm)) {
-      propose(true);
-    } else if (checksWithSpace == CHECKS_WITH_SPACE_MIN
-        && dependencies.leads().getAsBoolean()
-        && state.members().size() == 1) {
-      propose(false);
+      propose(true, ownAlarm);
+    } else if (checksWithSpace == CHECKS_WITH_SPACE_MIN) {
+      propose(false, mine.orElseThrow());
     }
     return this;
+  }
+
+  /** Whether it is up to this member to disarm {@code alarm}. */
+  private boolean isMine(Alarm alarm, StateSummary state) {
+    return alarm.equals(ownAlarm)
+        || (dependencies.leads().getAsBoolean()
+            && state.members().stream().noneMatch(member -> member.id() == alarm.member()));
   }
 
   private boolean hasRoom(StateSummary state) {
@@ -143,7 +151,7 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
         || state.countedBytes() < dependencies.quotaBytes() / 100.0 * ROOM_PERCENT;
   }
 
-  private void propose(boolean raise) {
+  private void propose(boolean raise, Alarm alarm) {
     proposing = true;
     getContext()
         .pipeToSelf(
@@ -151,7 +159,7 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
                 .propose()
                 .apply(
                     io.quorate.apply.StateMachineCommand.ChangeAlarm.byQuota(
-                        raise, dependencies.self())),
+                        raise, alarm.member())),
             (answer, failure) -> new Outcome(failure));
   }
 

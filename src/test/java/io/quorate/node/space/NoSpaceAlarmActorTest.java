@@ -12,10 +12,10 @@ import io.quorate.apply.StateMachineCommand;
 import io.quorate.base.WaitLimit;
 import io.quorate.node.apply.StateSummary;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -72,10 +72,11 @@ class NoSpaceAlarmActorTest {
   }
 
   private static StateSummary state(long countedBytes, int members, Alarm... byQuota) {
-    ClusterMember member = new ClusterMember(SELF, "m0", List.of(), List.of(), false);
     List<Alarm> alarms = List.of(byQuota);
     return new StateSummary(
-        Collections.nCopies(members, member),
+        LongStream.range(SELF, SELF + members)
+            .mapToObj(id -> new ClusterMember(id, "m" + id, List.of(), List.of(), false))
+            .toList(),
         List.of(),
         alarms,
         alarms,
@@ -137,21 +138,29 @@ class NoSpaceAlarmActorTest {
   }
 
   @Test
-  void disarmsOnTheLeaderOnly() {
+  void aFollowerDisarmsItsOwnAlarm() {
     leads = false;
-    published = state(1, 1, OWN);
+    published = state(1, 3, OWN);
     check(CHECKS_PER_MINUTE + 1);
-    expectSilence();
-    leads = true;
-    check(1);
     expect(DISARM);
   }
 
   @Test
-  void keepsTheAlarmInAClusterOfSeveralMembers() {
-    published = state(1, 3, OWN);
+  void theLeaderLeavesTheAlarmOfAnotherMember() {
+    published = state(1, 3, new Alarm(SELF + 1, Alarm.Type.NOSPACE));
     check(CHECKS_PER_MINUTE + 1);
     expectSilence();
+  }
+
+  @Test
+  void onlyTheLeaderDisarmsTheAlarmOfARemovedMember() {
+    leads = false;
+    published = state(1, 3, new Alarm(SELF + 3, Alarm.Type.NOSPACE));
+    check(CHECKS_PER_MINUTE + 1);
+    expectSilence();
+    leads = true;
+    check(CHECKS_PER_MINUTE + 1);
+    expect(StateMachineCommand.ChangeAlarm.byQuota(false, SELF + 3));
   }
 
   @Test
