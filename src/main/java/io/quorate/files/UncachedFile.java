@@ -61,8 +61,10 @@ public final class UncachedFile implements AutoCloseable {
    * file. The next call overwrites the result.
    */
   public ByteBuffer read(long at) throws IOException {
+    // Before the read, since the file may grow at any time.
+    long expected = Math.min(BLOCK_BYTES, channel.size() - at);
     int read = channel.read(block.clear(), at);
-    if (read < Math.min(BLOCK_BYTES, channel.size() - at)) {
+    if (Math.max(0, read) < expected) {
       throw new EOFException("the file ends at " + (at + Math.max(0, read)));
     }
     return block.flip();

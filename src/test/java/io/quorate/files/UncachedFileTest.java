@@ -3,11 +3,14 @@ package io.quorate.files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +36,30 @@ class UncachedFileTest {
     try (UncachedFile file = UncachedFile.open(path)) {
       Files.write(path, new byte[] {7}, StandardOpenOption.WRITE);
       assertThat(file.read(0).get()).isEqualTo((byte) 7);
+    }
+  }
+
+  @Test
+  void readsAFileThatGrows() throws IOException {
+    for (int round = 0; round < 20; round++) {
+      Path path = Files.write(dir.resolve("growing"), new byte[1]);
+      try (UncachedFile file = UncachedFile.open(path)) {
+        CompletableFuture<Void> growing = CompletableFuture.runAsync(() -> grow(path));
+        while (!growing.isDone()) {
+          assertThat(file.read(0).hasRemaining()).isTrue();
+        }
+        growing.join();
+      }
+    }
+  }
+
+  private static void grow(Path path) {
+    try (FileChannel file = FileChannel.open(path, StandardOpenOption.APPEND)) {
+      for (int i = 0; i < 5_000; i++) {
+        file.write(ByteBuffer.allocate(16));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
