@@ -20,6 +20,8 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.Future;
 import scala.concurrent.package$;
@@ -38,6 +40,8 @@ import scala.util.Try;
  * <p>If the files cannot be opened or are damaged, every operation fails with the reason.
  */
 public final class FileJournal extends AsyncWriteJournal {
+  private static final Logger LOG = LoggerFactory.getLogger(FileJournal.class);
+
   private static final String NO_MANIFEST = "";
 
   private final JournalRegistry journals;
@@ -56,11 +60,23 @@ public final class FileJournal extends AsyncWriteJournal {
     Exception failure = new IOException("journal is closed");
     try {
       opened = blocking(() -> journals.open(JournalSettings.of(config), disk(config)));
+      warnOf(opened.tornRecord());
     } catch (Exception e) {
       failure = e;
     }
     log = opened;
     openFailure = failure;
+  }
+
+  /** A crash tears only what was never acknowledged, but a file that was cut looks the same. */
+  private static void warnOf(@Nullable TornRecord torn) {
+    if (torn != null) {
+      LOG.atWarn()
+          .addKeyValue("file", torn.file())
+          .addKeyValue("offset", torn.offset())
+          .addKeyValue("removed-bytes", torn.bytes())
+          .log("cut the log at an incomplete record; unless a crash caused it, writes are lost");
+    }
   }
 
   private static JournalDisk disk(Config config) {

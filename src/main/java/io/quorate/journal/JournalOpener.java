@@ -22,13 +22,15 @@ final class JournalOpener {
    *
    * @param state everything known of the journal; without segments if it is new
    * @param nextRecordNumber the number of the next record
+   * @param torn the record that was removed, if any
    */
-  record Opened(JournalState state, long nextRecordNumber) {}
+  record Opened(JournalState state, long nextRecordNumber, @Nullable TornRecord torn) {}
 
   private final JournalSettings settings;
   private final JournalDisk disk;
   private final JournalState state;
   private long nextRecordNumber = 1;
+  private @Nullable TornRecord removed;
 
   private JournalOpener(JournalSettings settings, JournalDisk disk) {
     this.settings = settings;
@@ -39,7 +41,7 @@ final class JournalOpener {
   static Opened open(JournalSettings settings, JournalDisk disk) throws IOException {
     JournalOpener opener = new JournalOpener(settings, disk);
     opener.open();
-    return new Opened(opener.state, opener.nextRecordNumber);
+    return new Opened(opener.state, opener.nextRecordNumber, opener.removed);
   }
 
   private void open() throws IOException {
@@ -167,9 +169,11 @@ final class JournalOpener {
       throws IOException {
     long end = reader.position();
     segment.setEnd(end);
-    boolean torn = TornWriteCheck.tornEnd(file, segment.path(), end, nextRecordNumber) > end;
+    long tornEnd = TornWriteCheck.tornEnd(file, segment.path(), end, nextRecordNumber);
+    boolean torn = tornEnd > end;
     if (last) {
       if (torn) {
+        removed = new TornRecord(segment.path(), end, Math.min(tornEnd, file.size()) - end);
         removeTornRecord(segment, file);
       }
       Segment.rewrite(file, reader.recordOffset(), end);

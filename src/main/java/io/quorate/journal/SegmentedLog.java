@@ -39,6 +39,7 @@ public final class SegmentedLog implements Closeable {
   private final Closeable lockFile;
   private final JournalState state;
   private final ExecutorService background;
+  private final @Nullable TornRecord tornRecord;
 
   private final Object writing = new Object();
   private final RecordBuffer record;
@@ -75,6 +76,7 @@ public final class SegmentedLog implements Closeable {
     JournalOpener.Opened opened = JournalOpener.open(settings, disk);
     this.state = opened.state();
     this.nextRecordNumber = opened.nextRecordNumber();
+    this.tornRecord = opened.torn();
     this.background = background;
     List<Segment> segments = state.segments();
     if (segments.isEmpty()) {
@@ -202,6 +204,11 @@ public final class SegmentedLog implements Closeable {
 
   JournalState state() {
     return state;
+  }
+
+  /** The record that was removed when the log was opened, or null. */
+  @Nullable TornRecord tornRecord() {
+    return tornRecord;
   }
 
   JournalSettings settings() {

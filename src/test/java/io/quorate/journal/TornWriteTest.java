@@ -254,6 +254,17 @@ class TornWriteTest {
   }
 
   @Test
+  void tellsWhereItCutsAndHowMuch() throws IOException {
+    Path copied = withSegment(Arrays.copyOf(whole, lastStart + 700));
+    try (SegmentedLog log = open(copied)) {
+      assertThat(log.tornRecord()).isEqualTo(new TornRecord(segment(copied, 1), lastStart, 700));
+    }
+    try (SegmentedLog log = open(copied)) {
+      assertThat(log.tornRecord()).isNull();
+    }
+  }
+
+  @Test
   void rejectsATornRecordBelowTheSyncedOffset() throws IOException {
     try (SegmentedLog log = SegmentedLog.open(settings(journal, SEGMENT_BYTES))) {
       log.saveSyncedOffset();
