@@ -1,10 +1,10 @@
 package io.quorate.link;
 
 import io.quorate.base.Bytes;
+import io.quorate.sockets.ConnectionBrokenException;
+import io.quorate.sockets.ConnectionRefusedException;
 import io.quorate.tls.TlsContext;
-import java.net.ConnectException;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -209,21 +209,11 @@ final class Dialler {
 
   /** Whether the operating system reports a refused connection, since nobody listens. */
   static boolean isConnectionRefused(@Nullable Throwable error) {
-    for (Throwable e = error; e != null; e = e.getCause()) {
-      if (e instanceof ConnectException && says(e, "refused")) {
-        return true;
-      }
-    }
-    return false;
+    return isCausedBy(ConnectionRefusedException.class, error);
   }
 
   private static boolean isReset(@Nullable Throwable error) {
-    for (Throwable e = error; e != null; e = e.getCause()) {
-      if (says(e, "reset") || says(e, "broken pipe")) {
-        return true;
-      }
-    }
-    return false;
+    return isCausedBy(ConnectionBrokenException.class, error);
   }
 
   /** The message of {@code error}, without the wrapper that stages add. */
@@ -238,7 +228,12 @@ final class Dialler {
     return error instanceof CompletionException && cause != null ? cause : error;
   }
 
-  private static boolean says(Throwable error, String word) {
-    return String.valueOf(error.getMessage()).toLowerCase(Locale.ROOT).contains(word);
+  private static boolean isCausedBy(Class<? extends Throwable> type, @Nullable Throwable error) {
+    for (Throwable e = error; e != null; e = e.getCause()) {
+      if (type.isInstance(e)) {
+        return true;
+      }
+    }
+    return false;
   }
 }

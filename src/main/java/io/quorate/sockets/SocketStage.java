@@ -138,7 +138,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
       try {
         step.run();
       } catch (IOException e) {
-        failStage(e);
+        failStage(channel == null ? e : new ConnectionBrokenException(e));
       }
     }
 

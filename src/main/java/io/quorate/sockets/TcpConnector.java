@@ -38,7 +38,8 @@ final class TcpConnector {
 
   /**
    * Connects to {@code remote}, whose host is resolved for each connection. Fails with {@link
-   * ConnectException} if nobody listens, or after {@code timeout}.
+   * ConnectionRefusedException} if nobody listens, and with another {@link ConnectException} for
+   * other reasons, such as {@code timeout}.
    */
   static CompletableFuture<SocketChannel> connect(
       ActorSystem system, InetSocketAddress remote, Duration timeout) {
@@ -46,7 +47,10 @@ final class TcpConnector {
     Cancellable limit =
         system
             .scheduler()
-            .scheduleOnce(timeout, () -> connector.fail("i/o timeout"), system.dispatcher());
+            .scheduleOnce(
+                timeout,
+                () -> connector.connected.completeExceptionally(connector.failure("i/o timeout")),
+                system.dispatcher());
     system.dispatchers().lookup(RESOLVER).execute(connector::resolve);
     return connector.connected.whenComplete((channel, failure) -> limit.cancel());
   }
@@ -60,9 +64,9 @@ final class TcpConnector {
   private void resolve() {
     try {
       untried.addAll(List.of(InetAddress.getAllByName(remote.getHostString())));
-      tryNext("no such host");
+      tryNext(failure("no such host"));
     } catch (UnknownHostException e) {
-      fail("no such host");
+      connected.completeExceptionally(failure("no such host"));
     }
   }
 
@@ -71,10 +75,10 @@ final class TcpConnector {
    *
    * @param failure why the one before did not connect
    */
-  private void tryNext(String failure) {
+  private void tryNext(ConnectException failure) {
     InetAddress next = untried.poll();
     if (next == null || connected.isDone()) {
-      fail(failure);
+      connected.completeExceptionally(failure);
       return;
     }
     try {
@@ -94,7 +98,7 @@ final class TcpConnector {
         throw e;
       }
     } catch (IOException | IllegalArgumentException e) {
-      tryNext(Sockets.reason(e));
+      tryNext(failure(e));
     }
   }
 
@@ -104,7 +108,7 @@ final class TcpConnector {
       complete(channel);
     } catch (IOException e) {
       close(channel);
-      tryNext(Sockets.reason(e));
+      tryNext(failure(e));
     }
   }
 
@@ -129,9 +133,21 @@ final class TcpConnector {
     }
   }
 
-  private void fail(String reason) {
-    connected.completeExceptionally(
-        new ConnectException(
-            "dial tcp " + remote.getHostString() + ":" + remote.getPort() + ": " + reason));
+  /**
+   * The JDK throws {@link ConnectException} for a refusal, and for the time-out of the kernel,
+   * which is much longer than that of any caller.
+   */
+  private ConnectException failure(Exception cause) {
+    return cause instanceof ConnectException
+        ? new ConnectionRefusedException(describe("connection refused"))
+        : failure(Sockets.reason(cause));
+  }
+
+  private ConnectException failure(String reason) {
+    return new ConnectException(describe(reason));
+  }
+
+  private String describe(String reason) {
+    return "dial tcp " + remote.getHostString() + ":" + remote.getPort() + ": " + reason;
   }
 }

@@ -60,9 +60,12 @@ final class UnixPath {
     } catch (IOException e) {
       channel.close();
       if (!Files.exists(address.getPath())) {
-        throw new ConnectException("dial unix " + address + ": connection refused, no such file");
+        throw new ConnectionRefusedException(
+            "dial unix " + address + ": connection refused, no such file");
       }
-      throw e;
+      throw e instanceof ConnectException
+          ? new ConnectionRefusedException("dial unix " + address + ": connection refused")
+          : e;
     }
   }
 }

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.base.WaitLimit;
 import java.io.IOException;
 import java.net.BindException;
-import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -30,6 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
@@ -162,6 +162,22 @@ class SocketsTest {
   }
 
   @Test
+  void aResetByTheOtherSideHasATypeOfItsOwn() throws Exception {
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      CompletionStage<?> ended =
+          Source.single(ByteString.fromString("a"))
+              .concat(Source.never())
+              .via(Sockets.dial(SYSTEM, server.getLocalSocketAddress(), WaitLimit.MAX))
+              .runWith(Sink.ignore(), SYSTEM);
+      try (Socket accepted = server.accept()) {
+        assertThat(accepted.getInputStream().read()).isEqualTo('a');
+        accepted.setSoLinger(true, 0);
+      }
+      assertThatThrownBy(() -> get(ended)).hasCauseInstanceOf(ConnectionBrokenException.class);
+    }
+  }
+
+  @Test
   void replacesTheSocketOfAKilledProcessOnly() throws Exception {
     Path path = dir.resolve("s");
     ServerSocketChannel killed = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
@@ -205,16 +221,18 @@ class SocketsTest {
   @Test
   void connectionIsRefusedWhereNobodyListens() throws Exception {
     UnixDomainSocketAddress path = UnixDomainSocketAddress.of(dir.resolve("s"));
-    assertThatThrownBy(() -> dial(path, WaitLimit.MAX)).hasCauseInstanceOf(ConnectException.class);
+    assertThatThrownBy(() -> dial(path, WaitLimit.MAX))
+        .hasCauseInstanceOf(ConnectionRefusedException.class);
     try (ServerSocketChannel killed = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       killed.bind(path);
     }
-    assertThatThrownBy(() -> dial(path, WaitLimit.MAX)).hasCauseInstanceOf(ConnectException.class);
+    assertThatThrownBy(() -> dial(path, WaitLimit.MAX))
+        .hasCauseInstanceOf(ConnectionRefusedException.class);
     for (int i = 0; i < 20; i++) {
       Sockets.Listener ended = echo(ANY_PORT);
       get(ended.close());
       assertThatThrownBy(() -> dial(ended.address(), WaitLimit.MAX))
-          .hasCauseInstanceOf(ConnectException.class)
+          .hasCauseInstanceOf(ConnectionRefusedException.class)
           .hasMessageEndingWith(": connection refused");
     }
   }
