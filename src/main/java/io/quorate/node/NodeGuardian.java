@@ -328,7 +328,7 @@ final class NodeGuardian {
       @Override
       public void onStatus(RaftStatus status) {
         node.metrics().leader(status.leader());
-        node.state().update(status);
+        node.cluster().update(status);
         promotion.update(
             node.state().isLeader(), status.term(), status.termBegin(), status.applied());
       }

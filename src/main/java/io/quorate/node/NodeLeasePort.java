@@ -14,16 +14,19 @@ import io.quorate.node.members.PeerRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link LeasePort} of a {@link Node}. */
 final class NodeLeasePort implements LeasePort {
   private final Node node;
+  private final NodeRequestHandler self;
   private final CompletableFuture<ActorRef<ApplyActor.Command>> apply;
 
   NodeLeasePort(Node node, CompletableFuture<ActorRef<ApplyActor.Command>> apply) {
     this.node = node;
+    this.self = new NodeRequestHandler(node);
     this.apply = apply;
   }
 
@@ -58,7 +61,8 @@ final class NodeLeasePort implements LeasePort {
 
   @Override
   public CompletionStage<Long> renewAtLeader(long id) {
-    return askLeader(PeerRequest.RENEW, Bytes.ofLong(id)).thenApply(ttl -> ttl.longAt(0));
+    return askLeader(PeerRequest.RENEW, Bytes.ofLong(id), () -> self.renew(id))
+        .thenApply(ttl -> ttl.longAt(0));
   }
 
   @Override
@@ -74,14 +78,20 @@ final class NodeLeasePort implements LeasePort {
   @Override
   public CompletionStage<LeaseTimeToLive> timeToLiveAtLeader(long id, boolean keys) {
     Bytes request = new ByteWriter(Long.BYTES + 1).putLong(id).put(keys).toBytes();
-    return askLeader(PeerRequest.TIME_TO_LIVE, request).thenApply(NodeRequestHandler::leaseView);
+    return askLeader(PeerRequest.TIME_TO_LIVE, request, () -> self.timeToLive(id, keys))
+        .thenApply(NodeRequestHandler::leaseView);
   }
 
-  /** Repeats a request to the leader until it is answered or times out. */
-  private CompletionStage<Bytes> askLeader(PeerRequest kind, Bytes request) {
+  /**
+   * Repeats a request to the leader until it is answered or times out.
+   *
+   * @param here answers it if this member has become the leader meanwhile
+   */
+  private CompletionStage<Bytes> askLeader(
+      PeerRequest kind, Bytes request, Supplier<CompletionStage<Bytes>> here) {
     return node.cluster()
         .retrying(
-            () -> node.cluster().askLeader(kind, request),
+            () -> node.state().isLeader() ? here.get() : node.cluster().askLeader(kind, request),
             refusal -> refusal.code() != EtcdError.Code.NOT_FOUND);
   }
 

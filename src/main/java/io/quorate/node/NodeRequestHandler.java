@@ -75,7 +75,8 @@ final class NodeRequestHandler implements PeerRequest.Handler {
     return new ClusterMembers(node.clusterId(), published.members(), published.removed()).encode();
   }
 
-  private CompletionStage<Bytes> renew(long id) {
+  /** Renews a lease if this member leads. */
+  CompletionStage<Bytes> renew(long id) {
     CompletableFuture<Bytes> answer = new CompletableFuture<>();
     ActorRef<LeaseActor.Command> leases = node.leases();
     leases.tell(
@@ -96,7 +97,8 @@ final class NodeRequestHandler implements PeerRequest.Handler {
     return answer;
   }
 
-  private CompletionStage<Bytes> timeToLive(long id, boolean keys) {
+  /** The TTL of a lease, if this member leads. */
+  CompletionStage<Bytes> timeToLive(long id, boolean keys) {
     CompletableFuture<LeaseTimeToLive> answer = new CompletableFuture<>();
     node.leases().tell(new LeaseActor.TimeToLive(id, keys, false, answer));
     return answer.thenApply(NodeRequestHandler::encode);

@@ -61,6 +61,7 @@ public final class NodeCluster implements RaftTransport {
   private final MemberChanges changes;
   private final WipedDiskCheck wipedDiskCheck;
   private final VersionMonitor versions;
+  private final LeaderRequests leaderRequests = new LeaderRequests();
   private volatile @Nullable PeerRouter router;
   private volatile int fleetPort;
 
@@ -246,13 +247,23 @@ public final class NodeCluster implements RaftTransport {
         .thenApply(answer -> new ByteReader(answer).getVarInt());
   }
 
-  /** Sends a request to the leader, which must be another member; fails with the leader's error. */
+  /** Takes a new status of the Raft group; called by one thread at a time. */
+  public void update(RaftStatus status) {
+    // In this order, a request never goes to a newer leader than the one it is compared with.
+    leaderRequests.update(status.leader());
+    state.update(status);
+  }
+
+  /**
+   * Sends a request to the leader, which must be another member; fails with the leader's error, or
+   * when another member leads.
+   */
   public CompletionStage<Bytes> askLeader(PeerRequest type, Bytes request) {
     long leader = state.status().leader();
     if (leader == HardState.NOBODY || leader == state.memberId()) {
       return CompletableFuture.failedFuture(EtcdError.NO_LEADER.exception());
     }
-    return ask(leader, type, request, settings.requestTimeout());
+    return leaderRequests.whileLeads(leader, ask(leader, type, request, settings.requestTimeout()));
   }
 
   /**
