@@ -1,10 +1,13 @@
 package io.quorate.chaos;
 
 import io.quorate.chaos.check.Completeness;
+import io.quorate.chaos.grammar.Answers;
 import io.quorate.chaos.history.Fact;
 import io.quorate.chaos.history.HistoryFile;
 import io.quorate.chaos.nemesis.Nemesis;
 import io.quorate.chaos.nemesis.Schedule;
+import io.quorate.chaos.workload.Clients;
+import io.quorate.chaos.workload.GrammarClients;
 import io.quorate.chaos.workload.HistoryRecorder;
 import io.quorate.chaos.workload.WorkloadRunner;
 import java.io.IOException;
@@ -94,6 +97,7 @@ final class ChaosRun {
       try {
         cluster.prepare();
         why = runWorkloads(cluster, recorder);
+        cluster.readLogs(recorder);
       } catch (IOException e) {
         why = String.valueOf(e.getMessage());
       } catch (RuntimeException e) {
@@ -118,10 +122,15 @@ final class ChaosRun {
   /** Returns why the run is incomplete, or an empty text. */
   private String runWorkloads(ClusterUnderTest cluster, HistoryRecorder recorder)
       throws InterruptedException {
-    try (WorkloadRunner runner =
-            new WorkloadRunner(options.workloadSettings(), cluster.endpoints(), recorder);
+    try (Clients runner = createClients(cluster, recorder);
         Nemesis nemesis =
-            new Nemesis(cluster.faultTarget(), runner.clusterClient(), recorder, aborted, log)) {
+            new Nemesis(
+                cluster.faultTarget(),
+                runner.clusterClient(),
+                runner.login(),
+                recorder,
+                aborted,
+                log)) {
       runner.startAll();
       nemesis.awaitHealthy("the start");
       aborted.await(WARM_UP.toMillis(), TimeUnit.MILLISECONDS);
@@ -130,6 +139,7 @@ final class ChaosRun {
       while ((recorder.now() < end || schedule.roundsCompleted() < options.rounds())
           && isRunning(runner)) {
         nemesis.inject(schedule.next());
+        cluster.readLogs(recorder);
       }
       awaitEnoughOperations(runner, recorder);
       runner.stop();
@@ -147,7 +157,16 @@ final class ChaosRun {
     }
   }
 
-  private boolean isRunning(WorkloadRunner runner) {
+  private Clients createClients(ClusterUnderTest cluster, HistoryRecorder recorder)
+      throws IOException {
+    if (!options.load().isGrammar()) {
+      return new WorkloadRunner(options.workloadSettings(), cluster.endpoints(), recorder);
+    }
+    Answers answers = cluster.isEtcd() ? Answers.OF_ETCD : Answers.EXACT;
+    return new GrammarClients(options.workloadSettings(), cluster.endpoints(), answers, recorder);
+  }
+
+  private boolean isRunning(Clients runner) {
     return aborted.getCount() > 0 && runner.failure().isEmpty();
   }
 
@@ -155,7 +174,7 @@ final class ChaosRun {
    * Waits until the checkers have enough operations. A short run on a slow machine may end before
    * most clients have completed many, since requests fail during faults.
    */
-  private void awaitEnoughOperations(WorkloadRunner runner, HistoryRecorder recorder)
+  private void awaitEnoughOperations(Clients runner, HistoryRecorder recorder)
       throws InterruptedException {
     long end = recorder.now() + EXTRA_TIME_MAX.toNanos();
     while (runner.fewestAnswered() < Completeness.OPERATIONS_MIN

@@ -2,6 +2,7 @@ package io.quorate.chaos;
 
 import io.quorate.chaos.nemesis.FaultTarget;
 import io.quorate.chaos.nemesis.Kind;
+import io.quorate.chaos.workload.HistoryRecorder;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,14 @@ interface ClusterUnderTest extends AutoCloseable {
 
   /** Returns what the nemesis injects faults into, once it is prepared. */
   FaultTarget faultTarget();
+
+  /** Whether the members are known to be etcd's. */
+  default boolean isEtcd() {
+    return false;
+  }
+
+  /** Records what the members have logged since the last call, if the harness has their logs. */
+  default void readLogs(HistoryRecorder recorder) throws IOException {}
 
   /** Stops what the harness has started. */
   @Override

@@ -7,8 +7,10 @@ import io.quorate.chaos.cluster.MemberProgram;
 import io.quorate.chaos.nemesis.FaultTarget;
 import io.quorate.chaos.nemesis.Kind;
 import io.quorate.chaos.nemesis.LocalFaultTarget;
+import io.quorate.chaos.workload.HistoryRecorder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,7 @@ final class LocalClusterUnderTest implements ClusterUnderTest {
   private final MemberProgram program;
   private final List<Kind> kinds;
   private final LocalCluster cluster;
+  private final MemberLogs logs = new MemberLogs();
 
   /**
    * Creates the members without starting them.
@@ -37,9 +40,14 @@ final class LocalClusterUnderTest implements ClusterUnderTest {
     if (kinds.isEmpty()) {
       throw new IOException("none of the faults can be done here");
     }
-    this.cluster =
-        LocalCluster.create(
-            folder, LocalFaultTarget.setup(program, target.members(), kinds, options.seed()));
+    LocalCluster.Setup setup =
+        LocalFaultTarget.setup(program, target.members(), kinds, options.seed());
+    List<String> flags = new ArrayList<>(setup.flags());
+    if (options.load().isGrammar()) {
+      // Clients log in again after most faults, within the time-outs of their calls.
+      flags.add("--bcrypt-cost=4");
+    }
+    this.cluster = LocalCluster.create(folder, setup.withFlags(flags));
   }
 
   @Override
@@ -73,6 +81,20 @@ final class LocalClusterUnderTest implements ClusterUnderTest {
   @Override
   public FaultTarget faultTarget() {
     return new LocalFaultTarget(cluster);
+  }
+
+  @Override
+  public boolean isEtcd() {
+    return program.kind() == MemberProgram.Kind.ETCD;
+  }
+
+  @Override
+  public void readLogs(HistoryRecorder recorder) throws IOException {
+    if (!isEtcd()) {
+      for (MemberProcess member : cluster.members()) {
+        logs.read(member, recorder);
+      }
+    }
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.quorate.chaos;
 
 import io.quorate.chaos.nemesis.Kind;
+import io.quorate.chaos.workload.GrammarClients;
 import io.quorate.chaos.workload.Workload;
 import io.quorate.chaos.workload.WorkloadRunner;
 import java.time.Duration;
@@ -29,7 +30,7 @@ record Options(Target target, Duration time, int rounds, long seed, List<Kind> f
   /**
    * The load of the clients.
    *
-   * @param workloads the workloads, at least one
+   * @param workloads the workloads; none stands for {@code grammar}, which runs alone
    * @param clients the number of clients of each workload
    * @param rate the largest total rate of all clients, in operations per second
    */
@@ -39,12 +40,20 @@ record Options(Target target, Duration time, int rounds, long seed, List<Kind> f
       check("--clients", clients, WorkloadRunner.CLIENTS_MAX);
       check("--rate", rate, RATE_MAX);
     }
+
+    boolean isGrammar() {
+      return workloads.isEmpty();
+    }
   }
 
   Options {
     faults = List.copyOf(faults);
     if (time.isNegative() || time.isZero()) {
       throw new IllegalArgumentException("--time is above 0, not " + time);
+    }
+    if (load.isGrammar() && target instanceof Target.External) {
+      throw new IllegalArgumentException(
+          "--workloads grammar enables authentication, so it cannot be used with --endpoints");
     }
     if (rounds < 0 || rounds > ROUNDS_MAX) {
       throw new IllegalArgumentException("--rounds is 0 to " + ROUNDS_MAX + ", not " + rounds);
@@ -70,7 +79,9 @@ record Options(Target target, Duration time, int rounds, long seed, List<Kind> f
     text.put("--faults", String.join(",", faults.stream().map(Kind::label).toList()));
     text.put(
         "--workloads",
-        String.join(",", load.workloads().stream().map(Workload.Kind::label).toList()));
+        load.isGrammar()
+            ? GrammarClients.NAME
+            : String.join(",", load.workloads().stream().map(Workload.Kind::label).toList()));
     text.put("--clients", Integer.toString(load.clients()));
     text.put("--rate", Integer.toString(load.rate()));
     return text;

@@ -1,6 +1,7 @@
 package io.quorate.chaos;
 
 import io.quorate.chaos.nemesis.Kind;
+import io.quorate.chaos.workload.GrammarClients;
 import io.quorate.chaos.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -99,8 +100,10 @@ final class RunCommand implements Callable<Integer> {
       names = "--workloads",
       paramLabel = "KINDS",
       defaultValue = ALL,
-      description =
-          "separated by commas: register, set, append, kubernetes, lease, lock; default: all")
+      description = {
+        "separated by commas: register, set, append, kubernetes, lease, lock; default: all;",
+        "or grammar alone: generated requests of every kind, with logins on"
+      })
   private String workloads = "";
 
   @Option(
@@ -135,8 +138,10 @@ final class RunCommand implements Callable<Integer> {
                 ? Arrays.stream(Kind.values()).filter(kind -> kind != Kind.CLOCK).toList()
                 : parseChoices("--faults", faults, Kind.values(), Kind::label),
             new Options.Load(
-                parseChoices(
-                    "--workloads", workloads, Workload.Kind.values(), Workload.Kind::label),
+                workloads.equals(GrammarClients.NAME)
+                    ? List.of()
+                    : parseChoices(
+                        "--workloads", workloads, Workload.Kind.values(), Workload.Kind::label),
                 clients,
                 rate));
     ChaosRun run = new ChaosRun(options, folder(), this::log);

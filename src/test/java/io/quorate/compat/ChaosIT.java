@@ -75,6 +75,17 @@ class ChaosIT {
   }
 
   @Test
+  void quorateAnswersGeneratedRequestsAsTheModel() throws IOException {
+    String faults = "--faults=kill-leader,pause-leader,compact,snapshot";
+    int status = run(Servers.underTest(), faults, "--workloads=grammar");
+    assertThat(status).as(why()).isEqualTo(ChaosMain.HELD);
+    assertThat(Files.readString(file("report.html")))
+        .contains("every answer is that of the model")
+        .contains("no call passes without a login")
+        .contains("no healthy member enters quarantine");
+  }
+
+  @Test
   void etcdKeepsItsGuarantees() throws IOException {
     if (Servers.etcd().isEmpty()) {
       Servers.printSkipped("the chaos harness over etcd", "QUORATE_PEERS is not set");

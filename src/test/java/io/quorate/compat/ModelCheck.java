@@ -16,7 +16,6 @@ import io.quorate.chaos.grammar.RequestGenerator;
 import io.quorate.client.ClientException;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.DefragmentRequest;
-import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -34,9 +33,6 @@ final class ModelCheck implements AutoCloseable {
   private static final int OPEN_WATCHES_MAX = 4;
   private static final int CALLS_SHOWN_MAX = 5;
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
-
-  private static final Call READ_ALL =
-      new Call(Call.Method.RANGE, RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).build());
 
   private static final WatchCreateRequest WATCH_ALL =
       WatchCreateRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).setPrevKv(true).build();
@@ -120,14 +116,14 @@ final class ModelCheck implements AutoCloseable {
       }
     }
     closeWatches();
-    compare(READ_ALL);
+    compare(Call.READ_ALL);
   }
 
   private void send(Call call) throws InterruptedException {
     if (call.method() == Call.Method.COMPACT) {
       closeWatches();
       compare(call);
-      compare(READ_ALL);
+      compare(Call.READ_ALL);
       watches.add(client.watch(WATCH_ALL));
     } else if (call.method() == Call.Method.WATCH && watches.size() < OPEN_WATCHES_MAX) {
       note(call::toString);
@@ -163,7 +159,7 @@ final class ModelCheck implements AutoCloseable {
     client.close();
     server.restart(kill);
     client = connect();
-    compare(READ_ALL);
+    compare(Call.READ_ALL);
     watches.add(client.watch(WATCH_ALL));
   }
 

@@ -17,13 +17,18 @@ public final class Checkers {
           new LeaseRules(),
           new LockRules("lock"),
           new HashAgreement(),
-          new FinalStates());
+          new FinalStates(),
+          new QuarantineRule());
+
+  /** The history of generated calls holds neither their keys nor their answers. */
+  private static final List<Checker> OF_GENERATED_CALLS =
+      List.of(new Completeness(), new ClientChecks(), new QuarantineRule());
 
   private Checkers() {}
 
   /** Returns the findings of all checkers. A checker that throws gives an inconclusive finding. */
   public static List<Finding> all(History history) {
-    return all(ALL, history);
+    return all(history.operations("grammar").isEmpty() ? ALL : OF_GENERATED_CALLS, history);
   }
 
   static List<Finding> all(List<Checker> checkers, History history) {

@@ -1,5 +1,10 @@
 package io.quorate.chaos.cluster;
 
+import io.quorate.client.Client;
+import io.quorate.client.ClientBuilder;
+import io.quorate.client.wire.ChannelSettings;
+import java.util.Optional;
+
 /**
  * A member as seen by clients.
  *
@@ -10,5 +15,11 @@ public record MemberEndpoint(String name, String endpoint) {
   /** Returns the direct endpoint of a local member. */
   public static MemberEndpoint of(MemberProcess member) {
     return new MemberEndpoint(member.name(), member.directEndpoint());
+  }
+
+  /** Returns the builder of a client of this member alone, which logs in if there is a user. */
+  public ClientBuilder client(Optional<ChannelSettings.Credentials> login) {
+    ClientBuilder client = Client.at(endpoint).withoutMemberSync();
+    return login.map(user -> client.user(user.user(), user.password())).orElse(client);
   }
 }

@@ -16,7 +16,6 @@ import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.proto.etcd.TxnResponse;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
@@ -89,27 +88,42 @@ public enum Answers {
     }
     if (range.getSortTarget() != RangeRequest.SortTarget.KEY
         && response.getCount() > STABLE_SORT_PAIRS_MAX) {
-      kvs = withoutTies(kvs, RangeModel.order(range.getSortTarget()), response.getMore());
+      kvs = withoutTies(kvs, range.getSortTarget(), response.getMore());
     }
     return response.toBuilder().clearKvs().addAllKvs(kvs).build();
   }
 
   /**
-   * Sorts each run of equal pairs by key. Of a run that the limit may cut, only the size counts.
+   * Sorts each run of equal pairs by key. Of a run that the limit may cut, only the sorted field
+   * counts.
    */
   private static List<KeyValue> withoutTies(
-      List<KeyValue> kvs, Comparator<KeyValue> order, boolean isCut) {
+      List<KeyValue> kvs, RangeRequest.SortTarget target, boolean isCut) {
+    Comparator<KeyValue> order = RangeModel.order(target);
     List<KeyValue> result = new ArrayList<>(kvs);
     int from = 0;
     for (int to = 1; to <= kvs.size(); to++) {
-      if (to == kvs.size() && isCut) {
-        Collections.fill(result.subList(from, to), KeyValue.getDefaultInstance());
-      } else if (to == kvs.size() || order.compare(kvs.get(from), kvs.get(to)) != 0) {
-        result.subList(from, to).sort(RangeModel.order(RangeRequest.SortTarget.KEY));
+      if (to == kvs.size() || order.compare(kvs.get(from), kvs.get(to)) != 0) {
+        List<KeyValue> run = result.subList(from, to);
+        run.sort(RangeModel.order(RangeRequest.SortTarget.KEY));
+        if (to == kvs.size() && isCut) {
+          run.replaceAll(kv -> only(target, kv));
+        }
         from = to;
       }
     }
     return result;
+  }
+
+  private static KeyValue only(RangeRequest.SortTarget target, KeyValue kv) {
+    KeyValue.Builder part = KeyValue.newBuilder();
+    return switch (target) {
+      case KEY, UNRECOGNIZED -> kv;
+      case VERSION -> part.setVersion(kv.getVersion()).build();
+      case CREATE -> part.setCreateRevision(kv.getCreateRevision()).build();
+      case MOD -> part.setModRevision(kv.getModRevision()).build();
+      case VALUE -> part.setValue(kv.getValue()).build();
+    };
   }
 
   /** A sort target without an order sorts each chunk, and the server chooses the chunks. */

@@ -1,6 +1,7 @@
 package io.quorate.chaos.grammar;
 
 import com.google.protobuf.Message;
+import io.quorate.proto.etcd.RangeRequest;
 
 /**
  * One call of etcd's API.
@@ -9,6 +10,12 @@ import com.google.protobuf.Message;
  * @param request the message of the protocol, whose type the method names
  */
 public record Call(Method method, Message request) {
+  /** A linearizable read of all keys. */
+  public static final Call READ_ALL =
+      new Call(
+          Method.RANGE,
+          RangeRequest.newBuilder().setKey(Vocabulary.ZERO).setRangeEnd(Vocabulary.ZERO).build());
+
   /** The methods that read or change keys and leases. */
   public enum Method {
     /** Takes a {@code RangeRequest}. */
@@ -39,7 +46,15 @@ public record Call(Method method, Message request) {
      */
     WATCH,
     /** Takes a {@code HashKVRequest}. */
-    HASH_KV
+    HASH_KV;
+
+    /** Whether a call may change keys, leases or the history. */
+    public boolean mayWrite() {
+      return switch (this) {
+        case PUT, DELETE_RANGE, TXN, COMPACT, LEASE_GRANT, LEASE_REVOKE -> true;
+        default -> false;
+      };
+    }
   }
 
   @Override

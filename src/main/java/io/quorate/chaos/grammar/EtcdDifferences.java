@@ -28,6 +28,7 @@ public final class EtcdDifferences {
     return switch (call.method()) {
       case TXN ->
           hasUnknownComparison((TxnRequest) call.request())
+              || readsAtNegativeRevision(store.chosen((TxnRequest) call.request()))
               || keepsPartOfDeletedKey(store.chosen((TxnRequest) call.request()));
       case RANGE_STREAM -> sortsSeveralChunks((RangeRequest) call.request(), store);
       case COMPACT ->
@@ -45,6 +46,11 @@ public final class EtcdDifferences {
                         || compare.getResult() == Compare.CompareResult.UNRECOGNIZED)
         || RequestChecks.operations(txn).stream()
             .anyMatch(operation -> hasUnknownComparison(operation.getRequestTxn()));
+  }
+
+  /** Within a transaction, and only there, etcd takes a negative revision for a compacted one. */
+  private static boolean readsAtNegativeRevision(List<RequestOp> operations) {
+    return operations.stream().anyMatch(operation -> operation.getRequestRange().getRevision() < 0);
   }
 
   /** etcd exits on a put that keeps the value or the lease of a key that was just deleted. */

@@ -38,8 +38,10 @@ import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The plain model of a store with keys and leases, without regard to speed. It takes the messages
@@ -112,6 +114,20 @@ public final class ReferenceStore {
     };
   }
 
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof ReferenceStore that
+        && compacted == that.compacted
+        && ttlByLease.equals(that.ttlByLease)
+        && hashByCompaction.equals(that.hashByCompaction)
+        && log.from(KeyInterval.ALL, 0).equals(that.log.from(KeyInterval.ALL, 0));
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(revision(), compacted, ttlByLease);
+  }
+
   WriteLog log() {
     return log;
   }
@@ -150,12 +166,12 @@ public final class ReferenceStore {
 
   private void checkReadable(long revision) {
     require(revision <= revision(), EtcdError.FUTURE_REV);
-    require(revision == 0 || revision >= compacted, EtcdError.COMPACTED);
+    require(revision <= 0 || revision >= compacted, EtcdError.COMPACTED);
   }
 
   private RangeResponse range(RangeRequest range) {
     RequestChecks.range(range);
-    checkReadable(Math.max(0, range.getRevision()));
+    checkReadable(range.getRevision());
     long at = range.getRevision() > 0 ? range.getRevision() : revision();
     List<KeyValue> pairs = log.at(KeyInterval.of(range.getKey(), range.getRangeEnd()), at);
     return RangeModel.respond(range, pairs).setHeader(header()).build();
@@ -277,7 +293,7 @@ public final class ReferenceStore {
         new ArrayList<>(
             one(
                 () -> {
-                  checkReadable(Math.max(0, revision));
+                  checkReadable(revision);
                   return hash(revision > 0 ? revision : revision(), false);
                 }));
     HashKVResponse remembered = hashByCompaction.get(revision);

@@ -20,6 +20,8 @@ import java.util.Optional;
   @JsonSubTypes.Type(value = Fact.Leader.class, name = "leader"),
   @JsonSubTypes.Type(value = Fact.Hash.class, name = "hash"),
   @JsonSubTypes.Type(value = Fact.State.class, name = "state"),
+  @JsonSubTypes.Type(value = Fact.Checked.class, name = "checked"),
+  @JsonSubTypes.Type(value = Fact.LogRead.class, name = "log-read"),
   @JsonSubTypes.Type(value = Fact.End.class, name = "end"),
 })
 public sealed interface Fact {
@@ -218,6 +220,23 @@ public sealed interface Fact {
       rows = List.copyOf(rows);
     }
   }
+
+  /**
+   * A client has checked a guarantee itself.
+   *
+   * @param promise the guarantee in a few words
+   * @param count how many answers it has checked
+   * @param violation what was wrong with an answer of {@code member}; else empty
+   */
+  record Checked(long at, String member, String promise, long count, String violation)
+      implements Fact {}
+
+  /**
+   * The harness has read what a member has logged since the last reading.
+   *
+   * @param quarantine the first line that reports a quarantine; else empty
+   */
+  record LogRead(long at, String member, String quarantine) implements Fact {}
 
   /**
    * The end of the run, and the last fact. Without it the history is inconclusive.

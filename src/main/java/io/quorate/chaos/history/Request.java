@@ -45,6 +45,8 @@ public record Request(
   }
 
   private static boolean reads(Step step) {
-    return step instanceof Step.Read || step instanceof Step.Range;
+    return step instanceof Step.Read
+        || step instanceof Step.Range
+        || (step instanceof Step.Generated call && !call.mayWrite());
   }
 }

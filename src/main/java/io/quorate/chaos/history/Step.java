@@ -10,6 +10,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
   @JsonSubTypes.Type(value = Step.Range.class, name = "scan"),
   @JsonSubTypes.Type(value = Step.Write.class, name = "write"),
   @JsonSubTypes.Type(value = Step.Delete.class, name = "remove"),
+  @JsonSubTypes.Type(value = Step.Generated.class, name = "generated"),
 })
 public sealed interface Step {
   /** Reads one key. */
@@ -27,4 +28,7 @@ public sealed interface Step {
 
   /** Deletes one key if it exists. */
   record Delete(String key) implements Step {}
+
+  /** A call of the workload {@code grammar}, whose client checks the answer itself. */
+  record Generated(String method, boolean mayWrite) implements Step {}
 }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -73,7 +74,9 @@ final class ChaosCluster implements Chaos, AutoCloseable {
             .attemptTimeout(ATTEMPT_TIMEOUT)
             .open();
     this.probe = new WriteProbe(new RecordingClient("probe-0", "", client, recorder));
-    this.nemesis = new Nemesis(new LocalFaultTarget(cluster), client, recorder, stopped, log);
+    this.nemesis =
+        new Nemesis(
+            new LocalFaultTarget(cluster), client, Optional.empty(), recorder, stopped, log);
     thread.setDaemon(true);
   }
 

@@ -202,8 +202,8 @@ final class DiskFaults {
             .filter(each -> !each.name().equals(member.name()))
             .findFirst()
             .orElse(member);
-    try (Client mine = OperatorActions.clientOf(MemberEndpoint.of(member));
-        Client theirs = OperatorActions.clientOf(MemberEndpoint.of(other))) {
+    try (Client mine = OperatorActions.clientOf(context, MemberEndpoint.of(member));
+        Client theirs = OperatorActions.clientOf(context, MemberEndpoint.of(other))) {
       long revision = OperatorActions.await(mine.range(Range.of("nothing"))).revision();
       Maintenance.Hash one = OperatorActions.await(mine.maintenance().hashKv(revision));
       Maintenance.Hash two = OperatorActions.await(theirs.maintenance().hashKv(revision));

@@ -5,11 +5,13 @@ import io.quorate.chaos.cluster.MemberEndpoint;
 import io.quorate.chaos.cluster.MemberProcess;
 import io.quorate.chaos.workload.HistoryRecorder;
 import io.quorate.client.Client;
+import io.quorate.client.wire.ChannelSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +24,7 @@ import java.util.function.BooleanSupplier;
  * @param target the cluster
  * @param leaders knows the current leader
  * @param client a client of all members, through the network
+ * @param login the user to log in as, if logins are on
  * @param recorder knows when the last write was answered
  * @param stopped a latch that opens if the run ends early
  */
@@ -29,6 +32,7 @@ record FaultContext(
     FaultTarget target,
     LeaderMonitor leaders,
     Client client,
+    Optional<ChannelSettings.Credentials> login,
     HistoryRecorder recorder,
     CountDownLatch stopped) {
   private static final long POLL_NANOS = 20_000_000;

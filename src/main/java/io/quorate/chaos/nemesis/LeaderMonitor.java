@@ -5,6 +5,7 @@ import io.quorate.chaos.history.Fact;
 import io.quorate.chaos.workload.HistoryRecorder;
 import io.quorate.client.Client;
 import io.quorate.client.Maintenance;
+import io.quorate.client.wire.ChannelSettings;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -41,6 +42,7 @@ final class LeaderMonitor implements AutoCloseable {
   }
 
   private final Supplier<List<MemberEndpoint>> members;
+  private final Optional<ChannelSettings.Credentials> login;
   private final HistoryRecorder recorder;
   private final Map<String, Client> clients = new HashMap<>();
   private final Map<String, MemberStatus> observed = new ConcurrentHashMap<>();
@@ -48,7 +50,11 @@ final class LeaderMonitor implements AutoCloseable {
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final Thread thread;
 
-  LeaderMonitor(Supplier<List<MemberEndpoint>> members, HistoryRecorder recorder) {
+  LeaderMonitor(
+      Supplier<List<MemberEndpoint>> members,
+      Optional<ChannelSettings.Credentials> login,
+      HistoryRecorder recorder) {
+    this.login = login;
     this.members = members;
     this.recorder = recorder;
     this.thread = new Thread(this::pollAll, "chaos-leaders");
@@ -74,8 +80,8 @@ final class LeaderMonitor implements AutoCloseable {
         clients.computeIfAbsent(
             member.name(),
             name ->
-                Client.at(member.endpoint())
-                    .withoutMemberSync()
+                member
+                    .client(login)
                     .callTimeout(ANSWER_WITHIN)
                     .attemptTimeout(ANSWER_WITHIN)
                     .open());

@@ -4,9 +4,11 @@ import io.quorate.chaos.history.Fact;
 import io.quorate.chaos.history.Span;
 import io.quorate.chaos.workload.HistoryRecorder;
 import io.quorate.client.Client;
+import io.quorate.client.wire.ChannelSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
@@ -38,17 +40,24 @@ public final class Nemesis implements AutoCloseable {
    * Creates a nemesis for a running cluster.
    *
    * @param client a client of all members
+   * @param login the user that the nemesis logs in as, if logins are on
    * @param log gets a line for each fault
    */
   public Nemesis(
       FaultTarget target,
       Client client,
+      Optional<ChannelSettings.Credentials> login,
       HistoryRecorder recorder,
       CountDownLatch stopped,
       Consumer<String> log) {
     this.context =
         new FaultContext(
-            target, new LeaderMonitor(target::members, recorder), client, recorder, stopped);
+            target,
+            new LeaderMonitor(target::members, login, recorder),
+            client,
+            login,
+            recorder,
+            stopped);
     this.log = log;
   }
 

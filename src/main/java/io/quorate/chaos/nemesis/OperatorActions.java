@@ -1,6 +1,7 @@
 package io.quorate.chaos.nemesis;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.EtcdError;
 import io.quorate.chaos.cluster.MemberEndpoint;
 import io.quorate.chaos.cluster.MemberProcess;
 import io.quorate.chaos.nemesis.FaultInjector.ActiveFault;
@@ -65,7 +66,7 @@ final class OperatorActions {
 
   private static String transferLeadership(
       FaultContext context, MemberEndpoint leader, MemberEndpoint next) {
-    try (Client client = clientOf(leader)) {
+    try (Client client = clientOf(context, leader)) {
       long id = context.leaders().id(next.name()).orElse(0L);
       client.maintenance().moveLeader(id).toCompletableFuture().join();
       return "";
@@ -75,8 +76,8 @@ final class OperatorActions {
   }
 
   /** Creates a client of one member that network faults do not affect. */
-  static Client clientOf(MemberEndpoint member) {
-    return Client.at(member.endpoint()).withoutMemberSync().callTimeout(ANSWER_WITHIN).open();
+  static Client clientOf(FaultContext context, MemberEndpoint member) {
+    return member.client(context.login()).callTimeout(ANSWER_WITHIN).open();
   }
 
   static ActiveFault compact(FaultContext context, Random random, Duration duration)
@@ -91,10 +92,13 @@ final class OperatorActions {
         await(context.client().compact(to, random.nextBoolean()));
       } catch (IOException e) {
         compaction = "not compacted to " + to + ": " + e.getMessage();
-        isDone = false;
+        // Generated calls compact too.
+        isDone =
+            e.getCause() instanceof ClientException.Refused refused
+                && refused.error().equals(Optional.of(EtcdError.COMPACTED));
       }
     }
-    try (Client client = clientOf(member)) {
+    try (Client client = clientOf(context, member)) {
       await(client.maintenance().defragment());
     }
     Evidence evidence = Evidence.of(isDone, compaction + ", " + member.name() + " defragmented");
@@ -103,7 +107,7 @@ final class OperatorActions {
 
   static ActiveFault snapshot(FaultContext context, Random random, Duration duration) {
     MemberEndpoint member = context.anyEndpoint(random);
-    Client client = clientOf(member);
+    Client client = clientOf(context, member);
     ByteCounter sum = new ByteCounter();
     client.maintenance().snapshot().subscribe(sum);
     return new ActiveFault(

@@ -82,6 +82,14 @@ final class FactText {
     if (fact instanceof Fact.State state) {
       return "at the end, rev " + state.revision() + ": " + rows(state.rows());
     }
+    if (fact instanceof Fact.Checked checked) {
+      return checked.violation().isEmpty()
+          ? "checked: " + truncated(checked.promise())
+          : truncated(checked.violation());
+    }
+    if (fact instanceof Fact.LogRead read) {
+      return read.quarantine().isEmpty() ? "logs no quarantine" : truncated(read.quarantine());
+    }
     if (fact instanceof Fact.Run run) {
       return "run against " + truncated(run.target());
     }
@@ -117,6 +125,12 @@ final class FactText {
     }
     if (fact instanceof Fact.State state) {
       return state.member();
+    }
+    if (fact instanceof Fact.Checked checked) {
+      return checked.member();
+    }
+    if (fact instanceof Fact.LogRead read) {
+      return read.member();
     }
     return fact instanceof Fact.Fault ? "faults" : "run";
   }
@@ -159,6 +173,8 @@ final class FactText {
         parts.add("put " + truncated(write.key()) + "=" + truncated(write.value()) + lease);
       } else if (step instanceof Step.Delete delete) {
         parts.add("del " + truncated(delete.key()));
+      } else if (step instanceof Step.Generated call) {
+        parts.add(truncated(call.method()));
       }
     }
     if (steps.size() > ITEMS_MAX) {

@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
  */
 public interface Workload extends AutoCloseable {
   /** Executes one step, whatever its result. Ends within some seconds. */
-  void step();
+  void step() throws InterruptedException;
 
   /** Gives up leases and locks without waiting. */
   @Override

@@ -1,6 +1,8 @@
 package io.quorate.chaos.workload;
 
 import io.quorate.client.Client;
+import io.quorate.client.ClientBuilder;
+import io.quorate.client.wire.ChannelSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,22 +12,19 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Runs the clients of all workloads. Most clients use one member, some use all. Watchers at each
  * member, and one that uses all members, observe all keys. Others observe rarely changing keys, so
  * that they get bookmarks. Can be started once.
  */
-public final class WorkloadRunner implements AutoCloseable {
+public final class WorkloadRunner implements Clients {
   /** The most clients of a workload. */
   public static final int CLIENTS_MAX = 100;
 
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);
-  private static final Duration STOP_WITHIN = Duration.ofSeconds(30);
   private static final Duration CATCH_UP_WITHIN = Duration.ofSeconds(60);
   private static final String ALL = "";
 
@@ -51,9 +50,7 @@ public final class WorkloadRunner implements AutoCloseable {
   private final HistoryRecorder recorder;
   private final Map<String, Client> byMember = new LinkedHashMap<>();
   private final List<RecordingWatcher> watchers = new ArrayList<>();
-  private final List<Thread> threads = new ArrayList<>();
-  private final CountDownLatch stopped = new CountDownLatch(1);
-  private final AtomicReference<Throwable> failure = new AtomicReference<>();
+  private final ClientThreads threads = new ClientThreads();
 
   /**
    * Creates the clients without starting them.
@@ -64,24 +61,29 @@ public final class WorkloadRunner implements AutoCloseable {
       Settings settings, Map<String, String> endpoints, HistoryRecorder recorder) {
     this.settings = settings;
     this.recorder = recorder;
-    byMember.put(ALL, client(List.copyOf(endpoints.values())));
-    endpoints.forEach((member, endpoint) -> byMember.put(member, client(List.of(endpoint))));
+    byMember.put(ALL, clientBuilder(List.copyOf(endpoints.values())).open());
+    endpoints.forEach(
+        (member, endpoint) -> byMember.put(member, clientBuilder(List.of(endpoint)).open()));
   }
 
-  private static Client client(List<String> endpoints) {
+  static ClientBuilder clientBuilder(List<String> endpoints) {
     return Client.at(endpoints)
         .withoutMemberSync()
         .callTimeout(CALL_TIMEOUT)
-        .attemptTimeout(ATTEMPT_TIMEOUT)
-        .open();
+        .attemptTimeout(ATTEMPT_TIMEOUT);
   }
 
-  /** Returns a client of all members, for use outside of workloads. */
+  @Override
+  public Optional<ChannelSettings.Credentials> login() {
+    return Optional.empty();
+  }
+
+  @Override
   public Client clusterClient() {
     return Objects.requireNonNull(byMember.get(ALL));
   }
 
-  /** Starts all clients and watchers. */
+  @Override
   public void startAll() {
     byMember.forEach(
         (member, client) -> {
@@ -104,11 +106,9 @@ public final class WorkloadRunner implements AutoCloseable {
             new RecordingClient(kind.label() + "-" + i, member, client, recorder);
         Workload workload =
             kind.of(recordingClient, new Random(settings.seed() * 1_000 + number++));
-        Thread thread = new Thread(() -> runClient(workload, pause), recordingClient.name());
-        threads.add(thread);
+        threads.start(recordingClient.name(), workload, pause);
       }
     }
-    threads.forEach(Thread::start);
   }
 
   private void watch(RecordingWatcher watcher) {
@@ -116,22 +116,7 @@ public final class WorkloadRunner implements AutoCloseable {
     watchers.add(watcher);
   }
 
-  private void runClient(Workload workload, long pause) {
-    try (workload) {
-      long due = System.nanoTime();
-      while (!stopped.await(due - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-        workload.step();
-        // A delayed client does not catch up, since that would exceed the rate.
-        due = Math.max(due + pause, System.nanoTime());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (RuntimeException | Error e) {
-      failure.compareAndSet(null, e);
-    }
-  }
-
-  /** Returns the smallest number of answered operations of any workload. */
+  @Override
   public long fewestAnswered() {
     return settings.kinds().stream()
         .mapToLong(kind -> recorder.answered(kind.label()))
@@ -139,33 +124,18 @@ public final class WorkloadRunner implements AutoCloseable {
         .orElse(0);
   }
 
-  /** Returns the error that ended a client, if there is one. The history is then incomplete. */
+  @Override
   public Optional<Throwable> failure() {
-    return Optional.ofNullable(failure.get());
+    return threads.failure();
   }
 
-  /**
-   * Stops the workloads and waits for their pending requests.
-   *
-   * @throws InterruptedException if this thread is interrupted
-   */
+  @Override
   public void stop() throws InterruptedException {
-    stopped.countDown();
-    long deadline = System.nanoTime() + STOP_WITHIN.toNanos();
-    for (Thread thread : threads) {
-      thread.join(Math.max(1, (deadline - System.nanoTime()) / 1_000_000));
-      if (thread.isAlive()) {
-        failure.compareAndSet(
-            null, new IllegalStateException(thread.getName() + " did not end in " + STOP_WITHIN));
-      }
-    }
+    threads.stop();
   }
 
-  /**
-   * Records the final state of each member, and waits until every watcher has caught up with it.
-   *
-   * @throws IOException with what is missing
-   */
+  /** Also waits until every watcher has caught up with the final state. */
+  @Override
   public void recordFinalReads() throws IOException, InterruptedException {
     long revision = FinalReads.revision(clusterClient(), recorder);
     Map<String, Client> members = new LinkedHashMap<>(byMember);
@@ -182,7 +152,7 @@ public final class WorkloadRunner implements AutoCloseable {
 
   @Override
   public void close() {
-    stopped.countDown();
+    threads.cancel();
     watchers.forEach(RecordingWatcher::close);
     byMember.values().forEach(Client::close);
   }

@@ -1,0 +1,35 @@
+package io.quorate.chaos;
+
+import io.quorate.chaos.cluster.MemberProcess;
+import io.quorate.chaos.history.Fact;
+import io.quorate.chaos.workload.HistoryRecorder;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.HashMap;
+
+/** Reads what members have logged since the last reading, to notice a quarantine. */
+final class MemberLogs {
+  /** A part of the line with which a member starts in quarantine. */
+  static final String QUARANTINE = "store is in quarantine";
+
+  private final HashMap<String, Long> bytesRead = new HashMap<>();
+
+  void read(MemberProcess member, HistoryRecorder recorder) throws IOException {
+    if (!Files.exists(member.logFile())) {
+      return;
+    }
+    long size = Files.size(member.logFile());
+    try (InputStream log = Files.newInputStream(member.logFile());
+        BufferedReader lines =
+            new BufferedReader(new InputStreamReader(log, StandardCharsets.UTF_8))) {
+      log.skipNBytes(bytesRead.getOrDefault(member.name(), 0L));
+      String found = lines.lines().filter(line -> line.contains(QUARANTINE)).findFirst().orElse("");
+      recorder.record(new Fact.LogRead(recorder.now(), member.name(), found));
+    }
+    bytesRead.put(member.name(), size);
+  }
+}
