@@ -15,10 +15,10 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: quorate
-  # A member leaves the cluster when the set is scaled down, so its volume is useless for the next
-  # member of that name. The volumes outlive the deletion of the set.
+  # Scaled to zero, the volumes are all that is left of the cluster. The component delete-volumes
+  # deletes them on a scale-down.
   persistentVolumeClaimRetentionPolicy:
-    whenScaled: Delete
+    whenScaled: Retain
     whenDeleted: Retain
   volumeClaimTemplates:
     - metadata:

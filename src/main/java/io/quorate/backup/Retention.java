@@ -5,12 +5,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
  * Which backups to keep: the newest chains, and older ones as long as they contain a moment that is
- * young enough.
+ * young enough. A chain is also kept if the next base has a lower revision: the cluster has lost
+ * writes then, perhaps all, and its later backups do not replace that chain.
  *
  * @param chains how many of the newest chains to keep, at least 1
  * @param age the age of the oldest moment to keep; zero for none
@@ -36,7 +38,9 @@ public record Retention(int chains, Duration age) {
     List<Instant> kept = new ArrayList<>();
     for (int i = 0; i < bases.size(); i++) {
       // A chain ends where the next one begins.
-      if (i >= bases.size() - chains || bases.get(i + 1).isAfter(now.minus(age))) {
+      if (i >= bases.size() - chains
+          || bases.get(i + 1).isAfter(now.minus(age))
+          || revisions(own, bases.get(i)).getMax() > revisions(own, bases.get(i + 1)).getMin()) {
         kept.add(bases.get(i));
       }
     }
@@ -45,5 +49,12 @@ public record Retention(int chains, Duration age) {
         .filter(part -> !keeps.contains(part.baseTime()))
         .sorted(BackupPart.IN_ORDER)
         .toList();
+  }
+
+  private static LongSummaryStatistics revisions(List<BackupPart> parts, Instant baseTime) {
+    return parts.stream()
+        .filter(part -> part.baseTime().equals(baseTime))
+        .mapToLong(BackupPart::revision)
+        .summaryStatistics();
   }
 }

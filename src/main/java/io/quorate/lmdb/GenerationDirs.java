@@ -49,7 +49,7 @@ final class GenerationDirs {
     freeAll(dir, SNAPSHOT_COPY, dir);
     freeAll(dir, IMPORT, dir.resolve(PARTIAL));
     freeAll(dir, OLD_PARTIAL, dir);
-    boolean named = Files.exists(dir.resolve(CURRENT));
+    boolean named = hasCurrent(dir);
     Path current = named ? current(dir) : dir.resolve(PREFIX + 1);
     if (!Files.exists(dataFile(current))) {
       // Only the first start may find no file. Otherwise another generation may be the store.
@@ -72,6 +72,11 @@ final class GenerationDirs {
   static void opened(Path dir, Path current) throws IOException {
     fsync(current);
     removeOthers(dir, current);
+  }
+
+  /** Whether a generation was ever made the current one. */
+  static boolean hasCurrent(Path dir) {
+    return Files.exists(dir.resolve(CURRENT));
   }
 
   /** The directory of the current generation, which exists. */

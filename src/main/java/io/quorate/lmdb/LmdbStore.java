@@ -99,6 +99,18 @@ public final class LmdbStore implements AutoCloseable {
     return current;
   }
 
+  /** Whether {@code dir} has a store. */
+  public static boolean exists(Path dir) {
+    return GenerationDirs.hasCurrent(dir);
+  }
+
+  /**
+   * Begins a store in {@code dir}, which has none; returns the path for a copy of a store's file.
+   */
+  public static Path createFirst(Path dir) throws IOException {
+    return GenerationDirs.createFirst(dir);
+  }
+
   /** Removes the store in {@code dir}, which must not be open. */
   public static void discard(Path dir) throws IOException {
     GenerationDirs.discard(dir);
@@ -125,11 +137,6 @@ public final class LmdbStore implements AutoCloseable {
           }
           return true;
         });
-  }
-
-  /** Whether {@code key} of {@link SystemTable#META} belongs to the {@link StoreMeta}. */
-  public static boolean isStoreMetaKey(Bytes key) {
-    return key.equals(META_STATE);
   }
 
   /** The metadata of the last checkpoint; null when there was none. */

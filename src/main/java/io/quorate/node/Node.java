@@ -26,7 +26,9 @@ import io.quorate.node.request.PendingProposals;
 import io.quorate.node.request.PendingReads;
 import io.quorate.node.request.ProposalObserver;
 import io.quorate.node.request.RaftInbox;
+import io.quorate.node.snapshot.SnapshotRoom;
 import io.quorate.node.snapshot.SnapshotStore;
+import io.quorate.node.space.DiskSpace;
 import io.quorate.node.store.Checkpointer;
 import io.quorate.node.store.CompactionHold;
 import io.quorate.node.store.HashCache;
@@ -173,10 +175,12 @@ public final class Node implements MemberFacts {
   }
 
   SnapshotStore snapshotStore() {
+    DiskSpace space = new DiskSpace(settings.storeDir(), settings.storeDir());
     return new SnapshotStore(
         disk,
         compactionHold,
         maintenance::checkpointBehindCompaction,
+        new SnapshotRoom(space::usableBytes, settings.space().freeBytesMin() / 2, System::nanoTime),
         corruptionChecker::snapshotReceived);
   }
 

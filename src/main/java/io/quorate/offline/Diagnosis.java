@@ -95,6 +95,19 @@ record Diagnosis(
     }
   }
 
+  /** Tries the entries that the store lacks; null if there are none, or anything is damaged. */
+  @Nullable ReplayTrial replay(MemberFiles files) throws IOException, ConfigException {
+    if (log == null || store == null || !storeDamage.isEmpty() || !contradiction().isEmpty()) {
+      return null;
+    }
+    long applied = store.meta().appliedIndex();
+    LogContent content = log.content(applied);
+    boolean continues =
+        RaftRecovery.resetIfNeeded(content, store.state()) == null
+            && log.firstIndex() <= applied + 1;
+    return continues && content.lastIndex() > applied ? ReplayTrial.of(files) : null;
+  }
+
   /** Whether the member {@code id} is the only one, as far as the intact parts say. */
   boolean isSole(long id, MemberFiles files) throws IOException, ConfigException {
     if (store != null) {

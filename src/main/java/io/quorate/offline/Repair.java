@@ -56,6 +56,12 @@ public final class Repair {
     if (!contradiction.isEmpty()) {
       throw cannot(contradiction + "; restore a snapshot");
     }
+    ReplayTrial replay = diagnosis.replay(files);
+    if (replay != null && replay.failed()) {
+      throw cannot(
+          replay.line()
+              + "; the files are intact: raise QUORATE_HEAP, upgrade, or restore a backup");
+    }
     boolean isSole = diagnosis.isSole(files.owner().identity().memberId(), files);
     CorruptJournalException logDamage = diagnosis.logDamage();
     if (logDamage != null) {

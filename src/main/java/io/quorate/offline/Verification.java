@@ -50,6 +50,10 @@ public record Verification(List<String> found, List<String> damage) {
     if (!contradiction.isEmpty()) {
       damage.add(contradiction);
     }
+    ReplayTrial replay = diagnosis.replay(files);
+    if (replay != null) {
+      (replay.failed() ? damage : found).add(replay.line());
+    }
     return new Verification(found, damage);
   }
 

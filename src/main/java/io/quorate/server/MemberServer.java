@@ -15,6 +15,7 @@ import io.quorate.server.api.EtcdServices;
 import io.quorate.server.api.HealthService;
 import io.quorate.server.bootstrap.BootstrapResult;
 import io.quorate.server.bootstrap.ClusterJoin;
+import io.quorate.server.bootstrap.ForcedStart;
 import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.bootstrap.RunningMember;
 import io.quorate.server.bootstrap.StartMode;
@@ -165,8 +166,7 @@ public final class MemberServer implements RunningMember {
     } else {
       owner = ((StartMode.Restart) request.startMode()).owner();
       if (forcesNew(request)) {
-        // From now on, no other member could repair this one.
-        request.dataDir().initialize(owner);
+        ForcedStart.prepare(request, owner);
       }
     }
     List<ClusterMember> initial =

@@ -8,6 +8,7 @@ import io.quorate.node.members.MemberGoneException;
 import io.quorate.server.Signals.Signal;
 import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.bootstrap.RunningMember;
+import io.quorate.server.bootstrap.SoundMajority;
 import io.quorate.server.bootstrap.StartMode;
 import io.quorate.server.config.CommandLine;
 import io.quorate.server.config.ConfigException;
@@ -264,7 +265,8 @@ public final class Serve {
    *
    * <ul>
    *   <li>A damaged store is replaced by a snapshot from the leader, or its keys are rebuilt.
-   *   <li>A member whose log is damaged or lost starts as a new member, if it may be replaced.
+   *   <li>A member whose log is damaged or lost starts as a new member, if it may be replaced and a
+   *       majority runs without it.
    *   <li>A pod whose membership has ended starts as a new member.
    * </ul>
    *
@@ -282,6 +284,10 @@ public final class Serve {
           .addKeyValue("reason", cause.getMessage())
           .log("store is damaged; starting again to rebuild its keys");
     } else if (isJournalCorruption(cause) && mayBeReplaced(config)) {
+      if (!SoundMajority.await(request)) {
+        throw ConfigException.run(
+            cause + "; the data stays, since no majority of the members runs without this one");
+      }
       LOG.atError()
           .addKeyValue("reason", cause.getMessage())
           .log("log is damaged; starting as a new member");
@@ -290,7 +296,11 @@ public final class Serve {
       LOG.atWarn()
           .addKeyValue("reason", gone.getMessage())
           .log("membership has ended; starting as a new member");
-      request.dataDir().setAside();
+      if (gone.kind() == MemberGoneException.Kind.REMOVED) {
+        request.dataDir().setAside();
+      } else {
+        request.dataDir().setAsideUnused();
+      }
     } else {
       throw ConfigException.run(
           cause instanceof MemberGoneException gone

@@ -86,4 +86,13 @@ class ChainTest {
     assertThat(new Retention(1, Duration.ofHours(2)).obsolete(parts, CLUSTER, now))
         .containsExactly(orphan, bases.get(0), parts.get(0), bases.get(1), parts.get(1));
   }
+
+  @Test
+  void keepsAChainWhoseWritesTheClusterHasLost() {
+    BackupPart full = BackupPart.base(CLUSTER, 100, minute(0));
+    BackupPart empty = BackupPart.base(CLUSTER, 1, minute(1));
+    List<BackupPart> parts = List.of(full, empty, BackupPart.base(CLUSTER, 2, minute(2)));
+    assertThat(new Retention(1, Duration.ZERO).obsolete(parts, CLUSTER, minute(3)))
+        .containsExactly(empty);
+  }
 }

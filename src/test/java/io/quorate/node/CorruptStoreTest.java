@@ -13,6 +13,7 @@ import io.quorate.lmdb.CorruptStoreException;
 import io.quorate.lmdb.LmdbStore;
 import io.quorate.lmdb.Tampering;
 import io.quorate.node.integrity.Quarantine;
+import io.quorate.node.integrity.QuarantineExit;
 import io.quorate.node.integrity.QuarantinedException;
 import io.quorate.node.integrity.RebuildException;
 import io.quorate.node.integrity.SuspectMark;
@@ -137,6 +138,26 @@ class CorruptStoreTest extends InProcessCluster {
   }
 
   @Test
+  void aMemberWithoutRoomForBothStoresKeepsItsOwn() throws IOException {
+    Node corrupt = startTampered(true);
+    long id = corrupt.memberId();
+    assertThat(join(corrupt.failed())).isInstanceOf(QuarantinedException.class);
+    freeBytesMin = Long.MAX_VALUE;
+    Node waiting = startAgain(id);
+    await()
+        .until(
+            () ->
+                join(waiting.cluster().partialSnapshot().handle((rows, why) -> "" + why))
+                    .contains("no room"));
+    assertThat(waiting.isQuarantined()).isTrue();
+    assertThat(store(id).resolve("quarantined/gen-1/data.mdb")).isRegularFile();
+    freeBytesMin = 0;
+    Node repaired = startAgain(id);
+    await().until(() -> !repaired.isQuarantined());
+    assertThat(keys(repaired)).contains("k7=v7");
+  }
+
+  @Test
   void aSoleMemberRebuildsItsKeys() throws IOException {
     startAllTampered(1, store -> Tampering.damageKey(store, "k7"));
     assertThat(join(nodes.get(1L).failed())).isInstanceOf(RebuildException.class);
@@ -153,6 +174,8 @@ class CorruptStoreTest extends InProcessCluster {
       assertThat(start(id, List.copyOf(members.values()), false).isQuarantined()).isTrue();
       stop(id);
     }
+    QuarantineExit.force(
+        store(id), store(id).resolveSibling("journal"), List.copyOf(members.values()));
     forcesNew = true;
     Node alone = start(id, List.copyOf(members.values()), false);
     assertThat(keys(alone)).hasSize(50).contains("k7=other");

@@ -49,6 +49,7 @@ abstract class InProcessCluster {
   boolean autoPromote;
   boolean replaceLost;
   boolean forcesNew;
+  long freeBytesMin;
   Duration downgradeCheck = Duration.ofSeconds(5);
   Predicate<List<String>> admitted = urls -> false;
 
@@ -111,7 +112,7 @@ abstract class InProcessCluster {
                     Duration.ofMinutes(10),
                     Duration.ofMillis(100),
                     downgradeCheck),
-                new NodeSettings.Space(-1, 0, AutoCompaction.Policy.OFF),
+                new NodeSettings.Space(-1, freeBytesMin, AutoCompaction.Policy.OFF),
                 new NodeSettings.Peers(
                     List.of(
                         new PeerTransport.Endpoint(

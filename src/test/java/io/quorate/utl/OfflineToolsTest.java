@@ -2,7 +2,11 @@ package io.quorate.utl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.apply.StateMachine;
+import io.quorate.apply.StoreMeta;
+import io.quorate.base.Membership;
 import io.quorate.client.Client;
+import io.quorate.lmdb.LmdbStore;
 import io.quorate.server.ReleasedData;
 import io.quorate.server.TestMember;
 import io.quorate.server.datadir.DataDir;
@@ -16,6 +20,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -229,5 +235,58 @@ class OfflineToolsTest {
     try (TestMember member = start("default")) {
       assertThat(get(member, "a")).contains("value");
     }
+  }
+
+  @Test
+  void restoresKeysThatACompactionHasDropped() throws Exception {
+    ReleasedData.BEFF47E1.unzip("dropped.zip", dir);
+    assertThat(run("verify", dir.toString())).isEqualTo(1);
+    assertThat(err.toString()).contains("app/short", "lacks its row at revision");
+    prints(
+        "rebuild the keys from their revisions: nothing is lost\ndone\n", "repair", dir.toString());
+    assertThat(run("verify", dir.toString())).as(err.toString()).isZero();
+  }
+
+  @Test
+  void endsAQuarantineWhoseStoreAnEarlierReleaseHasDiscarded() throws Exception {
+    ReleasedData.BEFF47E1.unzip("quarantined.zip", dir);
+    prints(
+        "end the quarantine: the next start builds the store again from the log\ndone\n",
+        "repair",
+        dir.toString());
+    try (TestMember member =
+        TestMember.start(dir, "--name=m1", "--data-dir=" + dir, "--force-new-cluster")) {
+      assertThat(get(member, "app/short")).contains("new");
+    }
+  }
+
+  @Test
+  void takesAnIntactStoreBackFromQuarantine(@TempDir Path other) throws Exception {
+    String data = unzipped("stopped.zip");
+    ReleasedData.BEFF47E1.unzip("quarantined.zip", other);
+    Files.copy(other.resolve("member/store/quarantine"), dir.resolve("member/store/quarantine"));
+    prints(
+        "end the quarantine: the revisions of the kept store are intact\ndone\n", "repair", data);
+    try (TestMember member = start("m1")) {
+      assertThat(get(member, "small/100")).isNotEmpty();
+    }
+  }
+
+  @Test
+  void reportsAnEntryThatCannotBeApplied() throws Exception {
+    try (TestMember member = start("default");
+        Client client = Client.at("127.0.0.1:" + member.clients()).open()) {
+      client.cluster().add(List.of("http://127.0.0.1:1"), true).toCompletableFuture().join();
+    }
+    // No membership change may begin in a joint membership.
+    try (LmdbStore store = new LmdbStore(dir.resolve("member/store"), 1 << 30)) {
+      SortedSet<Long> voters = store.meta().membership().voters();
+      Membership joint = new Membership(voters, voters, new TreeSet<>(), new TreeSet<>(), false);
+      store.writeCheckpoint(
+          StateMachine.bootstrapMemtable(List.of()), new StoreMeta(1, 1, 1, -1, 0, joint));
+    }
+    assertThat(run("verify", dir.toString())).isEqualTo(1);
+    assertThat(err.toString()).containsPattern("applying entry \\d+ fails: .*joint already");
+    assertThat(dir.resolve("member/store/trial")).doesNotExist();
   }
 }

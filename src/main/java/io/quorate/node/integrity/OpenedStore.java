@@ -38,9 +38,6 @@ public record OpenedStore(LmdbStore disk, @Nullable Quarantine quarantine, boole
     Quarantine found = Quarantine.resume(dir);
     if (found == null) {
       found = verifySuspect(settings);
-    } else if (settings.cluster().forcesNew()) {
-      leaveQuarantine(settings);
-      found = null;
     }
     if (found == null) {
       try {
@@ -67,18 +64,6 @@ public record OpenedStore(LmdbStore disk, @Nullable Quarantine quarantine, boole
       disk.close();
       throw e;
     }
-  }
-
-  private static void leaveQuarantine(NodeSettings settings) throws IOException {
-    QuarantineExit exit =
-        QuarantineExit.find(settings.storeDir(), LogFiles.open(settings.journalDir()))
-            .orElseThrow(
-                () ->
-                    new IllegalStateException(
-                        "--force-new-cluster needs a store that can be read, or a log with all"
-                            + " writes: choose another member, or restore a snapshot"));
-    LOG.atWarn().addKeyValue("step", exit.step()).log("leaving the quarantine");
-    exit.take(settings.storeDir());
   }
 
   /** Verifies a store in which the last process crashed. The crash alone proves nothing. */

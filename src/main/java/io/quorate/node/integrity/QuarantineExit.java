@@ -1,5 +1,6 @@
 package io.quorate.node.integrity;
 
+import io.quorate.apply.ClusterMember;
 import io.quorate.apply.StoreMeta;
 import io.quorate.journal.LogFiles;
 import io.quorate.journal.RaftRecovery;
@@ -9,7 +10,10 @@ import io.quorate.lmdb.LmdbStore;
 import io.quorate.node.store.InitialStore;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A way out of a quarantine that needs no other member, for {@code utl repair} and {@code
@@ -22,6 +26,8 @@ public enum QuarantineExit {
   REPLAY("end the quarantine: the next start builds the store again from the log"),
   /** The kept store has damaged rows, but the others can be read. The last resort. */
   SALVAGE("end the quarantine: the kept store is damaged, and its other rows can be read");
+
+  private static final Logger LOG = LoggerFactory.getLogger(QuarantineExit.class);
 
   private final String step;
 
@@ -44,6 +50,34 @@ public enum QuarantineExit {
       return Optional.of(REPLAY);
     }
     return usable ? Optional.of(SALVAGE) : Optional.empty();
+  }
+
+  /**
+   * Makes sure that a member which continues alone has a store of its own in {@code storeDir}.
+   *
+   * @param founders the members with which the log begins
+   * @throws IllegalStateException if it is in a quarantine without a way out
+   */
+  public static void force(Path storeDir, Path journalDir, List<ClusterMember> founders)
+      throws IOException {
+    if (Quarantine.resume(storeDir) != null) {
+      QuarantineExit exit =
+          find(storeDir, LogFiles.open(journalDir))
+              .orElseThrow(
+                  () ->
+                      new IllegalStateException(
+                          "--force-new-cluster needs a store that can be read, or a log with all"
+                              + " writes: choose another member, or restore a snapshot"));
+      LOG.atWarn().addKeyValue("step", exit.step()).log("leaving the quarantine");
+      exit.take(storeDir);
+    }
+    if (!LmdbStore.exists(storeDir) && isWhole(LogFiles.open(journalDir))) {
+      try (LmdbStore disk = new LmdbStore(storeDir, InitialStore.MAP_BYTES)) {
+        if (disk.meta() == null) {
+          InitialStore.bootstrap(disk, founders);
+        }
+      }
+    }
   }
 
   /** Whether the log has every entry since the bootstrap of a cluster that was not restored. */

@@ -54,6 +54,11 @@ public record ClusterMembers(long id, List<ClusterMember> members, List<Long> re
         .findFirst();
   }
 
+  /** Whether any member of the cluster has ever been started. */
+  public boolean hasStartedMember() {
+    return members.stream().anyMatch(member -> !member.clientUrls().isEmpty());
+  }
+
   /** The encoding for other members and for the record of a quarantine. */
   public Bytes encode() {
     ByteWriter out = new ByteWriter(256).putLong(id).putVarLong(members.size());

@@ -18,17 +18,20 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a snapshot of the store chunk by chunk. The checkpoint at its beginning defines its
- * content: the system tables are read at once, and key rows up to the revision of the checkpoint
- * are the same in every later view, as long as compaction removes none. So no view stays open
- * between chunks. A compaction that has waited too long breaks the hold, and the snapshot fails.
- * Blocks. For one thread at a time.
+ * content. The system tables change in place, and may have a row for each key, so one view stays
+ * open until they are read. Key rows up to the revision of the checkpoint are the same in every
+ * later view, as long as compaction removes none, so each chunk of them has a view of its own. A
+ * compaction that has waited too long breaks the hold, and the snapshot fails. Blocks. One thread
+ * reads, and any may close.
  */
 public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
   private static final int CHUNK_BYTES = 256 * 1024;
@@ -41,10 +44,12 @@ public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
 
   private final LmdbStore disk;
   private final CompactionHold.Hold hold;
-  private final Deque<Bytes> tables = new ArrayDeque<>();
+  private final Deque<SystemTable> tables = new ArrayDeque<>(List.of(SystemTable.values()));
   private final StoreMeta meta;
   private final Revision resumed;
   private final Digest digest = new Digest(0);
+  private @Nullable DiskView tablesView;
+  private Bytes tableFrom = Bytes.EMPTY;
   private Revision last = Revision.START;
   private long rows;
   private long rowsSent;
@@ -92,37 +97,53 @@ public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
   SnapshotReader(LmdbStore disk, CompactionHold.Hold hold, Revision held) {
     this.disk = disk;
     this.hold = hold;
-    List<StoreMeta> found = new ArrayList<>(1);
-    try (DiskView view = disk.openView()) {
-      for (SystemTable table : SystemTable.values()) {
-        readTable(view, table, found);
-      }
+    DiskView view = disk.openView();
+    try {
+      meta = Objects.requireNonNull(LmdbStore.stateOf(view), "no checkpoint").meta();
+    } catch (RuntimeException e) {
+      view.close();
+      throw e;
     }
-    meta = found.get(0);
+    tablesView = view;
     resumed = held.main() <= meta.revision() ? held : Revision.START;
   }
 
-  private void readTable(DiskView view, SystemTable table, List<StoreMeta> found) {
-    List<StoreImport.TableRow> entries = new ArrayList<>();
-    long[] bytes = {0};
-    view.scan(
-        table,
-        Bytes.EMPTY,
-        (key, value) -> {
-          entries.add(new StoreImport.TableRow(key, value));
-          if (table == SystemTable.META && LmdbStore.isStoreMetaKey(key)) {
-            found.add(StoreMeta.decode(value));
-          }
-          bytes[0] += (long) key.size() + value.size();
-          if (bytes[0] >= CHUNK_BYTES) {
-            tables.add(SnapshotCodec.table(table, entries));
-            entries.clear();
-            bytes[0] = 0;
-          }
-          return true;
-        });
-    if (!entries.isEmpty()) {
-      tables.add(SnapshotCodec.table(table, entries));
+  /** The next chunk of the system tables; null after the last one. */
+  private @Nullable Bytes nextTable() {
+    while (tablesView != null && !tables.isEmpty()) {
+      SystemTable table = tables.element();
+      List<StoreImport.TableRow> entries = new ArrayList<>();
+      long[] bytes = {0};
+      boolean[] more = {false};
+      tablesView.scanFrom(
+          table,
+          tableFrom,
+          (key, value) -> {
+            if (bytes[0] >= CHUNK_BYTES) {
+              tableFrom = key;
+              more[0] = true;
+              return false;
+            }
+            entries.add(new StoreImport.TableRow(key, value));
+            bytes[0] += (long) key.size() + value.size();
+            return true;
+          });
+      if (!more[0]) {
+        tables.remove();
+        tableFrom = Bytes.EMPTY;
+      }
+      if (!entries.isEmpty()) {
+        return SnapshotCodec.table(table, entries);
+      }
+    }
+    closeTables();
+    return null;
+  }
+
+  private void closeTables() {
+    if (tablesView != null) {
+      tablesView.close();
+      tablesView = null;
     }
   }
 
@@ -148,16 +169,16 @@ public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
   }
 
   @Override
-  public boolean hasNext() {
+  public synchronized boolean hasNext() {
     return !ended;
   }
 
   @Override
-  public Bytes next() {
+  public synchronized Bytes next() {
     if (ended) {
       throw new NoSuchElementException();
     }
-    Bytes table = tables.poll();
+    Bytes table = nextTable();
     if (table != null) {
       return table;
     }
@@ -173,7 +194,9 @@ public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
+    ended = true;
+    closeTables();
     hold.close();
   }
 

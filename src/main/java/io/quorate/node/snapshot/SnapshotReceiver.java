@@ -86,14 +86,21 @@ public final class SnapshotReceiver {
     }
   }
 
-  /** The last row of an interrupted snapshot. Fails while another transfer is running. */
+  /**
+   * The last row of an interrupted snapshot. Fails while another transfer is running, and while the
+   * disk has no room.
+   */
   public CompletionStage<Bytes> partialSnapshot() {
     if (!busy.compareAndSet(false, true)) {
       return CompletableFuture.failedFuture(
           new EtcdException(EtcdError.Code.UNAVAILABLE, "another snapshot is being received"));
     }
     return CompletableFuture.supplyAsync(
-            () -> SnapshotCodec.encodeLastRow(findPartial()), threads.readerPool())
+            () -> {
+              store.room().begin();
+              return SnapshotCodec.encodeLastRow(findPartial());
+            },
+            threads.readerPool())
         .whenComplete((answer, failure) -> busy.set(false));
   }
 
@@ -149,6 +156,7 @@ public final class SnapshotReceiver {
           into = open(header.resumed());
           content = into;
         }
+        store.room().check();
         Bytes chunk = fragments.add(fragment);
         allRows = chunk != null && SnapshotCodec.add(chunk, into);
         return fragment;
@@ -170,6 +178,7 @@ public final class SnapshotReceiver {
         return Optional.empty();
       }
       try {
+        store.room().check();
         if (into.writeKeys()) {
           return Optional.of(Pair.create(this, Bytes.EMPTY));
         }
@@ -202,6 +211,7 @@ public final class SnapshotReceiver {
       ended = true;
       try {
         if (received != null && complete && failure == null) {
+          store.room().completed();
           store.onReceived().run();
           raft.tell(new RaftCommand.SnapshotArrived(header.message(), received));
           return Bytes.EMPTY;

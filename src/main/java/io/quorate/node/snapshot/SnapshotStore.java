@@ -11,10 +11,12 @@ import java.util.function.Supplier;
  * @param disk the store
  * @param holds keeps compaction from removing rows of a snapshot
  * @param checkpoint forces a checkpoint; completes when no earlier compaction step is running
+ * @param room tells whether the disk can take a received snapshot
  * @param onReceived is called when a snapshot is complete, before it is installed
  */
 public record SnapshotStore(
     LmdbStore disk,
     CompactionHold holds,
     Supplier<? extends CompletionStage<?>> checkpoint,
+    SnapshotRoom room,
     Runnable onReceived) {}

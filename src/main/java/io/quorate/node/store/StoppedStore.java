@@ -1,5 +1,6 @@
 package io.quorate.node.store;
 
+import io.quorate.apply.ClusterMember;
 import io.quorate.apply.StateMachine;
 import io.quorate.apply.StoreMeta;
 import io.quorate.journal.StoppedLog;
@@ -32,6 +33,7 @@ public final class StoppedStore implements AutoCloseable {
 
   private final LmdbStore disk;
   private final StateMachine machine;
+  private long applyingIndex;
 
   private StoppedStore(LmdbStore disk, StoreMeta meta) {
     this.disk = disk;
@@ -65,10 +67,30 @@ public final class StoppedStore implements AutoCloseable {
       long committed = log.committedIndex(machine.membership());
       while (machine.appliedIndex() < committed) {
         List<LogEntry> entries = log.read(machine.appliedIndex() + 1, committed, READ_BYTES);
-        apply(batch -> entries.forEach(entry -> EntryApplier.apply(batch, entry)));
+        apply(batch -> entries.forEach(entry -> apply(batch, entry)));
       }
     }
     checkpoint();
+  }
+
+  private void apply(StateMachine batch, LogEntry entry) {
+    applyingIndex = entry.index();
+    EntryApplier.apply(batch, entry);
+  }
+
+  /** The entry that {@link #catchUp} began to apply last; 0 before the first one. */
+  public long applyingIndex() {
+    return applyingIndex;
+  }
+
+  /** The last applied entry. */
+  public long appliedIndex() {
+    return machine.appliedIndex();
+  }
+
+  /** The members of the cluster. */
+  public List<ClusterMember> members() {
+    return machine.members();
   }
 
   /** Applies a batch of entries. */

@@ -57,6 +57,7 @@ public final class DataDir implements AutoCloseable {
   private static final String JOURNAL = "journal";
   static final String STORE = "store";
   private static final String DAMAGED = "damaged";
+  private static final String UNUSED = "unused";
   private static final String SNAP = "snap";
   private static final int LOCK_LINES = 2;
   private static final int LOCK_BYTES_MAX = 8 * 1024;
@@ -203,10 +204,21 @@ public final class DataDir implements AutoCloseable {
    * operator can examine the old data. Deletes what was there before. Keeps the lock.
    */
   public void setAside() throws ConfigException {
+    setAside(member().resolve(DAMAGED));
+  }
+
+  /**
+   * Like {@link #setAside} for a member that never had an entry in its log. It has not replaced
+   * what was set aside before, so that stays.
+   */
+  public void setAsideUnused() throws ConfigException {
+    setAside(member().resolve(DAMAGED).resolve(UNUSED));
+  }
+
+  private void setAside(Path aside) throws ConfigException {
     try {
-      Path aside = member().resolve(DAMAGED);
       remove(aside);
-      Files.createDirectory(aside);
+      Files.createDirectories(aside);
       // Without an identity, this directory would be taken for that of etcd.
       moveTo(aside, SNAP);
       // Without the identity first, a crash would leave a member that has forgotten its votes.
@@ -225,7 +237,8 @@ public final class DataDir implements AutoCloseable {
     }
   }
 
-  static void remove(Path dir) throws IOException {
+  /** Removes {@code dir} with all its content, if it exists. */
+  public static void remove(Path dir) throws IOException {
     if (Files.exists(dir)) {
       try (Stream<Path> files = Files.walk(dir)) {
         for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

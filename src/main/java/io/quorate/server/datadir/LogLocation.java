@@ -16,9 +16,6 @@ import java.util.Optional;
 final class LogLocation {
   private static final String JOURNAL = "journal";
 
-  /** The log of before the member was replaced. */
-  private static final String DAMAGED = "damaged";
-
   private final Path inDataDir;
 
   /**
@@ -66,10 +63,13 @@ final class LogLocation {
     return inDataDir.resolveSibling(Files.readSymbolicLink(inDataDir)).normalize();
   }
 
-  /** Moves the log to {@code aside}, or beside itself if that is on another disk. */
+  /**
+   * Moves the log to {@code aside}, or, if it is on another disk, beside itself under the name of
+   * the folder of {@code aside}.
+   */
   void setAside(Path aside) throws IOException {
     if (Files.isSymbolicLink(inDataDir)) {
-      Path damaged = target().resolveSibling(DAMAGED);
+      Path damaged = target().resolveSibling(aside.resolveSibling("").getFileName());
       DataDir.remove(damaged);
       Files.move(target(), damaged);
       Files.createSymbolicLink(aside, damaged);

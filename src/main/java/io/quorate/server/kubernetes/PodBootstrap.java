@@ -120,7 +120,7 @@ public final class PodBootstrap {
       List<ClusterMembers> clusters =
           others.isEmpty() ? List.of() : ClusterMembers.fetchAll(others, options);
       Optional<ClusterMembers> existing =
-          clusters.stream().filter(PodBootstrap::hasStartedMember).findFirst();
+          clusters.stream().filter(ClusterMembers::hasStartedMember).findFirst();
       if (existing.isPresent()) {
         return Optional.of(join(existing.get(), others));
       }
@@ -139,11 +139,6 @@ public final class PodBootstrap {
       }
       throw e;
     }
-  }
-
-  /** Whether any member of the cluster has ever been started. */
-  static boolean hasStartedMember(ClusterMembers cluster) {
-    return cluster.members().stream().anyMatch(member -> !member.clientUrls().isEmpty());
   }
 
   private ClusterJoin.JoinedMember join(ClusterMembers cluster, List<String> others) {

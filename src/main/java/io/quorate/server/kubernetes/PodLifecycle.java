@@ -120,7 +120,7 @@ public final class PodLifecycle {
   }
 
   private void checkCluster(ClusterMembers members) {
-    if (members.id() == state.clusterId() || !PodBootstrap.hasStartedMember(members)) {
+    if (members.id() == state.clusterId() || !members.hasStartedMember()) {
       return;
     }
     // Only a member without any history may start anew; other data is never discarded.

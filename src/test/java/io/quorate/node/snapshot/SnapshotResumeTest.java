@@ -3,6 +3,7 @@ package io.quorate.node.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.apply.ClusterMember;
 import io.quorate.base.Bytes;
 import io.quorate.base.Membership;
 import io.quorate.base.SeededRandom;
@@ -14,7 +15,9 @@ import io.quorate.mvcc.KeyRange;
 import io.quorate.mvcc.KvOp;
 import io.quorate.mvcc.KvStoreHarness;
 import io.quorate.mvcc.Revision;
+import io.quorate.mvcc.SystemTable;
 import io.quorate.node.store.CompactionHold;
+import io.quorate.node.store.InitialStore;
 import io.quorate.raft.Message;
 import io.quorate.raft.SnapshotMeta;
 import java.io.IOException;
@@ -131,6 +134,30 @@ class SnapshotResumeTest {
     }
     rows.add("bytes " + store.diskBytes() + " " + store.meta() + " " + store.compactionProgress());
     return rows;
+  }
+
+  @Test
+  void readsTheSystemTablesOfOneCheckpointChunkByChunk() throws IOException {
+    List<ClusterMember> members = new ArrayList<>();
+    for (int id = 1; id <= 100; id++) {
+      members.add(new ClusterMember(id, "m".repeat(VALUE_BYTES), List.of(), List.of(), false));
+    }
+    InitialStore.bootstrap(sender.store(), members);
+    try (SnapshotReader reader = reader(sender.store(), Revision.START)) {
+      assertThat(reader.next().size()).isLessThan(50 * VALUE_BYTES);
+      assertThat(sender.store().openViews()).as("the rest is still on disk").isOne();
+    }
+    assertThat(sender.store().openViews()).isZero();
+    SnapshotReader reader = reader(sender.store(), Revision.START);
+    InitialStore.bootstrap(
+        sender.store(), List.of(new ClusterMember(101, "later", List.of(), List.of(), false)));
+    transferAll(reader);
+    assertThat(sender.store().openViews()).isZero();
+    List<Bytes> ids = new ArrayList<>();
+    try (DiskView view = receiver.openView()) {
+      view.scan(SystemTable.MEMBER, Bytes.EMPTY, (key, value) -> ids.add(key));
+    }
+    assertThat(ids).hasSize(100);
   }
 
   @Test

@@ -130,6 +130,21 @@ class DataDirTest {
   }
 
   @Test
+  void anUnusedMemberDoesNotReplaceWhatWasSetAside() throws Exception {
+    initialize(dir, A);
+    try (DataDir data = DataDir.open(dir)) {
+      Files.writeString(data.store().resolve("data"), "precious");
+      data.setAside();
+    }
+    initialize(dir, A);
+    try (DataDir data = DataDir.open(dir)) {
+      data.setAsideUnused();
+      assertThat(data.owner()).isEmpty();
+    }
+    assertThat(dir.resolve("member/damaged/store/data")).hasContent("precious");
+  }
+
+  @Test
   void refusesASecondLockAndNamesTheHolder() throws Exception {
     try (DataDir first = DataDir.open(dir)) {
       assertThatThrownBy(() -> DataDir.open(dir))

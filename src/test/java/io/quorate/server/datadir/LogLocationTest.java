@@ -59,9 +59,10 @@ class LogLocationTest {
   void setsTheLogAsideOnItsOwnDisk() throws Exception {
     for (String log : new String[] {"1.log", "2.log"}) {
       Files.writeString(open("wal").resolve(log), "x");
-      Files.deleteIfExists(dir.resolve("aside"));
-      location.setAside(dir.resolve("aside"));
-      assertThat(dir.resolve("aside").resolve(log)).exists();
+      Path aside = Files.createDirectories(dir.resolve("damaged")).resolve("journal");
+      Files.deleteIfExists(aside);
+      location.setAside(aside);
+      assertThat(aside.resolve(log)).exists();
       assertThat(DataDir.list(dir.resolve("wal/damaged"))).containsExactly(log);
       assertThat(DataDir.list(open("wal"))).isEmpty();
     }

@@ -1,0 +1,93 @@
+package io.quorate.server.bootstrap;
+
+import io.quorate.apply.ClusterMember;
+import io.quorate.node.members.ClusterMembers;
+import io.quorate.node.store.StoppedStore;
+import io.quorate.server.config.ConfigException;
+import io.quorate.server.config.TlsFlags;
+import io.quorate.server.datadir.DataDir;
+import io.quorate.server.datadir.MemberIdentity;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out whether the cluster of a member with a damaged log can do without it. Only then may the
+ * member give up its data: if all did, they would form a new, empty cluster. Blocks.
+ */
+public final class SoundMajority {
+  private static final Logger LOG = LoggerFactory.getLogger(SoundMajority.class);
+
+  /** How long the other members have to start. */
+  private static final Duration WAIT_MAX = Duration.ofSeconds(15);
+
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+
+  private SoundMajority() {}
+
+  /** Waits until a majority of the voters runs without the stopped member; false if none does. */
+  public static boolean await(MemberStarter.Request stopped) throws ConfigException {
+    DataDir.Owner owner = stopped.dataDir().owner().orElseThrow();
+    ClusterMembers.CallOptions options =
+        new ClusterMembers.CallOptions(
+            TlsFlags.openPeers(stopped.config()), ClusterJoin.PEER_TIMEOUT);
+    List<String> known = knownUrls(owner, stopped.dataDir());
+    long deadline = System.nanoTime() + WAIT_MAX.toNanos();
+    while (!exists(owner.identity(), known, urls -> ask(urls, options))) {
+      if (System.nanoTime() - deadline >= 0 || stopped.stop().toCompletableFuture().isDone()) {
+        return false;
+      }
+      LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+    }
+    return true;
+  }
+
+  /**
+   * Whether a majority of the voters answers with the state of the cluster of {@code self}.
+   *
+   * @param known the peer URLs of former or present members
+   * @param ask returns the answers of the members at some peer URLs
+   */
+  static boolean exists(
+      MemberIdentity self, List<String> known, Function<List<String>, List<ClusterMembers>> ask) {
+    ClusterMembers cluster =
+        ask.apply(known).stream().filter(each -> hasState(each, self)).findFirst().orElse(null);
+    if (cluster == null) {
+      return false;
+    }
+    List<ClusterMember> voters = cluster.members().stream().filter(m -> !m.learner()).toList();
+    long running =
+        voters.stream()
+            .filter(voter -> voter.id() != self.memberId())
+            .filter(voter -> ask.apply(voter.peerUrls()).stream().anyMatch(a -> hasState(a, self)))
+            .count();
+    return running > voters.size() / 2;
+  }
+
+  /** A member that has begun anew under the same cluster id knows of no member that has started. */
+  private static boolean hasState(ClusterMembers answer, MemberIdentity self) {
+    return answer.id() == self.clusterId() && answer.hasStartedMember();
+  }
+
+  private static List<ClusterMembers> ask(List<String> urls, ClusterMembers.CallOptions options) {
+    List<String> listening = urls.stream().filter(ClusterJoin::isListening).toList();
+    return listening.isEmpty() ? List.of() : ClusterMembers.fetchAll(listening, options);
+  }
+
+  private static List<String> knownUrls(DataDir.Owner owner, DataDir dataDir) {
+    Set<String> urls = new TreeSet<>();
+    owner.initialMembers().forEach(member -> urls.addAll(member.peerUrls()));
+    try (StoppedStore store = StoppedStore.open(dataDir.store())) {
+      store.members().forEach(member -> urls.addAll(member.peerUrls()));
+    } catch (IOException | RuntimeException e) {
+      LOG.debug("cannot read the members from the store", e);
+    }
+    return List.copyOf(urls);
+  }
+}
