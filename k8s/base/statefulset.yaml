@@ -80,7 +80,7 @@ spec:
             - --advertise-client-urls=https://$(POD_HOST):2379
             - --listen-peer-urls=https://0.0.0.0:2380
             - --initial-advertise-peer-urls=https://$(POD_HOST):2380
-            # Port 2381 is that of the fleet, which is always the one after the peer port.
+            - --fleet-port=2381
             - --listen-metrics-urls=http://0.0.0.0:2382
             - --cert-file=/etc/quorate/client-tls/tls.crt
             - --key-file=/etc/quorate/client-tls/tls.key

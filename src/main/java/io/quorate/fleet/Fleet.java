@@ -1,13 +1,8 @@
 package io.quorate.fleet;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import io.quorate.fleet.FleetPlan.HostPort;
 import io.quorate.tls.TlsContext;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,8 +28,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class Fleet {
   /**
-   * How long the fleet waits for an actor system to terminate. Pekko gives no limit: with TLS, a
-   * stream of its transport may never complete.
+   * How long the fleet waits for an actor system to terminate. Pekko gives no limit: a stream of
+   * its transport may never complete.
    */
   private static final Duration TERMINATION_LIMIT = Duration.ofSeconds(5);
 
@@ -44,18 +39,25 @@ public final class Fleet {
    * Where a fleet listens.
    *
    * @param bindHost the address to bind
-   * @param port the port that other members connect to; {@link FleetFacts#NO_PORT} for no fleet
-   * @param bindPort the port to bind; it differs from {@code port} only behind address translation
+   * @param port the port; {@link #ANY_PORT}, or {@link FleetFacts#NO_PORT} for no fleet
    * @param tls the TLS context, if members use TLS with each other
    */
-  public record ListenSettings(String bindHost, int port, int bindPort, Optional<TlsContext> tls) {
+  public record ListenSettings(String bindHost, int port, Optional<TlsContext> tls) {
+    /** The operating system chooses a free port at each start. */
+    public static final int ANY_PORT = -1;
+
     /** No fleet. */
     public static final ListenSettings DISABLED =
-        new ListenSettings("", FleetFacts.NO_PORT, FleetFacts.NO_PORT, Optional.empty());
+        new ListenSettings("", FleetFacts.NO_PORT, Optional.empty());
 
     /** Whether this member has no fleet. */
     boolean isDisabled() {
       return port == FleetFacts.NO_PORT;
+    }
+
+    /** The port if it is known before the start, else 0. */
+    int fixedPort() {
+      return port == ANY_PORT ? 0 : port;
     }
   }
 
@@ -68,7 +70,7 @@ public final class Fleet {
   private volatile boolean stopped;
 
   /**
-   * Creates a fleet without starting it. Its port is announced at once, so that others know it
+   * Creates a fleet without starting it. A fixed port is announced at once, so that others know it
    * early.
    */
   public Fleet(FleetFacts facts, ListenSettings listen) {
@@ -80,12 +82,7 @@ public final class Fleet {
     this.listen = listen;
     this.timing = timing;
     this.view = FleetView.none(facts.memberId());
-    facts.announce(listen.port());
-  }
-
-  /** The port after {@code peerPort}; {@link FleetFacts#NO_PORT} if there is none. */
-  public static int portAfter(int peerPort) {
-    return FleetPlan.portAfter(peerPort);
+    facts.announce(listen.fixedPort());
   }
 
   /**
@@ -158,8 +155,7 @@ public final class Fleet {
   @SuppressWarnings("CatchingUnchecked")
   private void open() {
     try {
-      HostPort self = self();
-      ActorSystem<Void> newSystem = create(self);
+      ActorSystem<Void> newSystem = create();
       synchronized (this) {
         system = newSystem;
         if (stopped) {
@@ -168,7 +164,7 @@ public final class Fleet {
         }
       }
       LOG.atInfo()
-          .addKeyValue("address", self.toString())
+          .addKeyValue("address", FleetActor.contact(newSystem.address()).toString())
           .addKeyValue("tls", listen.tls().isPresent())
           .log("the fleet has started");
       newSystem.getWhenTerminated().thenAccept(done -> ended(newSystem));
@@ -186,7 +182,7 @@ public final class Fleet {
     view = FleetView.none(facts.memberId());
     if (!stopped) {
       LOG.atWarn()
-          .addKeyValue("port", listen.bindPort())
+          .addKeyValue("port", listen.port())
           .addKeyValue("reason", String.valueOf(root.getMessage()))
           .log("serving without a fleet");
     }
@@ -213,22 +209,22 @@ public final class Fleet {
     }
   }
 
-  private HostPort self() {
+  private String host() {
     return facts.members().stream()
         .filter(member -> member.id() == facts.memberId())
-        .flatMap(member -> FleetPlan.hostPort(member, Optional.of(listen.port())).stream())
+        .flatMap(member -> FleetPlan.host(member).stream())
         .findFirst()
         .orElseThrow(() -> new IllegalStateException("this member has no peer URL"));
   }
 
-  private ActorSystem<Void> create(HostPort self) {
-    ActorSystemSetup setup = ActorSystemSetup.create(BootstrapSetup.create(config(self)));
-    if (listen.tls().isPresent()) {
-      TlsContext tls = listen.tls().get();
-      setup = setup.withSetup(SSLEngineProviderSetup.create(any -> new FleetTls(tls)));
-    }
+  private ActorSystem<Void> create() {
+    Config config = FleetConfig.of(facts.memberId(), host(), listen, timing);
+    FleetEngines engines = new FleetEngines(listen.tls());
+    ActorSystemSetup setup =
+        ActorSystemSetup.create(
+            BootstrapSetup.create(config), SSLEngineProviderSetup.create(any -> engines));
     String name = "fleet-" + Long.toHexString(facts.clusterId());
-    FleetActor.Owner owner = new FleetActor.Owner(self, timing, next -> view = next, this::restart);
+    FleetActor.Owner owner = new FleetActor.Owner(timing, next -> view = next, this::restart);
     Behavior<Void> guardian =
         Behaviors.setup(
             context -> {
@@ -236,20 +232,5 @@ public final class Fleet {
               return Behaviors.empty();
             });
     return ActorSystem.create(guardian, name, setup);
-  }
-
-  private Config config(HostPort self) {
-    Map<String, Object> values = new HashMap<>(timing.settings());
-    values.put("pekko.remote.artery.transport", listen.tls().isPresent() ? "tls-tcp" : "tcp");
-    values.put("pekko.remote.artery.canonical.hostname", self.host());
-    values.put("pekko.remote.artery.canonical.port", listen.port());
-    values.put("pekko.remote.artery.bind.hostname", listen.bindHost());
-    values.put("pekko.remote.artery.bind.port", listen.bindPort());
-    values.put("pekko.cluster.roles", List.of(FleetActor.role(facts.memberId())));
-    ClassLoader loader = Fleet.class.getClassLoader();
-    return ConfigFactory.parseMap(values)
-        .withFallback(ConfigFactory.parseResources(loader, "quorate-fleet.conf"))
-        .withFallback(ConfigFactory.defaultReferenceUnresolved(loader))
-        .resolve();
   }
 }

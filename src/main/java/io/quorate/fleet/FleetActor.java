@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -48,17 +47,17 @@ final class FleetActor {
   /**
    * What the actor works with.
    *
-   * @param self host and port of this member's fleet
    * @param timing its intervals and time-outs
    * @param publish takes each new view
    * @param restart replaces this actor system by a new one, on another thread
    */
-  record Owner(HostPort self, FleetTiming timing, Consumer<FleetView> publish, Runnable restart) {}
+  record Owner(FleetTiming timing, Consumer<FleetView> publish, Runnable restart) {}
 
   private final ActorContext<FleetCommand> context;
   private final FleetFacts facts;
   private final Owner owner;
   private final Cluster cluster;
+  private final HostPort self;
   private final long incarnation = System.currentTimeMillis();
   private final long beginNanos = System.nanoTime();
   private final Map<Long, Report> reports = new TreeMap<>();
@@ -80,6 +79,8 @@ final class FleetActor {
     this.facts = facts;
     this.owner = owner;
     this.cluster = Cluster.get(context.getSystem());
+    this.self = contact(context.getSystem().address());
+    facts.announce(self.port());
   }
 
   static Behavior<FleetCommand> create(FleetFacts facts, Owner owner) {
@@ -96,6 +97,11 @@ final class FleetActor {
   /** The role that identifies a Raft member in Pekko Cluster. */
   static String role(long member) {
     return ROLE + Long.toHexString(member);
+  }
+
+  /** Host and port of an actor system. */
+  static HostPort contact(Address address) {
+    return new HostPort(address.getHost().orElse(""), address.getPort().orElse(FleetFacts.NO_PORT));
   }
 
   private Behavior<FleetCommand> receive() {
@@ -117,6 +123,10 @@ final class FleetActor {
     Report known = reports.get(report.member());
     boolean member = facts.members().stream().anyMatch(m -> m.id() == report.member());
     if (member && (known == null || report.isNewerThan(known))) {
+      if (known == null || known.incarnation() != report.incarnation()) {
+        // It has started, perhaps at another port.
+        askedNanos.remove(report.member());
+      }
       reports.put(report.member(), report);
       heardNanos.put(report.member(), System.nanoTime());
       observeLeader(report.status().raft().term(), report.status().raft().leader());
@@ -139,14 +149,14 @@ final class FleetActor {
     }
     List<ClusterNode> nodes = nodes();
     Map<Long, HostPort> others = others(members);
-    boolean joined = nodes.stream().anyMatch(node -> node.contact().equals(owner.self()));
+    boolean joined = nodes.stream().anyMatch(node -> node.contact().equals(self));
     ask(members, now);
     report(others, joined, now);
     announceLeadership(others);
     Set<Long> live = live(now);
     long firstSeed = FleetPlan.firstSeed(facts.memberId(), facts.leader(), live);
     if (joined) {
-      downRemoved(nodes);
+      downGone(nodes, others);
     } else if (!cluster.isTerminated()) {
       join(firstSeed, live, others, now);
     }
@@ -160,11 +170,9 @@ final class FleetActor {
     List<ClusterNode> nodes = new ArrayList<>();
     for (org.apache.pekko.cluster.Member member : state.getMembers()) {
       if (!LEAVING.contains(member.status())) {
-        Address address = member.address();
-        HostPort contact =
-            new HostPort(
-                address.getHost().orElse(""), address.getPort().orElse(FleetFacts.NO_PORT));
-        nodes.add(new ClusterNode(memberOf(member), contact, !unreachable.contains(member)));
+        nodes.add(
+            new ClusterNode(
+                memberOf(member), contact(member.address()), !unreachable.contains(member)));
       }
     }
     return nodes;
@@ -187,7 +195,7 @@ final class FleetActor {
     Map<Long, HostPort> others = new TreeMap<>();
     for (ClusterMember member : members) {
       if (member.id() != facts.memberId()) {
-        FleetPlan.hostPort(member, Optional.ofNullable(announced.get(member.id())))
+        FleetPlan.hostPort(member, announced.getOrDefault(member.id(), FleetFacts.NO_PORT))
             .ifPresent(contact -> others.put(member.id(), contact));
       }
     }
@@ -206,12 +214,11 @@ final class FleetActor {
   }
 
   private void ask(List<ClusterMember> members, long now) {
-    Set<Long> live = live(now);
     for (ClusterMember member : members) {
       long id = member.id();
       Long asked = askedNanos.get(id);
       boolean due = asked == null || now - asked >= owner.timing().portQueryInterval().toNanos();
-      if (id != facts.memberId() && due && !live.contains(id)) {
+      if (id != facts.memberId() && due && (!isLocated(id, now) || asked == null)) {
         askedNanos.put(id, now);
         facts
             .portOf(id)
@@ -223,6 +230,11 @@ final class FleetActor {
                 });
       }
     }
+  }
+
+  private boolean isLocated(long member, long now) {
+    return live(now).contains(member)
+        && announced.getOrDefault(member, FleetFacts.NO_PORT) != FleetFacts.NO_PORT;
   }
 
   private void report(Map<Long, HostPort> others, boolean joined, long now) {
@@ -259,9 +271,14 @@ final class FleetActor {
     return new Address(own.protocol(), own.system(), contact.host(), contact.port());
   }
 
-  private void downRemoved(List<ClusterNode> nodes) {
-    for (ClusterNode node : FleetPlan.nodesToDown(nodes, facts.removed())) {
-      LOG.info("downing member {}, which was removed", Long.toHexString(node.member()));
+  private void downGone(List<ClusterNode> nodes, Map<Long, HostPort> others) {
+    Map<Long, HostPort> current = new TreeMap<>(others);
+    current.put(facts.memberId(), self);
+    for (ClusterNode node : FleetPlan.nodesToDown(nodes, facts.removed(), current)) {
+      LOG.info(
+          "downing member {} at {}, which was removed or has moved",
+          Long.toHexString(node.member()),
+          node.contact());
       cluster.manager().tell(new Down(address(node.contact())));
     }
   }
@@ -272,11 +289,14 @@ final class FleetActor {
         raftLeader == facts.memberId()
             || live.contains(raftLeader)
             || now - beginNanos >= owner.timing().leaderWait().toNanos();
-    if (raftLeader == 0 || !decided) {
+    // The ports of the others arrive after the first check. Without them, a first seed would start
+    // a second cluster.
+    boolean asked = now - beginNanos >= owner.timing().checkInterval().toNanos();
+    if (raftLeader == 0 || !decided || !asked) {
       return;
     }
     boolean isFirstSeed = firstSeed == facts.memberId();
-    List<HostPort> next = FleetPlan.seeds(isFirstSeed, owner.self(), others.values());
+    List<HostPort> next = FleetPlan.seeds(isFirstSeed, self, others.values());
     if (!next.equals(seeds)) {
       seeds = next;
       cluster.manager().tell(new JoinSeedNodes(next.stream().map(this::address).toList()));
@@ -291,9 +311,8 @@ final class FleetActor {
     boolean moved =
         members.stream()
             .filter(member -> member.id() == facts.memberId())
-            .flatMap(
-                member -> FleetPlan.hostPort(member, Optional.of(owner.self().port())).stream())
-            .anyMatch(contact -> !contact.equals(owner.self()));
+            .flatMap(member -> FleetPlan.hostPort(member, self.port()).stream())
+            .anyMatch(contact -> !contact.equals(self));
     return elsewhere || moved || cluster.isTerminated();
   }
 
@@ -317,7 +336,7 @@ final class FleetActor {
     for (ClusterMember member : members) {
       long id = member.id();
       Reach reach = reach(id, nodes);
-      HostPort contact = id == facts.memberId() ? owner.self() : others.get(id);
+      HostPort contact = id == facts.memberId() ? self : others.get(id);
       Report report = reports.get(id);
       seen.add(
           new FleetView.MemberView(

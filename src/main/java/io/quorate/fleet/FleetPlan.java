@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -22,8 +23,6 @@ import java.util.Set;
  * members of the cluster without the first seed restart their fleets, and join the other one.
  */
 final class FleetPlan {
-  private static final int PORT_MAX = 0xffff;
-
   private FleetPlan() {}
 
   /**
@@ -48,24 +47,21 @@ final class FleetPlan {
    */
   record ClusterNode(long member, HostPort contact, boolean reachable) {}
 
-  /**
-   * The address of {@code member}'s fleet: the host of its first peer URL, with the announced port
-   * or else the port after that of the URL. Empty if there is none.
-   */
-  static Optional<HostPort> hostPort(ClusterMember member, Optional<Integer> announced) {
-    if (member.peerUrls().isEmpty()) {
+  /** The host of {@code member}'s fleet: that of its first peer URL. Empty if there is none. */
+  static Optional<String> host(ClusterMember member) {
+    try {
+      return member.peerUrls().stream().findFirst().map(url -> URI.create(url).getHost());
+    } catch (IllegalArgumentException e) {
+      // The path of a Unix domain socket may have any characters.
       return Optional.empty();
     }
-    URI url = URI.create(member.peerUrls().get(0));
-    int port = announced.orElse(portAfter(url.getPort()));
-    return url.getHost() == null || port == FleetFacts.NO_PORT
-        ? Optional.empty()
-        : Optional.of(new HostPort(url.getHost(), port));
   }
 
-  /** The port after {@code peerPort}; {@link FleetFacts#NO_PORT} if there is none. */
-  static int portAfter(int peerPort) {
-    return peerPort > 0 && peerPort < PORT_MAX ? peerPort + 1 : FleetFacts.NO_PORT;
+  /** The address of {@code member}'s fleet, at the port that it has announced, if any. */
+  static Optional<HostPort> hostPort(ClusterMember member, int announced) {
+    return announced == FleetFacts.NO_PORT
+        ? Optional.empty()
+        : host(member).map(host -> new HostPort(host, announced));
   }
 
   /** The member that may start a new Pekko cluster; {@code live} need not contain {@code self}. */
@@ -93,9 +89,22 @@ final class FleetPlan {
     return seeds;
   }
 
-  /** The nodes to down: those of members that Raft has removed, and no others. */
-  static List<ClusterNode> nodesToDown(Collection<ClusterNode> nodes, Collection<Long> removed) {
-    return nodes.stream().filter(node -> removed.contains(node.member())).toList();
+  /**
+   * The nodes to down: those of members that Raft has removed, and the unreachable ones that a
+   * member has left behind when it started at another address.
+   *
+   * @param current the addresses that members have announced
+   */
+  static List<ClusterNode> nodesToDown(
+      Collection<ClusterNode> nodes, Collection<Long> removed, Map<Long, HostPort> current) {
+    return nodes.stream()
+        .filter(node -> removed.contains(node.member()) || isLeftBehind(node, current))
+        .toList();
+  }
+
+  private static boolean isLeftBehind(ClusterNode node, Map<Long, HostPort> current) {
+    return !node.reachable()
+        && !current.getOrDefault(node.member(), node.contact()).equals(node.contact());
   }
 
   /**

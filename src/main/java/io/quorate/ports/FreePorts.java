@@ -26,8 +26,8 @@ public final class FreePorts {
   private FreePorts() {}
 
   /**
-   * Reserves distinct ports of 127.0.0.1, each with the next port, on which the fleet of a member
-   * listens.
+   * Reserves distinct ports of 127.0.0.1, each with the next port, on which the fleet of an earlier
+   * release listens.
    */
   public static synchronized List<Integer> find(int count) throws IOException {
     List<Integer> ports = new ArrayList<>();

@@ -25,17 +25,13 @@ record NodeFleetFacts(Node node, String name) implements FleetFacts {
   static Fleet.ListenSettings listenSettings(ServerConfig.Urls urls, TlsContext tls) {
     EtcdUrl listen = urls.listenPeer().get(0);
     EtcdUrl advertised = urls.advertisePeer().get(0);
-    int fleetPort = urls.fleetPort();
-    int port = fleetPort < 0 ? Fleet.portAfter(advertised.port()) : fleetPort;
-    int bindPort = fleetPort < 0 ? Fleet.portAfter(listen.port()) : fleetPort;
-    if (port == NO_PORT || bindPort == NO_PORT || listen.isUnix() || advertised.isUnix()) {
+    if (urls.fleetPort() == NO_PORT || listen.isUnix() || advertised.isUnix()) {
       return Fleet.ListenSettings.DISABLED;
     }
     String host = listen.host().isEmpty() ? "0.0.0.0" : listen.host();
     return new Fleet.ListenSettings(
         host.contains(":") ? "[" + host + "]" : host,
-        port,
-        bindPort,
+        urls.fleetPort(),
         listen.isTls() ? Optional.of(tls) : Optional.empty());
   }
 

@@ -2,6 +2,7 @@ package io.quorate.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.ports.FreePorts;
 import io.quorate.proto.etcd.MemberRemoveRequest;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -13,6 +14,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
@@ -65,11 +67,12 @@ class FleetIT {
 
   @Test
   void membersServeWithoutAFleetWhosePortIsTaken() throws Exception {
-    servers = ServerProcess.cluster(3, Servers.underTest(), folder, List.of());
-    ServerProcess blocked = servers.get(0);
+    servers = new ArrayList<>(ServerProcess.cluster(3, Servers.underTest(), folder, List.of()));
+    int port = FreePorts.find(1).get(0);
+    ServerProcess blocked = servers.get(0).withFlags(List.of("--fleet-port=" + port));
+    servers.set(0, blocked);
     // Accepts connections, but never sends a byte.
-    try (ServerSocket silent =
-        new ServerSocket(blocked.peerPort() + 1, 50, InetAddress.getLoopbackAddress())) {
+    try (ServerSocket silent = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {
       ServerProcess.startAll(servers);
       for (ServerProcess server : servers) {
         put(server);
@@ -89,12 +92,14 @@ class FleetIT {
 
   @Test
   void singleMemberOpensNoFleetPort() throws Exception {
-    servers = List.of(ServerProcess.start(Servers.underTest(), folder, List.of()));
+    int port = FreePorts.find(1).get(0);
+    servers =
+        List.of(ServerProcess.start(Servers.underTest(), folder, List.of("--fleet-port=" + port)));
     ServerProcess server = servers.get(0);
     Awaitility.await("nothing")
         .during(Duration.ofSeconds(5))
         .atMost(WITHIN)
-        .until(() -> isFree(server.peerPort() + 1));
+        .until(() -> isFree(port));
     assertThat(get(server, "/fleet")).contains("\"running\":false", "\"members\":[]");
     assertThat(get(server, "/metrics")).contains("\nquorate_fleet_members 0\n");
     assertThat(log(server)).doesNotContain("fleet.Fleet");

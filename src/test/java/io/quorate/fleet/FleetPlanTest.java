@@ -6,6 +6,7 @@ import io.quorate.apply.ClusterMember;
 import io.quorate.fleet.FleetPlan.ClusterNode;
 import io.quorate.fleet.FleetPlan.HostPort;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -20,22 +21,22 @@ class FleetPlanTest {
   @CsvSource(
       nullValues = "none",
       value = {
-        "http://10.0.0.1:2380, none, 10.0.0.1:2381",
-        "https://node-1.example:2380, none, node-1.example:2381",
-        "http://[::1]:2380, none, [::1]:2381",
+        "http://10.0.0.1:2380, 2381, 10.0.0.1:2381",
+        "https://node-1.example:2380, 2381, node-1.example:2381",
+        "http://[::1]:2380, 2381, [::1]:2381",
         "http://10.0.0.1:2380, 7000, 10.0.0.1:7000",
         "http://10.0.0.1:2380, 0, none",
-        "http://10.0.0.1:65535, none, none"
+        "unix://a b, 7000, none"
       })
-  void derivesTheAddressFromTheFirstPeerUrl(String url, Integer announced, String contact) {
-    Optional<HostPort> derived = FleetPlan.hostPort(member(1, url), Optional.ofNullable(announced));
+  void derivesTheAddressFromTheFirstPeerUrl(String url, int announced, String contact) {
+    Optional<HostPort> derived = FleetPlan.hostPort(member(1, url), announced);
     assertThat(derived.map(HostPort::toString).orElse(null)).isEqualTo(contact);
   }
 
   @Test
   void hasNoAddressForAMemberWithoutUrls() {
     ClusterMember bare = new ClusterMember(1, "", List.of(), List.of(), false);
-    assertThat(FleetPlan.hostPort(bare, Optional.of(7000))).isEmpty();
+    assertThat(FleetPlan.hostPort(bare, 7000)).isEmpty();
   }
 
   @Test
@@ -64,8 +65,21 @@ class FleetPlanTest {
     ClusterNode removed = new ClusterNode(2, TWO, true);
     ClusterNode unrelated = new ClusterNode(9, TWO, false);
     ClusterNode unknown = new ClusterNode(0, TWO, true);
-    assertThat(FleetPlan.nodesToDown(List.of(member, removed, unrelated, unknown), List.of(2L, 8L)))
+    assertThat(
+            FleetPlan.nodesToDown(
+                List.of(member, removed, unrelated, unknown), List.of(2L, 8L), Map.of()))
         .containsExactly(removed);
+  }
+
+  @Test
+  void downsTheUnreachableFormerAddressOfAMember() {
+    ClusterNode former = new ClusterNode(1, ONE, false);
+    ClusterNode silent = new ClusterNode(1, TWO, false);
+    ClusterNode notAnnouncedYet = new ClusterNode(1, new HostPort("c", 3), true);
+    assertThat(
+            FleetPlan.nodesToDown(
+                List.of(former, silent, notAnnouncedYet), List.of(), Map.of(1L, TWO)))
+        .containsExactly(former);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.apply.ClusterMember;
+import io.quorate.base.WaitLimit;
 import io.quorate.fleet.FleetView.Reach;
 import io.quorate.ports.FreePorts;
 import io.quorate.tls.TestAuthority;
@@ -13,6 +14,7 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -114,8 +116,8 @@ class FleetTest {
   void mergesTwoFleetsIntoThatOfTheLeader() throws IOException {
     ClusterMember first = group.add(1);
     ClusterMember second = group.add(2);
-    // Each member considers itself leader, as if leadership had moved while both started, and has
-    // a wrong URL of the other one.
+    // Each member considers itself leader, as if leadership had moved while both started, and does
+    // not know the port of the other one.
     FakeRaftGroup other = new FakeRaftGroup();
     other.add(1);
     other.members.add(second);
@@ -132,6 +134,8 @@ class FleetTest {
     other.leader = 1;
     group.members.set(1, second);
     other.members.set(0, first);
+    group.announced.put(2L, other.announced.get(2L));
+    other.announced.put(1L, group.announced.get(1L));
     awaitTogether(1, 2);
   }
 
@@ -144,11 +148,58 @@ class FleetTest {
     int port = FreePorts.find(1).get(0);
     fleets.put(
         2L,
-        new Fleet(
-            group.factsOf(2), new Fleet.ListenSettings(HERE, port, port, Optional.empty()), QUICK));
+        new Fleet(group.factsOf(2), new Fleet.ListenSettings(HERE, port, Optional.empty()), QUICK));
     fleets.get(2L).start();
     awaitTogether(1, 2);
     assertThat(fleets.get(1L).view().members().get(1).address()).isEqualTo(HERE + ":" + port);
+  }
+
+  @Test
+  void takesAnyPortAndFindsAMemberThatStartsAtAnother() throws IOException {
+    for (long id = 1; id <= 3; id++) {
+      group.add(id);
+    }
+    group.leader = 1;
+    for (long id = 1; id <= 3; id++) {
+      startAtAnyPort(id);
+    }
+    awaitTogether(1, 2, 3);
+    assertThat(isListening(group.fleetPort(1))).isFalse();
+    fleets.remove(1L).stop().toCompletableFuture().join();
+    startAtAnyPort(1);
+    await()
+        .until(
+            () ->
+                fleets.get(1L).view().members().stream().filter(seen -> seen.last() != null).count()
+                    == 3);
+    awaitTogether(1, 2, 3);
+    assertThat(fleets.get(2L).view().members().get(0).address())
+        .isEqualTo(HERE + ":" + group.announced.get(1L));
+  }
+
+  private void startAtAnyPort(long id) {
+    Fleet.ListenSettings listen =
+        new Fleet.ListenSettings(HERE, Fleet.ListenSettings.ANY_PORT, Optional.empty());
+    fleets.put(id, new Fleet(group.factsOf(id), listen, QUICK));
+    fleets.get(id).start();
+  }
+
+  @Test
+  void closesAConnectionThatAnnouncesAHugeFrame() throws IOException {
+    bootstrap(2);
+    awaitTogether(1, 2);
+    for (int i = 0; i <= FleetEngines.CONNECTIONS_MAX; i++) {
+      try (Socket socket = new Socket(HERE, group.fleetPort(1))) {
+        socket.setSoTimeout((int) WaitLimit.MAX.toMillis());
+        socket.getOutputStream().write(new byte[] {'A', 'K', 'K', 'A', 2, 0, 0, 0, 0x7f});
+        assertThat(socket.getInputStream().read()).isEqualTo(-1);
+      } catch (SocketException reset) {
+        // Closed as well.
+      }
+    }
+    group.add(3);
+    start(3, Optional.empty());
+    awaitTogether(1, 2, 3);
   }
 
   @Test
@@ -200,7 +251,7 @@ class FleetTest {
 
   private static Fleet fleet(FakeRaftGroup group, long id, Optional<TlsContext> tls) {
     int port = group.fleetPort(id);
-    return new Fleet(group.factsOf(id), new Fleet.ListenSettings(HERE, port, port, tls), QUICK);
+    return new Fleet(group.factsOf(id), new Fleet.ListenSettings(HERE, port, tls), QUICK);
   }
 
   private void awaitTogether(long... members) {

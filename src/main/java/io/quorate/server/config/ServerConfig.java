@@ -60,8 +60,7 @@ public record ServerConfig(
    * @param advertisePeer the peer URLs that it publishes; the member's id is derived from them
    * @param clientSecurity TLS for clients
    * @param peerSecurity TLS for peers
-   * @param fleetPort the port of the fleet; 0 disables it, -1 is the port after that of the first
-   *     peer URL. Not in etcd
+   * @param fleetPort the port of the fleet; 0 disables it, -1 is any free port. Not in etcd
    */
   public record Urls(
       List<EtcdUrl> listenClient,

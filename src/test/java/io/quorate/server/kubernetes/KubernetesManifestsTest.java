@@ -242,9 +242,7 @@ class KubernetesManifestsTest {
                 "client", portOf("listen-client-urls"),
                 "peer", portOf("listen-peer-urls"),
                 "metrics", portOf("listen-metrics-urls"),
-                // The default port of the fleet.
-                "fleet", portOf("listen-peer-urls") + 1));
-    assertThat(flags).doesNotContainKey("fleet-port");
+                "fleet", Integer.parseInt(flags.get("fleet-port"))));
     assertThat(new TreeSet<>(ports().values())).hasSize(ports().size());
     for (String service : List.of("quorate", "quorate-peers")) {
       for (Node port : only("Service", service).at("spec", "ports").items()) {
