@@ -3,6 +3,7 @@ package io.quorate.apply;
 import io.quorate.auth.AuthChange;
 import io.quorate.auth.AuthInfo;
 import io.quorate.auth.AuthState;
+import java.util.function.Supplier;
 
 /** What an entry changed besides keys, members and alarms. */
 public sealed interface StateChange {
@@ -26,8 +27,13 @@ public sealed interface StateChange {
    */
   record Compacted(long previous, long revision) implements StateChange {}
 
-  /** {@code change} of users, roles or authentication has led to {@code next}. */
-  record AuthChanged(AuthChange change, AuthState next) implements StateChange {}
+  /**
+   * Users, roles or authentication have changed.
+   *
+   * @param latest returns them as of the last applied entry, on the thread that applies. Each state
+   *     has its own map of all users, so a batch must not keep one for each entry
+   */
+  record AuthChanged(AuthChange change, Supplier<AuthState> latest) implements StateChange {}
 
   /**
    * A user has logged in, perhaps at another member.

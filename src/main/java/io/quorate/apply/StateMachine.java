@@ -244,7 +244,7 @@ public final class StateMachine {
     auth.state().checkRoot(client);
     if (auth.change(change)) {
       digest.add(auth.state().revision());
-      changes = List.of(new StateChange.AuthChanged(change, auth.state()));
+      changes = List.of(new StateChange.AuthChanged(change, auth::state));
       chooseApplier();
     }
     return new CommandResponse.Done(store.revision());

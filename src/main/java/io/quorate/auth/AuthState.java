@@ -4,7 +4,6 @@ import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -23,34 +22,29 @@ public final class AuthState {
   /** No users, no roles, and authentication is disabled. */
   public static final AuthState INITIAL = restore(false, 1, List.of(), List.of());
 
-  /** A user with the keys that its roles permit. */
-  private record Account(User user, KeyRanges readable, KeyRanges writable) {
-    static Account of(User user, SortedMap<String, Role> roles) {
-      List<Permission> permissions = new ArrayList<>();
-      for (String name : user.roles()) {
-        // The role root need not exist.
-        Role role = roles.get(name);
-        if (role != null) {
-          permissions.addAll(role.permissions());
-        }
-      }
-      return new Account(
-          user,
-          new KeyRanges(permissions, Permission.Type.READ),
-          new KeyRanges(permissions, Permission.Type.WRITE));
+  /**
+   * A role with the keys that it permits. Its users share them, so that memory grows with the sum
+   * of users and permissions, not with their product.
+   */
+  private record Rights(Role role, KeyRanges readable, KeyRanges writable) {
+    static Rights of(Role role) {
+      return new Rights(
+          role,
+          new KeyRanges(role.permissions(), Permission.Type.READ),
+          new KeyRanges(role.permissions(), Permission.Type.WRITE));
     }
   }
 
   private final boolean enabled;
   private final long revision;
-  private final SortedMap<String, Account> users;
-  private final SortedMap<String, Role> roles;
+  private final SortedMap<String, User> users;
+  private final SortedMap<String, Rights> roles;
 
   private AuthState(
       boolean enabled,
       long revision,
-      SortedMap<String, Account> users,
-      SortedMap<String, Role> roles) {
+      SortedMap<String, User> users,
+      SortedMap<String, Rights> roles) {
     this.enabled = enabled;
     this.revision = revision;
     this.users = users;
@@ -60,10 +54,10 @@ public final class AuthState {
   /** The state with these parts, as read from disk. */
   public static AuthState restore(
       boolean enabled, long revision, Collection<User> users, Collection<Role> roles) {
-    SortedMap<String, Role> roleMap = new TreeMap<>();
-    roles.forEach(role -> roleMap.put(role.name(), role));
-    SortedMap<String, Account> userMap = new TreeMap<>();
-    users.forEach(user -> userMap.put(user.name(), Account.of(user, roleMap)));
+    SortedMap<String, Rights> roleMap = new TreeMap<>();
+    roles.forEach(role -> roleMap.put(role.name(), Rights.of(role)));
+    SortedMap<String, User> userMap = new TreeMap<>();
+    users.forEach(user -> userMap.put(user.name(), user));
     return new AuthState(enabled, revision, userMap, roleMap);
   }
 
@@ -79,17 +73,17 @@ public final class AuthState {
 
   /** All users, by name. */
   public List<User> users() {
-    return users.values().stream().map(Account::user).toList();
+    return List.copyOf(users.values());
   }
 
   /** The user {@code name}, if there is one. */
   public Optional<User> user(String name) {
-    return Optional.ofNullable(users.get(name)).map(Account::user);
+    return Optional.ofNullable(users.get(name));
   }
 
   /** All roles, by name. */
   public Collection<Role> roles() {
-    return Collections.unmodifiableCollection(roles.values());
+    return roles.values().stream().map(Rights::role).toList();
   }
 
   /** What a role permits; {@code root} permits everything, whatever was granted to it. */
@@ -108,11 +102,9 @@ public final class AuthState {
     if (!enabled) {
       throw EtcdError.AUTH_NOT_ENABLED.exception();
     }
-    Account account = users.get(name);
-    if (account == null || account.user().password().disabled()) {
-      throw EtcdError.AUTH_FAILED.exception();
-    }
-    return account.user();
+    return user(name)
+        .filter(user -> !user.password().disabled())
+        .orElseThrow(EtcdError.AUTH_FAILED::exception);
   }
 
   /** Refuses a client that has not logged in. */
@@ -140,8 +132,8 @@ public final class AuthState {
     if (!enabled) {
       return true;
     }
-    Account account = client == null ? null : users.get(client.username());
-    return account != null && account.user().isRoot();
+    User user = client == null ? null : users.get(client.username());
+    return user != null && user.isRoot();
   }
 
   /**
@@ -161,14 +153,21 @@ public final class AuthState {
     if (client.revision() < revision) {
       throw EtcdError.AUTH_OLD_REVISION.exception();
     }
-    Account account = users.get(client.username());
-    if (account == null) {
+    User user = users.get(client.username());
+    if (user == null || !(user.isRoot() || KeyRanges.contain(keysOf(user, type), from, to))) {
       throw EtcdError.PERMISSION_DENIED.exception();
     }
-    KeyRanges keys = type == Permission.Type.READ ? account.readable() : account.writable();
-    if (!account.user().isRoot() && !keys.contains(from, to)) {
-      throw EtcdError.PERMISSION_DENIED.exception();
+  }
+
+  private List<KeyRanges> keysOf(User user, Permission.Type type) {
+    List<KeyRanges> keys = new ArrayList<>(user.roles().size());
+    for (String name : user.roles()) {
+      Rights rights = roles.get(name);
+      if (rights != null) {
+        keys.add(type == Permission.Type.READ ? rights.readable() : rights.writable());
+      }
     }
+    return keys;
   }
 
   /** The state after {@code change}; this one if there is nothing to change. */
@@ -214,7 +213,7 @@ public final class AuthState {
 
   private AuthState deleteUser(String name) {
     refuseIfEnabled(name.equals(User.ROOT));
-    SortedMap<String, Account> fewer = new TreeMap<>(users);
+    SortedMap<String, User> fewer = new TreeMap<>(users);
     fewer.remove(existing(name).name());
     return next(fewer, roles);
   }
@@ -248,14 +247,10 @@ public final class AuthState {
 
   private AuthState deleteRole(String name) {
     refuseIfEnabled(name.equals(Role.ROOT));
-    SortedMap<String, Role> fewer = new TreeMap<>(roles);
+    SortedMap<String, Rights> fewer = new TreeMap<>(roles);
     fewer.remove(role(name).name());
-    SortedMap<String, Account> changed = new TreeMap<>(users);
-    changed.replaceAll(
-        (each, account) ->
-            account.user().roles().contains(name)
-                ? Account.of(account.user().without(name), fewer)
-                : account);
+    SortedMap<String, User> changed = new TreeMap<>(users);
+    changed.replaceAll((each, user) -> user.roles().contains(name) ? user.without(name) : user);
     return next(changed, fewer);
   }
 
@@ -286,32 +281,26 @@ public final class AuthState {
   }
 
   private Role role(String name) {
-    Role role = roles.get(name);
-    if (role == null) {
+    Rights rights = roles.get(name);
+    if (rights == null) {
       throw EtcdError.ROLE_NOT_FOUND.exception();
     }
-    return role;
+    return rights.role();
   }
 
   private AuthState with(User user) {
-    SortedMap<String, Account> changed = new TreeMap<>(users);
-    changed.put(user.name(), Account.of(user, roles));
+    SortedMap<String, User> changed = new TreeMap<>(users);
+    changed.put(user.name(), user);
     return next(changed, roles);
   }
 
   private AuthState with(Role role) {
-    SortedMap<String, Role> changed = new TreeMap<>(roles);
-    changed.put(role.name(), role);
-    SortedMap<String, Account> accounts = new TreeMap<>(users);
-    accounts.replaceAll(
-        (each, account) ->
-            account.user().roles().contains(role.name())
-                ? Account.of(account.user(), changed)
-                : account);
-    return next(accounts, changed);
+    SortedMap<String, Rights> changed = new TreeMap<>(roles);
+    changed.put(role.name(), Rights.of(role));
+    return next(users, changed);
   }
 
-  private AuthState next(SortedMap<String, Account> nextUsers, SortedMap<String, Role> nextRoles) {
+  private AuthState next(SortedMap<String, User> nextUsers, SortedMap<String, Rights> nextRoles) {
     return new AuthState(enabled, revision + 1, nextUsers, nextRoles);
   }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,10 @@ final class KeyRanges {
         return new Range(from, from.concat(Permission.OPEN_END));
       }
       return new Range(from, end.equals(Permission.OPEN_END) ? null : end);
+    }
+
+    boolean endsAbove(Bytes key) {
+      return to == null || to.compareTo(key) > 0;
     }
 
     boolean reaches(@Nullable Bytes key) {
@@ -53,16 +58,27 @@ final class KeyRanges {
   }
 
   /**
-   * Whether all keys from {@code from} up to {@code to}, exclusive, are in the set. A range whose
-   * end is not above its begin has no keys; as in etcd, its begin must be in the set nevertheless.
+   * Whether all keys from {@code from} up to {@code to}, exclusive, are in the union of {@code
+   * sets}. A range whose end is not above its begin has no keys; as in etcd, its begin must be in
+   * the union nevertheless.
    */
-  boolean contains(Bytes from, @Nullable Bytes to) {
-    Map.Entry<Bytes, Range> found = byFrom.floorEntry(from);
-    if (found == null) {
-      return false;
+  static boolean contain(List<KeyRanges> sets, Bytes from, @Nullable Bytes to) {
+    // Each step passes the end of a range.
+    Range range = rangeWith(sets, from);
+    while (range != null && !range.reaches(to)) {
+      range = rangeWith(sets, Objects.requireNonNull(range.to()));
     }
-    Range range = found.getValue();
-    boolean hasBegin = range.to() == null || from.compareTo(range.to()) < 0;
-    return hasBegin && range.reaches(to);
+    return range != null;
+  }
+
+  /** A range of any set that contains {@code key}, or null. */
+  private static @Nullable Range rangeWith(List<KeyRanges> sets, Bytes key) {
+    for (KeyRanges set : sets) {
+      Map.Entry<Bytes, Range> found = set.byFrom.floorEntry(key);
+      if (found != null && found.getValue().endsAbove(key)) {
+        return found.getValue();
+      }
+    }
+    return null;
   }
 }

@@ -2,12 +2,15 @@ package io.quorate.node;
 
 import io.quorate.apply.StateChange;
 import io.quorate.auth.AuthChange;
+import io.quorate.auth.AuthState;
 import io.quorate.node.raft.MemberState;
+import org.jspecify.annotations.Nullable;
 
 /** Passes on changes of users and logins, on the thread that applies entries. */
 final class AuthChangeListener {
   private final MemberState state;
   private final LoginListener logins;
+  private @Nullable AuthState unpublished;
 
   AuthChangeListener(MemberState state, LoginListener logins) {
     this.state = state;
@@ -15,7 +18,7 @@ final class AuthChangeListener {
   }
 
   void changed(StateChange.AuthChanged changed) {
-    state.update(changed.next());
+    unpublished = changed.latest().get();
     AuthChange change = changed.change();
     if (change instanceof AuthChange.UserDelete deleted) {
       logins.ended(deleted.user());
@@ -23,6 +26,14 @@ final class AuthChangeListener {
       logins.ended(password.user());
     } else if (change instanceof AuthChange.Disable) {
       logins.allEnded();
+    }
+  }
+
+  /** Publishes the users of a batch, after the logins that it has ended are gone. */
+  void batchApplied() {
+    if (unpublished != null) {
+      state.update(unpublished);
+      unpublished = null;
     }
   }
 

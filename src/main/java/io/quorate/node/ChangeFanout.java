@@ -51,6 +51,7 @@ final class ChangeFanout implements ChangeListener {
         revisions.add(new RevisionEvents(events.get(0).revision(), events));
       }
     }
+    auth.batchApplied();
     if (!revisions.isEmpty()) {
       watches.tell(new WatchActor.Applied(revisions));
     }

@@ -23,6 +23,7 @@ final class NodeLeasePort implements LeasePort {
   private final Node node;
   private final NodeRequestHandler self;
   private final CompletableFuture<ActorRef<ApplyActor.Command>> apply;
+  private volatile int count;
 
   NodeLeasePort(Node node, CompletableFuture<ActorRef<ApplyActor.Command>> apply) {
     this.node = node;
@@ -63,6 +64,16 @@ final class NodeLeasePort implements LeasePort {
   public CompletionStage<Long> renewAtLeader(long id) {
     return askLeader(PeerRequest.RENEW, Bytes.ofLong(id), () -> self.renew(id))
         .thenApply(ttl -> ttl.longAt(0));
+  }
+
+  @Override
+  public void counted(int leases) {
+    count = leases;
+  }
+
+  @Override
+  public int count() {
+    return count;
   }
 
   @Override

@@ -162,6 +162,17 @@ class AuthApplyTest {
         .isEqualTo(FormatVersions.DATA_DIR_WITH_REQUESTERS);
   }
 
+  @Test
+  void keepsNoEarlierUsersForTheResultsOfABatch() {
+    enable();
+    assertThat(harness.takeChanges())
+        .hasSize(7)
+        .allSatisfy(
+            change ->
+                assertThat(((StateChange.AuthChanged) change).latest().get())
+                    .isSameAs(harness.state().auth()));
+  }
+
   /** The rights at the time of the proposal do not count. */
   @Test
   void refusesACommandWhenRightsHaveChangedSinceItsProposal() {

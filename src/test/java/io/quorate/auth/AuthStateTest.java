@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -59,6 +63,25 @@ class AuthStateTest {
 
   private static void read(AuthState state, @Nullable AuthInfo client, String from, String to) {
     state.checkKeys(client, Permission.Type.READ, Bytes.utf8(from), Bytes.utf8(to));
+  }
+
+  @Test
+  void usersOfOneRoleShareItsKeys() {
+    List<Permission> permissions =
+        IntStream.range(0, 2_000)
+            .mapToObj(
+                i -> new Permission(Permission.Type.READWRITE, Bytes.utf8("k" + i), Bytes.EMPTY))
+            .toList();
+    List<User> users =
+        IntStream.range(0, 2_000).mapToObj(i -> new User("u" + i, PASSWORD, List.of("r"))).toList();
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+
+    AuthState state = AuthState.restore(true, 1, users, List.of(new Role("r", permissions)));
+
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(16 << 20);
+    state.checkKeys(
+        client(state, "u7"), Permission.Type.WRITE, Bytes.utf8("k7"), Bytes.utf8("k7\0"));
   }
 
   @Test

@@ -18,8 +18,17 @@ class KeyRangesTest {
   }
 
   private static boolean contains(List<Permission> permissions, String from, @Nullable String to) {
-    return new KeyRanges(permissions, Permission.Type.READ)
-        .contains(Bytes.utf8(from), to == null ? null : Bytes.utf8(to));
+    Bytes end = to == null ? null : Bytes.utf8(to);
+    boolean ofOneRole = KeyRanges.contain(List.of(readable(permissions)), Bytes.utf8(from), end);
+    List<KeyRanges> roles = permissions.stream().map(each -> readable(List.of(each))).toList();
+    assertThat(KeyRanges.contain(roles, Bytes.utf8(from), end))
+        .as("with a role for each permission")
+        .isEqualTo(ofOneRole);
+    return ofOneRole;
+  }
+
+  private static KeyRanges readable(List<Permission> permissions) {
+    return new KeyRanges(permissions, Permission.Type.READ);
   }
 
   @Test
@@ -61,9 +70,9 @@ class KeyRangesTest {
     Permission write = new Permission(Permission.Type.WRITE, Bytes.utf8("c"), Bytes.utf8("d"));
     KeyRanges readable = new KeyRanges(List.of(both, write), Permission.Type.READ);
     KeyRanges writable = new KeyRanges(List.of(both, write), Permission.Type.WRITE);
-    assertThat(readable.contains(Bytes.utf8("a"), Bytes.utf8("c"))).isTrue();
-    assertThat(readable.contains(Bytes.utf8("a"), Bytes.utf8("d"))).isFalse();
-    assertThat(writable.contains(Bytes.utf8("a"), Bytes.utf8("d"))).isTrue();
+    assertThat(KeyRanges.contain(List.of(readable), Bytes.utf8("a"), Bytes.utf8("c"))).isTrue();
+    assertThat(KeyRanges.contain(List.of(readable), Bytes.utf8("a"), Bytes.utf8("d"))).isFalse();
+    assertThat(KeyRanges.contain(List.of(writable), Bytes.utf8("a"), Bytes.utf8("d"))).isTrue();
   }
 
   /** Random ranges of a few keys, compared with one flag for each key. */

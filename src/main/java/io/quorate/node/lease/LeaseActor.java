@@ -177,6 +177,7 @@ public final class LeaseActor extends AbstractBehavior<LeaseActor.Command> {
 
   private Behavior<Command> onTick(Tick tick) {
     manager.tick();
+    port.counted(lessor.size());
     return this;
   }
 

@@ -48,6 +48,12 @@ public interface LeasePort {
    */
   CompletionStage<Long> renewAtLeader(long id);
 
+  /** There are so many {@code leases} now. */
+  void counted(int leases);
+
+  /** The number of leases, as of a moment ago. */
+  int count();
+
   /** This member has renewed a lease, as leader. */
   default void renewed() {}
 

@@ -49,6 +49,7 @@ final class AuthService {
   private final MemberFacts facts;
   private final PasswordHasher passwords;
   private final LoginHandler login;
+  private final HeapGuard heap = HeapGuard.ofHeap();
 
   AuthService(
       Authenticator authenticator,
@@ -85,8 +86,11 @@ final class AuthService {
   }
 
   private CompletionStage<CommandResponse> propose(RequestContext context, AuthChange change) {
-    return requests.propose(
-        authenticator.client(context), new StateMachineCommand.ChangeAuth(change));
+    AuthInfo client = authenticator.client(context);
+    return heap.withRoomFor(
+        change,
+        authenticator::state,
+        () -> requests.propose(client, new StateMachineCommand.ChangeAuth(change)));
   }
 
   /** All responses to changes have the same encoding: a header. */

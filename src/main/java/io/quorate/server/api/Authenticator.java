@@ -42,6 +42,11 @@ final class Authenticator {
     this.certificates = certificates;
   }
 
+  /** The users and roles. */
+  AuthState state() {
+    return auth.get();
+  }
+
   /** Whether calls need a login. */
   boolean isOn() {
     return auth.get().isEnabled();

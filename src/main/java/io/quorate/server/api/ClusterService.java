@@ -133,6 +133,7 @@ public final class ClusterService {
 
   /** The sorted peer URLs of a request. Refuses an empty list and malformed URLs. */
   private static List<String> validUrls(List<String> urls) {
+    HeapGuard.checkPeerUrls(urls);
     if (urls.isEmpty() || !urls.stream().allMatch(PeerUrl::isValid)) {
       throw EtcdError.MEMBER_BAD_URLS.exception();
     }

@@ -103,6 +103,7 @@ public final class LeaseService {
       throws InvalidProtocolBufferException {
     LeaseGrantRequest request = LeaseGrantRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
     quota.run();
+    HeapGuard.ofHeap().checkLease(port.count());
     if (request.getTTL() > LeaseLimits.TTL_SECONDS_MAX) {
       throw EtcdError.LEASE_TTL_TOO_LARGE.exception();
     }

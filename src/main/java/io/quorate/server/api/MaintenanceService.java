@@ -203,6 +203,9 @@ public final class MaintenanceService {
           case ACTIVATE, DEACTIVATE -> {
             boolean raise = request.getAction() == AlarmRequest.AlarmAction.ACTIVATE;
             Alarm alarm = new Alarm(request.getMemberID(), type);
+            if (raise) {
+              HeapGuard.checkAlarm(alarm, node.state().summary().alarms());
+            }
             yield node.cluster()
                 .rootRequests()
                 .propose(

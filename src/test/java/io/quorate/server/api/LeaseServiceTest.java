@@ -75,6 +75,14 @@ class LeaseServiceTest {
     volatile long atLeader = 77;
 
     @Override
+    public void counted(int count) {}
+
+    @Override
+    public int count() {
+      return leases.size();
+    }
+
+    @Override
     public CompletionStage<CommandResponse> proposeAsLeader(
         StateMachineCommand command, long term) {
       return propose(null, command);

@@ -1,0 +1,110 @@
+package io.quorate.server.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.apply.Alarm;
+import io.quorate.apply.StateMachineCommand;
+import io.quorate.auth.AuthChange;
+import io.quorate.auth.AuthState;
+import io.quorate.auth.User;
+import io.quorate.base.Bytes;
+import io.quorate.base.EtcdError;
+import io.quorate.proto.etcd.AlarmRequest;
+import io.quorate.proto.etcd.AlarmType;
+import io.quorate.proto.etcd.LeaseGrantRequest;
+import io.quorate.proto.etcd.MemberAddRequest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Requests that would let the replicated state outgrow the heap. */
+class HeapGuardTest {
+  private final HeapGuard guard = new HeapGuard(64 << 20);
+  private AuthState state = AuthState.INITIAL;
+
+  private static AuthChange largeRole(int number) {
+    return new AuthChange.RoleAdd(number + "r".repeat(1_000_000));
+  }
+
+  private void change(AuthChange change) {
+    guard.withRoomFor(
+        change,
+        () -> state,
+        () -> {
+          state = state.after(change);
+          return CompletableFuture.completedFuture(true);
+        });
+  }
+
+  @Test
+  void refusesRolesBeyondTheirShareButNotTheirRemovalOrANewPassword() {
+    change(new AuthChange.UserAdd("u", User.Password.ofHash(Bytes.EMPTY)));
+    change(largeRole(1));
+    change(largeRole(2));
+    assertThatThrownBy(() -> change(largeRole(3))).hasMessageContaining("raise QUORATE_HEAP");
+
+    state = state.after(largeRole(3));
+    change(new AuthChange.UserChangePassword("u", Bytes.wrap(new byte[60])));
+    for (int number = 2; number <= 3; number++) {
+      change(new AuthChange.RoleDelete(((AuthChange.RoleAdd) largeRole(number)).role()));
+    }
+    change(largeRole(4));
+    assertThat(state.roles()).hasSize(2);
+  }
+
+  @Test
+  void countsChangesThatAreNotAppliedYet() {
+    CompletableFuture<Boolean> applied = new CompletableFuture<>();
+    guard.withRoomFor(largeRole(1), () -> state, () -> applied);
+    guard.withRoomFor(largeRole(2), () -> state, () -> applied);
+    assertThatThrownBy(() -> change(largeRole(3))).hasMessageContaining("too many users and roles");
+    applied.completeExceptionally(EtcdError.TIMEOUT.exception());
+    change(largeRole(3));
+  }
+
+  @Test
+  void allowsALeaseForEach512Bytes() {
+    guard.checkLease(131_071);
+    assertThatThrownBy(() -> guard.checkLease(131_072)).hasMessageContaining("too many leases");
+  }
+
+  private static AlarmRequest raise(long member) {
+    return AlarmRequest.newBuilder()
+        .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+        .setAlarm(AlarmType.NOSPACE)
+        .setMemberID(member)
+        .build();
+  }
+
+  @Test
+  void aMemberCountsLeasesAndRefusesTooManyAlarmsAndUrls(@TempDir Path dir) throws IOException {
+    try (TestMember member = new TestMember(dir)) {
+      member.call(
+          TestMember.NOBODY,
+          "Lease/LeaseGrant",
+          LeaseGrantRequest.newBuilder().setTTL(600).build());
+      await().until(() -> member.node().leasePort().count() == 1);
+
+      String url = "http://" + "h".repeat(HeapGuard.PEER_URLS_CHARS_MAX) + ":1";
+      MemberAddRequest add =
+          MemberAddRequest.newBuilder().addPeerURLs(url).setIsLearner(true).build();
+      assertThat(member.refusal(TestMember.NOBODY, "Cluster/MemberAdd", add))
+          .isEqualTo(EtcdError.MEMBER_BAD_URLS.text());
+
+      LongStream.range(0, HeapGuard.ALARMS_MAX)
+          .mapToObj(
+              id -> StateMachineCommand.ChangeAlarm.of(true, new Alarm(id, Alarm.Type.NOSPACE)))
+          .map(command -> member.node().requests().propose(command).toCompletableFuture())
+          .toList()
+          .forEach(CompletableFuture::join);
+      assertThat(member.refusal(TestMember.NOBODY, "Maintenance/Alarm", raise(-1)))
+          .contains("too many alarms");
+      assertThat(member.refusal(TestMember.NOBODY, "Maintenance/Alarm", raise(1))).isEmpty();
+    }
+  }
+}
