@@ -1,11 +1,6 @@
 package io.quorate.sim;
 
-import io.quorate.apply.CommandCodec;
 import io.quorate.apply.StateMachine;
-import io.quorate.base.Bytes;
-import io.quorate.mvcc.Event;
-import io.quorate.mvcc.KeyRange;
-import io.quorate.mvcc.MvccKeyValue;
 import io.quorate.raft.LogEntry;
 import io.quorate.raft.RaftCore;
 import io.quorate.raft.RaftLog;
@@ -18,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the invariants of every run while it runs. The first member that applies an entry defines
- * the expected history; all other members, clients and watches are compared with it.
+ * its place in the log, and the {@link SimModel} what it must do.
  */
 final class InvariantChecker {
   /** The term of a committed entry, and the term in which a member first committed it. */
@@ -28,23 +23,25 @@ final class InvariantChecker {
 
   private record Written(long termBefore, LogEntry entry) {}
 
-  private record Revision(List<Event> events, long index) {}
-
   private final SimStats stats;
   private final Map<Long, Long> leaders = new TreeMap<>();
   private final TreeMap<Long, LogEntry> committed = new TreeMap<>();
   private final TreeMap<Long, Commit> commits = new TreeMap<>();
   private final Map<Slot, Written> written = new HashMap<>();
   private final Map<Long, Long> digests = new HashMap<>();
-  private final TreeMap<Long, Revision> revisions = new TreeMap<>();
-  private final Map<Bytes, TreeMap<Long, MvccKeyValue>> history = new HashMap<>();
   private final Map<Long, Long> proposals = new HashMap<>();
 
   private final LeaseChecker leases;
+  private final SimModel model;
 
-  InvariantChecker(SimStats stats, VirtualTime time) {
+  InvariantChecker(SimStats stats, VirtualTime time, SwarmConfig swarm) {
     this.stats = stats;
     this.leases = new LeaseChecker(this, stats, new FastestClock(time));
+    this.model = new SimModel(stats, swarm);
+  }
+
+  SimModel model() {
+    return model;
   }
 
   LeaseChecker leases() {
@@ -120,8 +117,8 @@ final class InvariantChecker {
   }
 
   /**
-   * Checks an applied entry: state machine safety, consecutive revisions, and that a proposal is
-   * applied only once.
+   * Checks an applied entry: state machine safety, that a proposal is applied only once, and that
+   * it does what the model does.
    *
    * @param digest the digest of everything that the member has applied, including this entry
    */
@@ -138,58 +135,17 @@ final class InvariantChecker {
           outcome.proposalId(),
           before,
           entry.index());
-      leases.applied(CommandCodec.decode(entry.data()).command(), outcome);
-      if (!outcome.events().isEmpty()) {
-        note(entry.index(), outcome.events());
-      }
+      SimModel.Effect effect = model.apply(entry.index(), outcome.proposalId());
+      model.checkRefusal(effect, outcome);
+      List<EventHistory.Change> changes =
+          outcome.events().stream().map(EventHistory.Change::of).toList();
+      check(
+          changes.equals(effect.changes()),
+          "entry %d has other events than the model:%n%s%ninstead of %s",
+          entry.index(),
+          changes,
+          effect.changes());
+      leases.applied(effect.proposal(), outcome);
     }
-  }
-
-  private void note(long index, List<Event> events) {
-    long revision = events.get(0).revision();
-    long expected = revisions.isEmpty() ? 2 : revisions.lastKey() + 1;
-    check(revision == expected, "revision %d, expected %d", revision, expected);
-    revisions.put(revision, new Revision(events, index));
-    for (Event event : events) {
-      check(event.revision() == revision, "revision %d in %d", event.revision(), revision);
-      history.computeIfAbsent(event.kv().key(), key -> new TreeMap<>()).put(revision, event.kv());
-    }
-  }
-
-  /** The newest revision that any member has applied. */
-  long revision() {
-    return revisions.isEmpty() ? 1 : revisions.lastKey();
-  }
-
-  /** Whether the proposal {@code id} created {@code revision}. */
-  boolean made(long id, long revision) {
-    Revision made = revisions.get(revision);
-    Long index = proposals.get(id);
-    return made != null && index != null && made.index() == index;
-  }
-
-  /** The version of {@code key} at {@code revision}; null if it did not exist. */
-  @Nullable MvccKeyValue at(Bytes key, long revision) {
-    TreeMap<Long, MvccKeyValue> versions = history.get(key);
-    var version = versions == null ? null : versions.floorEntry(revision);
-    return version == null || version.getValue().isTombstone() ? null : version.getValue();
-  }
-
-  /** The first revision above {@code revision} that changed {@code range}, or 0. */
-  long next(KeyRange range, long revision) {
-    for (var each : revisions.tailMap(revision, false).entrySet()) {
-      if (each.getValue().events().stream().anyMatch(e -> range.contains(e.kv().key()))) {
-        return each.getKey();
-      }
-    }
-    return 0;
-  }
-
-  /** The changes of {@code revision} in {@code range}. */
-  List<MvccKeyValue> changes(KeyRange range, long revision) {
-    Revision made = revisions.get(revision);
-    return made == null
-        ? List.of()
-        : made.events().stream().map(Event::kv).filter(kv -> range.contains(kv.key())).toList();
   }
 }

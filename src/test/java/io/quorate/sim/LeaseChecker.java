@@ -4,29 +4,25 @@ import io.quorate.apply.CommandResponse;
 import io.quorate.apply.ReplicatedLease;
 import io.quorate.apply.StateMachine;
 import io.quorate.apply.StateMachineCommand;
-import io.quorate.base.Bytes;
 import io.quorate.lease.LeaseLimits;
-import io.quorate.mvcc.Event;
-import io.quorate.mvcc.KvOp;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Checks the invariants of leases, using the log as the first member applies it, and the responses
- * to clients. TTLs are measured by the {@linkplain FastestClock fastest clock}.
+ * Checks when leases end, using the log and the responses to clients. TTLs are measured by the
+ * {@linkplain FastestClock fastest clock}.
  */
 final class LeaseChecker {
   // The time that an expiry may take beyond its TTL, for ReadIndex, the proposal, and a lost
   // proposal.
   private static final long MARGIN = 5 * VirtualTime.SECONDS;
 
+  private static final long RUN_SECONDS_MAX = 3_600;
+
   private static final class Lease {
     final long ttl;
-    final TreeSet<Bytes> keys = new TreeSet<>();
     double heldUntil;
     long touched;
     long checkpointed;
@@ -41,7 +37,6 @@ final class LeaseChecker {
   private final SimStats stats;
   final FastestClock clocks;
   private final Map<Long, Lease> leases = new TreeMap<>();
-  private final Map<Bytes, Long> holders = new HashMap<>();
   // The expiry times of expired leases, by the fastest clock.
   private final Map<Long, Double> expired = new HashMap<>();
   private final TreeSet<Long> unwanted = new TreeSet<>();
@@ -55,63 +50,25 @@ final class LeaseChecker {
   // --- the log ---------------------------------------------------------------------------------
 
   /** Checks an entry that a member applied as the first one. */
-  void applied(StateMachineCommand command, StateMachine.Applied outcome) {
-    boolean done = outcome.response() != null;
+  void applied(SimRequest.Proposal proposal, StateMachine.Applied outcome) {
+    if (outcome.response() == null) {
+      return;
+    }
+    StateMachineCommand command = proposal.command();
     if (outcome.response() instanceof CommandResponse.Granted granted) {
       Lease lease = new Lease(granted.ttl());
       lease.heldUntil = clocks.fastestNanos() + granted.ttl() * (double) VirtualTime.SECONDS;
       lease.touched = clocks.now();
-      invariants.check(
-          leases.put(granted.id(), lease) == null, "lease %d granted twice", granted.id());
+      leases.put(granted.id(), lease);
     } else if (command instanceof StateMachineCommand.LeaseRevoke revoke) {
-      Lease lease = leases.get(revoke.id());
-      invariants.check(done == (lease != null), "revoke of %d says %s", revoke.id(), outcome);
-      if (lease != null) {
-        ended(revoke.id(), lease, outcome.events());
-      }
+      ended(revoke.id(), leases.remove(revoke.id()), proposal.call() != null);
     } else if (command instanceof StateMachineCommand.LeaseCheckpoints checkpoint) {
       checkpoint.checkpoints().forEach(this::checkpointed);
-    } else if (command instanceof StateMachineCommand.Write write
-        && write.op() instanceof KvOp.Put put) {
-      invariants.check(
-          done == (put.lease() == 0 || leases.containsKey(put.lease())),
-          "put with lease %d says %s",
-          put.lease(),
-          outcome);
-    }
-    outcome.events().forEach(this::attach);
-  }
-
-  private void attach(Event event) {
-    Bytes key = event.kv().key();
-    Long before = holders.remove(key);
-    Lease held = before == null ? null : leases.get(before);
-    if (held != null) {
-      held.keys.remove(key);
-    }
-    Lease now = leases.get(event.kv().lease());
-    invariants.check(
-        event.kv().lease() == 0 || now != null,
-        "%s is attached to an unknown lease: %s",
-        key,
-        event.kv());
-    if (now != null) {
-      now.keys.add(key);
-      holders.put(key, event.kv().lease());
     }
   }
 
-  private void ended(long id, Lease lease, List<Event> events) {
-    List<Bytes> gone = new ArrayList<>();
-    for (Event event : events) {
-      invariants.check(event.kv().isTombstone(), "the end of lease %d puts %s", id, event.kv());
-      gone.add(event.kv().key());
-    }
-    List<Bytes> held = List.copyOf(lease.keys);
-    invariants.check(
-        gone.equals(held), "the end of lease %d deleted %s instead of %s", id, gone, held);
-    leases.remove(id);
-    if (!unwanted.contains(id)) {
+  private void ended(long id, Lease lease, boolean byClient) {
+    if (!byClient && !unwanted.contains(id)) {
       double now = clocks.fastestNanos();
       invariants.check(
           now >= lease.heldUntil,
@@ -217,7 +174,8 @@ final class LeaseChecker {
         });
   }
 
-  boolean isEmpty() {
-    return leases.isEmpty();
+  /** Whether all leases that can expire within a run have ended. */
+  boolean haveEnded() {
+    return leases.values().stream().allMatch(lease -> lease.ttl > RUN_SECONDS_MAX);
   }
 }

@@ -1,30 +1,29 @@
 package io.quorate.sim;
 
 import io.quorate.apply.CommandResponse;
-import io.quorate.apply.StateMachineCommand;
-import io.quorate.base.Bytes;
 import io.quorate.base.SeededRandom;
-import io.quorate.mvcc.KeyRange;
-import io.quorate.mvcc.KvOp;
-import io.quorate.mvcc.KvOpResult;
-import io.quorate.mvcc.MvccKeyValue;
-import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that runs one operation after the other on some member, and checks each response against
- * the history of {@link InvariantChecker}. Every response names a revision, and the history must be
- * linearizable in the order of revisions: an operation that began after the response to another one
- * must not have a lower revision.
+ * A client that sends one request after the other to some member. {@link SimModel} checks the
+ * content of each response, and the client its place in time: the history must be linearizable in
+ * the order of revisions, so an operation that began after the response to another one must not
+ * have a lower revision.
  */
 final class SimClient {
-  static final int KEYS = 8;
-  private static final int READ = 9;
-
   /** The newest revision in any response, shared by all clients. */
   static final class NewestRevision {
     long revision = 1;
+  }
+
+  /** Draws the requests of a client. */
+  interface Requests {
+    /** The request for {@code node}, or null if the client skips its turn. */
+    @Nullable SimRequest next(SimNode node, long operation, boolean onlyRead);
+
+    /** A proposal was answered, or refused if {@code response} is null. */
+    default void answered(@Nullable CommandResponse response) {}
   }
 
   private final VirtualTime time;
@@ -33,14 +32,17 @@ final class SimClient {
   private final InvariantChecker invariants;
   private final SwarmConfig swarm;
   private final NewestRevision newest;
+  private final Requests requests;
   private final Supplier<@Nullable SimNode> pick;
-  private final String name;
   private long operations;
   private boolean waiting;
 
   SimClient(
-      String name, SimNode.World world, NewestRevision newest, Supplier<@Nullable SimNode> pick) {
-    this.name = name;
+      Requests requests,
+      SimNode.World world,
+      NewestRevision newest,
+      Supplier<@Nullable SimNode> pick) {
+    this.requests = requests;
     this.time = world.time();
     this.random = world.random();
     this.stats = world.stats();
@@ -51,17 +53,13 @@ final class SimClient {
   }
 
   void start() {
-    next();
-  }
-
-  private void next() {
     time.after(random.nextInt(swarm.thinkMillis()) * VirtualTime.MILLIS, () -> act(false));
   }
 
   private void act(boolean onlyRead) {
     SimNode node = pick.get();
     if (node == null) {
-      next();
+      start();
       return;
     }
     operations++;
@@ -76,112 +74,34 @@ final class SimClient {
             end(operation);
           }
         });
-    Bytes key = Bytes.utf8("k" + random.nextInt(KEYS));
-    switch (onlyRead ? READ : random.nextInt(10)) {
-      case 0, 1, 2 -> put(node, operation, key);
-      case 3 -> delete(node, operation, key);
-      case 4, 5 -> swap(node, operation, key);
-      case 6 -> compact(node, operation);
-      default -> read(node, operation, key);
+    SimRequest request = requests.next(node, operation, onlyRead);
+    if (request instanceof SimRequest.Read read) {
+      read(node, operation, read);
+    } else if (request instanceof SimRequest.Proposal proposal) {
+      propose(node, operation, proposal);
+    } else {
+      end(operation);
     }
   }
 
   private void end(long operation) {
     if (waiting && operation == operations) {
       waiting = false;
-      next();
+      start();
     }
   }
 
-  private Bytes value(long operation) {
-    return Bytes.utf8(name + "." + operation);
-  }
-
-  private void put(SimNode node, long operation, Bytes key) {
-    Bytes value = value(operation);
-    write(
-        node,
-        operation,
-        new KvOp.Put(key, value, 0, false, false, false),
-        (result, id) -> {
-          long revision = ((KvOpResult.Put) result).revision();
-          invariants.check(invariants.made(id, revision), "%s: put says %d", name, revision);
-          MvccKeyValue now = invariants.at(key, revision);
-          invariants.check(now != null && now.value().equals(value), "%s: %s lost", name, value);
-          return revision;
-        });
-  }
-
-  private void delete(SimNode node, long operation, Bytes key) {
-    write(
-        node,
-        operation,
-        new KvOp.DeleteRange(KeyRange.single(key), false),
-        (result, id) -> {
-          KvOpResult.DeleteRange deleted = (KvOpResult.DeleteRange) result;
-          boolean made = invariants.made(id, deleted.revision());
-          invariants.check(made == deleted.deleted() > 0, "%s: delete says %s", name, deleted);
-          invariants.check(
-              invariants.at(key, deleted.revision()) == null, "%s: %s is still there", name, key);
-          return deleted.revision();
-        });
-  }
-
-  /** Puts if the key has the expected version, which it often has not. */
-  private void swap(SimNode node, long operation, Bytes key) {
-    MvccKeyValue expected =
-        invariants.at(key, Math.max(1, invariants.revision() - random.nextInt(3)));
-    long mod = expected == null ? 0 : expected.modRevision();
-    KvOp.Compare compare =
-        new KvOp.Compare(KeyRange.single(key), KvOp.Target.MOD, KvOp.Relation.EQUAL, mod, null);
-    KvOp.Txn txn =
-        new KvOp.Txn(
-            List.of(compare),
-            List.of(
-                new KvOp.Put(key, value(operation), 0, false, false, false),
-                new KvOp.Put(Bytes.utf8("last"), value(operation), 0, false, false, false)),
-            List.of(KvOp.Range.of(KeyRange.single(key))));
-    write(
-        node,
-        operation,
-        txn,
-        (result, id) -> {
-          KvOpResult.Txn swapped = (KvOpResult.Txn) result;
-          long revision = swapped.revision();
-          boolean made = invariants.made(id, revision);
-          invariants.check(made == swapped.succeeded(), "%s: txn says %s", name, swapped);
-          MvccKeyValue before = invariants.at(key, made ? revision - 1 : revision);
-          boolean equal = (before == null ? 0 : before.modRevision()) == mod;
-          invariants.check(equal == made, "%s: txn at %d with mod %d", name, revision, mod);
-          return revision;
-        });
-  }
-
-  private void compact(SimNode node, long operation) {
-    long at = invariants.revision() - random.nextInt(50);
-    if (at <= 1 || !random.chance(200)) {
-      end(operation);
-      return;
-    }
-    node.propose(new StateMachineCommand.Compact(at), (id, answer) -> end(operation));
-  }
-
-  private interface ResultCheck {
-    /** Checks {@code result}; returns the revision that it tells. */
-    long check(KvOpResult result, long proposal);
-  }
-
-  private void write(SimNode node, long operation, KvOp op, ResultCheck judge) {
+  private void propose(SimNode node, long operation, SimRequest.Proposal proposal) {
     long before = newest.revision;
     node.propose(
-        new StateMachineCommand.Write(op),
-        (id, answer) -> {
-          if (answer instanceof CommandResponse.Written written) {
-            long revision = judge.check(written.result(), id);
+        proposal,
+        (id, response) -> {
+          requests.answered(response);
+          if (response instanceof CommandResponse.Written written) {
+            long revision = written.result().revision();
             invariants.check(
-                invariants.made(id, revision) ? revision > before : revision >= before,
-                "%s: write at %d began after revision %d",
-                name,
+                invariants.model().made(id, revision) ? revision > before : revision >= before,
+                "a write at %d began after revision %d",
                 revision,
                 before);
             answered(operation, revision);
@@ -196,30 +116,15 @@ final class SimClient {
         });
   }
 
-  private void read(SimNode node, long operation, Bytes key) {
+  private void read(SimNode node, long operation, SimRequest.Read read) {
     long before = newest.revision;
-    boolean linearizable = !random.chance(200);
     node.read(
-        KvOp.Range.of(KeyRange.single(key)),
-        linearizable,
-        result -> {
-          MvccKeyValue truth = invariants.at(key, result.revision());
-          MvccKeyValue read = result.kvs().isEmpty() ? null : result.kvs().get(0);
-          invariants.check(
-              truth == null ? read == null : truth.equals(read),
-              "%s: read %s at %d, but it was %s",
-              name,
-              read,
-              result.revision(),
-              truth);
-          if (linearizable) {
+        read,
+        revision -> {
+          if (read.linearizable()) {
             invariants.check(
-                result.revision() >= before,
-                "%s: read at %d began after revision %d",
-                name,
-                result.revision(),
-                before);
-            answered(operation, result.revision());
+                revision >= before, "a read at %d began after revision %d", revision, before);
+            answered(operation, revision);
           }
           end(operation);
         });

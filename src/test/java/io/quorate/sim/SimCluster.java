@@ -29,7 +29,7 @@ final class SimCluster implements SimNode.Listener {
   final SimStats stats = new SimStats();
   final SeededRandom random;
   final SwarmConfig swarm;
-  final InvariantChecker invariants = new InvariantChecker(stats, time);
+  final InvariantChecker invariants;
   final SimNetwork network;
   final SimNode.World world;
   private final Map<Long, SimNode> nodes = new TreeMap<>();
@@ -44,6 +44,7 @@ final class SimCluster implements SimNode.Listener {
   SimCluster(long seed, int size, Workload workload) {
     random = new SeededRandom(seed);
     swarm = new SwarmConfig(workload, random);
+    invariants = new InvariantChecker(stats, time, swarm);
     network = new SimNetwork(time, random, stats, swarm, this::deliver, this::deliverBulk);
     world = new SimNode.World(time, random, stats, invariants, network, swarm, this);
     Set<Long> initialMembers = new TreeSet<>();

@@ -1,7 +1,11 @@
 package io.quorate.sim;
 
+import io.quorate.apply.CommandCodec;
 import io.quorate.apply.StateMachine;
+import io.quorate.apply.StateMachineCommand;
 import io.quorate.apply.StoreMeta;
+import io.quorate.auth.AuthChange;
+import io.quorate.base.Bytes;
 import io.quorate.base.Membership;
 import io.quorate.base.SeededRandom;
 import io.quorate.journal.CorruptJournalException;
@@ -9,7 +13,9 @@ import io.quorate.journal.LogContent;
 import io.quorate.journal.LogEvent;
 import io.quorate.journal.RaftRecovery;
 import io.quorate.journal.SimJournal;
+import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.KvStore;
+import io.quorate.mvcc.MemoryDisk;
 import io.quorate.mvcc.Memtable;
 import io.quorate.raft.HardState;
 import io.quorate.raft.LogEntry;
@@ -61,8 +67,22 @@ final class SimDurableState {
             0,
             Membership.of(initialMembers));
     SimDurableState disk = empty(workload, random);
-    disk.checkpoint(StateMachine.bootstrapMemtable(List.of()), first);
+    disk.checkpoint(changed(workload == Workload.API ? RightsModel.SETUP : List.of()), first);
     return disk;
+  }
+
+  /** The tables of users and roles after {@code changes}. */
+  private static Memtable changed(List<AuthChange> changes) {
+    try (DiskView empty = new MemoryDisk().openView()) {
+      StateMachine machine = new StateMachine(nothing(), empty, 0, 1);
+      machine.beginBatch(empty);
+      for (AuthChange change : changes) {
+        Bytes entry = CommandCodec.encode(0, new StateMachineCommand.ChangeAuth(change));
+        machine.apply(machine.appliedIndex() + 1, 1, CommandCodec.decode(entry));
+      }
+      machine.endBatch();
+      return machine.switchMemtable();
+    }
   }
 
   /** The disk of a member that will join. */

@@ -1,12 +1,13 @@
 package io.quorate.sim;
 
+import com.google.protobuf.ByteString;
 import io.quorate.apply.CommandResponse;
 import io.quorate.apply.StateMachineCommand;
-import io.quorate.base.Bytes;
 import io.quorate.base.EtcdException;
 import io.quorate.base.SeededRandom;
+import io.quorate.chaos.grammar.Call;
 import io.quorate.lease.RenewReply;
-import io.quorate.mvcc.KvOp;
+import io.quorate.proto.etcd.PutRequest;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -73,8 +74,8 @@ final class SimLeaseClient {
       return;
     }
     switch (random.nextInt(12)) {
-      case 0, 1 -> attach(node, act, Bytes.utf8("t" + number + "." + random.nextInt(3)));
-      case 2 -> attach(node, act, Bytes.utf8("k" + random.nextInt(SimClient.KEYS)));
+      case 0, 1 -> attach(node, act, "t" + number + "." + random.nextInt(3));
+      case 2 -> attach(node, act, "k" + random.nextInt(SmallRequests.KEYS));
       case 3 -> {
         if (random.chance(300)) {
           revoke(node, act);
@@ -114,10 +115,15 @@ final class SimLeaseClient {
         });
   }
 
-  private void attach(SimNode node, long act, Bytes key) {
-    Bytes value = Bytes.utf8(number + "." + act);
+  private void attach(SimNode node, long act, String key) {
+    PutRequest put =
+        PutRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8(key))
+            .setValue(ByteString.copyFromUtf8(number + "." + act))
+            .setLease(lease)
+            .build();
     node.propose(
-        new StateMachineCommand.Write(new KvOp.Put(key, value, lease, false, false, false)),
+        SimRequest.Proposal.write(new Call(Call.Method.PUT, put), node.root()),
         (proposal, answer) -> end(act));
   }
 

@@ -5,6 +5,7 @@ final class SimMaintenance {
   private static final int PAUSE_MILLIS_MAX = 200;
   private static final int DEFRAGMENTATION_BEGINS_PER_MILLE = 15;
   private static final int DEFRAGMENTATION_ENDS_PER_MILLE = 200;
+  private static final int VERIFY_PER_MILLE = 100;
 
   private final SimNode node;
   private final SimNode.World world;
@@ -38,6 +39,9 @@ final class SimMaintenance {
       rows.beginDefragmentation();
     } else {
       node.store().removeRows();
+    }
+    if (world.random().chance(VERIFY_PER_MILLE)) {
+      node.store().verify();
     }
     later();
   }

@@ -3,12 +3,12 @@ package io.quorate.sim;
 import io.quorate.apply.CommandResponse;
 import io.quorate.apply.StateMachine;
 import io.quorate.apply.StateMachineCommand;
+import io.quorate.auth.AuthInfo;
+import io.quorate.auth.AuthState;
+import io.quorate.auth.User;
 import io.quorate.base.Membership;
 import io.quorate.base.SeededRandom;
 import io.quorate.journal.AsyncLogSource;
-import io.quorate.mvcc.KeyValueHash;
-import io.quorate.mvcc.KvOp;
-import io.quorate.mvcc.KvOpResult;
 import io.quorate.raft.ConfChange;
 import io.quorate.raft.LogEntry;
 import io.quorate.raft.LogSource;
@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,7 +96,7 @@ final class SimNode {
     this.id = id;
     this.disk = disk;
     this.world = world;
-    this.proposals = new SimProposals(world.stats());
+    this.proposals = new SimProposals(world.stats(), world.invariants().model());
     this.sender = new SimSender(this, world);
     this.repair = new SimRepair(this, world);
     this.checkpoints = new SimCheckpoints(this, world);
@@ -139,8 +140,10 @@ final class SimNode {
     return store.machine();
   }
 
-  KeyValueHash hash() {
-    return store.hash();
+  /** The login of root, as a certificate or the member itself has it; null without logins. */
+  @Nullable AuthInfo root() {
+    AuthState auth = machine().auth();
+    return auth.isEnabled() ? new AuthInfo(User.ROOT, auth.revision()) : null;
   }
 
   /** Whether the log has a membership change that is not applied yet. */
@@ -292,7 +295,12 @@ final class SimNode {
 
   // --- client requests ------------------------------------------------------------------------
 
+  /** Proposes {@code command} for root. */
   void propose(StateMachineCommand command, Waiter waiter) {
+    propose(SimRequest.Proposal.of(command, root()), waiter);
+  }
+
+  void propose(SimRequest.Proposal command, Waiter waiter) {
     process.run(
         () -> {
           long proposal = ++nextId;
@@ -302,17 +310,19 @@ final class SimNode {
         });
   }
 
-  void read(KvOp.Range range, boolean linearizable, Consumer<KvOpResult.Range> waiter) {
+  /** Serves {@code read}; {@code waiter} gets the revision of the store. */
+  void read(SimRequest.Read read, LongConsumer waiter) {
+    Runnable serve = () -> waiter.accept(store.read(read.call()));
     process.run(
         () -> {
           if (disk.quarantined) {
             return;
           }
-          if (!linearizable) {
-            waiter.accept(store.read(range));
-            return;
+          if (read.linearizable()) {
+            linearize(serve);
+          } else {
+            serve.run();
           }
-          linearize(() -> waiter.accept(store.read(range)));
         });
   }
 

@@ -1,8 +1,6 @@
 package io.quorate.sim;
 
-import io.quorate.apply.CommandCodec;
 import io.quorate.apply.StateMachine;
-import io.quorate.apply.StateMachineCommand;
 import io.quorate.base.Bytes;
 import io.quorate.raft.ProposalTerm;
 import io.quorate.raft.RaftCore;
@@ -16,21 +14,24 @@ final class SimProposals {
   private record Pending(Bytes command, SimNode.Waiter waiter, ProposalTerm term) {}
 
   private final SimStats stats;
+  private final SimModel model;
   private final Map<Long, Pending> pending = new TreeMap<>();
   private final TreeSet<Long> lost = new TreeSet<>();
   private long term;
 
-  SimProposals(SimStats stats) {
+  SimProposals(SimStats stats, SimModel model) {
+    this.model = model;
     this.stats = stats;
   }
 
-  /** Proposes {@code command}; returns false if it was refused. */
-  boolean propose(RaftCore core, long id, StateMachineCommand command, SimNode.Waiter waiter) {
-    Pending each = new Pending(CommandCodec.encode(id, command), waiter, new ProposalTerm());
+  /** Proposes {@code proposal}; returns false if it was refused. */
+  boolean propose(RaftCore core, long id, SimRequest.Proposal proposal, SimNode.Waiter waiter) {
+    Pending each = new Pending(proposal.encode(id), waiter, new ProposalTerm());
     if (!take(core, each)) {
       return false;
     }
     pending.put(id, each);
+    model.proposed(id, proposal);
     return true;
   }
 
@@ -51,6 +52,7 @@ final class SimProposals {
     for (StateMachine.Applied outcome : outcomes) {
       Pending each = pending.remove(outcome.proposalId());
       if (each != null) {
+        model.checkAnswer(outcome);
         each.waiter().done(outcome.proposalId(), outcome.response());
       }
     }

@@ -7,14 +7,11 @@ import io.quorate.apply.StateMachine;
 import io.quorate.apply.StoreMeta;
 import io.quorate.base.Check;
 import io.quorate.base.Membership;
+import io.quorate.chaos.grammar.Call;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.Event;
 import io.quorate.mvcc.EventReader;
-import io.quorate.mvcc.KeyValueHash;
-import io.quorate.mvcc.KvOp;
-import io.quorate.mvcc.KvOpResult;
 import io.quorate.mvcc.Memtable;
-import io.quorate.mvcc.RangeReader;
 import io.quorate.mvcc.StoreView;
 import io.quorate.raft.LogEntry;
 import io.quorate.watch.HistoryRead;
@@ -137,19 +134,18 @@ final class SimStore {
     leases.accept(change);
   }
 
-  KvOpResult.Range read(KvOp.Range range) {
-    try (DiskView view = disk.rows.openView()) {
-      return RangeReader.execute(new StoreView(machine.memtables(), view), range);
+  /** Answers {@code call}, and compares that with the model. Returns the revision of the store. */
+  long read(Call call) {
+    try (DiskView rows = disk.rows.openView()) {
+      StoreView view = new StoreView(machine.memtables(), rows);
+      invariants.model().checkRead(machine.appliedIndex(), call, SimReader.answer(view, call));
+      return view.revision();
     }
   }
 
-  /** The hash of the whole store. */
-  KeyValueHash hash() {
-    try (DiskView view = disk.rows.openView()) {
-      StoreMeta meta = machine.meta();
-      return KeyValueHash.of(
-          new StoreView(machine.memtables(), view), meta.compacted(), meta.revision());
-    }
+  /** Compares the whole store with the model. */
+  void verify() {
+    SimReader.EVERYTHING.forEach(this::read);
   }
 
   /** Lets unsynced watchers catch up. */

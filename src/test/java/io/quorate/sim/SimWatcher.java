@@ -3,7 +3,6 @@ package io.quorate.sim;
 import io.quorate.base.SeededRandom;
 import io.quorate.mvcc.Event;
 import io.quorate.mvcc.KeyRange;
-import io.quorate.mvcc.MvccKeyValue;
 import io.quorate.watch.Delivery;
 import io.quorate.watch.WatchRequest;
 import io.quorate.watch.WatchSink;
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client that watches a range during the whole run. It moves to another member when its own one
  * ends, and must receive every change of the range exactly once and in order, or an error that the
- * change is compacted.
+ * change is compacted. When it moves by choice, it may begin another watch.
  */
 final class SimWatcher {
   private static final long ROOM_BYTES = 600;
@@ -25,15 +24,24 @@ final class SimWatcher {
   private final SimStats stats;
   private final InvariantChecker invariants;
   private final Supplier<@Nullable SimNode> pick;
-  private final KeyRange range;
+  private final EventHistory history;
+  private final Supplier<@Nullable WatchRequest> others;
+  private WatchRequest watch;
   private @Nullable SimNode node;
   private long streamId;
   private long streams;
   // The revision up to which every change of the range was received.
   private long seen = 1;
 
-  SimWatcher(KeyRange range, SimNode.World world, Supplier<@Nullable SimNode> pick) {
-    this.range = range;
+  /** A watcher of {@code range}, until {@code others} has a watch for it. */
+  SimWatcher(
+      KeyRange range,
+      Supplier<@Nullable WatchRequest> others,
+      SimNode.World world,
+      Supplier<@Nullable SimNode> pick) {
+    this.watch = WatchRequest.of(range, seen + 1);
+    this.others = others;
+    this.history = world.invariants().model().history();
     this.time = world.time();
     this.random = world.random();
     this.stats = world.stats();
@@ -48,7 +56,7 @@ final class SimWatcher {
 
   /** Whether the watcher has received every change. */
   boolean isUpToDate() {
-    return invariants.next(range, seen) == 0;
+    return history.next(watch, seen) == 0;
   }
 
   private void wander() {
@@ -56,6 +64,11 @@ final class SimWatcher {
     if (old != null) {
       old.unwatch(streamId);
       gone();
+      WatchRequest other = others.get();
+      if (other != null) {
+        watch = other;
+        seen = other.startRevision() - 1;
+      }
     }
     time.after(random.nextInt(5_000) * VirtualTime.MILLIS, this::wander);
   }
@@ -68,7 +81,8 @@ final class SimWatcher {
     }
     node = next;
     long id = ++streams;
-    streamId = next.watch(new Stream(id), WatchRequest.of(range, seen + 1), () -> lost(id));
+    WatchRequest rest = new WatchRequest(watch.watchId(), watch.range(), seen + 1, watch.options());
+    streamId = next.watch(new Stream(id), rest, () -> lost(id));
   }
 
   private void lost(long stream) {
@@ -130,7 +144,7 @@ final class SimWatcher {
         invariants.check(
             events.revision() >= seen, "a watch receives %d after %d", events.revision(), seen);
       } else if (delivery instanceof Delivery.Progress progress) {
-        long next = invariants.next(range, seen);
+        long next = history.next(watch, seen);
         invariants.check(
             next == 0 || next > progress.revision(),
             "progress %d before %d was seen",
@@ -156,15 +170,22 @@ final class SimWatcher {
         while (to < events.size() && events.get(to).revision() == revision) {
           to++;
         }
-        long next = invariants.next(range, seen);
-        invariants.check(next == revision, "a watch receives %d, expected %d", revision, next);
-        List<MvccKeyValue> received = events.subList(from, to).stream().map(Event::kv).toList();
+        long next = history.next(watch, seen);
         invariants.check(
-            received.equals(invariants.changes(range, revision)),
-            "a watch receives %s at %d instead of %s",
-            received,
+            revision > seen && (next == 0 || next >= revision),
+            "a watch receives %d after %d, expected %d",
             revision,
-            invariants.changes(range, revision));
+            seen,
+            next);
+        List<EventHistory.Change> received =
+            events.subList(from, to).stream().map(EventHistory.Change::of).toList();
+        List<EventHistory.Change> expected = history.expected(watch, revision, received);
+        invariants.check(
+            received.equals(expected),
+            "a watch receives other events at %d than the model has:%n%s%ninstead of %s",
+            revision,
+            received,
+            expected);
         stats.events += to - from;
         seen = revision;
         from = to;

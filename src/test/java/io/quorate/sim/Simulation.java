@@ -1,8 +1,8 @@
 package io.quorate.sim;
 
 import io.quorate.base.Bytes;
+import io.quorate.chaos.grammar.RequestGenerator;
 import io.quorate.mvcc.KeyRange;
-import io.quorate.mvcc.KeyValueHash;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -31,8 +31,14 @@ final class Simulation {
     this.size = size;
     this.cluster = new SimCluster(seed, size, workload);
     SimClient.NewestRevision newest = new SimClient.NewestRevision();
+    // One generator, so that the requests of all clients meet.
+    RequestGenerator generator = new RequestGenerator(seed);
     for (int i = 0; i < cluster.swarm.clients; i++) {
-      new SimClient("c" + i, cluster.world, newest, () -> quiet ? null : cluster.pick()).start();
+      SimClient.Requests requests =
+          workload == Workload.API
+              ? new GeneratedRequests(generator, cluster.world)
+              : new SmallRequests("c" + i, cluster.world);
+      new SimClient(requests, cluster.world, newest, () -> quiet ? null : cluster.pick()).start();
     }
     for (int i = 0; i < cluster.swarm.leaseClients; i++) {
       new SimLeaseClient(i, cluster.world, cluster::pick).start();
@@ -42,7 +48,15 @@ final class Simulation {
           i % 2 == 0
               ? new KeyRange(Bytes.utf8("k"), Bytes.utf8("m"))
               : KeyRange.single(Bytes.utf8("k" + i));
-      SimWatcher watcher = new SimWatcher(range, cluster.world, cluster::pick);
+      SimWatcher watcher =
+          new SimWatcher(
+              range,
+              () ->
+                  workload == Workload.API
+                      ? GeneratedRequests.watch(generator, cluster.invariants.model())
+                      : null,
+              cluster.world,
+              cluster::pick);
       watchers.add(watcher);
       watcher.start();
     }
@@ -110,7 +124,7 @@ final class Simulation {
   private boolean hasConverged() {
     SimNode leader = cluster.leader();
     if (leader == null
-        || !cluster.invariants.leases().isEmpty()
+        || !cluster.invariants.leases().haveEnded()
         || !watchers.stream().allMatch(SimWatcher::isUpToDate)) {
       return false;
     }
@@ -119,7 +133,6 @@ final class Simulation {
     if (members.size() < size || members.stream().anyMatch(cluster::isLost)) {
       return false;
     }
-    KeyValueHash expected = leader.hash();
     for (long id : members) {
       SimNode node = cluster.find(id);
       if (node == null
@@ -127,8 +140,7 @@ final class Simulation {
           || node.machine().appliedIndex() != leader.machine().appliedIndex()) {
         return false;
       }
-      cluster.invariants.check(
-          node.hash().equals(expected), "%s has a different state than %s", node, leader);
+      node.store().verify();
     }
     return true;
   }

@@ -46,7 +46,8 @@ class SimulationTest {
           SimFault.WATCH_COMPACTED);
 
   /** What occurs only with the workload {@link Workload#API}. */
-  private static final EnumSet<SimFault> OF_API = EnumSet.of(SimFault.DEFRAGMENTATION);
+  private static final EnumSet<SimFault> OF_API =
+      EnumSet.of(SimFault.DEFRAGMENTATION, SimFault.FORBIDDEN_REQUEST, SimFault.KEY_WRITTEN_TWICE);
 
   private static final int SEEDS_OF_ONE_MEMBER = 3;
 

@@ -79,24 +79,26 @@ final class SwarmConfig {
 
   SwarmConfig(Workload workload, SeededRandom random) {
     this.workload = workload;
-    faultMillis = draw(random, 20, 100, 500, 1_500, 4_000);
+    // A cluster that hardly ever has a leader would execute few of the generated requests.
+    boolean mild = workload == Workload.API;
+    faultMillis = mild ? draw(random, 500, 1_500, 4_000) : draw(random, 20, 100, 500, 1_500, 4_000);
     faultDurationMillis = draw(random, 5, 40, 300, 3_000);
-    lossPerMilleMax = draw(random, 20, 60, 300);
+    lossPerMilleMax = draw(random, 20, 60, mild ? 20 : 300);
     operatorMillis = draw(random, 30, 100, 700);
-    reconfigurePerMille = draw(random, 0, 0, 300, 900);
-    leadershipMillis = draw(random, 0, 0, 20, 100, 1_000);
+    reconfigurePerMille = mild ? 0 : draw(random, 0, 0, 300, 900);
+    leadershipMillis = mild ? 0 : draw(random, 0, 0, 20, 100, 1_000);
     clients = draw(random, 1, 3, 5, 8);
     coarseHints = random.chance(300);
     preVote = random.chance(500);
-    tickMillis = draw(random, 10, 30, 100, 100);
+    tickMillis = mild ? 100 : draw(random, 10, 30, 100, 100);
     electionTicks = draw(random, 3, 10);
     appendBytesMax = draw(random, 1, 300, 2_000);
     inflightMax = draw(random, 1, 8);
     delayMicros = draw(random, DELAY_MICROS, DELAY_MICROS, 10_000, 50_000);
     diskMicros = draw(random, 200, DISK_MICROS, 20_000);
     applyMicros = draw(random, APPLY_MICROS, APPLY_MICROS, 50_000);
-    thinkMillis = draw(random, 5, THINK_MILLIS, 300);
-    clientTimeoutMillis = draw(random, 50, 300, 3_000);
+    thinkMillis = draw(random, mild ? 100 : 5, THINK_MILLIS, 300);
+    clientTimeoutMillis = draw(random, mild ? 300 : 50, 300, 3_000);
     leaseClients = draw(random, 0, 2, 6);
     leaseClientMillis = draw(random, 50, 200, 1_500);
     mailboxMicros = draw(random, MAILBOX_MICROS, MAILBOX_MICROS, 50_000, 3_000_000);
