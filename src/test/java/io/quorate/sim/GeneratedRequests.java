@@ -31,6 +31,9 @@ final class GeneratedRequests implements SimClient.Requests {
   /** The guest is slow to notice that its login is outdated. */
   private static final int LOGOUT_PER_MILLE = 200;
 
+  /** The records of the simulated log are smaller than those of a server. */
+  private static final int REQUEST_BYTES_MAX = 64 << 10;
+
   private final RequestGenerator generator;
   private final SeededRandom random;
   private final SimModel model;
@@ -115,6 +118,9 @@ final class GeneratedRequests implements SimClient.Requests {
   }
 
   private @Nullable SimRequest onKeys(Call call, @Nullable AuthInfo login) {
+    if (call.request().getSerializedSize() > REQUEST_BYTES_MAX) {
+      return null;
+    }
     KvOp op;
     try {
       op = KvMessages.decode(call.request());

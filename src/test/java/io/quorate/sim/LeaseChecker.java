@@ -39,6 +39,8 @@ final class LeaseChecker {
   private final Map<Long, Lease> leases = new TreeMap<>();
   // The expiry times of expired leases, by the fastest clock.
   private final Map<Long, Double> expired = new HashMap<>();
+  // As in etcd, a checkpoint names only an id, and may meet a later lease with that id.
+  private final Map<Long, Long> ttlMaxById = new HashMap<>();
   private final TreeSet<Long> unwanted = new TreeSet<>();
 
   LeaseChecker(InvariantChecker invariants, SimStats stats, FastestClock clocks) {
@@ -60,6 +62,7 @@ final class LeaseChecker {
       lease.heldUntil = clocks.fastestNanos() + granted.ttl() * (double) VirtualTime.SECONDS;
       lease.touched = clocks.now();
       leases.put(granted.id(), lease);
+      ttlMaxById.merge(granted.id(), granted.ttl(), Math::max);
     } else if (command instanceof StateMachineCommand.LeaseRevoke revoke) {
       ended(revoke.id(), leases.remove(revoke.id()), proposal.call() != null);
     } else if (command instanceof StateMachineCommand.LeaseCheckpoints checkpoint) {
@@ -84,7 +87,10 @@ final class LeaseChecker {
     Lease lease = leases.get(remaining.id());
     if (lease != null) {
       invariants.check(
-          remaining.seconds() <= lease.ttl, "%s of lease of %d s", remaining, lease.ttl);
+          remaining.seconds() <= ttlMaxById.get(remaining.id()),
+          "%s of lease of %d s",
+          remaining,
+          lease.ttl);
       lease.remaining = remaining.seconds();
       lease.checkpointed = clocks.now();
     }

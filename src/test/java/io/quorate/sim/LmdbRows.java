@@ -1,6 +1,7 @@
 package io.quorate.sim;
 
 import io.quorate.apply.StoreMeta;
+import io.quorate.lmdb.DerivedTables;
 import io.quorate.lmdb.LmdbStore;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.Memtable;
@@ -80,6 +81,11 @@ final class LmdbRows implements SimRows {
     if (!isDefragmenting()) {
       store.compact(revision, STEP_ROWS_MAX);
     }
+  }
+
+  /** Replaces the tables that follow from the revisions. */
+  void rebuild() {
+    DerivedTables.rebuild(store);
   }
 
   boolean isDefragmenting() {

@@ -41,6 +41,8 @@ final class SimDurableState {
   final SimRows rows;
   // The store is quarantined: it is empty, and the membership comes from the log.
   boolean quarantined;
+  // The store has damage that the scrub has yet to find.
+  boolean damaged;
   // Membership events that are not written yet.
   private final List<LogEvent> notes = new ArrayList<>();
   // The index of the last installed snapshot, which LmdbStore stores, too.
@@ -195,6 +197,7 @@ final class SimDurableState {
     rows.install(checkpoint.rows());
     installedIndex = meta.appliedIndex();
     quarantined = false;
+    damaged = false;
   }
 
   /** Removes a damaged store; the log stays. */
@@ -203,6 +206,7 @@ final class SimDurableState {
     rows.clear();
     installedIndex = 0;
     quarantined = true;
+    damaged = false;
   }
 
   /** Records the membership at {@code index} in the log, with the next write. */

@@ -1,11 +1,15 @@
 package io.quorate.sim;
 
-/** The background work of a process on its LMDB store: compaction in steps, and defragmentation. */
+/**
+ * The background work of a process on its LMDB store: compaction in steps, defragmentation, and at
+ * some starts a rebuild of the derived tables. None of it may change what the store answers.
+ */
 final class SimMaintenance {
   private static final int PAUSE_MILLIS_MAX = 200;
-  private static final int DEFRAGMENTATION_BEGINS_PER_MILLE = 15;
+  private static final int DEFRAGMENTATION_BEGINS_PER_MILLE = 8;
   private static final int DEFRAGMENTATION_ENDS_PER_MILLE = 200;
-  private static final int VERIFY_PER_MILLE = 100;
+  private static final int VERIFY_PER_MILLE = 25;
+  private static final int REBUILD_PER_MILLE = 100;
 
   private final SimNode node;
   private final SimNode.World world;
@@ -20,6 +24,10 @@ final class SimMaintenance {
   /** The process has started. Rows in memory need no maintenance. */
   static void start(SimNode node, SimNode.World world) {
     if (node.disk().rows instanceof LmdbRows rows) {
+      if (node.disk().meta.appliedIndex() > 0 && world.random().chance(REBUILD_PER_MILLE)) {
+        world.stats().count(SimFault.REBUILD);
+        rows.rebuild();
+      }
       new SimMaintenance(node, world, rows).later();
     }
   }

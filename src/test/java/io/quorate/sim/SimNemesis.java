@@ -218,11 +218,18 @@ final class SimNemesis {
     }
   }
 
-  /** Damages the store of a member, if all other stores are whole. */
+  /**
+   * Damages the store of a member, if all other stores are whole. Without a scrub, the member
+   * notices at once.
+   */
   private void damage(SimNode node) {
-    if (node.process().isUp() && isSettledWith(node)) {
+    if (node.process().isUp() && isSettledWith(node) && !cluster.swarm.wrongCheck) {
       cluster.stats.count(SimFault.DAMAGED_STORE);
-      node.quarantine();
+      if (cluster.swarm.workload == Workload.API) {
+        node.disk().damaged = true;
+      } else {
+        node.quarantine();
+      }
     }
   }
 
@@ -265,7 +272,7 @@ final class SimNemesis {
         !known.isJoint()
             && known.voters().stream().noneMatch(cluster::isLost)
             && known.voters().stream().allMatch(id -> knows(id, known))
-            && cluster.nodes().stream().noneMatch(SimNode::isQuarantined)
+            && cluster.nodes().stream().noneMatch(SimNode::needsRepair)
             && !cluster.mayChange();
     return settled && known.voters().contains(node.id) && known.voters().size() >= votersMin;
   }

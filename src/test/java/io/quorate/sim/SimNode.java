@@ -19,8 +19,6 @@ import io.quorate.raft.Ready;
 import io.quorate.raft.RoleKind;
 import io.quorate.raft.SnapshotMeta;
 import io.quorate.raft.SoleMember;
-import io.quorate.watch.WatchRequest;
-import io.quorate.watch.WatchSink;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -69,7 +67,7 @@ final class SimNode {
   private final World world;
   private SimDurableState disk;
   private final SimDisk device;
-  private final SimSender sender;
+  final SimSender sender;
   private final SimRepair repair;
   private final SimCheckpoints checkpoints;
   private final SimProcess process;
@@ -77,10 +75,11 @@ final class SimNode {
   private final Deque<List<LogEntry>> applying = new ArrayDeque<>();
   private final SimProposals proposals;
   private final SimReads reads = new SimReads();
-  private final Map<Long, Runnable> watches = new TreeMap<>();
+  final SimStreams streams;
   private RaftCore core;
   private SimStore store;
   private SimLeases leases;
+  private SimScrub scrub;
   private SoleMember soleMember = new SoleMember();
   private boolean skipsReadIndex;
   private long termBegin;
@@ -102,6 +101,7 @@ final class SimNode {
     this.checkpoints = new SimCheckpoints(this, world);
     this.device = new SimDisk(world.time(), world.random(), world.stats(), world.swarm());
     this.process = new SimProcess(world.time(), this::pump);
+    this.streams = new SimStreams(this, world);
     this.nextId = id * ID_SHIFT;
     start();
   }
@@ -120,6 +120,10 @@ final class SimNode {
 
   SimLeases leases() {
     return leases;
+  }
+
+  SimScrub scrub() {
+    return scrub;
   }
 
   SimDurableState disk() {
@@ -188,6 +192,8 @@ final class SimNode {
     checkpoints.start();
     SimMaintenance.start(this, world);
     repair.start();
+    scrub = new SimScrub(this, world);
+    scrub.start();
   }
 
   /** Ends the process at once. */
@@ -210,9 +216,7 @@ final class SimNode {
     incoming.clear();
     applyDue = false;
     crashOnWrite = null;
-    List<Runnable> lost = List.copyOf(watches.values());
-    watches.clear();
-    lost.forEach(Runnable::run);
+    streams.clear();
   }
 
   /**
@@ -243,15 +247,9 @@ final class SimNode {
     return disk.quarantined;
   }
 
-  /** Sends {@code member} the newest checkpoint, if this member leads. */
-  void repairOther(long member) {
-    act(
-        leader -> {
-          if (leader.roleKind() == RoleKind.LEADER) {
-            SnapshotMeta newest = new SnapshotMeta(0, 0, leader.membership());
-            sender.send(new Message.InstallSnapshot(id, member, leader.term(), newest), disk);
-          }
-        });
+  /** Whether its store is in quarantine, or will be. */
+  boolean needsRepair() {
+    return disk.quarantined || disk.damaged;
   }
 
   /** Replaces the store by {@code content}, which the log continues. */
@@ -293,6 +291,11 @@ final class SimNode {
     process.run(() -> what.accept(core));
   }
 
+  /** A new id for a proposal, a read or a stream. */
+  long newId() {
+    return ++nextId;
+  }
+
   // --- client requests ------------------------------------------------------------------------
 
   /** Proposes {@code command} for root. */
@@ -303,7 +306,7 @@ final class SimNode {
   void propose(SimRequest.Proposal command, Waiter waiter) {
     process.run(
         () -> {
-          long proposal = ++nextId;
+          long proposal = newId();
           if (disk.quarantined || !proposals.propose(core, proposal, command, waiter)) {
             waiter.done(proposal, null);
           }
@@ -334,7 +337,7 @@ final class SimNode {
       world.stats().count(SimFault.SOLE_READ);
       then.run();
     } else {
-      reads.ask(core, ++nextId, then);
+      reads.ask(core, newId(), then);
     }
   }
 
@@ -344,32 +347,6 @@ final class SimNode {
     if (other != null && other != this) {
       world.network().carry(id, member, () -> what.accept(other));
     }
-  }
-
-  /** Opens a stream with one watch; {@code onLost} runs when the process ends. */
-  long watch(WatchSink sink, WatchRequest request, Runnable onLost) {
-    long stream = ++nextId;
-    watches.put(stream, onLost);
-    process.run(
-        () -> {
-          if (disk.quarantined) {
-            watches.remove(stream);
-            process.later(0, onLost);
-            return;
-          }
-          store.hub().open(stream, sink, world.time().now());
-          store.hub().create(stream, request);
-        });
-    return stream;
-  }
-
-  void unwatch(long stream) {
-    watches.remove(stream);
-    process.run(() -> store.hub().close(stream));
-  }
-
-  void writable(long stream) {
-    process.run(() -> store.hub().onWritable(stream));
   }
 
   // --- output of the core ---------------------------------------------------------------------

@@ -64,7 +64,7 @@ final class SimOperator {
         return;
       }
     }
-    if (cluster.nodes().stream().anyMatch(SimNode::isQuarantined)) {
+    if (cluster.nodes().stream().anyMatch(SimNode::needsRepair)) {
       // The voters stay unchanged while one of them cannot lead.
       return;
     }

@@ -1,6 +1,7 @@
 package io.quorate.sim;
 
 import io.quorate.raft.Message;
+import io.quorate.raft.RoleKind;
 import io.quorate.raft.SnapshotMeta;
 
 /**
@@ -28,9 +29,21 @@ final class SimRepair {
 
   private void ask() {
     if (node.isQuarantined()) {
-      node.askMember(node.core().leader(), leader -> leader.repairOther(node.id));
+      node.askMember(node.core().leader(), this::answer);
       node.process().later(ASK_EVERY, this::ask);
     }
+  }
+
+  /** Sends this member the newest checkpoint of {@code other}, if that leads. */
+  private void answer(SimNode other) {
+    other.act(
+        core -> {
+          if (core.roleKind() == RoleKind.LEADER) {
+            SnapshotMeta newest = new SnapshotMeta(0, 0, core.membership());
+            other.sender.send(
+                new Message.InstallSnapshot(other.id, node.id, core.term(), newest), other.disk());
+          }
+        });
   }
 
   /**

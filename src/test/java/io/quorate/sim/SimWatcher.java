@@ -62,7 +62,7 @@ final class SimWatcher {
   private void wander() {
     SimNode old = node;
     if (old != null) {
-      old.unwatch(streamId);
+      old.streams.close(streamId);
       gone();
       WatchRequest other = others.get();
       if (other != null) {
@@ -82,7 +82,7 @@ final class SimWatcher {
     node = next;
     long id = ++streams;
     WatchRequest rest = new WatchRequest(watch.watchId(), watch.range(), seen + 1, watch.options());
-    streamId = next.watch(new Stream(id), rest, () -> lost(id));
+    streamId = next.streams.open(new Stream(id), rest, () -> lost(id));
   }
 
   private void lost(long stream) {
@@ -123,7 +123,7 @@ final class SimWatcher {
       room = ROOM_BYTES;
       SimNode at = node;
       if (id == streams && at != null) {
-        at.writable(streamId);
+        at.streams.writable(streamId);
       }
     }
 

@@ -137,6 +137,7 @@ final class Simulation {
       SimNode node = cluster.find(id);
       if (node == null
           || !node.process().isUp()
+          || node.needsRepair()
           || node.machine().appliedIndex() != leader.machine().appliedIndex()) {
         return false;
       }

@@ -47,7 +47,11 @@ class SimulationTest {
 
   /** What occurs only with the workload {@link Workload#API}. */
   private static final EnumSet<SimFault> OF_API =
-      EnumSet.of(SimFault.DEFRAGMENTATION, SimFault.FORBIDDEN_REQUEST, SimFault.KEY_WRITTEN_TWICE);
+      EnumSet.range(SimFault.KEY_WRITTEN_TWICE, SimFault.FOUND_DAMAGE);
+
+  /** The part of it that needs no other member. */
+  private static final Set<SimFault> OF_API_ALONE =
+      EnumSet.range(SimFault.KEY_WRITTEN_TWICE, SimFault.WRONG_CHECK);
 
   private static final int SEEDS_OF_ONE_MEMBER = 3;
 
@@ -89,7 +93,7 @@ class SimulationTest {
 
   private static Set<SimFault> expected(int size, Workload workload) {
     if (workload == Workload.API) {
-      return OF_API;
+      return size == 1 ? OF_API_ALONE : OF_API;
     }
     return size == 1 ? OF_ONE_MEMBER : EnumSet.complementOf(OF_API);
   }

@@ -59,6 +59,8 @@ final class SwarmConfig {
   // How long a client waits for a response.
   final int clientTimeoutMillis;
   final boolean coarseHints;
+  // The scrub of every member objects to the same sound rows.
+  final boolean wrongCheck;
   final int leaseClients;
   final int pauseMillis;
   private final boolean preVote;
@@ -89,6 +91,7 @@ final class SwarmConfig {
     leadershipMillis = mild ? 0 : draw(random, 0, 0, 20, 100, 1_000);
     clients = draw(random, 1, 3, 5, 8);
     coarseHints = random.chance(300);
+    wrongCheck = workload == Workload.API && random.chance(200);
     preVote = random.chance(500);
     tickMillis = mild ? 100 : draw(random, 10, 30, 100, 100);
     electionTicks = draw(random, 3, 10);
