@@ -10,11 +10,13 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.HashMap;
+import java.util.regex.Pattern;
 
 /** Reads what members have logged since the last reading, to notice a quarantine. */
 final class MemberLogs {
-  /** A part of the line with which a member starts in quarantine. */
-  static final String QUARANTINE = "store is in quarantine";
+  /** Parts of the lines with which a member enters quarantine, or finds a reason for it. */
+  private static final Pattern QUARANTINE =
+      Pattern.compile("store is in quarantine|has found damage|raising the CORRUPT alarm");
 
   private final HashMap<String, Long> bytesRead = new HashMap<>();
 
@@ -27,7 +29,7 @@ final class MemberLogs {
         BufferedReader lines =
             new BufferedReader(new InputStreamReader(log, StandardCharsets.UTF_8))) {
       log.skipNBytes(bytesRead.getOrDefault(member.name(), 0L));
-      String found = lines.lines().filter(line -> line.contains(QUARANTINE)).findFirst().orElse("");
+      String found = lines.lines().filter(QUARANTINE.asPredicate()).findFirst().orElse("");
       recorder.record(new Fact.LogRead(recorder.now(), member.name(), found));
     }
     bytesRead.put(member.name(), size);

@@ -110,6 +110,11 @@ final class ModelCheck implements AutoCloseable {
       sent++;
       send(call);
       if (sent % restartEvery == 0 && sent / restartEvery <= plan.restarts()) {
+        // After a checkpoint the scrub of the next start meets all rows; without, the log is
+        // replayed.
+        if (random.chance(700)) {
+          maintain(false);
+        }
         restart(random.chance(500));
       } else if (random.chance(15)) {
         maintain(random.chance(300));

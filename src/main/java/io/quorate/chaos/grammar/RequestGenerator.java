@@ -41,6 +41,8 @@ public final class RequestGenerator {
   private final SeededRandom random;
   private final Vocabulary words;
   private final List<Method> methods = new ArrayList<>();
+  private final int focusPerMille;
+  private final int rangeDeletionPerMille;
   private long revision = 1;
   private long compacted = -1;
 
@@ -59,6 +61,9 @@ public final class RequestGenerator {
   public RequestGenerator(long seed, ByteString prefix) {
     this.random = new SeededRandom(seed);
     this.words = new Vocabulary(random, prefix);
+    this.focusPerMille = flag() ? 100 : 400;
+    // Without many such deletions the store fills up; with them, operations overlap.
+    this.rangeDeletionPerMille = flag() ? 80 : 900;
     for (Method method : Method.values()) {
       methods.addAll(Collections.nCopies(weight(method) * (1 + random.nextInt(3)), method));
     }
@@ -152,7 +157,7 @@ public final class RequestGenerator {
     ByteString key = firstKey(30);
     return DeleteRangeRequest.newBuilder()
         .setKey(key)
-        .setRangeEnd(rangeEnd(key, 400))
+        .setRangeEnd(rangeEnd(key, rangeDeletionPerMille))
         .setPrevKv(flag())
         .build();
   }
@@ -239,7 +244,7 @@ public final class RequestGenerator {
   }
 
   private ByteString key() {
-    return random.chance(200) ? focus : words.key();
+    return random.chance(focusPerMille) ? focus : words.key();
   }
 
   private ByteString firstKey(int lowestPerMille) {

@@ -234,7 +234,7 @@ public sealed interface Fact {
   /**
    * The harness has read what a member has logged since the last reading.
    *
-   * @param quarantine the first line that reports a quarantine; else empty
+   * @param quarantine the first line that reports damage or a quarantine; else empty
    */
   record LogRead(long at, String member, String quarantine) implements Fact {}
 
