@@ -6,8 +6,7 @@ import io.quorate.auth.Permission;
 import io.quorate.base.Bytes;
 import io.quorate.mvcc.KeyRange;
 import io.quorate.mvcc.KvOp;
-import java.util.Collection;
-import java.util.function.LongFunction;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,12 +21,18 @@ import org.jspecify.annotations.Nullable;
  * @param client the client, or null if it has not logged in
  */
 public record AccessCheck(AuthState auth, @Nullable AuthInfo client) {
+  /** The keys that are attached to leases; there may be more of them than fit into memory. */
+  public interface KeysOfLease {
+    /** Passes each key of {@code lease} to {@code visitor}. */
+    void forEach(long lease, Consumer<Bytes> visitor);
+  }
+
   /**
    * Refuses {@code op} if any part of it is forbidden, whether or not that part will be executed.
    *
    * @param keysOfLease the keys that are attached to a lease
    */
-  public void execute(KvOp op, LongFunction<? extends Collection<Bytes>> keysOfLease) {
+  public void execute(KvOp op, KeysOfLease keysOfLease) {
     switch (op.kind()) {
       case RANGE -> read(((KvOp.Range) op).keys());
       case PUT -> {
@@ -71,23 +76,20 @@ public record AccessCheck(AuthState auth, @Nullable AuthInfo client) {
     check(Permission.Type.READ, keys);
   }
 
-  /** Refuses to show {@code attached}, the keys of leases. */
-  public void readEach(Collection<Bytes> attached) {
-    if (!isRoot()) {
-      attached.forEach(key -> read(KeyRange.single(key)));
-    }
+  /** Refuses to show {@code attached}, a key of a lease. */
+  public void readKey(Bytes attached) {
+    read(KeyRange.single(attached));
   }
 
-  /** Refuses to decide about a lease with the keys {@code attached}. */
-  public void writeEach(Collection<Bytes> attached) {
-    if (!isRoot()) {
-      attached.forEach(key -> check(Permission.Type.WRITE, KeyRange.single(key)));
-    }
+  /** Refuses to decide about a lease with the key {@code attached}. */
+  public void writeKey(Bytes attached) {
+    check(Permission.Type.WRITE, KeyRange.single(attached));
   }
 
-  private void writeKeysOf(long lease, LongFunction<? extends Collection<Bytes>> keysOfLease) {
+  /** Refuses to decide about {@code lease}. */
+  void writeKeysOf(long lease, KeysOfLease keysOfLease) {
     if (lease != 0 && !isRoot()) {
-      writeEach(keysOfLease.apply(lease));
+      keysOfLease.forEach(lease, this::writeKey);
     }
   }
 

@@ -7,11 +7,11 @@ import io.quorate.mvcc.KvOp;
  * several commands is an applier that wraps another one.
  */
 interface Applier {
-  CommandResponse write(KvOp op);
+  Execution write(KvOp op);
 
   CommandResponse compact(long revision);
 
   CommandResponse grant(long id, long ttl);
 
-  CommandResponse revoke(long id);
+  Execution revoke(long id);
 }

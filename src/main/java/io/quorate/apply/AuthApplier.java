@@ -22,8 +22,8 @@ final class AuthApplier implements Applier {
   }
 
   @Override
-  public CommandResponse write(KvOp op) {
-    client.get().execute(op, leases::keysOf);
+  public Execution write(KvOp op) {
+    client.get().execute(op, leases::forEachKey);
     return inner.write(op);
   }
 
@@ -38,8 +38,8 @@ final class AuthApplier implements Applier {
   }
 
   @Override
-  public CommandResponse revoke(long id) {
-    client.get().writeEach(leases.keysOf(id));
+  public Execution revoke(long id) {
+    client.get().writeKeysOf(id, leases::forEachKey);
     return inner.revoke(id);
   }
 }

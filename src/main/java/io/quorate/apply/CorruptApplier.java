@@ -6,7 +6,7 @@ import io.quorate.mvcc.KvOp;
 /** Refuses everything while the CORRUPT alarm is active. */
 final class CorruptApplier implements Applier {
   @Override
-  public CommandResponse write(KvOp op) {
+  public Execution write(KvOp op) {
     throw EtcdError.CORRUPT.exception();
   }
 
@@ -21,7 +21,7 @@ final class CorruptApplier implements Applier {
   }
 
   @Override
-  public CommandResponse revoke(long id) {
+  public Execution revoke(long id) {
     throw EtcdError.CORRUPT.exception();
   }
 }

@@ -1,15 +1,13 @@
 package io.quorate.apply;
 
-import io.quorate.base.Bytes;
 import io.quorate.mvcc.DiskView;
-import io.quorate.mvcc.Event;
-import io.quorate.mvcc.KeyRange;
 import io.quorate.mvcc.KvOp;
 import io.quorate.mvcc.KvStore;
 import io.quorate.mvcc.Memtable;
 import io.quorate.mvcc.MvccKeyValue;
-import io.quorate.mvcc.SystemTable;
+import io.quorate.mvcc.WriteLimits;
 import io.quorate.mvcc.WriteTxn;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -21,6 +19,8 @@ import java.util.List;
  * batches, and a checkpoint of {@link #switchMemtable} with {@link #meta} between them.
  */
 public final class HistoryReplay {
+  private static final WriteLimits WITHOUT_EVENTS = new WriteLimits(Long.MAX_VALUE, 0);
+
   private final StoreMeta from;
   private final KvStore store;
   private final LeaseTable leases;
@@ -35,14 +35,7 @@ public final class HistoryReplay {
   public HistoryReplay(StoreMeta from, DiskView disk, long diskBytes) {
     this.from = from;
     this.store = new KvStore(from.revision(), from.compacted(), diskBytes);
-    this.leases = new LeaseTable(store, 0);
-    disk.scan(
-        SystemTable.LEASE,
-        Bytes.EMPTY,
-        (key, value) -> {
-          leases.restore(ReplicatedLease.decode(key.longAt(0), value));
-          return true;
-        });
+    this.leases = new LeaseTable(disk, store, 0);
   }
 
   /** Begins a batch, which reads from {@code disk} until {@link #endBatch}. */
@@ -73,15 +66,17 @@ public final class HistoryReplay {
    */
   public void write(List<MvccKeyValue> pairs) {
     long last = store.revision();
-    WriteTxn txn = store.beginTxn(leases);
+    List<MvccKeyValue> written = new ArrayList<>(pairs.size());
+    WriteTxn txn = store.beginTxn(leases, WITHOUT_EVENTS, written::add);
     for (MvccKeyValue pair : pairs) {
       if (pair.isTombstone()) {
-        txn.deleteRange(new KvOp.DeleteRange(KeyRange.single(pair.key()), false));
+        txn.delete(pair.key(), false);
       } else {
         txn.put(new KvOp.Put(pair.key(), pair.value(), pair.lease(), false, false, false));
       }
     }
-    if (!txn.end().stream().map(Event::kv).toList().equals(pairs)) {
+    txn.end();
+    if (!written.equals(pairs)) {
       throw new IllegalArgumentException(
           "the changes do not belong to this snapshot, which has revision " + last);
     }

@@ -3,14 +3,14 @@ package io.quorate.apply;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.lease.LeaseLimits;
+import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.KvStore;
 import io.quorate.mvcc.LeaseIndex;
 import io.quorate.mvcc.SystemTable;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,14 +25,22 @@ final class LeaseTable implements LeaseIndex {
   private final long ttlMinSeconds;
   private final TreeMap<Long, ReplicatedLease> leases = new TreeMap<>();
 
+  /** A table without leases; changes go to {@code store}. */
   LeaseTable(KvStore store, long ttlMinSeconds) {
     this.store = store;
     this.ttlMinSeconds = ttlMinSeconds;
   }
 
-  /** Adds a lease that was read from disk. */
-  void restore(ReplicatedLease lease) {
-    leases.put(lease.id(), lease);
+  /** A table with the leases on {@code disk}. */
+  LeaseTable(DiskView disk, KvStore store, long ttlMinSeconds) {
+    this(store, ttlMinSeconds);
+    disk.scan(
+        SystemTable.LEASE,
+        Bytes.EMPTY,
+        (key, value) -> {
+          leases.put(key.longAt(0), ReplicatedLease.decode(key.longAt(0), value));
+          return true;
+        });
   }
 
   Collection<ReplicatedLease> all() {
@@ -74,18 +82,15 @@ final class LeaseTable implements LeaseIndex {
     store.putTable(SystemTable.LEASE, Bytes.ofLong(id), null);
   }
 
-  /** The keys of a lease, in key order. */
-  List<Bytes> keysOf(long id) {
-    List<Bytes> keys = new ArrayList<>();
-    store.forEachTableRow(
-        SystemTable.LEASE_KEY,
-        Bytes.ofLong(id),
-        (row, value) -> {
-          keys.add(LongKeys.nameIn(row, Long.BYTES, value));
+  /** Passes the keys of a lease to {@code visitor}, in no useful order. */
+  void forEachKey(long id, Consumer<Bytes> visitor) {
+    AttachedKeys.forEach(
+        store,
+        id,
+        key -> {
+          visitor.accept(key);
           return true;
         });
-    Collections.sort(keys);
-    return keys;
   }
 
   @Override
@@ -96,12 +101,12 @@ final class LeaseTable implements LeaseIndex {
   @Override
   public void attach(long lease, Bytes key) {
     store.putTable(
-        SystemTable.LEASE_KEY, rowOf(lease, key), LongKeys.isInline(key) ? Bytes.EMPTY : key);
+        SystemTable.LEASE_KEY, AttachedKeys.rowKey(lease, key), AttachedKeys.rowValue(key));
   }
 
   @Override
   public void detach(long lease, Bytes key) {
-    store.putTable(SystemTable.LEASE_KEY, rowOf(lease, key), null);
+    store.putTable(SystemTable.LEASE_KEY, AttachedKeys.rowKey(lease, key), null);
   }
 
   /** Adds or replaces a lease. */
@@ -109,9 +114,5 @@ final class LeaseTable implements LeaseIndex {
     leases.put(lease.id(), lease);
     store.putTable(SystemTable.LEASE, Bytes.ofLong(lease.id()), lease.encode());
     return lease;
-  }
-
-  private static Bytes rowOf(long lease, Bytes key) {
-    return LongKeys.of(Bytes.ofLong(lease), key);
   }
 }

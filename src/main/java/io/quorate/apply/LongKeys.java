@@ -29,6 +29,16 @@ final class LongKeys {
         : key.put(DIGEST).putRaw(sha256(name)).toBytes();
   }
 
+  /** What all keys with {@code prefix} begin with that contain their name. */
+  static Bytes inlinePrefix(Bytes prefix) {
+    return new ByteWriter(prefix.size() + 1).putRaw(prefix).put(INLINE).toBytes();
+  }
+
+  /** What all other keys with {@code prefix} begin with. */
+  static Bytes digestPrefix(Bytes prefix) {
+    return new ByteWriter(prefix.size() + 1).putRaw(prefix).put(DIGEST).toBytes();
+  }
+
   /**
    * The name at the end of {@code key}, behind a prefix of {@code prefixBytes}; {@code value} if
    * the key has only its digest.

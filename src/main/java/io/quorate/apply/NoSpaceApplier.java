@@ -15,7 +15,7 @@ final class NoSpaceApplier implements Applier {
   }
 
   @Override
-  public CommandResponse write(KvOp op) {
+  public Execution write(KvOp op) {
     if (QuotaCost.of(op) > 0) {
       throw EtcdError.NO_SPACE.exception();
     }
@@ -33,7 +33,7 @@ final class NoSpaceApplier implements Applier {
   }
 
   @Override
-  public CommandResponse revoke(long id) {
+  public Execution revoke(long id) {
     return inner.revoke(id);
   }
 }

@@ -6,24 +6,23 @@ import io.quorate.auth.AuthState;
 import io.quorate.base.Bytes;
 import io.quorate.base.Check;
 import io.quorate.base.Digest;
-import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.base.Membership;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.Event;
-import io.quorate.mvcc.KeyRange;
-import io.quorate.mvcc.KvOp;
 import io.quorate.mvcc.KvStore;
 import io.quorate.mvcc.Memtable;
 import io.quorate.mvcc.MemtableView;
-import io.quorate.mvcc.MvccKeyValue;
+import io.quorate.mvcc.PairMeter;
 import io.quorate.mvcc.SystemTable;
-import io.quorate.mvcc.TxnExecutor;
-import io.quorate.mvcc.WriteTxn;
+import io.quorate.mvcc.WriteLimits;
+import io.quorate.mvcc.WrittenRevision;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +34,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Entries are applied in batches: {@link #beginBatch}, {@link #apply} for each, {@link
  * #endBatch}. Readers see a batch once the {@link MemtableView} that {@link #endBatch} returns is
  * published; the caller publishes it before it answers a proposer.
+ *
+ * <p>An entry takes bounded memory, however many keys it writes: after {@link
+ * WriteLimits#stepBytes} it pauses, and {@link #proceed} continues it, usually in the next batch.
+ * Meanwhile memtables may be switched and written. The applied index, the revision and {@link
+ * #meta} remain those before the entry, so its rows are invisible, and void after a crash.
  */
 public final class StateMachine {
   /**
@@ -46,7 +50,7 @@ public final class StateMachine {
    * @param proposalId the id that the proposer waits for; 0 when nobody waits
    * @param response the response; null for an error, and for an entry without a command
    * @param error why the command was refused, or null
-   * @param events the changes of keys, in order
+   * @param written the changes of keys
    * @param changes the other changes, in order
    */
   public record Applied(
@@ -55,8 +59,21 @@ public final class StateMachine {
       long proposalId,
       @Nullable CommandResponse response,
       @Nullable EtcdException error,
-      List<Event> events,
-      List<StateChange> changes) {}
+      WrittenRevision written,
+      List<StateChange> changes) {
+    /**
+     * The changes of keys, in order; none if they are {@linkplain WrittenRevision#isLarge large}.
+     */
+    public List<Event> events() {
+      return written.events();
+    }
+
+    /** The heap that its events and its response take, in bytes. */
+    public long heapBytes() {
+      return written.eventBytes()
+          + (response instanceof CommandResponse.Written write ? write.pairsBytes() : 0);
+    }
+  }
 
   /**
    * What an empty store counts against the quota, in bytes: LMDB's two meta pages, its catalogue,
@@ -70,16 +87,16 @@ public final class StateMachine {
   private final MemberTable members;
   private final VersionTable versions;
   private final AuthTable auth;
-  private final Applier backendApplier = new BackendApplier();
-  private Applier applier = backendApplier;
+  private final Applier backendApplier;
+  private Applier applier;
   private Membership membership;
   private long appliedIndex;
   private long appliedTerm;
+  private long appliedDigest;
+  // Includes what the entry at hand has written so far.
   private final Digest digest;
-  private @Nullable AuthInfo client;
-  // What the entry at hand has changed so far.
-  private List<Event> events = List.of();
-  private List<StateChange> changes = List.of();
+  private EntryInProgress entry = new EntryInProgress(0, 0, 0, null, null);
+  private @Nullable Execution paused;
 
   /**
    * The state as a checkpoint left it.
@@ -88,26 +105,23 @@ public final class StateMachine {
    * @param disk its rows, read within this call only
    * @param diskBytes what the rows on disk count against the quota, in bytes
    * @param leaseTtlMinSeconds the shortest TTL; a shorter one is raised to it
+   * @param limits the memory that a write may take
    */
-  public StateMachine(StoreMeta meta, DiskView disk, long diskBytes, long leaseTtlMinSeconds) {
+  public StateMachine(
+      StoreMeta meta, DiskView disk, long diskBytes, long leaseTtlMinSeconds, WriteLimits limits) {
     this.store = new KvStore(meta.revision(), meta.compacted(), diskBytes);
-    this.leases = new LeaseTable(store, leaseTtlMinSeconds);
+    this.leases = new LeaseTable(disk, store, leaseTtlMinSeconds);
     this.membership = meta.membership();
     this.appliedIndex = meta.appliedIndex();
     this.appliedTerm = meta.appliedTerm();
+    this.appliedDigest = meta.digest();
     this.digest = new Digest(meta.digest());
-    disk.scan(
-        SystemTable.LEASE,
-        Bytes.EMPTY,
-        (key, value) -> {
-          leases.restore(ReplicatedLease.decode(key.longAt(0), value));
-          return true;
-        });
+    this.backendApplier = new BackendApplier(store, leases, limits, digest, () -> entry);
     this.alarms = new AlarmTable(disk, store);
     this.members = new MemberTable(disk, store);
     this.versions = new VersionTable(disk, store);
     this.auth = new AuthTable(disk, store);
-    chooseApplier();
+    this.applier = chooseApplier();
   }
 
   /**
@@ -142,57 +156,73 @@ public final class StateMachine {
 
   /** Applies an entry without a command, such as the first one of a term. */
   public Applied applyNoOp(long index, long term) {
-    advance(index, term);
-    return applied(0, null, null);
+    begin(new EntryInProgress(index, term, 0, null, null));
+    return applied(null, null);
   }
 
-  /** Applies the entry at {@code index} of {@code term}. */
-  public Applied apply(long index, long term, CommandCodec.DecodedCommand decoded) {
-    advance(index, term);
+  /**
+   * Applies the entry at {@code index} of {@code term}, or its first step.
+   *
+   * @param meter that of a client who waits for the response at this member; null if there is none
+   * @return null if the entry has paused
+   */
+  public @Nullable Applied apply(
+      long index, long term, CommandCodec.DecodedCommand decoded, @Nullable PairMeter meter) {
+    begin(new EntryInProgress(index, term, decoded.proposalId(), decoded.client(), meter));
     digest.add(decoded.checksum());
-    client = decoded.client();
     try {
       decoded.requester().checkRoot(auth.state());
-      CommandResponse response = perform(decoded.command());
-      events.forEach(this::digest);
-      return applied(decoded.proposalId(), response, null);
+      paused = accept(decoded.command());
     } catch (EtcdException error) {
-      return refused(decoded.proposalId(), error);
+      return refused(error);
     }
+    return proceed();
   }
 
-  private void advance(long index, long term) {
-    Check.that(index == appliedIndex + 1, "entry %d follows %d", index, appliedIndex);
-    appliedIndex = index;
-    appliedTerm = term;
-    digest.add(index);
-    digest.add(term);
-    events = List.of();
-    changes = List.of();
+  /** Whether an entry has paused; then {@link #proceed} must complete it before the next one. */
+  public boolean isPaused() {
+    return paused != null;
   }
 
-  private Applied refused(long proposalId, EtcdException error) {
+  /** Applies the next step of the entry that has paused; null if it pauses again. */
+  public @Nullable Applied proceed() {
+    CommandResponse response = Objects.requireNonNull(paused, "no entry has paused").proceed();
+    if (response == null) {
+      return null;
+    }
+    paused = null;
+    return applied(response, null);
+  }
+
+  private void begin(EntryInProgress next) {
     Check.that(
-        events.isEmpty() && changes.isEmpty(),
-        "entry %d was refused after it had written",
+        paused == null && next.index == appliedIndex + 1,
+        "entry %d follows %d",
+        next.index,
         appliedIndex);
+    entry = next;
+    digest.add(next.index);
+    digest.add(next.term);
+  }
+
+  private Applied refused(EtcdException error) {
+    Check.that(entry.changes.isEmpty(), "entry %d was refused after it had written", entry.index);
     digest.add(Bytes.utf8(error.text()));
-    return applied(proposalId, null, error);
+    return applied(null, error);
   }
 
-  private Applied applied(
-      long proposalId, @Nullable CommandResponse response, @Nullable EtcdException error) {
-    return new Applied(appliedIndex, digest.value(), proposalId, response, error, events, changes);
-  }
-
-  private void digest(Event event) {
-    MvccKeyValue kv = event.kv();
-    digest.add(kv.modRevision());
-    digest.add(kv.createRevision());
-    digest.add(kv.version());
-    digest.add(kv.lease());
-    digest.add(kv.key());
-    digest.add(kv.value());
+  private Applied applied(@Nullable CommandResponse response, @Nullable EtcdException error) {
+    appliedIndex = entry.index;
+    appliedTerm = entry.term;
+    appliedDigest = digest.value();
+    return new Applied(
+        appliedIndex,
+        appliedDigest,
+        entry.proposalId,
+        response,
+        error,
+        entry.written,
+        entry.changes);
   }
 
   /**
@@ -202,28 +232,35 @@ public final class StateMachine {
    * @param next the membership after it, if it is not refused
    */
   public Applied changeMembers(long index, long term, MemberChange change, Membership next) {
-    advance(index, term);
+    begin(new EntryInProgress(index, term, change.proposalId(), null, null));
     try {
       change.requester().checkRoot(auth.state());
       members.change(change);
     } catch (EtcdException error) {
-      return refused(change.proposalId(), error);
+      return refused(error);
     }
     membership = next;
     digest.add(change.encode());
-    return applied(
-        change.proposalId(), new CommandResponse.Members(store.revision(), members.all()), null);
+    return applied(new CommandResponse.Members(store.revision(), members.all()), null);
   }
 
-  private CommandResponse perform(StateMachineCommand command) {
+  private Execution accept(StateMachineCommand command) {
     return switch (command.kind()) {
       case WRITE -> applier.write(((StateMachineCommand.Write) command).op());
+      case LEASE_REVOKE -> applier.revoke(((StateMachineCommand.LeaseRevoke) command).id());
+      default -> Execution.done(perform(command));
+    };
+  }
+
+  /** Executes a command that writes no keys. */
+  private CommandResponse perform(StateMachineCommand command) {
+    return switch (command.kind()) {
+      case WRITE, LEASE_REVOKE -> throw new IllegalArgumentException("a command that writes keys");
       case COMPACT -> applier.compact(((StateMachineCommand.Compact) command).revision());
       case LEASE_GRANT -> {
         StateMachineCommand.LeaseGrant grant = (StateMachineCommand.LeaseGrant) command;
         yield applier.grant(grant.id(), grant.ttl());
       }
-      case LEASE_REVOKE -> applier.revoke(((StateMachineCommand.LeaseRevoke) command).id());
       case LEASE_CHECKPOINT -> checkpoint((StateMachineCommand.LeaseCheckpoints) command);
       case ALARM -> changeAlarm((StateMachineCommand.ChangeAlarm) command);
       case PUBLISH -> publish(((StateMachineCommand.Publish) command).member());
@@ -241,11 +278,11 @@ public final class StateMachine {
   }
 
   private CommandResponse changeAuth(AuthChange change) {
-    auth.state().checkRoot(client);
+    auth.state().checkRoot(entry.client);
     if (auth.change(change)) {
       digest.add(auth.state().revision());
-      changes = List.of(new StateChange.AuthChanged(change, auth::state));
-      chooseApplier();
+      entry.changes = List.of(new StateChange.AuthChanged(change, auth::state));
+      applier = chooseApplier();
     }
     return new CommandResponse.Done(store.revision());
   }
@@ -253,8 +290,8 @@ public final class StateMachine {
   private CommandResponse login(StateMachineCommand.Login login) {
     String name = auth.state().checkLogin(login.user()).name();
     AuthInfo user = new AuthInfo(name, auth.state().revision());
-    changes = List.of(new StateChange.LoggedIn(login.tokenPrefix(), appliedIndex, user));
-    return new CommandResponse.LoggedIn(store.revision(), appliedIndex, user);
+    entry.changes = List.of(new StateChange.LoggedIn(login.tokenPrefix(), entry.index, user));
+    return new CommandResponse.LoggedIn(store.revision(), entry.index, user);
   }
 
   private CommandResponse checkpoint(StateMachineCommand.LeaseCheckpoints command) {
@@ -264,13 +301,13 @@ public final class StateMachine {
         checkpointed.add(new StateChange.LeaseCheckpointed(lease.id(), lease.seconds()));
       }
     }
-    changes = Collections.unmodifiableList(checkpointed);
+    entry.changes = Collections.unmodifiableList(checkpointed);
     return new CommandResponse.Done(store.revision());
   }
 
   private CommandResponse changeAlarm(StateMachineCommand.ChangeAlarm command) {
     List<Alarm> reported = alarms.change(command);
-    chooseApplier();
+    applier = chooseApplier();
     return new CommandResponse.Alarms(store.revision(), reported);
   }
 
@@ -284,65 +321,15 @@ public final class StateMachine {
     return new CommandResponse.Done(store.revision());
   }
 
-  private void chooseApplier() {
+  private Applier chooseApplier() {
     boolean corrupt = alarms.isRaised(Alarm.Type.CORRUPT);
     boolean full = alarms.isRaised(Alarm.Type.NOSPACE);
     Applier allowed =
         auth.state().isEnabled()
-            ? new AuthApplier(backendApplier, () -> new AccessCheck(auth.state(), client), leases)
+            ? new AuthApplier(
+                backendApplier, () -> new AccessCheck(auth.state(), entry.client), leases)
             : backendApplier;
-    applier = corrupt ? new CorruptApplier() : full ? new NoSpaceApplier(allowed) : allowed;
-  }
-
-  /** Executes commands without any policy. */
-  private final class BackendApplier implements Applier {
-    @Override
-    public CommandResponse write(KvOp op) {
-      WriteTxn txn = store.beginTxn(leases);
-      CommandResponse response =
-          new CommandResponse.Written(
-              switch (op.kind()) {
-                case PUT -> {
-                  txn.check((KvOp.Put) op);
-                  yield txn.put((KvOp.Put) op);
-                }
-                case DELETE_RANGE -> txn.deleteRange((KvOp.DeleteRange) op);
-                case TXN -> TxnExecutor.execute(store.view(), txn, (KvOp.Txn) op);
-                case RANGE -> txn.range((KvOp.Range) op);
-              });
-      events = txn.end();
-      return response;
-    }
-
-    @Override
-    public CommandResponse compact(long revision) {
-      long previous = store.compacted();
-      store.compact(revision);
-      changes = List.of(new StateChange.Compacted(previous, revision));
-      return new CommandResponse.Done(store.revision());
-    }
-
-    @Override
-    public CommandResponse grant(long id, long ttl) {
-      ReplicatedLease lease = leases.grant(id, ttl);
-      changes = List.of(new StateChange.LeaseGranted(id, lease.ttl()));
-      return new CommandResponse.Granted(store.revision(), id, lease.ttl());
-    }
-
-    @Override
-    public CommandResponse revoke(long id) {
-      if (!leases.exists(id)) {
-        throw EtcdError.LEASE_NOT_FOUND.exception();
-      }
-      WriteTxn txn = store.beginTxn(leases);
-      for (Bytes key : leases.keysOf(id)) {
-        txn.deleteRange(new KvOp.DeleteRange(KeyRange.single(key), false));
-      }
-      events = txn.end();
-      leases.remove(id);
-      changes = List.of(new StateChange.LeaseRevoked(id));
-      return new CommandResponse.Done(store.revision());
-    }
+    return corrupt ? new CorruptApplier() : full ? new NoSpaceApplier(allowed) : allowed;
   }
 
   /** The members, by id. */
@@ -390,9 +377,9 @@ public final class StateMachine {
     return leases.find(id);
   }
 
-  /** The keys that are attached to lease {@code id}, in order; within a batch only. */
-  public List<Bytes> keysOfLease(long id) {
-    return Collections.unmodifiableList(leases.keysOf(id));
+  /** Passes the keys of lease {@code id} to {@code visitor}, unsorted; within a batch only. */
+  public void forEachKeyOfLease(long id, Consumer<Bytes> visitor) {
+    leases.forEachKey(id, visitor);
   }
 
   /** The index of the last applied entry. */
@@ -411,12 +398,12 @@ public final class StateMachine {
   /** The metadata for a checkpoint of the present state. */
   public StoreMeta meta() {
     return new StoreMeta(
-        appliedIndex, appliedTerm, store.revision(), store.compacted(), digest.value(), membership);
+        appliedIndex, appliedTerm, store.revision(), store.compacted(), appliedDigest, membership);
   }
 
   /** The digest of everything applied up to {@link #appliedIndex}. */
   public long digest() {
-    return digest.value();
+    return appliedDigest;
   }
 
   /** The current state of the memtables, for readers. */

@@ -30,10 +30,13 @@ public record StoreMeta(
    * Encodes this, with a format version.
    *
    * @param withUsers whether the store has users or roles
+   * @param unfinished whether the store has rows above {@link #revision}
    */
-  public Bytes encode(boolean withUsers) {
+  public Bytes encode(boolean withUsers, boolean unfinished) {
     ByteWriter out = new ByteWriter(96);
-    if (withUsers) {
+    if (unfinished) {
+      out.put(FormatVersions.STORE_UNFINISHED).putText(FormatVersions.READER);
+    } else if (withUsers) {
       out.put(FormatVersions.STORE_WITH_USERS).putText(FormatVersions.READER);
     } else {
       out.put(FormatVersions.STORE);
@@ -47,15 +50,20 @@ public record StoreMeta(
     return out.put(membership.autoLeave()).toBytes();
   }
 
+  /** Whether {@code bytes}, a result of {@link #encode}, say that there are unfinished rows. */
+  public static boolean isUnfinished(Bytes bytes) {
+    return bytes.at(0) == FormatVersions.STORE_UNFINISHED;
+  }
+
   /** Decodes the result of {@link #encode}; {@link IllegalArgumentException} for anything else. */
   public static StoreMeta decode(Bytes bytes) {
     ByteReader in = new ByteReader(bytes);
     int version = in.get();
     // All later versions begin like this one.
     String reader = version >= FormatVersions.STORE_WITH_USERS ? in.getText() : "";
-    if (version < FormatVersions.STORE || version > FormatVersions.STORE_WITH_USERS) {
+    if (version < FormatVersions.STORE || version > FormatVersions.STORE_UNFINISHED) {
       throw new IllegalArgumentException(
-          "store " + FormatVersions.refusal(version, FormatVersions.STORE_WITH_USERS, reader));
+          "store " + FormatVersions.refusal(version, FormatVersions.STORE_UNFINISHED, reader));
     }
     return new StoreMeta(
         in.getLong(),

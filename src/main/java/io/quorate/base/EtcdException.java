@@ -19,4 +19,17 @@ public final class EtcdException extends RuntimeException {
   public String text() {
     return String.valueOf(getMessage());
   }
+
+  /**
+   * The refusal of a response that needs more memory than any may have, so that no retry can help.
+   *
+   * @param remedy what the client can change
+   */
+  public static EtcdException responseTooLarge(long bytesMax, String remedy) {
+    return new EtcdException(
+        EtcdError.Code.RESOURCE_EXHAUSTED,
+        ("etcdserver: response needs more than the %d MiB of memory that it may take: "
+                + "%s, or raise QUORATE_HEAP")
+            .formatted(bytesMax >> 20, remedy));
+  }
 }

@@ -31,6 +31,12 @@ public final class FormatVersions {
   /** The metadata of a store with users, which earlier releases would open to everybody. */
   public static final int STORE_WITH_USERS = 3;
 
+  /**
+   * The metadata of a store that has rows of an unfinished transaction, which earlier releases
+   * would take for applied. Only the checkpoints in the middle of a large entry have this version.
+   */
+  public static final int STORE_UNFINISHED = 4;
+
   /** A command in the log. */
   public static final int COMMAND = 1;
 

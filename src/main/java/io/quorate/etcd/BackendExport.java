@@ -15,6 +15,7 @@ import io.quorate.lmdb.LmdbStore;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.KvStore;
 import io.quorate.mvcc.RevisionRow;
+import io.quorate.mvcc.WriteLimits;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -49,7 +50,7 @@ final class BackendExport {
     if (state == null) {
       throw new BadSnapshotException("the snapshot is not one of Quorate: it has no state");
     }
-    StateMachine machine = new StateMachine(state.meta(), disk, 0, 0);
+    StateMachine machine = new StateMachine(state.meta(), disk, 0, 0, WriteLimits.DEFAULT);
     writeRevisions();
     writeMeta(state.meta(), state.compactionFinished());
     out.begin("lease");

@@ -17,8 +17,6 @@ import io.quorate.server.datadir.StoreSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * The data directory of a stopped member of etcd 3.5, 3.6 or 3.7, as the source of a member's
@@ -27,8 +25,6 @@ import java.util.List;
  * @param path the data directory
  */
 public record EtcdDataDir(Path path) implements StoreSource {
-  /** How many entries are applied at once. */
-  private static final int BATCH_ENTRIES_MAX = 1000;
 
   @Override
   public Opened open(Progress progress) throws IOException {
@@ -87,23 +83,9 @@ public record EtcdDataDir(Path path) implements StoreSource {
 
     private void applyLog(Path dir) throws IOException {
       try (StoppedStore target = StoppedStore.open(dir)) {
-        List<EtcdLog.Entry> batch = new ArrayList<>();
-        log.replay(
-            committed,
-            entry -> {
-              batch.add(entry);
-              if (batch.size() == BATCH_ENTRIES_MAX) {
-                apply(target, batch);
-              }
-            });
-        apply(target, batch);
+        log.replay(committed, entry -> target.apply(machine -> apply(machine, entry)));
         target.checkpoint();
       }
-    }
-
-    private static void apply(StoppedStore target, List<EtcdLog.Entry> batch) {
-      target.apply(machine -> batch.forEach(entry -> apply(machine, entry)));
-      batch.clear();
     }
 
     private static void apply(StateMachine machine, EtcdLog.Entry entry) {
@@ -111,7 +93,7 @@ public record EtcdDataDir(Path path) implements StoreSource {
       if (command == null) {
         machine.applyNoOp(entry.index(), entry.term());
       } else {
-        machine.apply(entry.index(), entry.term(), command);
+        machine.apply(entry.index(), entry.term(), command, null);
       }
     }
 

@@ -16,7 +16,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Txn;
@@ -76,7 +78,8 @@ public final class LmdbStore implements AutoCloseable {
   private volatile LongConsumer commitObserver = nanos -> {};
 
   /**
-   * Opens the store in {@code dir}, an existing directory, or creates it there.
+   * Opens the store in {@code dir}, an existing directory, or creates it there. Removes the rows of
+   * an entry that the last process did not finish.
    *
    * @param mapBytes the address space to reserve, which bounds the size; see {@link AddressSpace}
    * @throws IOException when the directory cannot be read or written
@@ -85,8 +88,11 @@ public final class LmdbStore implements AutoCloseable {
     this.dir = dir;
     this.mapBytes = mapBytes;
     this.current = new LmdbGeneration(GenerationDirs.openCurrent(dir), mapBytes);
-    try (DiskView view = openView()) {
-      readMeta(view);
+    try {
+      try (DiskView view = openView()) {
+        readMeta(view);
+      }
+      diskBytes = new Rollback(this).run();
     } catch (RuntimeException e) {
       close();
       throw e;
@@ -163,27 +169,22 @@ public final class LmdbStore implements AutoCloseable {
    * @param meta that of its checkpoint
    * @param compactionFinished the revision up to which compaction has removed all obsolete rows, or
    *     {@link KvStore#NEVER_COMPACTED}
+   * @param unfinished whether the checkpoint is in the middle of an entry. It then has rows above
+   *     its revision, and its keys of leases include their changes
    */
-  public record DiskState(StoreMeta meta, long compactionFinished) {}
+  public record DiskState(StoreMeta meta, long compactionFinished, boolean unfinished) {}
 
   /** The metadata of {@code view}; null if nothing was ever written. */
   public static @Nullable DiskState stateOf(DiskView view) {
-    List<StoreMeta> states = new ArrayList<>(1);
-    List<CompactionProgress> progresses = new ArrayList<>(1);
-    view.scan(
-        SystemTable.META,
-        Bytes.EMPTY,
-        (key, value) -> {
-          if (key.equals(META_STATE)) {
-            states.add(StoreMeta.decode(value));
-          } else if (key.equals(META_COMPACTION)) {
-            progresses.add(CompactionProgress.decode(value));
-          }
-          return true;
-        });
-    CompactionProgress progress =
-        progresses.isEmpty() ? CompactionProgress.NONE : progresses.get(0);
-    return states.isEmpty() ? null : new DiskState(states.get(0), progress.finished());
+    Map<Bytes, Bytes> rows = new TreeMap<>();
+    view.scan(SystemTable.META, Bytes.EMPTY, (key, value) -> rows.put(key, value) == null);
+    Bytes state = rows.get(META_STATE);
+    Bytes progress = rows.get(META_COMPACTION);
+    long finished =
+        progress == null ? KvStore.NEVER_COMPACTED : CompactionProgress.decode(progress).finished();
+    return state == null
+        ? null
+        : new DiskState(StoreMeta.decode(state), finished, StoreMeta.isUnfinished(state));
   }
 
   /**

@@ -11,6 +11,7 @@ import io.quorate.mvcc.RevisionRow;
 import io.quorate.mvcc.SystemTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,16 @@ final class LmdbWriter {
 
   /** Writes the metadata; call it last, since its version depends on the other rows. */
   void putState(Txn<ByteBuffer> txn, StoreMeta state) {
-    putMeta(txn, LmdbStore.META_STATE, state.encode(hasRows(txn, SystemTable.AUTH)));
+    putMeta(
+        txn,
+        LmdbStore.META_STATE,
+        state.encode(hasRows(txn, SystemTable.AUTH), hasRowsAbove(txn, state.revision())));
+  }
+
+  private boolean hasRowsAbove(Txn<ByteBuffer> txn, long revision) {
+    try (Cursor<ByteBuffer> cursor = generation.revs().openCursor(txn)) {
+      return cursor.last() && LmdbKeys.main(cursor.key()) > revision;
+    }
   }
 
   private boolean hasRows(Txn<ByteBuffer> txn, SystemTable table) {
@@ -182,17 +192,36 @@ final class LmdbWriter {
     }
     try (Txn<ByteBuffer> txn = generation.env().txnWrite()) {
       generation.systemTables().drop(txn, false);
-      for (SystemTable table : SystemTable.values()) {
-        source.scan(
-            table,
-            Bytes.EMPTY,
-            (key, value) -> {
-              putTable(txn, table, key, value);
-              return true;
-            });
-      }
       txn.commit();
     }
+    for (SystemTable table : SystemTable.values()) {
+      Bytes from = Bytes.EMPTY;
+      while (from != null) {
+        from = copyTable(source, table, from);
+      }
+    }
+  }
+
+  /** Copies rows of a system table in one transaction; returns the next key, or null at the end. */
+  private @Nullable Bytes copyTable(LmdbView source, SystemTable table, Bytes from) {
+    List<Bytes> next = new ArrayList<>(1);
+    long[] bytes = {0};
+    try (Txn<ByteBuffer> txn = generation.env().txnWrite()) {
+      source.scanFrom(
+          table,
+          from,
+          (key, value) -> {
+            if (bytes[0] >= CATCH_UP_BYTES_MAX) {
+              next.add(key);
+              return false;
+            }
+            putTable(txn, table, key, value);
+            bytes[0] += (long) key.size() + value.size();
+            return true;
+          });
+      txn.commit();
+    }
+    return next.isEmpty() ? null : next.get(0);
   }
 
   /**

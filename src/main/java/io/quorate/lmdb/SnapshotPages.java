@@ -1,7 +1,10 @@
 package io.quorate.lmdb;
 
+import io.quorate.apply.StoreMeta;
+import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.files.UncachedFile;
+import io.quorate.mvcc.SystemTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -96,6 +99,13 @@ public final class SnapshotPages implements AutoCloseable {
         transaction.close();
       }
     }
+  }
+
+  /** Whether its commit is in the middle of an entry, see {@link LmdbStore.DiskState}. */
+  public boolean isUnfinished() {
+    ByteBuffer key = new LmdbKeys().ofTable(SystemTable.META, LmdbStore.META_STATE);
+    ByteBuffer state = generation.systemTables().get(transaction, key);
+    return state != null && StoreMeta.isUnfinished(Bytes.copyOf(state));
   }
 
   /** The bytes that are left to read. */

@@ -39,6 +39,11 @@ public final class Event {
     return kv.modRevision();
   }
 
+  /** An estimate of the heap that this event takes, in bytes. */
+  public long heapBytes() {
+    return kv.heapBytes() + (prevKv == null ? 0 : prevKv.heapBytes());
+  }
+
   @Override
   public String toString() {
     return (isDelete() ? "DELETE " : "PUT ") + kv;

@@ -1,10 +1,16 @@
 package io.quorate.mvcc;
 
+import io.quorate.base.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the events of past revisions, for watches that start or resume there. */
+/**
+ * Reads the events of past revisions, for watches that start or resume there. All sizes are those
+ * of {@link Event#heapBytes}, previous pairs included.
+ */
 public final class EventReader {
   private EventReader() {}
 
@@ -12,89 +18,140 @@ public final class EventReader {
    * The events from a revision on, in order; never a part of a revision.
    *
    * @param events the events
-   * @param next the revision at which the next read starts; above the newest one when all were read
+   * @param next the revision at which the next read starts; above the last one when all were read,
+   *     and the first one if that is too large
    */
   public record Slice(List<Event> events, long next) {}
 
   /**
-   * Reads the events of the revisions {@code from} to {@code to}, both inclusive; {@code from} must
-   * not be compacted. Ends early, after a whole revision, once it has read {@code bytesMax} bytes
-   * of keys and values.
+   * Some events of one revision.
+   *
+   * @param events the events, in order
+   * @param next the position of the next event that was asked for; null if there is none
    */
-  public static Slice read(StoreView view, long from, long to, long bytesMax) {
-    List<Event> events = new ArrayList<>();
-    Collector collector = new Collector(view, events, to, bytesMax);
-    long firstInMemory = view.firstMainInMemory();
-    if (from < firstInMemory) {
-      try (DiskView.RevisionCursor rows = view.disk().revisions(from)) {
-        while (rows.next() && rows.main() < firstInMemory) {
-          if (!collector.take(rows.row())) {
-            return new Slice(events, collector.next());
-          }
-        }
-      }
-    }
-    if (collector.takeAll(view.immutableByRevision(), from)
-        && collector.takeAll(view.activeByRevision(), from)) {
-      return new Slice(events, to + 1);
-    }
-    return new Slice(events, collector.next());
+  public record Part(List<Event> events, @Nullable Revision next) {}
+
+  /**
+   * Reads the events of the revisions {@code from} to {@code to}, both inclusive; {@code from} must
+   * not be compacted. Ends early, after a whole revision, once it has {@code bytesMax} bytes, and
+   * before a revision of more than {@code revisionBytesMax}.
+   */
+  public static Slice read(
+      StoreView view, long from, long to, long bytesMax, long revisionBytesMax) {
+    SliceCollector slice = new SliceCollector(view, to, bytesMax, revisionBytesMax);
+    view.forEachRow(Revision.firstOf(from), true, slice);
+    return new Slice(slice.events, slice.next);
   }
 
-  private static final class Collector {
+  /**
+   * Reads events of one revision, from {@code from} to its sub revision {@code lastSub}: those
+   * whose pair, without its value, passes {@code filter}. The part has at most {@code bytesMax}
+   * bytes, or a single event.
+   *
+   * @param withPrevious whether to read previous pairs; compaction must not have removed them
+   */
+  public static Part part(
+      StoreView view,
+      Revision from,
+      int lastSub,
+      Predicate<MvccKeyValue> filter,
+      boolean withPrevious,
+      long bytesMax) {
+    List<Event> events = new ArrayList<>();
+    List<Revision> next = new ArrayList<>(1);
+    long[] bytes = {0};
+    view.forEachRow(
+        from,
+        false,
+        row -> {
+          if (row.main() > from.main() || row.sub() > lastSub) {
+            return false;
+          }
+          if (!filter.test(row.kv())) {
+            return true;
+          }
+          MvccKeyValue kv = row.isTombstone() ? row.kv() : view.withValue(row);
+          Event event = new Event(kv, withPrevious ? previous(view, row) : null);
+          bytes[0] += event.heapBytes();
+          if (bytes[0] > bytesMax && !events.isEmpty()) {
+            next.add(row.revision());
+            return false;
+          }
+          return events.add(event);
+        });
+    return new Part(events, next.isEmpty() ? null : next.get(0));
+  }
+
+  /** Passes each key that revision {@code main} wrote to {@code visitor}, with its sub revision. */
+  public static void forEachKey(StoreView view, long main, ObjIntConsumer<Bytes> visitor) {
+    view.forEachRow(
+        Revision.firstOf(main),
+        false,
+        row -> {
+          if (row.main() == main) {
+            visitor.accept(row.key(), row.sub());
+          }
+          return row.main() == main;
+        });
+  }
+
+  /**
+   * The previous pair of the event of {@code row}. As in etcd, that is the key as it was one main
+   * revision earlier, and an event that creates its key has none.
+   */
+  static @Nullable MvccKeyValue previous(StoreView view, RevisionRow row) {
+    if (row.kv().createRevision() == row.main()) {
+      return null;
+    }
+    RevisionRow before = view.superseded(row);
+    return before == null || before.isTombstone() ? null : before.kv();
+  }
+
+  private static final class SliceCollector implements Predicate<RevisionRow> {
     private final StoreView view;
-    private final List<Event> events;
     private final long to;
     private final long bytesMax;
+    private final long revisionBytesMax;
+    private final List<Event> events = new ArrayList<>();
+    private long next;
     private long bytes;
-    private long last;
+    // The revision at hand, and the events and bytes before it.
+    private long main;
+    private int eventsBefore;
+    private long bytesBefore;
 
-    Collector(StoreView view, List<Event> events, long to, long bytesMax) {
+    SliceCollector(StoreView view, long to, long bytesMax, long revisionBytesMax) {
       this.view = view;
-      this.events = events;
       this.to = to;
       this.bytesMax = bytesMax;
-    }
-
-    long next() {
-      return last + 1;
-    }
-
-    boolean takeAll(RowsByRevision.Snapshot log, long from) {
-      for (int i = log.firstAtOrAbove(Revision.firstOf(from)); i < log.size(); i++) {
-        if (!take(log.get(i))) {
-          return false;
-        }
-      }
-      return true;
+      this.revisionBytesMax = revisionBytesMax;
+      this.next = to + 1;
     }
 
     /** Adds a row; false when it lies beyond the slice. */
-    boolean take(RevisionRow row) {
-      boolean newRevision = row.main() != last;
+    @Override
+    public boolean test(RevisionRow row) {
       if (row.main() > to) {
-        last = to;
         return false;
       }
-      if (newRevision && bytes >= bytesMax) {
+      if (row.main() != main) {
+        if (bytes >= bytesMax && !events.isEmpty()) {
+          next = row.main();
+          return false;
+        }
+        main = row.main();
+        eventsBefore = events.size();
+        bytesBefore = bytes;
+      }
+      // As in etcd, a compacted revision gives no previous pair.
+      Event event = new Event(row.kv(), main - 1 < view.compacted() ? null : previous(view, row));
+      bytes += event.heapBytes();
+      if (bytes - bytesBefore > revisionBytesMax) {
+        events.subList(eventsBefore, events.size()).clear();
+        next = main;
         return false;
       }
-      last = row.main();
-      bytes += row.key().size() + row.kv().value().size();
-      events.add(new Event(row.kv(), previous(row)));
-      return true;
-    }
-
-    /**
-     * The key as it was one revision earlier; null, as in etcd, when that revision is below the
-     * compact revision.
-     */
-    private @Nullable MvccKeyValue previous(RevisionRow row) {
-      if (row.main() - 1 < view.compacted() || row.kv().createRevision() == row.main()) {
-        return null;
-      }
-      RevisionRow before = view.superseded(row);
-      return before == null || before.isTombstone() ? null : before.kv();
+      return events.add(event);
     }
   }
 }

@@ -48,12 +48,22 @@ public record KeyRange(Bytes from, @Nullable Bytes to) {
   /** The first key above the range, or null for none. */
   @Override
   public @Nullable Bytes to() {
-    return isSingle() ? from.concat(ZERO) : to;
+    return isSingle() ? successor(from) : to;
   }
 
   /** Whether the range is one that {@link #single} returns. */
   public boolean isSingle() {
     return SINGLE.equals(to);
+  }
+
+  /** The lowest key above {@code key}. */
+  public static Bytes successor(Bytes key) {
+    return key.concat(ZERO);
+  }
+
+  /** The keys of this range that are above {@code key}. */
+  public KeyRange above(Bytes key) {
+    return new KeyRange(successor(key), to());
   }
 
   /** Whether {@code key} lies in the range. */

@@ -70,21 +70,17 @@ public record KeyValueHash(int hash, long compactRevision, long revision) {
 
     KeyValueHash run() {
       crc.update("key".getBytes(StandardCharsets.US_ASCII));
-      long firstInMemory = view.firstMainInMemory();
-      try (DiskView.RevisionCursor rows = view.disk().revisions(0)) {
-        while (rows.next() && rows.main() < firstInMemory && rows.main() <= revision) {
-          add(rows.row());
-        }
-      }
-      addAll(view.immutableByRevision());
-      addAll(view.activeByRevision());
+      view.forEachRow(
+          Revision.firstOf(0),
+          true,
+          row -> {
+            if (row.main() > revision) {
+              return false;
+            }
+            add(row);
+            return true;
+          });
       return new KeyValueHash((int) crc.getValue(), compactRevision, revision);
-    }
-
-    private void addAll(RowsByRevision.Snapshot rows) {
-      for (int i = 0; i < rows.size() && rows.get(i).main() <= revision; i++) {
-        add(rows.get(i));
-      }
     }
 
     private void add(RevisionRow row) {

@@ -128,17 +128,30 @@ public sealed interface KvOp {
       return new Range(keys, 0, 0, Sort.NONE, false, false, RevisionBounds.NONE);
     }
 
-    /** Whether the response is in key order, which is the order of the store. */
-    public boolean inKeyOrder() {
-      return sort.target() == SortTarget.KEY && sort.order() != SortOrder.DESCEND;
+    /** Whether the response is sorted by key, so that a scan finds its pairs in their order. */
+    public boolean isByKey() {
+      return sort.target() == SortTarget.KEY;
+    }
+
+    /** Whether a scan for this range goes backwards. */
+    public boolean scansBackwards() {
+      return isByKey() && sort.order() == SortOrder.DESCEND;
     }
 
     /**
-     * Whether the read may end one pair above the limit. As in etcd, it may for any target when no
+     * The rest of this range after a scan has passed {@code key}, at {@code at} without a limit.
+     */
+    public Range after(Bytes key, long at) {
+      KeyRange rest = scansBackwards() ? new KeyRange(keys.from(), key) : keys.above(key);
+      return new Range(rest, 0, at, sort, keysOnly, countOnly, bounds);
+    }
+
+    /**
+     * Whether the read ends one pair above the limit. As in etcd, it does for any target when no
      * order is given: the pairs are then sorted after they were cut.
      */
     boolean endsAtLimit() {
-      return limit > 0 && !bounds.any() && (sort.order() == SortOrder.NONE || inKeyOrder());
+      return limit > 0 && !bounds.any() && sort.order() == SortOrder.NONE;
     }
 
     @Override

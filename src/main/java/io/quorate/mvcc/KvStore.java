@@ -3,9 +3,9 @@ package io.quorate.mvcc;
 import io.quorate.base.Bytes;
 import io.quorate.base.Check;
 import io.quorate.base.EtcdError;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Collections;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  * used by one thread, the one that applies the log.
  *
  * <p>Invariants: {@code compacted <= revision}; each write transaction that changes anything raises
- * the revision by exactly one; all revisions in the immutable memtable are below those in the
- * active one. The immutable memtable is dropped only when all of it is durable on disk.
+ * the revision by exactly one; all rows in the immutable memtable precede those in the active one;
+ * only the open write transaction has rows above the revision. The immutable memtable is dropped
+ * only when all of it is durable on disk.
  */
 public final class KvStore {
   /** The revision of an empty store. */
@@ -143,9 +144,13 @@ public final class KvStore {
     return new StoreView(memtables(), openDisk());
   }
 
-  /** Opens a write transaction; one at a time. */
-  public WriteTxn beginTxn(LeaseIndex leases) {
-    return new WriteTxn(this, leases);
+  /**
+   * Opens a write transaction; one at a time. It may last for several batches.
+   *
+   * @param onWrite is told each pair that it writes, tombstones included
+   */
+  public WriteTxn beginTxn(LeaseIndex leases, WriteLimits limits, Consumer<MvccKeyValue> onWrite) {
+    return new WriteTxn(this, leases, limits, onWrite);
   }
 
   /** Sets a row of a system table, or removes it when {@code value} is null. */
@@ -154,55 +159,38 @@ public final class KvStore {
   }
 
   /**
-   * Passes the rows of a system table whose keys begin with {@code prefix} to {@code visitor}, in
-   * key order, until it returns false. Changes in memory are included.
+   * Passes the rows of a system table whose keys begin with {@code prefix} and are not below {@code
+   * from} to {@code visitor}, in key order, until it returns false. Changes in memory are included;
+   * the visitor must make none.
    */
-  public void forEachTableRow(SystemTable table, Bytes prefix, BiPredicate<Bytes, Bytes> visitor) {
-    TreeMap<Bytes, @Nullable Bytes> merged = new TreeMap<>();
-    openDisk()
-        .scan(
-            table,
-            prefix,
-            (key, value) -> {
-              merged.put(key, value);
-              return true;
-            });
+  public void forEachTableRow(
+      SystemTable table, Bytes prefix, Bytes from, BiPredicate<Bytes, Bytes> visitor) {
+    BiPredicate<Bytes, @Nullable Bytes> live =
+        (key, value) -> key.startsWith(prefix) && (value == null || visitor.test(key, value));
+    TableOverlay upper = new TableOverlay(activeMemtable.changes(table).tailMap(from), live);
     Memtable below = immutable;
-    if (below != null) {
-      merge(below, table, prefix, merged);
-    }
-    merge(activeMemtable, table, prefix, merged);
-    for (var row : merged.entrySet()) {
-      Bytes value = row.getValue();
-      if (value != null && !visitor.test(row.getKey(), value)) {
-        return;
-      }
-    }
-  }
-
-  private static void merge(
-      Memtable memtable, SystemTable table, Bytes prefix, Map<Bytes, @Nullable Bytes> merged) {
-    for (var change : memtable.changes(table).tailMap(prefix).entrySet()) {
-      if (!change.getKey().startsWith(prefix)) {
-        return;
-      }
-      merged.put(change.getKey(), change.getValue());
-    }
+    TableOverlay lower =
+        new TableOverlay(
+            below == null ? Collections.emptySortedMap() : below.changes(table).tailMap(from),
+            upper);
+    openDisk().scanFrom(table, from, lower);
+    lower.finish();
+    upper.finish();
   }
 
   /**
-   * The newest row of {@code key}, or null. A tombstone below the compact revision is treated as
-   * removed: members remove it at different times, and the rows that follow it must be the same on
-   * all.
+   * The newest row of {@code key}, or null; it may lack its value unless {@code withValue}. A
+   * tombstone below the compact revision is treated as removed: members remove it at different
+   * times, and the rows that follow it must be the same on all.
    */
-  @Nullable RevisionRow newest(Bytes key) {
+  @Nullable RevisionRow newest(Bytes key, boolean withValue) {
     RevisionRow row = activeMemtable.keys().get(key);
     Memtable below = immutable;
     if (row == null && below != null) {
       row = below.keys().get(key);
     }
     if (row == null) {
-      row = openDisk().newest(key);
+      row = openDisk().newest(key, withValue);
     }
     return row != null && row.isTombstone() && row.main() < compacted ? null : row;
   }

@@ -8,9 +8,10 @@ import org.jspecify.annotations.Nullable;
  * immutable one below it. A reader joins it with a {@link DiskView} of the same {@link #epoch()}.
  *
  * <p>The epoch changes when the active memtable becomes immutable, and when the immutable one is
- * dropped. A view of the disk that was opened within one epoch holds no revision above {@link
- * #revision()}: a checkpoint writes only an immutable memtable, and this snapshot holds that one,
- * too.
+ * dropped. A view of the disk that was opened within one epoch holds no row that this snapshot
+ * would place differently: a checkpoint writes only an immutable memtable, and this snapshot holds
+ * that one, too. Both may hold rows above {@link #revision()}, of a transaction that is not
+ * complete. Readers skip these like any other row above the revision that they read.
  */
 public final class MemtableView {
   private final long epoch;
@@ -65,12 +66,19 @@ public final class MemtableView {
     return row != null ? row : immutableByRevision.find(revision);
   }
 
-  RowMap.Cursor activeFrom(Bytes from) {
-    return new RowMap.Cursor(active, from);
+  RowMap.Cursor active(KeyRange range, boolean descending) {
+    return cursor(active, range, descending);
   }
 
-  RowMap.Cursor immutableFrom(Bytes from) {
-    return new RowMap.Cursor(immutable, from);
+  RowMap.Cursor immutable(KeyRange range, boolean descending) {
+    return cursor(immutable, range, descending);
+  }
+
+  private static RowMap.Cursor cursor(
+      RowMap.@Nullable Node rows, KeyRange range, boolean descending) {
+    return descending
+        ? RowMap.Cursor.below(rows, range.to())
+        : new RowMap.Cursor(rows, range.from());
   }
 
   RowsByRevision.Snapshot activeByRevision() {
@@ -81,11 +89,11 @@ public final class MemtableView {
     return immutableByRevision;
   }
 
-  /** The lowest main revision in memory, or {@link Long#MAX_VALUE} when there is none. */
-  long firstMain() {
+  /** The revision of the first row in memory; null if there is none. */
+  @Nullable Revision first() {
     if (immutableByRevision.size() > 0) {
-      return immutableByRevision.get(0).main();
+      return immutableByRevision.get(0).revision();
     }
-    return activeByRevision.size() > 0 ? activeByRevision.get(0).main() : Long.MAX_VALUE;
+    return activeByRevision.size() > 0 ? activeByRevision.get(0).revision() : null;
   }
 }

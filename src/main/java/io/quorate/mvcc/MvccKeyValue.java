@@ -16,6 +16,8 @@ import io.quorate.base.Bytes;
  */
 public record MvccKeyValue(
     Bytes key, long createRevision, long modRevision, long version, Bytes value, long lease) {
+  /** The heap that a pair takes beyond its key and value, in bytes, rounded up. */
+  private static final int HEAP_OVERHEAD_BYTES = 128;
 
   /** The tombstone of {@code key}, deleted at {@code modRevision}. */
   public static MvccKeyValue tombstone(Bytes key, long modRevision) {
@@ -25,6 +27,11 @@ public record MvccKeyValue(
   /** Whether the key was deleted. */
   public boolean isTombstone() {
     return version == 0;
+  }
+
+  /** An estimate of the heap that this pair takes, in bytes. */
+  public long heapBytes() {
+    return HEAP_OVERHEAD_BYTES + key.size() + (long) value.size();
   }
 
   /** This pair with an empty value. */

@@ -3,24 +3,15 @@ package io.quorate.mvcc;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes ranges in etcd's order: read, filter by the revision bounds, sort, cut at the limit. The
- * limit may end the read early only when there are no bounds and the order is that of the keys.
+ * Executes ranges. The result is that of etcd's steps: read, filter by the revision bounds, sort,
+ * cut at the limit. But only the pairs of the result are held in memory.
  */
 public final class RangeReader {
   private RangeReader() {}
-
-  /** Counts the pairs that a range holds in memory; may throw to refuse the range. */
-  public interface Meter {
-    /** Adds a pair. */
-    void add(MvccKeyValue kv);
-  }
-
-  private static final Meter UNMETERED = kv -> {};
 
   /**
    * Refuses a compacted or future revision.
@@ -38,11 +29,11 @@ public final class RangeReader {
 
   /** The result of {@code range} on {@code view}; throws as {@link #check} does. */
   public static KvOpResult.Range execute(StoreView view, KvOp.Range range) {
-    return execute(view, range, UNMETERED);
+    return execute(view, range, PairMeter.UNLIMITED);
   }
 
   /** {@link #execute(StoreView, KvOp.Range)} with a meter of the pairs that are held in memory. */
-  public static KvOpResult.Range execute(StoreView view, KvOp.Range range, Meter meter) {
+  public static KvOpResult.Range execute(StoreView view, KvOp.Range range, PairMeter meter) {
     check(view, range.revision());
     return read(view, range, view.revision(), meter);
   }
@@ -51,23 +42,30 @@ public final class RangeReader {
    * The result of {@code range}, with {@code header} as the newest revision. Within a transaction
    * that has written that is one above the revision of the view.
    */
-  static KvOpResult.Range read(StoreView view, KvOp.Range range, long header) {
-    return read(view, range, header, UNMETERED);
-  }
-
-  private static KvOpResult.Range read(StoreView view, KvOp.Range range, long header, Meter meter) {
+  static KvOpResult.Range read(StoreView view, KvOp.Range range, long header, PairMeter meter) {
     long at = range.revision() > 0 ? range.revision() : header;
     if (range.keys().isSingle()) {
       KvOpResult.Range one = readSingle(view, range, at, header);
-      one.kvs().forEach(meter::add);
+      one.kvs().forEach(kv -> meter.add(kv.heapBytes()));
       return one;
     }
-    try (StoreView.Scan scan = view.scan(range.keys(), at, needsValues(range))) {
-      if (range.countOnly()) {
+    if (range.countOnly()) {
+      try (StoreView.Scan scan = view.scan(range.keys(), at, false)) {
         return new KvOpResult.Range(header, List.of(), false, scan.countRest());
       }
-      return readMany(scan, range, header, meter);
     }
+    if (!range.isByKey()) {
+      return readSorted(view, range, at, header, meter);
+    }
+    List<MvccKeyValue> kvs = new ArrayList<>();
+    Visitor collect =
+        kv -> {
+          meter.add(kv.heapBytes());
+          return kvs.add(kv);
+        };
+    ScanEnd end =
+        scan(view, range, at, range.limit() > 0 ? range.limit() : Long.MAX_VALUE, true, collect);
+    return new KvOpResult.Range(header, kvs, end.more(), kvs.size() + end.unvisited());
   }
 
   /**
@@ -87,29 +85,34 @@ public final class RangeReader {
   }
 
   /**
-   * Reads the first {@code limit} pairs of {@code range}, by key; {@code wanted} is how many are
-   * still to be read in total. The range has no bounds. If it has a sort target but no order, each
-   * chunk is sorted by itself.
+   * Reads the first {@code limit} pairs of {@code range}, by key, or fewer once they take {@code
+   * bytesMax} of the heap; {@code wanted} is how many are still to be read in total. The range has
+   * no bounds. If it has a sort target but no order, each chunk is sorted by itself.
    */
-  public static Chunk chunk(StoreView view, KvOp.Range range, long limit, long wanted) {
+  public static Chunk chunk(
+      StoreView view, KvOp.Range range, long limit, long wanted, long bytesMax) {
     check(view, range.revision());
     long at = range.revision() > 0 ? range.revision() : view.revision();
     try (StoreView.Scan scan = view.scan(range.keys(), at, needsValues(range))) {
       List<MvccKeyValue> kvs = new ArrayList<>();
-      while (kvs.size() < limit && scan.next()) {
+      boolean more = scan.next();
+      for (long bytes = 0; more && kvs.size() < limit && bytes < bytesMax; more = scan.next()) {
         kvs.add(scan.row().kv());
+        bytes += scan.row().kv().heapBytes();
       }
-      if (kvs.size() < limit || !scan.next()) {
-        return new Chunk(view.revision(), arrange(kvs, range, limit), null, 0);
-      }
-      Bytes nextKey = scan.row().key();
+      int size = kvs.size();
+      Bytes nextKey = more ? scan.row().key() : null;
       long rest = 0;
-      if (limit == wanted) {
+      if (more && size == wanted) {
         // It takes part in the sort, as in a range that is not streamed.
         kvs.add(scan.row().kv());
         rest = 1 + scan.countRest();
       }
-      return new Chunk(view.revision(), arrange(kvs, range, limit), nextKey, rest);
+      if (!range.isByKey()) {
+        kvs.sort(BestPairs.order(range.sort()));
+      }
+      kvs.replaceAll(kv -> project(kv, range));
+      return new Chunk(view.revision(), kvs.subList(0, size), nextKey, rest);
     }
   }
 
@@ -120,46 +123,50 @@ public final class RangeReader {
   }
 
   /**
-   * Where a scan ended.
+   * How a scan ended.
    *
-   * @param nextKey the key to continue from, or null when all pairs asked for were visited
-   * @param restCount how many pairs of the range follow those asked for, if they were to be counted
+   * @param interrupted whether the visitor ended it before all pairs asked for were visited
+   * @param more whether the limit has cut pairs off
+   * @param unvisited how many pairs lay outside the bounds, or followed those asked for if these
+   *     were to be counted
    */
-  public record ScanPosition(@Nullable Bytes nextKey, long restCount) {}
+  public record ScanEnd(boolean interrupted, boolean more, long unvisited) {}
 
   /**
-   * Passes the pairs of {@code range} as of revision {@code at} to {@code visitor}. The range is in
-   * key order and has no bounds; its own revision and limit are ignored. A compacted revision is
-   * not refused, so that a scan can continue while a hold keeps its rows.
+   * Passes the pairs of {@code range} as of revision {@code at} to {@code visitor}. The range is
+   * sorted by key; its own revision and limit are ignored. A compacted revision is not refused, so
+   * that a scan can continue while a hold keeps its rows.
    *
    * @param pairsMax the most pairs to visit
    * @param countsRest whether to count the pairs after these
    */
-  public static ScanPosition scan(
+  public static ScanEnd scan(
       StoreView view,
       KvOp.Range range,
       long at,
       long pairsMax,
       boolean countsRest,
       Visitor visitor) {
-    try (StoreView.Scan scan = view.scan(range.keys(), at, needsValues(range))) {
-      boolean wantsMore = true;
-      for (long seen = 0; seen < pairsMax; seen++) {
-        if (!scan.next()) {
-          return new ScanPosition(null, 0);
+    try (StoreView.Scan scan =
+        view.scan(range.keys(), at, needsValues(range), range.scansBackwards())) {
+      long visited = 0;
+      long unvisited = 0;
+      while (scan.next()) {
+        MvccKeyValue kv = scan.row().kv();
+        if (!range.bounds().admit(kv)) {
+          unvisited++;
+        } else if (visited++ == pairsMax) {
+          return new ScanEnd(false, true, unvisited + (countsRest ? 1 + scan.countRest() : 0));
+        } else if (!visitor.visit(project(kv, range)) && visited < pairsMax) {
+          return new ScanEnd(true, false, unvisited);
         }
-        if (!wantsMore) {
-          return new ScanPosition(scan.row().key(), 0);
-        }
-        wantsMore = visitor.visit(project(scan.row().kv(), range));
       }
-      return new ScanPosition(null, countsRest ? scan.countRest() : 0);
+      return new ScanEnd(false, false, unvisited);
     }
   }
 
   private static boolean needsValues(KvOp.Range range) {
-    return !range.countOnly()
-        && (!range.keysOnly() || range.sort().target() == KvOp.SortTarget.VALUE);
+    return !range.keysOnly() || range.sort().target() == KvOp.SortTarget.VALUE;
   }
 
   private static KvOpResult.Range readSingle(
@@ -174,57 +181,38 @@ public final class RangeReader {
     return new KvOpResult.Range(header, List.of(project(row.kv(), range)), false, 1);
   }
 
-  private static KvOpResult.Range readMany(
-      StoreView.Scan scan, KvOp.Range range, long header, Meter meter) {
+  /** Reads a range that is not sorted by key. */
+  private static KvOpResult.Range readSorted(
+      StoreView view, KvOp.Range range, long at, long header, PairMeter meter) {
+    // With a limit, only the values of the result are read, unless they decide the order.
+    boolean readsValuesLast =
+        range.limit() > 0 && !range.keysOnly() && range.sort().target() != KvOp.SortTarget.VALUE;
+    boolean withValues = needsValues(range) && !readsValuesLast;
     long readMax = range.endsAtLimit() ? range.limit() : Long.MAX_VALUE;
-    List<MvccKeyValue> kvs = new ArrayList<>();
+    BestPairs best = new BestPairs(range, meter);
     long count = 0;
-    // One pair above the limit is read: it takes part in a sort that comes after the cut.
-    while (count <= readMax && scan.next()) {
-      count++;
-      if (range.bounds().admit(scan.row().kv())) {
-        MvccKeyValue kv = scan.row().kv();
-        meter.add(kv);
-        kvs.add(kv);
+    try (StoreView.Scan scan = view.scan(range.keys(), at, withValues)) {
+      // One pair above the limit is read: it takes part in a sort that comes after the cut.
+      while (count <= readMax && scan.next()) {
+        count++;
+        if (range.bounds().admit(scan.row().kv())) {
+          best.offer(withValues ? scan.row() : scan.row().withoutValue());
+        }
       }
-    }
-    if (count > readMax) {
       count += scan.countRest();
     }
-    List<MvccKeyValue> arranged = arrange(kvs, range, range.limit());
-    return new KvOpResult.Range(header, arranged, arranged.size() < kvs.size(), count);
-  }
-
-  /**
-   * Sorts {@code kvs}, which are in key order, as {@code range} asks, and cuts them at {@code
-   * limit}. Then it drops values that are not asked for, since they may decide the order.
-   */
-  private static List<MvccKeyValue> arrange(List<MvccKeyValue> kvs, KvOp.Range range, long limit) {
-    if (!range.inKeyOrder()) {
-      kvs.sort(order(range));
+    List<MvccKeyValue> kvs = new ArrayList<>();
+    for (RevisionRow row : best.inOrder()) {
+      MvccKeyValue kv = readsValuesLast ? view.withValue(row) : project(row.kv(), range);
+      meter.add(kv.heapBytes() - row.kv().heapBytes());
+      kvs.add(kv);
     }
-    List<MvccKeyValue> cut = limit > 0 && kvs.size() > limit ? kvs.subList(0, (int) limit) : kvs;
-    if (range.keysOnly()) {
-      cut.replaceAll(kv -> project(kv, range));
-    }
-    return cut;
+    return new KvOpResult.Range(header, kvs, best.isCut(), count);
   }
 
   /** The pair as the response shows it. */
   private static MvccKeyValue project(MvccKeyValue kv, KvOp.Range range) {
     // Clients recognize their locks by the lease, so it stays, unlike in etcd 3.7.
     return range.keysOnly() ? kv.withoutValue() : kv;
-  }
-
-  private static Comparator<MvccKeyValue> order(KvOp.Range range) {
-    Comparator<MvccKeyValue> ascending =
-        switch (range.sort().target()) {
-          case KEY -> Comparator.comparing(MvccKeyValue::key);
-          case VERSION -> Comparator.comparingLong(MvccKeyValue::version);
-          case CREATE -> Comparator.comparingLong(MvccKeyValue::createRevision);
-          case MOD -> Comparator.comparingLong(MvccKeyValue::modRevision);
-          case VALUE -> Comparator.comparing(MvccKeyValue::value);
-        };
-    return range.sort().order() == KvOp.SortOrder.DESCEND ? ascending.reversed() : ascending;
   }
 }

@@ -137,25 +137,37 @@ final class RowMap {
     return node == null ? 0 : node.height;
   }
 
-  /** Iterates over one version in key order, from a first key on. */
+  /** Iterates over one version in ascending or descending key order. */
   static final class Cursor {
     private static final int DEPTH_MAX = 48; // 1.44 log2(n): more rows than a heap can hold
 
     private final Node[] path = new Node[DEPTH_MAX];
+    private final boolean descending;
     private int depth;
     private @Nullable RevisionRow row;
 
+    /** Ascends from the key {@code from} on. */
     Cursor(@Nullable Node version, Bytes from) {
+      this(version, from, false);
+    }
+
+    private Cursor(@Nullable Node version, @Nullable Bytes bound, boolean descending) {
+      this.descending = descending;
       Node node = version;
       while (node != null) {
-        if (node.row.key().compareTo(from) >= 0) {
+        if (bound == null || (node.row.key().compareTo(bound) >= 0) != descending) {
           path[depth++] = node;
-          node = node.left;
+          node = earlier(node);
         } else {
-          node = node.right;
+          node = later(node);
         }
       }
       advance();
+    }
+
+    /** Descends from the last key below {@code to} on; from the very last one if that is null. */
+    static Cursor below(@Nullable Node version, @Nullable Bytes to) {
+      return new Cursor(version, to, true);
     }
 
     /** The row under the cursor, null at the end. */
@@ -171,11 +183,19 @@ final class RowMap {
       }
       Node top = path[--depth];
       row = top.row;
-      Node node = top.right;
+      Node node = later(top);
       while (node != null) {
         path[depth++] = node;
-        node = node.left;
+        node = earlier(node);
       }
+    }
+
+    private @Nullable Node earlier(Node node) {
+      return descending ? node.right : node.left;
+    }
+
+    private @Nullable Node later(Node node) {
+      return descending ? node.left : node.right;
     }
   }
 }

@@ -1,6 +1,9 @@
 package io.quorate.mvcc;
 
 import io.quorate.base.Bytes;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,51 +70,82 @@ public final class StoreView {
     return row == null || row.isTombstone() ? null : row;
   }
 
-  /** Opens a scan of the live keys of {@code range} at {@code revision}. */
+  /** Opens a scan of the live keys of {@code range} at {@code revision}, in key order. */
   Scan scan(KeyRange range, long revision, boolean withValues) {
-    return new Scan(range, revision, withValues);
+    return scan(range, revision, withValues, false);
   }
 
-  RowsByRevision.Snapshot activeByRevision() {
-    return memtables.activeByRevision();
+  /** {@link #scan(KeyRange, long, boolean)} in either direction. */
+  Scan scan(KeyRange range, long revision, boolean withValues, boolean descending) {
+    return new Scan(range, revision, withValues, descending);
   }
 
-  RowsByRevision.Snapshot immutableByRevision() {
-    return memtables.immutableByRevision();
+  /** The pair of {@code row}, which was read from this view without its value. */
+  MvccKeyValue withValue(RevisionRow row) {
+    return Objects.requireNonNull(at(row.revision()), "a key points to a missing revision").kv();
   }
 
-  long firstMainInMemory() {
-    return memtables.firstMain();
+  /**
+   * Passes the rows from {@code from} on to {@code visitor}, in revision order, until it returns
+   * false. They may lack their values if {@code withValues} is false.
+   */
+  void forEachRow(Revision from, boolean withValues, Predicate<RevisionRow> visitor) {
+    Revision inMemory = memtables.first();
+    if (inMemory == null || from.isBefore(inMemory)) {
+      try (DiskView.RevisionCursor rows = disk.revisions(from)) {
+        while (rows.next()) {
+          RevisionRow row = rows.row(withValues);
+          if (inMemory != null && !row.revision().isBefore(inMemory)) {
+            break;
+          }
+          if (!visitor.test(row)) {
+            return;
+          }
+        }
+      }
+    }
+    for (var rows : List.of(memtables.immutableByRevision(), memtables.activeByRevision())) {
+      for (int i = rows.firstAtOrAbove(from); i < rows.size(); i++) {
+        if (!visitor.test(rows.get(i))) {
+          return;
+        }
+      }
+    }
   }
 
   DiskView disk() {
     return disk;
   }
 
-  /** A scan in key order over the live rows as of one revision. Must be closed. */
+  /** A scan over the live rows as of one revision, in the order of their keys. Must be closed. */
   final class Scan implements AutoCloseable {
-    private final @Nullable Bytes to;
+    private final KeyRange range;
     private final long revision;
     private final boolean withValues;
+    private final int direction;
     private final RowMap.Cursor active;
     private final RowMap.Cursor immutable;
     private final DiskView.KeyCursor keys;
     private boolean onDisk;
     private @Nullable RevisionRow row;
 
-    private Scan(KeyRange range, long revision, boolean withValues) {
-      this.to = range.to();
+    private Scan(KeyRange range, long revision, boolean withValues, boolean descending) {
+      this.range = range;
       this.revision = revision;
       this.withValues = withValues;
-      this.active = memtables.activeFrom(range.from());
-      this.immutable = memtables.immutableFrom(range.from());
-      this.keys = disk.keys(range.from(), range.to());
+      this.direction = descending ? -1 : 1;
+      this.active = memtables.active(range, descending);
+      this.immutable = memtables.immutable(range, descending);
+      this.keys =
+          descending
+              ? disk.keysDescending(range.from(), range.to())
+              : disk.keys(range.from(), range.to());
       this.onDisk = keys.next();
     }
 
     /** The current row; valid after {@link #next()} has returned true. */
     RevisionRow row() {
-      return java.util.Objects.requireNonNull(row, "no row under the scan");
+      return Objects.requireNonNull(row, "no row under the scan");
     }
 
     /** Moves to the next live row; false at the end of the range. */
@@ -156,17 +190,15 @@ public final class StoreView {
       if (first == null || second == null) {
         return first != null ? first : second;
       }
-      return first.key().compareTo(second.key()) <= 0 ? first : second;
+      return direction * first.key().compareTo(second.key()) <= 0 ? first : second;
     }
 
     private @Nullable RevisionRow within(@Nullable RevisionRow candidate) {
-      return candidate != null && (to == null || candidate.key().compareTo(to) < 0)
-          ? candidate
-          : null;
+      return candidate != null && range.contains(candidate.key()) ? candidate : null;
     }
 
     private boolean isFirst(RevisionRow memory) {
-      return !onDisk || keys.compareKey(memory.key()) >= 0;
+      return !onDisk || direction * keys.compareKey(memory.key()) >= 0;
     }
 
     private @Nullable RevisionRow takeMemory(RevisionRow memory) {

@@ -5,124 +5,79 @@ import io.quorate.base.EtcdError;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A write transaction. All its rows share one main revision, one above the store's, and each has a
- * sub revision. The transaction sees its own writes. {@link #check} refuses an operation before the
- * first write, so that a transaction is never partly executed.
+ * sub revision. The transaction sees its own writes; readers see none of them before {@link #end}.
+ * {@link #check} refuses an operation before the first write, so that a transaction is never partly
+ * executed.
+ *
+ * <p>Its memory does not depend on what it finds in the store. Its caller pauses when {@link
+ * #isStepFull}, so that the memtable can go to disk. It reads previous values only for its events,
+ * and gives these up when they exceed {@link WriteLimits#eventBytes}.
  */
 public final class WriteTxn {
   private final KvStore store;
   private final LeaseIndex leases;
+  private final WriteLimits limits;
+  private final Consumer<MvccKeyValue> onWrite;
   private final long next;
-  private List<Event> events = List.of();
+  private int rows;
+  private long putBytes;
+  private long stepBeginBytes;
+  private @Nullable List<Event> events = new ArrayList<>(0);
+  private long eventBytes;
 
-  WriteTxn(KvStore store, LeaseIndex leases) {
+  WriteTxn(KvStore store, LeaseIndex leases, WriteLimits limits, Consumer<MvccKeyValue> onWrite) {
     this.store = store;
     this.leases = leases;
+    this.limits = limits;
+    this.onWrite = onWrite;
     this.next = store.revision() + 1;
+    beginStep();
   }
 
-  /**
-   * Ends the transaction; the store takes its revision if it has written anything.
-   *
-   * @return the events in the order of the writes, empty when there were none
-   */
-  public List<Event> end() {
-    if (!events.isEmpty()) {
-      store.advance(next);
+  /** Begins the next step, after a pause in which the memtable may have been replaced. */
+  public void beginStep() {
+    stepBeginBytes = store.activeMemtable().heapBytes();
+  }
+
+  /** Whether the step at hand has written as much as it may. */
+  public boolean isStepFull() {
+    return store.activeMemtable().heapBytes() - stepBeginBytes >= limits.stepBytes();
+  }
+
+  /** Ends the transaction; the store takes its revision if it has written anything. */
+  public WrittenRevision end() {
+    if (rows == 0) {
+      return WrittenRevision.NONE;
     }
-    return Collections.unmodifiableList(events);
+    store.advance(next);
+    return events == null
+        ? new WrittenRevision(next, rows, putBytes, List.of(), 0)
+        : new WrittenRevision(
+            next, rows, putBytes, Collections.unmodifiableList(events), eventBytes);
   }
 
   /**
    * The revision for the response header: that of this transaction if it has written, else the
    * store's.
    */
-  public long headerRevision() {
-    return events.isEmpty() ? next - 1 : next;
+  long headerRevision() {
+    return rows == 0 ? next - 1 : next;
   }
 
-  /** Writes a pair; the caller has called {@link #check}. */
-  public KvOpResult.Put put(KvOp.Put put) {
-    RevisionRow old = store.newest(put.key());
-    MvccKeyValue before = old == null || old.isTombstone() ? null : old.kv();
-    Bytes value = put.ignoreValue() && before != null ? before.value() : put.value();
-    long oldLease = before == null ? 0 : before.lease();
-    long lease = put.ignoreLease() ? oldLease : put.lease();
-    long create = before == null ? next : before.createRevision();
-    long version = before == null ? 1 : before.version() + 1;
-    MvccKeyValue kv = new MvccKeyValue(put.key(), create, next, version, value, lease);
-    write(kv, old, before);
-    if (lease != oldLease) {
-      if (oldLease != 0) {
-        leases.detach(oldLease, put.key());
-      }
-      if (lease != 0) {
-        leases.attach(lease, put.key());
-      }
-    }
-    return new KvOpResult.Put(next, put.prevKv() ? before : null);
-  }
-
-  /** Deletes the live keys of a range. */
-  public KvOpResult.DeleteRange deleteRange(KvOp.DeleteRange delete) {
-    List<RevisionRow> rows = liveRows(delete.keys());
-    List<MvccKeyValue> previous = delete.prevKv() ? new ArrayList<>() : List.of();
-    for (RevisionRow row : rows) {
-      MvccKeyValue before = row.kv();
-      if (delete.prevKv()) {
-        previous.add(before);
-      }
-      write(MvccKeyValue.tombstone(before.key(), next), row, before);
-      if (before.lease() != 0) {
-        leases.detach(before.lease(), before.key());
-      }
-    }
-    return new KvOpResult.DeleteRange(headerRevision(), rows.size(), previous);
-  }
-
-  /** Reads keys, with the writes of this transaction. */
-  public KvOpResult.Range range(KvOp.Range range) {
-    return RangeReader.read(store.view(), range, headerRevision());
-  }
-
-  private List<RevisionRow> liveRows(KeyRange keys) {
-    if (keys.isSingle()) {
-      RevisionRow row = store.newest(keys.from());
-      return row == null || row.isTombstone() ? List.of() : List.of(row);
-    }
-    List<RevisionRow> rows = new ArrayList<>();
-    try (StoreView.Scan scan = store.view().scan(keys, next, true)) {
-      while (scan.next()) {
-        rows.add(scan.row());
-      }
-    }
+  /** How many rows it has written. */
+  int rows() {
     return rows;
   }
 
-  private void write(MvccKeyValue kv, @Nullable RevisionRow old, @Nullable MvccKeyValue before) {
-    if (events.isEmpty()) {
-      events = new ArrayList<>(4);
-    }
-    RevisionRow row = new RevisionRow(kv, events.size(), old == null ? null : old.revision());
-    store.append(row);
-    events.add(
-        new Event(
-            kv,
-            kv.createRevision() == next
-                ? null
-                : old != null && old.main() == next ? beforeTxn(row) : before));
-  }
-
-  /**
-   * As in etcd, an event carries the pair of the previous revision, never one that this transaction
-   * wrote.
-   */
-  private @Nullable MvccKeyValue beforeTxn(RevisionRow row) {
-    RevisionRow before = store.view().superseded(row);
-    return before == null || before.isTombstone() ? null : before.kv();
+  /** The store with the writes of this transaction above its revision; valid for one step. */
+  StoreView view() {
+    return store.view();
   }
 
   /**
@@ -131,15 +86,110 @@ public final class WriteTxn {
    *
    * @throws io.quorate.base.EtcdException {@code LEASE_NOT_FOUND} or {@code KEY_NOT_FOUND}
    */
-  public void check(KvOp.Put put) {
+  void check(KvOp.Put put) {
     if (put.lease() != 0 && !leases.exists(put.lease())) {
       throw EtcdError.LEASE_NOT_FOUND.exception();
     }
     if (put.ignoreValue() || put.ignoreLease()) {
-      RevisionRow old = store.newest(put.key());
+      RevisionRow old = store.newest(put.key(), false);
       if (old == null || old.isTombstone()) {
         throw EtcdError.KEY_NOT_FOUND.exception();
       }
     }
+  }
+
+  /**
+   * Writes a pair; the caller has called {@link #check}.
+   *
+   * @return the pair that was there before, with its value if the put asks for it; or null
+   */
+  public @Nullable MvccKeyValue put(KvOp.Put put) {
+    RevisionRow old = store.newest(put.key(), events != null || put.prevKv() || put.ignoreValue());
+    MvccKeyValue before = old == null || old.isTombstone() ? null : old.kv();
+    Bytes value = put.ignoreValue() && before != null ? before.value() : put.value();
+    long oldLease = before == null ? 0 : before.lease();
+    long lease = put.ignoreLease() ? oldLease : put.lease();
+    long create = before == null ? next : before.createRevision();
+    long version = before == null ? 1 : before.version() + 1;
+    write(new MvccKeyValue(put.key(), create, next, version, value, lease), old);
+    putBytes += put.key().size() + (long) value.size();
+    if (lease != oldLease) {
+      if (oldLease != 0) {
+        leases.detach(oldLease, put.key());
+      }
+      if (lease != 0) {
+        leases.attach(lease, put.key());
+      }
+    }
+    return before;
+  }
+
+  /**
+   * Deletes one key.
+   *
+   * @return the pair that was there, with its value if {@code withValue}; or null
+   */
+  public @Nullable MvccKeyValue delete(Bytes key, boolean withValue) {
+    RevisionRow row = store.newest(key, withValue || events != null);
+    if (row == null || row.isTombstone()) {
+      return null;
+    }
+    delete(row);
+    return row.kv();
+  }
+
+  /**
+   * Deletes live keys of {@code keys} in key order, until the step is full.
+   *
+   * @param selects is asked for each row, which may lack its value, whether to delete it
+   * @return the keys that are left for the next step; null if there are none
+   */
+  public @Nullable KeyRange deleteSome(KeyRange keys, Predicate<RevisionRow> selects) {
+    StoreView view = store.view();
+    try (StoreView.Scan scan = view.scan(keys, next, false)) {
+      while (scan.next()) {
+        RevisionRow row = scan.row();
+        if (isStepFull()) {
+          return new KeyRange(row.key(), keys.to());
+        }
+        if (selects.test(row)) {
+          delete(
+              events == null
+                  ? row
+                  : new RevisionRow(view.withValue(row), row.sub(), row.previous()));
+        }
+      }
+    }
+    return null;
+  }
+
+  private void delete(RevisionRow live) {
+    write(MvccKeyValue.tombstone(live.key(), next), live);
+    if (live.kv().lease() != 0) {
+      leases.detach(live.kv().lease(), live.key());
+    }
+  }
+
+  /** Appends {@code kv}; {@code old} has its value as long as there are events. */
+  private void write(MvccKeyValue kv, @Nullable RevisionRow old) {
+    RevisionRow row = new RevisionRow(kv, rows++, old == null ? null : old.revision());
+    store.append(row);
+    onWrite.accept(kv);
+    List<Event> collected = events;
+    if (collected != null) {
+      Event event = new Event(kv, previous(row, old));
+      collected.add(event);
+      eventBytes += event.heapBytes();
+      if (eventBytes > limits.eventBytes()) {
+        events = null;
+      }
+    }
+  }
+
+  private @Nullable MvccKeyValue previous(RevisionRow row, @Nullable RevisionRow old) {
+    if (old != null && old.main() == next) {
+      return EventReader.previous(store.view(), row);
+    }
+    return old == null || old.isTombstone() ? null : old.kv();
   }
 }

@@ -2,13 +2,12 @@ package io.quorate.node;
 
 import io.quorate.apply.StateChange;
 import io.quorate.apply.StateMachine;
-import io.quorate.mvcc.Event;
+import io.quorate.mvcc.WrittenRevision;
 import io.quorate.node.apply.ChangeListener;
 import io.quorate.node.integrity.AppliedDigests;
 import io.quorate.node.lease.LeaseActor;
 import io.quorate.node.store.HashCache;
-import io.quorate.node.watch.WatchActor;
-import io.quorate.watch.RevisionEvents;
+import io.quorate.node.watch.WatchFeed;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -18,7 +17,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * digests and metrics.
  */
 final class ChangeFanout implements ChangeListener {
-  private final ActorRef<WatchActor.Command> watches;
+  private final WatchFeed watches;
   private final ActorRef<LeaseActor.Command> leases;
   private final AuthChangeListener auth;
   private final HashCache hashes;
@@ -26,7 +25,7 @@ final class ChangeFanout implements ChangeListener {
   private final NodeMetrics metrics;
 
   ChangeFanout(
-      ActorRef<WatchActor.Command> watches,
+      WatchFeed watches,
       ActorRef<LeaseActor.Command> leases,
       AuthChangeListener auth,
       HashCache hashes,
@@ -42,18 +41,17 @@ final class ChangeFanout implements ChangeListener {
 
   @Override
   public void applied(List<StateMachine.Applied> results) {
-    List<RevisionEvents> revisions = new ArrayList<>(results.size());
+    List<WrittenRevision> revisions = new ArrayList<>(results.size());
     for (StateMachine.Applied result : results) {
       digests.add(result.index(), result.digest());
       result.changes().forEach(this::tell);
-      List<Event> events = result.events();
-      if (!events.isEmpty()) {
-        revisions.add(new RevisionEvents(events.get(0).revision(), events));
+      if (result.written().rows() > 0) {
+        revisions.add(result.written());
       }
     }
     auth.batchApplied();
     if (!revisions.isEmpty()) {
-      watches.tell(new WatchActor.Applied(revisions));
+      watches.written(revisions);
     }
   }
 
@@ -66,7 +64,7 @@ final class ChangeFanout implements ChangeListener {
       leases.tell(new LeaseActor.Checkpointed(checkpointed.id(), checkpointed.remainingTtl()));
     } else if (change instanceof StateChange.Compacted compacted) {
       hashes.compactionStarted(compacted.revision());
-      watches.tell(new WatchActor.Compacted(compacted.revision()));
+      watches.compacted(compacted.revision());
     } else if (change instanceof StateChange.AuthChanged changed) {
       auth.changed(changed);
     } else if (change instanceof StateChange.LoggedIn login) {
@@ -81,7 +79,7 @@ final class ChangeFanout implements ChangeListener {
 
   @Override
   public void restored(long revision, long compacted) {
-    watches.tell(new WatchActor.Restored(revision, compacted));
+    watches.restored(revision, compacted);
     auth.restored();
   }
 }

@@ -13,6 +13,7 @@ import io.quorate.lease.LessorPromotion;
 import io.quorate.lmdb.LmdbStore;
 import io.quorate.mvcc.DiskView;
 import io.quorate.node.apply.ApplyActor;
+import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.lease.LeaseActor;
 import io.quorate.node.lease.LeasePort;
@@ -29,6 +30,7 @@ import io.quorate.node.store.Checkpointer;
 import io.quorate.node.threads.Dispatchers;
 import io.quorate.node.watch.StoreHistoryReader;
 import io.quorate.node.watch.WatchActor;
+import io.quorate.node.watch.WatchFeed;
 import io.quorate.raft.ConfChange;
 import io.quorate.raft.RaftConfig;
 import io.quorate.watch.WatchLimits;
@@ -62,8 +64,7 @@ final class NodeGuardian {
    */
   private static final int REMOVED_TIMEOUTS = 3;
 
-  /** The bound of the log in memory, in bytes of entries. */
-  private static final long LOG_TAIL_BYTES_MAX = 16L << 20;
+  private static final MemoryLimits MEMORY = MemoryLimits.ofThisProcess();
 
   /** The actors that other parts of the member use. */
   record Refs(
@@ -141,22 +142,14 @@ final class NodeGuardian {
         watched(
             context.spawn(
                 ApplyActor.create(
-                    () -> {
-                      try (DiskView view = disk.openView()) {
-                        StateMachine machine =
-                            new StateMachine(
-                                node.meta(), view, disk.diskBytes(), leaseLimits.minTtlSeconds());
-                        leases.tell(new LeaseActor.Replaced(machine.leases()));
-                        node.state().update(machine.auth());
-                        return machine;
-                      }
-                    },
+                    () -> restoreMachine(leaseLimits, leases),
+                    MEMORY,
                     new ApplyActor.Dependencies(
                         disk,
                         node.store(),
                         node.requestsInFlight().proposals(),
                         new ChangeFanout(
-                            watches,
+                            new WatchFeed(watches, MEMORY.watchBacklogBytes()),
                             leases,
                             new AuthChangeListener(node.state(), node.logins()),
                             node.hashes(),
@@ -179,11 +172,24 @@ final class NodeGuardian {
     return new Refs(raft.join(), applyActor, checkpointer, watches, leases, leasePort, pool);
   }
 
+  /** Reads the state machine from the store, and tells those who follow it. */
+  private StateMachine restoreMachine(LeaseLimits limits, ActorRef<LeaseActor.Command> leases) {
+    LmdbStore disk = node.disk();
+    try (DiskView view = disk.openView()) {
+      StateMachine machine =
+          new StateMachine(
+              node.meta(), view, disk.diskBytes(), limits.minTtlSeconds(), MEMORY.writes());
+      leases.tell(new LeaseActor.Replaced(machine.leases()));
+      node.state().update(machine.auth());
+      return machine;
+    }
+  }
+
   private ApplyActor.RaftListener raftListener() {
     return new ApplyActor.RaftListener() {
       @Override
-      public void applied(long index, List<ApplyActor.ConfChanged> changes) {
-        raft.join().tell(new RaftCommand.Applied(index, changes));
+      public void applied(long index, List<ApplyActor.ConfChanged> changes, boolean paused) {
+        raft.join().tell(new RaftCommand.Applied(index, changes, paused));
       }
 
       @Override
@@ -222,7 +228,7 @@ final class NodeGuardian {
     return WatchActor.create(
         new WatchActor.Settings(
             WatchLimits.DEFAULT
-                .withHeap(Runtime.getRuntime().maxMemory())
+                .withHeap(MEMORY.heapBytes())
                 .withProgressInterval(settings.timing().watchProgress().toNanos()),
             meta.revision(),
             meta.compacted(),
@@ -267,14 +273,14 @@ final class NodeGuardian {
             settings.timing().electionTicks(),
             1,
             settings.peers().preVote(),
-            RaftConfig.Limits.DEFAULT);
+            MEMORY.raft());
     return RaftActor.create(
         new RaftActor.Settings(
             core,
             settings.timing().tick(),
             new RaftRecovery.StoreState(origin(), SnapshotReader.metaOf(meta)),
             settings.peers().initialElectionTickAdvance(),
-            LOG_TAIL_BYTES_MAX,
+            MEMORY.logTailBytes(),
             ThreadLocalRandom.current().nextLong(),
             forced(settings)),
         new RaftActor.Dependencies(

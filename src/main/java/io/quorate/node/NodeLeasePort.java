@@ -7,19 +7,26 @@ import io.quorate.auth.AuthInfo;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
+import io.quorate.base.EtcdException;
 import io.quorate.node.apply.ApplyActor;
+import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.lease.LeasePort;
 import io.quorate.node.lease.LeaseTimeToLive;
 import io.quorate.node.members.PeerRequest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link LeasePort} of a {@link Node}. */
 final class NodeLeasePort implements LeasePort {
+  /** The heap that a listed key takes beyond its bytes, rounded up. */
+  private static final int KEY_OVERHEAD_BYTES = 48;
+
   private final Node node;
   private final NodeRequestHandler self;
   private final CompletableFuture<ActorRef<ApplyActor.Command>> apply;
@@ -57,7 +64,7 @@ final class NodeLeasePort implements LeasePort {
 
   @Override
   public CompletionStage<Boolean> confirmLeadership() {
-    return node.requests().readIndex().thenApply(confirmed -> node.state().isLeader());
+    return node.requests().confirmLeader().thenApply(confirmed -> node.state().isLeader());
   }
 
   @Override
@@ -108,8 +115,29 @@ final class NodeLeasePort implements LeasePort {
 
   @Override
   public CompletionStage<List<Bytes>> keys(long id) {
-    CompletableFuture<ApplyActor.@Nullable LeaseKeys> answer = new CompletableFuture<>();
-    apply.join().tell(new ApplyActor.AskLease(id, answer));
-    return answer.thenApply(found -> found == null ? List.of() : found.keys());
+    long bytesMax = MemoryLimits.ofThisProcess().leaseKeysBytes();
+    List<Bytes> keys = new ArrayList<>();
+    long[] bytes = {0};
+    Consumer<Bytes> collect =
+        key -> {
+          bytes[0] += KEY_OVERHEAD_BYTES + key.size();
+          if (bytes[0] > bytesMax) {
+            throw EtcdException.responseTooLarge(bytesMax, "ask without the keys");
+          }
+          keys.add(key);
+        };
+    return visitKeys(id, true, collect).thenApply(done -> keys.stream().sorted().toList());
+  }
+
+  @Override
+  public CompletionStage<Void> checkKeys(long id, Consumer<Bytes> check) {
+    // Renewals must not wait for a large entry, which may take longer than their leases last.
+    return visitKeys(id, false, check);
+  }
+
+  private CompletionStage<Void> visitKeys(long id, boolean exact, Consumer<Bytes> visitor) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    apply.join().tell(new ApplyActor.VisitLeaseKeys(id, exact, visitor, done));
+    return done;
   }
 }

@@ -7,7 +7,6 @@ import io.quorate.metrics.Counter;
 import io.quorate.metrics.Histogram;
 import io.quorate.metrics.MetricsSource;
 import io.quorate.metrics.MetricsText;
-import io.quorate.mvcc.Event;
 import io.quorate.mvcc.KvOpResult;
 import io.quorate.node.members.MemberChanges;
 import io.quorate.node.request.PendingProposals;
@@ -118,17 +117,13 @@ public final class NodeMetrics implements MetricsSource, MemberChanges.Promotion
           .log("apply request took too long");
     }
     for (StateMachine.Applied result : results) {
-      for (Event event : result.events()) {
-        if (!event.isDelete()) {
-          putBytes.add(event.kv().key().size() + (long) event.kv().value().size());
-        }
-      }
+      putBytes.add(result.written().putBytes());
       result.changes().forEach(this::count);
       if (result.response() instanceof CommandResponse.Written written) {
         count(written.result());
       } else {
         // These are the keys of a revoked lease.
-        deletes.add(result.events().size());
+        deletes.add(result.written().rows());
       }
     }
   }

@@ -7,11 +7,13 @@ import io.quorate.mvcc.RangeReader;
 import io.quorate.mvcc.StoreView;
 import io.quorate.node.apply.ApplyActor;
 import io.quorate.node.store.Checkpointer;
+import io.quorate.node.store.FinishedCheckpoint;
 import io.quorate.node.store.HashCache;
 import io.quorate.node.store.StoreReader;
 import io.quorate.node.threads.MemberThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -112,12 +114,17 @@ public final class StoreMaintenance {
 
   /** Opens a snapshot of all that is applied; the caller closes it. */
   public CompletionStage<SnapshotPages> openSnapshot() {
-    return checkpoint().thenApplyAsync(index -> openNewest(), threads.readerPool());
+    return FinishedCheckpoint.open(this::checkpoint, this::openNewest, threads.readerPool());
   }
 
-  private SnapshotPages openNewest() {
+  private Optional<SnapshotPages> openNewest() {
     try {
-      return disk.openSnapshot();
+      SnapshotPages pages = disk.openSnapshot();
+      if (pages.isUnfinished()) {
+        pages.close();
+        return Optional.empty();
+      }
+      return Optional.of(pages);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -12,6 +12,7 @@ import io.quorate.lmdb.SnapshotFile;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.MvccKeyValue;
 import io.quorate.mvcc.RevisionRow;
+import io.quorate.mvcc.WriteLimits;
 import io.quorate.raft.ConfChange;
 import io.quorate.raft.HardState;
 import io.quorate.raft.LogEntry;
@@ -85,7 +86,7 @@ public final class Dump {
 
   /** The state machine is only restored: it knows everything besides the keys. */
   private void printTables(StoreMeta state, DiskView view) {
-    StateMachine machine = new StateMachine(state, view, 0, 1);
+    StateMachine machine = new StateMachine(state, view, 0, 1, WriteLimits.DEFAULT);
     machine.leases().forEach(lease -> print("lease", lease));
     machine.alarms().forEach(alarm -> print("alarm", alarm));
     machine.members().forEach(member -> print("member", member));

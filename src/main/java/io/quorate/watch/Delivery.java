@@ -1,6 +1,11 @@
 package io.quorate.watch;
 
 import io.quorate.mvcc.Event;
+import io.quorate.mvcc.EventReader;
+import io.quorate.mvcc.KeyRange;
+import io.quorate.mvcc.MvccKeyValue;
+import io.quorate.mvcc.Revision;
+import io.quorate.mvcc.StoreView;
 import java.util.List;
 
 /**
@@ -33,6 +38,32 @@ public sealed interface Delivery {
       boolean prevKv,
       boolean fragment)
       implements Delivery {}
+
+  /**
+   * The events of one watch in a revision that is too large for memory. The stream reads them from
+   * the store, part by part, and is full until it has sent them. If it cannot, it tells {@link
+   * WatchHub#onUndelivered} before it is writable again.
+   */
+  record Stored(long watchId, KeyRange range, WatchRequest.Options options, EventSpan span)
+      implements Delivery {
+    /** The position of the first event. */
+    public Revision first() {
+      return new Revision(span.revision(), span.firstSub());
+    }
+
+    /** Reads the events from {@code from} on; see {@link EventReader#part}. */
+    public EventReader.Part read(
+        StoreView view, Revision from, boolean withPrevious, long bytesMax) {
+      return EventReader.part(view, from, span.lastSub(), this::matches, withPrevious, bytesMax);
+    }
+
+    private boolean matches(MvccKeyValue kv) {
+      return range.contains(kv.key()) && !(kv.isTombstone() ? options.noDelete() : options.noPut());
+    }
+  }
+
+  /** The hub cancelled the watch, because it cannot take the events of a revision. */
+  record Aborted(long watchId, long revision, String reason) implements Delivery {}
 
   /** The watch was created: {@code created}. */
   record Created(long watchId, long revision) implements Delivery {}

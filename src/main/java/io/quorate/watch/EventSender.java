@@ -54,6 +54,16 @@ final class EventSender {
     return sent;
   }
 
+  /** Lets the stream of {@code watcher} send the events in {@code span} from the store. */
+  void send(Watcher watcher, EventSpan span) {
+    Delivery.Stored delivery =
+        new Delivery.Stored(watcher.id, watcher.range, watcher.options(), span);
+    watcher.stored = delivery;
+    watcher.eventsAt = ++deliveries;
+    events += span.lastSub() - span.firstSub() + 1L;
+    watcher.stream.sink.send(delivery);
+  }
+
   /**
    * The end index of the whole revisions from {@code from} on that take about {@code bytes}; at
    * least one.

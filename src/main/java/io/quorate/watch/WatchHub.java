@@ -33,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  * stream is full after 7, the watch becomes a victim with next revision 8 instead, and is unsynced
  * again after {@link #onWritable}, whatever the revision of the store is by then.
  *
+ * <p>A revision that is too large for memory reaches no watch through the hub. All watches become
+ * unsynced; one pass over its keys locates the events of each range; and the streams that have some
+ * read them from the store, see {@link Delivery.Stored}.
+ *
  * <p>Not thread-safe. Reads no clock: the owner passes times in nanoseconds.
  */
 public final class WatchHub {
@@ -48,6 +52,7 @@ public final class WatchHub {
   private final Map<Long, WatchStream> streams = new LinkedHashMap<>();
   private final WatcherStates states = new WatcherStates();
   private final EventSender sender = new EventSender();
+  private final CatchUp catchUp;
   private final TreeSet<WatchStream> progressDue =
       new TreeSet<>(
           Comparator.comparingLong((WatchStream stream) -> stream.progressDueNanos)
@@ -56,6 +61,8 @@ public final class WatchHub {
   private long revision;
   private long compactRevision;
   private @Nullable HistoryRead reading;
+  // The revision that the last read has found too large; 0 for none.
+  private long tooLarge;
   // Reads alternate between the watches that are nearest to the newest revision and a sweep from
   // the oldest one on, so that neither group waits for all of the other.
   private boolean sweep;
@@ -75,6 +82,7 @@ public final class WatchHub {
     this.revision = revision;
     this.compactRevision = compactRevision;
     this.jitter = jitter;
+    this.catchUp = new CatchUp(states, sender, limits.catchUpWatchersMax());
     this.recent = new RecentEvents(limits.recentBytesMax(), revision + 1);
   }
 
@@ -145,9 +153,22 @@ public final class WatchHub {
     WatchStream stream = streams.get(streamId);
     Watcher watcher = stream == null ? null : stream.watchers.remove(watchId);
     if (watcher != null) {
-      states.move(watcher, Watcher.SyncState.GONE, 0);
-      watcher.stream.progressNotified.remove(watcher);
-      watcher.stream.sink.send(new Delivery.Canceled(watchId, revision));
+      end(watcher, new Delivery.Canceled(watchId, revision));
+    }
+  }
+
+  /**
+   * A stream could not send {@code stored}, so its watch ends, unless it already has.
+   *
+   * @param last the response that says why
+   */
+  public void onUndelivered(long streamId, Delivery.Stored stored, Delivery last) {
+    WatchStream stream = streams.get(streamId);
+    Watcher watcher = stream == null ? null : stream.watchers.get(stored.watchId());
+    if (watcher != null
+        && stored.equals(watcher.stored)
+        && watcher.state != Watcher.SyncState.GONE) {
+      end(watcher, last);
     }
   }
 
@@ -216,16 +237,21 @@ public final class WatchHub {
    */
   public void onRestored(long restoredRevision, long restoredCompactRevision) {
     Check.that(restoredRevision >= revision, "restored to %d below %d", restoredRevision, revision);
-    long next = revision + 1;
     onCompacted(restoredCompactRevision);
-    if (restoredRevision == revision) {
-      return;
+    if (restoredRevision > revision) {
+      onStored(restoredRevision);
     }
-    revision = restoredRevision;
+  }
+
+  /** The store has reached {@code stored}; watches read the events up to there from its history. */
+  public void onStored(long stored) {
+    Check.that(stored > revision, "revision %d comes after %d", stored, revision);
+    long next = revision + 1;
+    revision = stored;
     recent.reset(revision + 1);
     states.startFuture(revision, Watcher.SyncState.UNSYNCED);
     for (WatchStream stream : streams.values()) {
-      for (Watcher watcher : stream.watchers.values()) {
+      for (Watcher watcher : stream.synced == 0 ? List.<Watcher>of() : stream.watchers.values()) {
         if (watcher.state == Watcher.SyncState.SYNCED) {
           states.move(watcher, Watcher.SyncState.UNSYNCED, next);
         }
@@ -267,7 +293,7 @@ public final class WatchHub {
     }
     List<RevisionEvents> changes = recent.read(position, limits.historyBytesMax());
     long end = changes.isEmpty() ? revision + 1 : changes.get(changes.size() - 1).revision() + 1;
-    serve(position, changes, end);
+    catchUp.serve(position, changes, end, revision);
     return states.mayReleaseVictims() || states.unsynced().ceilingKey(recent.from()) != null;
   }
 
@@ -280,6 +306,12 @@ public final class WatchHub {
       return null;
     }
     cancelCompacted();
+    long large = tooLarge;
+    tooLarge = 0;
+    if (states.unsynced().containsKey(large)) {
+      reading = catchUp.locate(large);
+      return reading;
+    }
     NavigableMap<Long, Set<Watcher>> behind = states.unsynced().headMap(recent.from(), false);
     while (!behind.isEmpty()) {
       Long position = sweep ? behind.ceilingKey(sweepRevision) : behind.lastKey();
@@ -289,7 +321,9 @@ public final class WatchHub {
       states.moveFullToVictims(position);
       if (behind.containsKey(position)) {
         sweep = !sweep;
-        reading = new HistoryRead(position, recent.from(), limits.historyBytesMax());
+        reading =
+            new HistoryRead.Events(
+                position, recent.from(), limits.historyBytesMax(), limits.revisionBytesMax());
         return reading;
       }
     }
@@ -300,19 +334,21 @@ public final class WatchHub {
   public void onHistory(HistoryRead read, HistorySlice slice) {
     Check.that(read.equals(reading), "%s is not in flight", read);
     reading = null;
-    if (slice.compactRevision() > 0) {
-      Check.that(
-          slice.compactRevision() > read.fromRevision(),
-          "revision %d is not below the compact revision %d",
-          read.fromRevision(),
-          slice.compactRevision());
-      onCompacted(slice.compactRevision());
-      return;
+    long from = read.fromRevision();
+    if (slice instanceof HistorySlice.Compacted compacted) {
+      Check.that(compacted.compactRevision() > from, "%s for revision %d", compacted, from);
+      onCompacted(compacted.compactRevision());
+    } else if (slice instanceof HistorySlice.Events events) {
+      long end = events.nextRevision();
+      Check.that(end > from && end <= recent.from(), "%s ended at %d", read, end);
+      sweepRevision = end;
+      catchUp.serve(from, events.changes(), end, revision);
+    } else if (slice instanceof HistorySlice.Located located) {
+      sweepRevision = from + 1;
+      catchUp.serve((HistoryRead.Locate) read, located.spans(), revision);
+    } else {
+      tooLarge = from;
     }
-    long end = slice.nextRevision();
-    Check.that(end > read.fromRevision() && end <= read.toRevision(), "%s ended at %d", read, end);
-    sweepRevision = end;
-    serve(read.fromRevision(), slice.changes(), end);
   }
 
   /**
@@ -386,102 +422,20 @@ public final class WatchHub {
     }
   }
 
-  /**
-   * Delivers {@code changes} to the unsynced watches whose next revision is from {@code from},
-   * inclusive, to {@code end}, exclusive.
-   */
-  private void serve(long from, List<RevisionEvents> changes, long end) {
-    List<Watcher> served = new ArrayList<>();
-    for (Set<Watcher> set : states.unsynced().subMap(from, true, end, false).values()) {
-      for (Watcher watcher : set) {
-        if (served.size() < limits.catchUpWatchersMax()) {
-          served.add(watcher);
-        }
-      }
-    }
-    WatcherIndex index = new WatcherIndex();
-    for (Watcher watcher : served) {
-      index.add(watcher);
-    }
-    for (RangeWatchers group : index.match(changes)) {
-      for (EquivalentWatchers equivalents : group.equivalents()) {
-        serve(equivalents, group.matched(equivalents.flags), end);
-      }
-    }
-    for (Watcher watcher : served) {
-      watcher.equivalents = null;
-      if (watcher.state == Watcher.SyncState.UNSYNCED) {
-        states.move(
-            watcher, end > revision ? Watcher.SyncState.SYNCED : Watcher.SyncState.UNSYNCED, end);
-      }
-    }
-  }
-
-  private void serve(EquivalentWatchers equivalents, List<Event> matched, long end) {
-    List<Watcher> members = List.copyOf(equivalents.watchers());
-    int from = 0;
-    while (from < members.size()) {
-      long next = members.get(from).nextRevision;
-      int to = from + 1;
-      while (to < members.size() && members.get(to).nextRevision == next) {
-        to++;
-      }
-      int skip = 0;
-      while (skip < matched.size() && matched.get(skip).revision() < next) {
-        skip++;
-      }
-      if (skip < matched.size()) {
-        serve(equivalents, members.subList(from, to), matched.subList(skip, matched.size()), end);
-      }
-      from = to;
-    }
-  }
-
-  /**
-   * Sends {@code matched} to {@code members}, which have the same next revision, in the largest
-   * responses that the stream accepts. So a slow client takes no more memory than its buffer, one
-   * response and one revision.
-   */
-  private void serve(
-      EquivalentWatchers equivalents, List<Watcher> members, List<Event> matched, long end) {
-    long[] ids = new long[members.size()];
-    for (int i = 0; i < ids.length; i++) {
-      ids[i] = members.get(i).id;
-    }
-    long next = members.get(0).nextRevision;
-    int from = 0;
-    while (from < matched.size()) {
-      int to = EventSender.wholeRevisions(matched, from, equivalents.stream.sink.responseBytes());
-      long covered = to < matched.size() ? matched.get(to).revision() - 1 : end - 1;
-      int sent = sender.send(equivalents, ids, matched.subList(from, to), covered);
-      for (Watcher watcher : members.subList(0, sent)) {
-        watcher.eventsAt = sender.deliveries();
-      }
-      if (sent < ids.length) {
-        // A watch that got everything stays unsynced; the caller moves it on, with those for which
-        // there was nothing.
-        int behind = to < matched.size() ? 0 : sent;
-        for (int i = behind; i < ids.length; i++) {
-          states.move(members.get(i), Watcher.SyncState.VICTIM, i < sent ? covered + 1 : next);
-        }
-        return;
-      }
-      next = covered + 1;
-      from = to;
-    }
-  }
-
   private void cancelCompacted() {
     long lost = Math.min(compactRevision, recent.from());
     while (!states.unsynced().isEmpty() && states.unsynced().firstKey() < lost) {
       long position = states.unsynced().firstKey();
       states.moveFullToVictims(position);
-      Set<Watcher> set = states.unsynced().get(position);
-      for (Watcher watcher : set == null ? List.<Watcher>of() : List.copyOf(set)) {
-        states.move(watcher, Watcher.SyncState.GONE, 0);
-        watcher.stream.progressNotified.remove(watcher);
-        watcher.stream.sink.send(new Delivery.Compacted(watcher.id, compactRevision));
+      for (Watcher watcher : states.unsyncedAt(position)) {
+        end(watcher, new Delivery.Compacted(watcher.id, compactRevision));
       }
     }
+  }
+
+  private void end(Watcher watcher, Delivery last) {
+    states.move(watcher, Watcher.SyncState.GONE, 0);
+    watcher.stream.progressNotified.remove(watcher);
+    watcher.stream.sink.send(last);
   }
 }

@@ -1,5 +1,7 @@
 package io.quorate.watch;
 
+import io.quorate.mvcc.WriteLimits;
+
 /**
  * The limits of a {@link WatchHub}.
  *
@@ -7,6 +9,7 @@ package io.quorate.watch;
  *     up
  * @param responseBytesMax a response of this many bytes takes no further revision
  * @param historyBytesMax how many bytes one read of history returns
+ * @param revisionBytesMax the size above which a revision is sent from the store, in parts
  * @param watchersBytesMax how much memory watches may take until further ones are refused
  * @param catchUpWatchersMax how many watches one slice of history is delivered to
  * @param progressIntervalNanos how long a watch is idle until it gets a progress notification; each
@@ -16,6 +19,7 @@ public record WatchLimits(
     int recentBytesMax,
     int responseBytesMax,
     int historyBytesMax,
+    long revisionBytesMax,
     long watchersBytesMax,
     int catchUpWatchersMax,
     long progressIntervalNanos) {
@@ -31,14 +35,22 @@ public record WatchLimits(
    * as by default in etcd.
    */
   public static final WatchLimits DEFAULT =
-      new WatchLimits(4 * MIB, MIB / 16, MIB, Long.MAX_VALUE, 4096, PROGRESS_NANOS);
+      new WatchLimits(
+          4 * MIB,
+          MIB / 16,
+          MIB,
+          WriteLimits.DEFAULT.eventBytes(),
+          Long.MAX_VALUE,
+          4096,
+          PROGRESS_NANOS);
 
   /** These limits for a maximum heap of {@code bytes}. */
   public WatchLimits withHeap(long bytes) {
     return new WatchLimits(
-        recentBytesMax,
+        (int) Math.min(recentBytesMax, WriteLimits.ofHeap(bytes).eventBytes()),
         responseBytesMax,
         historyBytesMax,
+        WriteLimits.ofHeap(bytes).eventBytes(),
         bytes / HEAP_DIVISOR,
         catchUpWatchersMax,
         progressIntervalNanos);
@@ -50,6 +62,7 @@ public record WatchLimits(
         recentBytesMax,
         responseBytesMax,
         historyBytesMax,
+        revisionBytesMax,
         watchersBytesMax,
         catchUpWatchersMax,
         Math.max(nanos, PROGRESS_NANOS_MIN));

@@ -17,8 +17,7 @@ final class Watcher {
     /** Like {@link #UNSYNCED}, but its stream is full. */
     VICTIM,
     /**
-     * Gets nothing more: cancelled by the client, or by a compaction, after which its id stays in
-     * use.
+     * Gets nothing more: cancelled by the client, or by the hub, after which its id stays in use.
      */
     GONE
   }
@@ -50,6 +49,8 @@ final class Watcher {
   long eventsAt;
   // The hub's count of deliveries when progress was last due, or when the watch was created.
   long progressAt;
+  // The last delivery that its stream reads from the store, and that may still fail.
+  Delivery.@Nullable Stored stored;
 
   Watcher(WatchStream stream, long id, WatchRequest request) {
     this.stream = stream;
@@ -62,6 +63,15 @@ final class Watcher {
             | (options.noDelete() ? NO_DELETE : 0)
             | (options.prevKv() ? PREVIOUS : 0)
             | (options.fragment() ? FRAGMENT : 0);
+  }
+
+  WatchRequest.Options options() {
+    return new WatchRequest.Options(
+        leavesOut(flags, false),
+        leavesOut(flags, true),
+        wantsPrevious(flags),
+        progressNotify,
+        mayFragment(flags));
   }
 
   /** About how much memory the watch takes. */

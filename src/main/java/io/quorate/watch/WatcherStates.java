@@ -38,6 +38,12 @@ final class WatcherStates {
     return unsynced;
   }
 
+  /** A copy of the unsynced watches with the next revision {@code position}. */
+  List<Watcher> unsyncedAt(long position) {
+    Set<Watcher> set = unsynced.get(position);
+    return set == null ? List.of() : List.copyOf(set);
+  }
+
   /** The number of watches that are not gone. */
   int watchers() {
     return watchers;
@@ -112,12 +118,9 @@ final class WatcherStates {
    * Makes victims of the unsynced watches with next revision {@code position} whose stream is full.
    */
   void moveFullToVictims(long position) {
-    Set<Watcher> set = unsynced.get(position);
-    if (set != null) {
-      for (Watcher watcher : List.copyOf(set)) {
-        if (watcher.stream.sink.writableBytes() <= 0) {
-          move(watcher, Watcher.SyncState.VICTIM, position);
-        }
+    for (Watcher watcher : unsyncedAt(position)) {
+      if (watcher.stream.sink.writableBytes() <= 0) {
+        move(watcher, Watcher.SyncState.VICTIM, position);
       }
     }
   }

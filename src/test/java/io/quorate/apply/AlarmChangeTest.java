@@ -13,6 +13,7 @@ import io.quorate.mvcc.Memtable;
 import io.quorate.mvcc.Revision;
 import io.quorate.mvcc.RevisionRow;
 import io.quorate.mvcc.SystemTable;
+import io.quorate.mvcc.WriteLimits;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -82,7 +83,7 @@ class AlarmChangeTest {
 
   private StateMachine open() {
     StoreMeta meta = new StoreMeta(0, 0, 1, -1, 0, Membership.of(Set.of(1L)));
-    return new StateMachine(meta, disk, 0, 1);
+    return new StateMachine(meta, disk, 0, 1, WriteLimits.DEFAULT);
   }
 
   /** Applies {@code command} after encoding and decoding it, as from the log. */
@@ -90,7 +91,7 @@ class AlarmChangeTest {
     machine.beginBatch(disk);
     CommandCodec.DecodedCommand decoded = CommandCodec.decode(CommandCodec.encode(5, command));
     assertThat(decoded.command()).isEqualTo(command);
-    StateMachine.Applied applied = machine.apply(machine.appliedIndex() + 1, 1, decoded);
+    StateMachine.Applied applied = machine.apply(machine.appliedIndex() + 1, 1, decoded, null);
     machine.endBatch();
     return applied;
   }

@@ -261,14 +261,15 @@ class CommandCodecTest {
             new TreeSet<>(Set.of(5L)),
             true);
     StoreMeta meta = new StoreMeta(1, 2, 3, -1, 4, members);
-    assertThat(StoreMeta.decode(meta.encode(false))).isEqualTo(meta);
-    assertThat(StoreMeta.decode(meta.encode(true))).isEqualTo(meta);
-    byte[] later = meta.encode(true).toArray();
-    later[0] = 4;
+    assertThat(StoreMeta.decode(meta.encode(false, false))).isEqualTo(meta);
+    assertThat(StoreMeta.decode(meta.encode(true, false))).isEqualTo(meta);
+    assertThat(StoreMeta.decode(meta.encode(false, true))).isEqualTo(meta);
+    byte[] later = meta.encode(true, false).toArray();
+    later[0] = 5;
     assertThatThrownBy(() -> StoreMeta.decode(Bytes.wrap(later)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
-            "store format 4, but this version only knows formats up to 3; Quorate 0.1.0 reads it");
+            "store format 5, but this version only knows formats up to 4; Quorate 0.1.0 reads it");
   }
 
   @Test

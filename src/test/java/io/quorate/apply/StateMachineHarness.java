@@ -11,12 +11,15 @@ import io.quorate.mvcc.KvOp;
 import io.quorate.mvcc.KvOpResult;
 import io.quorate.mvcc.KvStore;
 import io.quorate.mvcc.Memtable;
+import io.quorate.mvcc.PairMeter;
 import io.quorate.mvcc.RangeReader;
 import io.quorate.mvcc.StoreView;
+import io.quorate.mvcc.WriteLimits;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a state machine on a real disk, with one command per batch. */
@@ -24,10 +27,16 @@ final class StateMachineHarness implements AutoCloseable {
   static final long TTL_MIN_SECONDS = 5;
 
   private final LmdbDisk disk;
+  private final WriteLimits limits;
   private final List<StateChange> changes = new ArrayList<>();
   private StateMachine machine;
 
   StateMachineHarness(Path dir) {
+    this(dir, WriteLimits.DEFAULT);
+  }
+
+  StateMachineHarness(Path dir, WriteLimits limits) {
+    this.limits = limits;
     disk = new LmdbDisk(dir);
     machine = restored(firstMeta());
   }
@@ -41,7 +50,7 @@ final class StateMachineHarness implements AutoCloseable {
 
   private StateMachine restored(StoreMeta meta) {
     try (DiskView view = disk.openView()) {
-      return new StateMachine(meta, view, disk.bytes(), TTL_MIN_SECONDS);
+      return new StateMachine(meta, view, disk.bytes(), TTL_MIN_SECONDS, limits);
     }
   }
 
@@ -55,15 +64,35 @@ final class StateMachineHarness implements AutoCloseable {
     return applyEntry(CommandCodec.encode(machine.appliedIndex() + 1, client, command));
   }
 
-  /** Applies an entry with {@code data}. */
+  /** Applies an entry with {@code data}, with a checkpoint in each of its pauses. */
   StateMachine.Applied applyEntry(Bytes data) {
+    StateMachine.Applied applied = begin(data, PairMeter.UNLIMITED);
+    while (applied == null) {
+      checkpoint();
+      applied = proceed();
+    }
+    return applied;
+  }
+
+  /** Applies the first step of an entry; null if it has paused. */
+  StateMachine.@Nullable Applied begin(Bytes data, @Nullable PairMeter meter) {
     long index = machine.appliedIndex() + 1;
-    CommandCodec.DecodedCommand proposal = CommandCodec.decode(data);
+    return step(() -> machine.apply(index, 1, CommandCodec.decode(data), meter));
+  }
+
+  /** Applies the next step of an entry; null if it pauses again. */
+  StateMachine.@Nullable Applied proceed() {
+    return step(machine::proceed);
+  }
+
+  private StateMachine.@Nullable Applied step(Supplier<StateMachine.@Nullable Applied> step) {
     try (DiskView view = disk.openView()) {
       machine.beginBatch(view);
-      StateMachine.Applied applied = machine.apply(index, 1, proposal);
+      StateMachine.Applied applied = step.get();
       machine.endBatch();
-      changes.addAll(applied.changes());
+      if (applied != null) {
+        changes.addAll(applied.changes());
+      }
       return applied;
     }
   }
@@ -99,9 +128,10 @@ final class StateMachineHarness implements AutoCloseable {
   List<String> keysOf(long lease) {
     try (DiskView view = disk.openView()) {
       machine.beginBatch(view);
-      List<String> keys = machine.keysOfLease(lease).stream().map(Bytes::utf8).toList();
+      List<Bytes> keys = new ArrayList<>();
+      machine.forEachKeyOfLease(lease, keys::add);
       machine.endBatch();
-      return keys;
+      return keys.stream().sorted().map(Bytes::utf8).toList();
     }
   }
 
@@ -141,6 +171,10 @@ final class StateMachineHarness implements AutoCloseable {
   void restore() {
     disk.reopen();
     machine = restored(disk.store().meta());
+  }
+
+  LmdbDisk disk() {
+    return disk;
   }
 
   StateMachine state() {

@@ -10,6 +10,7 @@ import io.quorate.mvcc.KeyRange;
 import io.quorate.mvcc.KvOp;
 import io.quorate.mvcc.KvStore;
 import io.quorate.mvcc.MvccKeyValue;
+import io.quorate.mvcc.WrittenRevision;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,7 +94,8 @@ class StateMachineTest {
     long digest = machine.state().digest();
     assertThat(digest).isNotEqualTo(put.digest());
     assertThat(noOp)
-        .isEqualTo(new StateMachine.Applied(2, digest, 0, null, null, List.of(), List.of()));
+        .isEqualTo(
+            new StateMachine.Applied(2, digest, 0, null, null, WrittenRevision.NONE, List.of()));
   }
 
   @Test

@@ -17,11 +17,13 @@ import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.KeyValueHash;
 import io.quorate.mvcc.KvStore;
 import io.quorate.mvcc.StoreView;
+import io.quorate.mvcc.WriteLimits;
 import io.quorate.server.datadir.StoreSource;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -119,11 +121,13 @@ class EtcdDataDirTest {
             .as("hash at revision %d", revision)
             .isEqualTo(hashes.get(i));
       }
-      StateMachine machine = new StateMachine(meta, disk, store.diskBytes(), 1);
+      StateMachine machine =
+          new StateMachine(meta, disk, store.diskBytes(), 1, WriteLimits.DEFAULT);
       machine.beginBatch(disk);
       assertThat(machine.leases()).extracting(ReplicatedLease::ttl).containsExactly(3600L);
-      assertThat(machine.keysOfLease(machine.leases().get(0).id()))
-          .containsExactly(Bytes.utf8("l1"), Bytes.utf8("l2"));
+      List<Bytes> keys = new ArrayList<>();
+      machine.forEachKeyOfLease(machine.leases().get(0).id(), keys::add);
+      assertThat(keys).containsExactly(Bytes.utf8("l1"), Bytes.utf8("l2"));
       assertThat(machine.auth().isEnabled()).isTrue();
       assertThat(machine.auth().users()).extracting(User::name).containsExactly("ann", "root");
       assertThat(machine.auth().roles()).containsExactly(new Role("reader", List.<Permission>of()));

@@ -19,6 +19,7 @@ import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.KeyValueHash;
 import io.quorate.mvcc.KvStore;
 import io.quorate.mvcc.StoreView;
+import io.quorate.mvcc.WriteLimits;
 import io.quorate.server.datadir.StoreSource;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +28,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,13 +83,15 @@ class EtcdSnapshotTest {
   void keepsLeasesAlarmsAndUsers() throws Exception {
     try (LmdbStore store = imported(EtcdFiles.unpack(dir, "3.7.db"));
         DiskView disk = store.openView()) {
-      StateMachine machine = new StateMachine(store.meta(), disk, store.diskBytes(), 1);
+      StateMachine machine =
+          new StateMachine(store.meta(), disk, store.diskBytes(), 1, WriteLimits.DEFAULT);
       machine.beginBatch(disk);
       assertThat(machine.leases()).extracting(ReplicatedLease::ttl).contains(3600L, 100_000L);
       long attached =
           machine.leases().stream().filter(lease -> lease.ttl() == 3600).findFirst().get().id();
-      assertThat(machine.keysOfLease(attached))
-          .containsExactly(Bytes.utf8("k3"), Bytes.utf8("leased"));
+      SortedSet<Bytes> keysOfLease = new TreeSet<>();
+      machine.forEachKeyOfLease(attached, keysOfLease::add);
+      assertThat(keysOfLease).containsExactly(Bytes.utf8("k3"), Bytes.utf8("leased"));
       assertThat(machine.alarms()).extracting(Alarm::type).containsExactly(Alarm.Type.NOSPACE);
       assertThat(machine.alarmsByQuota()).isEmpty();
 

@@ -12,12 +12,15 @@ import java.util.function.Supplier;
  * memtables, and takes the hash of a compaction before it removes rows.
  */
 public final class KvStoreHarness {
+  private static final int PAUSES_PER_CHECKPOINT = 7;
+
   private final TestDisk disk;
   private final TreeMap<Long, TreeSet<Bytes>> attached = new TreeMap<>();
   private final TreeSet<Long> leases = new TreeSet<>();
   private List<KeyValueHash> hashes = new ArrayList<>();
   private KvStore store = new KvStore(KvStore.FIRST_REVISION, KvStore.NEVER_COMPACTED, 0);
   private Memtable unwritten;
+  private int pauses;
   private long switchedRevision;
   private long switchedCompacted;
 
@@ -29,23 +32,21 @@ public final class KvStoreHarness {
   /** The result of an operation, and its events. */
   public record Written(KvOpResult result, List<Event> events) {}
 
-  /** Executes {@code op}, which is not a range. */
+  /**
+   * Executes {@code op}, which is not a range. It pauses after each row, and some of its pauses
+   * have a checkpoint.
+   */
   public Written write(KvOp op) {
-    return batch(
-        () -> {
-          WriteTxn txn = store.beginTxn(new Index());
-          KvOpResult result =
-              switch (op.kind()) {
-                case PUT -> {
-                  txn.check((KvOp.Put) op);
-                  yield txn.put((KvOp.Put) op);
-                }
-                case DELETE_RANGE -> txn.deleteRange((KvOp.DeleteRange) op);
-                case TXN -> TxnExecutor.execute(store.view(), txn, (KvOp.Txn) op);
-                case RANGE -> txn.range((KvOp.Range) op);
-              };
-          return new Written(result, txn.end());
-        });
+    WriteTxn txn = store.beginTxn(new Index(), new WriteLimits(1, Long.MAX_VALUE), kv -> {});
+    WriteExecution write = batch(() -> new WriteExecution(txn, op, PairMeter.UNLIMITED));
+    KvOpResult result = batch(write::proceed);
+    while (result == null) {
+      if (++pauses % PAUSES_PER_CHECKPOINT == 0) {
+        flush();
+      }
+      result = batch(write::proceed);
+    }
+    return new Written(result, txn.end().events());
   }
 
   private <T> T batch(Supplier<T> work) {
@@ -69,21 +70,23 @@ public final class KvStoreHarness {
   /** Executes a transaction of ranges as for a reader. */
   public KvOpResult.Txn read(KvOp.Txn txn) {
     try (DiskView view = disk.openView()) {
-      return TxnExecutor.read(new StoreView(store.memtables(), view), txn);
+      return TxnPlan.read(new StoreView(store.memtables(), view), txn, PairMeter.UNLIMITED);
     }
   }
 
   /** A part of a range. */
   public RangeReader.Chunk chunk(KvOp.Range range, long limit, long wanted) {
     try (DiskView view = disk.openView()) {
-      return RangeReader.chunk(new StoreView(store.memtables(), view), range, limit, wanted);
+      return RangeReader.chunk(
+          new StoreView(store.memtables(), view), range, limit, wanted, Long.MAX_VALUE);
     }
   }
 
   /** A slice of the events. */
   public EventReader.Slice events(long from, long to, long bytesMax) {
     try (DiskView view = disk.openView()) {
-      return EventReader.read(new StoreView(store.memtables(), view), from, to, bytesMax);
+      return EventReader.read(
+          new StoreView(store.memtables(), view), from, to, bytesMax, Long.MAX_VALUE);
     }
   }
 

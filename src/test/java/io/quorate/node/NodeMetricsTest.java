@@ -13,6 +13,8 @@ import io.quorate.metrics.MetricsText;
 import io.quorate.mvcc.KeyRange;
 import io.quorate.mvcc.KvOp;
 import io.quorate.mvcc.KvOpResult;
+import io.quorate.mvcc.PairMeter;
+import io.quorate.mvcc.WrittenRevision;
 import io.quorate.node.request.Completion;
 import io.quorate.node.request.PendingProposals;
 import io.quorate.node.request.PendingReads;
@@ -44,7 +46,7 @@ class NodeMetricsTest extends InProcessCluster {
 
   private static StateMachine.Applied written(KvOpResult result) {
     return new StateMachine.Applied(
-        1, 0, 1, new CommandResponse.Written(result), null, List.of(), List.of());
+        1, 0, 1, new CommandResponse.Written(result, 0), null, WrittenRevision.NONE, List.of());
   }
 
   private NodeMetrics counted() {
@@ -96,7 +98,11 @@ class NodeMetricsTest extends InProcessCluster {
     NodeMetrics metrics = new NodeMetrics(proposals, new PendingReads(Runnable::run, 1, 1), SLOW);
     for (long id = 1; id <= 3; id++) {
       RaftInbox.Proposal one = RaftInbox.Proposal.command(id, Bytes.utf8("x"));
-      proposals.add(one, Completion.of(new java.util.concurrent.CompletableFuture<>()), 0);
+      proposals.add(
+          one,
+          Completion.of(new java.util.concurrent.CompletableFuture<>()),
+          PairMeter.UNLIMITED,
+          0);
     }
     assertThat(of(metrics, "etcd_server_proposals_pending")).isEqualTo(3);
     proposals.done(1, new CommandResponse.Done(1));

@@ -39,7 +39,7 @@ class PublicationTest {
     // The leader has committed up to 9, and its log begins there.
     reads.confirmed(reads.nextBatch(), 9, 1);
     assertThat(inbox.isEmpty()).isTrue();
-    reads.applied(9);
+    reads.applied(9, false);
     List<RaftInbox.Proposal> proposed = inbox.take(10, BYTES_MAX);
     assertThat(proposed).hasSize(1);
     proposals.done(proposed.get(0).id(), new CommandResponse.Done(1));

@@ -17,6 +17,7 @@ import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.KvStore;
 import io.quorate.mvcc.MemoryDisk;
 import io.quorate.mvcc.Memtable;
+import io.quorate.mvcc.WriteLimits;
 import io.quorate.raft.HardState;
 import io.quorate.raft.LogEntry;
 import io.quorate.raft.LogSource;
@@ -76,11 +77,11 @@ final class SimDurableState {
   /** The tables of users and roles after {@code changes}. */
   private static Memtable changed(List<AuthChange> changes) {
     try (DiskView empty = new MemoryDisk().openView()) {
-      StateMachine machine = new StateMachine(nothing(), empty, 0, 1);
+      StateMachine machine = new StateMachine(nothing(), empty, 0, 1, WriteLimits.DEFAULT);
       machine.beginBatch(empty);
       for (AuthChange change : changes) {
         Bytes entry = CommandCodec.encode(0, new StateMachineCommand.ChangeAuth(change));
-        machine.apply(machine.appliedIndex() + 1, 1, CommandCodec.decode(entry));
+        machine.apply(machine.appliedIndex() + 1, 1, CommandCodec.decode(entry), null);
       }
       machine.endBatch();
       return machine.switchMemtable();

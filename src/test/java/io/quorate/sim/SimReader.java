@@ -6,9 +6,10 @@ import io.quorate.chaos.grammar.Answer;
 import io.quorate.chaos.grammar.Call;
 import io.quorate.mvcc.KeyValueHash;
 import io.quorate.mvcc.KvOp;
+import io.quorate.mvcc.PairMeter;
 import io.quorate.mvcc.RangeReader;
 import io.quorate.mvcc.StoreView;
-import io.quorate.mvcc.TxnExecutor;
+import io.quorate.mvcc.TxnPlan;
 import io.quorate.proto.etcd.HashKVRequest;
 import io.quorate.proto.etcd.HashKVResponse;
 import io.quorate.proto.etcd.RangeRequest;
@@ -42,7 +43,7 @@ final class SimReader {
     return KvMessages.encode(
         op instanceof KvOp.Range range
             ? RangeReader.execute(view, range)
-            : TxnExecutor.read(view, (KvOp.Txn) op));
+            : TxnPlan.read(view, (KvOp.Txn) op, PairMeter.UNLIMITED));
   }
 
   private static Message hash(StoreView view, long revision) {

@@ -10,9 +10,10 @@ import io.quorate.base.Membership;
 import io.quorate.chaos.grammar.Call;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.Event;
-import io.quorate.mvcc.EventReader;
 import io.quorate.mvcc.Memtable;
+import io.quorate.mvcc.PairMeter;
 import io.quorate.mvcc.StoreView;
+import io.quorate.mvcc.WriteLimits;
 import io.quorate.raft.LogEntry;
 import io.quorate.watch.HistoryRead;
 import io.quorate.watch.HistorySlice;
@@ -30,7 +31,7 @@ final class SimStore {
   private static final int SETTLE_STEPS_MAX = 100_000;
 
   private static final WatchLimits WATCH =
-      new WatchLimits(3_000, 1_000, 1_500, Long.MAX_VALUE, 3, 50);
+      new WatchLimits(3_000, 1_000, 1_500, Long.MAX_VALUE, Long.MAX_VALUE, 3, 50);
 
   /** An immutable memtable that is being written to disk. */
   record PendingCheckpoint(
@@ -66,7 +67,7 @@ final class SimStore {
 
   private StateMachine load() {
     try (DiskView view = disk.rows.openView()) {
-      return new StateMachine(disk.meta, view, disk.rows.bytes(), ttlMin);
+      return new StateMachine(disk.meta, view, disk.rows.bytes(), ttlMin, WriteLimits.DEFAULT);
     }
   }
 
@@ -110,7 +111,12 @@ final class SimStore {
         } else if (entry.data().isEmpty()) {
           machine.applyNoOp(entry.index(), entry.term());
         } else {
-          outcome = machine.apply(entry.index(), entry.term(), CommandCodec.decode(entry.data()));
+          outcome =
+              machine.apply(
+                  entry.index(),
+                  entry.term(),
+                  CommandCodec.decode(entry.data()),
+                  PairMeter.UNLIMITED);
           outcomes.add(outcome);
           outcome.changes().forEach(this::follow);
           List<Event> events = outcome.events();
@@ -164,13 +170,7 @@ final class SimStore {
 
   private HistorySlice history(HistoryRead read) {
     try (DiskView rows = disk.rows.openView()) {
-      StoreView view = new StoreView(machine.memtables(), rows);
-      if (read.fromRevision() < view.compacted()) {
-        return HistorySlice.compacted(view.compacted());
-      }
-      EventReader.Slice slice =
-          EventReader.read(view, read.fromRevision(), read.toRevision() - 1, read.bytesMax());
-      return HistorySlice.of(RevisionEvents.split(slice.events()), slice.next());
+      return read.execute(new StoreView(machine.memtables(), rows));
     }
   }
 

@@ -38,9 +38,10 @@ public final class FakeHistory {
     return change;
   }
 
-  public HistorySlice read(HistoryRead read) {
+  public HistorySlice read(HistoryRead request) {
+    HistoryRead.Events read = (HistoryRead.Events) request;
     if (read.fromRevision() < compacted) {
-      return HistorySlice.compacted(compacted);
+      return new HistorySlice.Compacted(compacted);
     }
     List<RevisionEvents> slice = new ArrayList<>();
     long bytes = 0;
@@ -51,7 +52,7 @@ public final class FakeHistory {
       bytes += change.sizeBytes();
       next++;
     }
-    return HistorySlice.of(slice, next);
+    return new HistorySlice.Events(slice, next);
   }
 
   /** Runs the hub until it has nothing more to do. */

@@ -13,7 +13,8 @@ class WatchHubTest {
   private static final WatchRequest.Options NOTIFY =
       new WatchRequest.Options(false, false, false, true, false);
   // Recent events hold only one small event, so that nearly everything is read from history.
-  private static final WatchLimits SMALL = new WatchLimits(60, 200, 150, Long.MAX_VALUE, 100, 1000);
+  private static final WatchLimits SMALL =
+      new WatchLimits(60, 200, 150, Long.MAX_VALUE, Long.MAX_VALUE, 100, 1000);
 
   private final FakeHistory history = new FakeHistory();
   private final RecordingWatchSink out = new RecordingWatchSink();

@@ -1,15 +1,16 @@
 package io.quorate.node.apply;
 
-import io.quorate.apply.ReplicatedLease;
 import io.quorate.apply.StateChange;
 import io.quorate.apply.StateMachine;
 import io.quorate.apply.StoreMeta;
 import io.quorate.base.Bytes;
+import io.quorate.base.EtcdError;
+import io.quorate.base.EtcdException;
 import io.quorate.lmdb.LmdbStore;
 import io.quorate.lmdb.StoreImport;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.Memtable;
-import io.quorate.node.config.NodeSettings;
+import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.request.PendingProposals;
 import io.quorate.node.store.Checkpointer;
 import io.quorate.node.store.EntryApplier;
@@ -33,6 +34,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * The actor around {@link StateMachine}: it applies committed entries, publishes each batch to
@@ -43,6 +47,10 @@ import org.jspecify.annotations.Nullable;
  * here. The Raft core then stops handing out entries once {@code applyBytesMax} are unacknowledged,
  * and rejects proposals once its own limit is reached. So memory is bounded however slow the disk
  * is.
+ *
+ * <p>A batch ends when it has taken one step's memory ({@link MemoryLimits#writes}), which may be
+ * in the middle of a large entry. Memtables then go to disk as always, with rows that nobody sees
+ * yet.
  */
 public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
   /** The messages of the actor. */
@@ -60,8 +68,15 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
   /** Completes with the applied index when everything applied so far is on disk. */
   public record ForceCheckpoint(CompletableFuture<Long> done) implements Command {}
 
-  /** Asks for a lease and its keys; completes with null if it does not exist. */
-  public record AskLease(long id, CompletableFuture<@Nullable LeaseKeys> answer)
+  /**
+   * Passes the keys of a lease to {@code visitor}, unsorted, on the actor's thread.
+   *
+   * @param exact whether to wait for the end of a large entry, rather than see a part of its
+   *     changes
+   * @param done fails with the error that the visitor throws, if it does
+   */
+  public record VisitLeaseKeys(
+      long id, boolean exact, Consumer<Bytes> visitor, CompletableFuture<Void> done)
       implements Command {}
 
   /** Replaces the whole state by a snapshot; {@link RaftListener#installed} reports the end. */
@@ -76,9 +91,6 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     APPLY_WAITING
   }
 
-  /** A lease and its keys, in order. */
-  public record LeaseKeys(ReplicatedLease lease, List<Bytes> keys) {}
-
   /**
    * The entry at {@code index} has changed the membership.
    *
@@ -89,8 +101,12 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
 
   /** Hears of the progress of the state, on the thread that applies. */
   public interface RaftListener {
-    /** Everything up to {@code index} is applied and visible; {@code changes} are in log order. */
-    void applied(long index, List<ConfChanged> changes);
+    /**
+     * Everything up to {@code index} is applied and visible; {@code changes} are in log order.
+     *
+     * @param paused whether the next entry is a large one, of which a step was applied
+     */
+    void applied(long index, List<ConfChanged> changes, boolean paused);
 
     /** The snapshot at {@code index} has replaced the state, durably. */
     void installed(long index);
@@ -116,27 +132,31 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
       ActorRef<Checkpointer.Command> checkpointer,
       RaftListener raft) {}
 
-  /**
-   * The size at which the active memtable is written to disk, in heap bytes as estimated by {@link
-   * Memtable#heapBytes}.
-   */
-  static final long MEMTABLE_BYTES = 24L << 20;
+  private static final Logger LOG = LoggerFactory.getLogger(ApplyActor.class);
 
   /** The age at which the active memtable is written to disk. */
   static final Duration MEMTABLE_AGE_MAX = Duration.ofSeconds(10);
+
+  /** The most queries for keys of leases that wait for a large entry or a snapshot. */
+  private static final int LEASE_QUERIES_MAX = 10_000;
 
   private static final Duration TICK = Duration.ofSeconds(1);
 
   private final Supplier<StateMachine> restore;
   private StateMachine machine;
   private @Nullable StoreImport installing;
-  private final List<AskLease> waitingLeaseQueries = new ArrayList<>();
+  private final Deque<VisitLeaseKeys> waitingLeaseQueries = new ArrayDeque<>();
   private final Dependencies dependencies;
-  private final Deque<List<LogEntry>> waitingBatches = new ArrayDeque<>();
+  private final MemoryLimits memory;
+  // The committed entries that are not applied; the first one may have paused.
+  private final Deque<LogEntry> waiting = new ArrayDeque<>();
+  private boolean signalled;
   private final List<CompletableFuture<Long>> checkpointWaiters = new ArrayList<>();
   private final List<CompletableFuture<Long>> writingCheckpointWaiters = new ArrayList<>();
   private long switchedAtNanos = System.nanoTime();
   private long checkpointIndex;
+  // Whether the last checkpoint is in the middle of an entry.
+  private boolean checkpointUnfinished;
 
   /** The term of the last applied entry; 0 before the first one, when no proposal is pending. */
   private long term;
@@ -151,8 +171,10 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       Supplier<StateMachine> restore,
+      MemoryLimits memory,
       Dependencies dependencies) {
     super(context);
+    this.memory = memory;
     this.dependencies = dependencies;
     this.restore = restore;
     this.machine = restore.get();
@@ -162,10 +184,11 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
 
   /** The behavior of an actor whose state machine {@code restore} reads from the store. */
   public static Behavior<Command> create(
-      Supplier<StateMachine> restore, Dependencies dependencies) {
+      Supplier<StateMachine> restore, MemoryLimits memory, Dependencies dependencies) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(timers -> new ApplyActor(context, timers, restore, dependencies)));
+            Behaviors.withTimers(
+                timers -> new ApplyActor(context, timers, restore, memory, dependencies)));
   }
 
   @Override
@@ -177,59 +200,107 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
         .onMessage(ForceCheckpoint.class, this::onForceCheckpoint)
         .onMessage(Install.class, this::onInstall)
         .onMessage(StoreReplaced.class, replaced -> onStoreReplaced())
-        .onMessage(AskLease.class, this::onAskLease)
+        .onMessage(VisitLeaseKeys.class, this::onVisitLeaseKeys)
         .onMessage(Signal.class, this::onSignal)
         .build();
   }
 
   private Behavior<Command> onSignal(Signal signal) {
-    return signal == Signal.APPLY_WAITING ? applyWaiting() : checkpointIfDue();
+    if (signal == Signal.TICK) {
+      return checkpointIfDue();
+    }
+    signalled = false;
+    return applyWaiting();
   }
 
   private Behavior<Command> onCommitted(Committed committed) {
-    if (!waitingBatches.isEmpty() || isFull()) {
-      waitingBatches.add(committed.entries());
-      return this;
+    waiting.addAll(committed.entries());
+    return signalled ? this : applyWaiting();
+  }
+
+  /** Applies one batch, so that the RaftActor, which hears of each, can run in between. */
+  private Behavior<Command> applyWaiting() {
+    if (!waiting.isEmpty() && !isFull() && installing == null) {
+      applyBatch();
+      answerLeaseQueries();
+      if (!waiting.isEmpty() && !signalled) {
+        signalled = true;
+        getContext().getSelf().tell(Signal.APPLY_WAITING);
+      }
     }
-    apply(committed.entries());
     return checkpointIfDue();
   }
 
   private boolean isFull() {
     return machine.hasImmutableMemtable()
-        && machine.activeMemtable().heapBytes() >= NodeSettings.Space.MEMTABLE_BYTES_MAX;
+        && machine.activeMemtable().heapBytes() >= memory.memtableBytesMax();
   }
 
-  private void apply(List<LogEntry> entries) {
-    List<StateMachine.Applied> results = new ArrayList<>(entries.size());
+  private void applyBatch() {
+    List<StateMachine.Applied> results = new ArrayList<>();
     List<ConfChanged> confChanges = new ArrayList<>(0);
+    long termBefore = term;
     long begin = System.nanoTime();
     dependencies.reader().beginBatch();
     try (DiskView view = dependencies.disk().openView()) {
       machine.beginBatch(view);
-      // One entry may delete a million keys, or wait for the disk; that must not delay heartbeats.
-      RelayPool.runLongTask(() -> entries.forEach(entry -> results.add(apply(entry, confChanges))));
+      // An entry may scan a million keys, or wait for the disk; that must not delay heartbeats.
+      RelayPool.runLongTask(() -> applyEntries(results, confChanges));
       results.forEach(this::scheduleCompaction);
       dependencies.listener().applied(results);
       dependencies.reader().publish(machine.endBatch());
     }
     dependencies.listener().published(results, System.nanoTime() - begin);
     publishSummary();
-    dependencies.raft().applied(machine.appliedIndex(), confChanges);
+    dependencies.raft().applied(machine.appliedIndex(), confChanges, machine.isPaused());
     results.forEach(this::complete);
-    long last = entries.get(entries.size() - 1).term();
-    if (last > term) {
-      term = last;
-      dependencies.proposals().reproposeLost(last);
+    if (term > termBefore) {
+      dependencies.proposals().reproposeLost(term);
     }
   }
 
-  private StateMachine.Applied apply(LogEntry entry, List<ConfChanged> confChanges) {
-    StateMachine.Applied result = EntryApplier.apply(machine, entry);
-    if (entry.kind() == LogEntry.Kind.CONF_CHANGE && result.error() == null) {
-      confChanges.add(new ConfChanged(entry.index(), ConfChange.decode(entry.data())));
+  private void applyEntries(List<StateMachine.Applied> results, List<ConfChanged> confChanges) {
+    long bytesMax = machine.activeMemtable().heapBytes() + memory.writes().stepBytes();
+    long resultsBytes = 0;
+    while (!waiting.isEmpty() && machine.activeMemtable().heapBytes() + resultsBytes < bytesMax) {
+      LogEntry entry = waiting.element();
+      StateMachine.Applied result = applyStep(entry);
+      if (result == null) {
+        return;
+      }
+      waiting.remove();
+      term = entry.term();
+      results.add(result);
+      resultsBytes += result.heapBytes();
+      if (entry.kind() == LogEntry.Kind.CONF_CHANGE && result.error() == null) {
+        confChanges.add(new ConfChanged(entry.index(), ConfChange.decode(entry.data())));
+      }
     }
-    return result;
+  }
+
+  private StateMachine.@Nullable Applied applyStep(LogEntry entry) {
+    try {
+      if (machine.isPaused()) {
+        return machine.proceed();
+      }
+      StateMachine.Applied result =
+          EntryApplier.apply(machine, entry, dependencies.proposals()::meterOf);
+      if (result == null) {
+        describe(LOG.atInfo(), entry).log("applying a large entry in steps");
+      }
+      return result;
+    } catch (RuntimeException | StackOverflowError | OutOfMemoryError failure) {
+      describe(LOG.atError(), entry)
+          .addKeyValue("error", failure.toString())
+          .log("failed to apply an entry");
+      throw failure;
+    }
+  }
+
+  private static LoggingEventBuilder describe(LoggingEventBuilder line, LogEntry entry) {
+    return line.addKeyValue("index", entry.index())
+        .addKeyValue("term", entry.term())
+        .addKeyValue("bytes", entry.data().size());
   }
 
   /** Records a compaction. Its rows may be removed once a checkpoint contains it. */
@@ -266,7 +337,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
 
   private Behavior<Command> onInstall(Install install) {
     // The snapshot contains the waiting entries. None follow until it is installed.
-    waitingBatches.clear();
+    waiting.clear();
     installing = install.content();
     if (!machine.hasImmutableMemtable()) {
       replace(install.content());
@@ -287,6 +358,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     dependencies.reader().replaced(machine.memtables());
     switchedAtNanos = System.nanoTime();
     checkpointIndex = meta.appliedIndex();
+    checkpointUnfinished = false;
     scheduled = null;
     inCheckpoint = null;
     // The snapshot on disk contains everything that these checkpoints were to write.
@@ -294,8 +366,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     checkpointWaiters.clear();
     completeCheckpoints();
     publishSummary();
-    waitingLeaseQueries.forEach(this::onAskLease);
-    waitingLeaseQueries.clear();
+    answerLeaseQueries();
     dependencies.raft().installed(meta.appliedIndex());
     return this;
   }
@@ -309,9 +380,10 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     if (machine.hasImmutableMemtable() || installing != null) {
       return this;
     }
-    boolean full = machine.activeMemtable().heapBytes() >= MEMTABLE_BYTES;
+    boolean full = machine.activeMemtable().heapBytes() >= memory.memtableBytes();
     boolean old = System.nanoTime() - switchedAtNanos >= MEMTABLE_AGE_MAX.toNanos();
-    boolean wanted = !checkpointWaiters.isEmpty() || scheduled != null;
+    boolean awaited = !checkpointWaiters.isEmpty() || checkpointUnfinished;
+    boolean wanted = (awaited && !machine.isPaused()) || scheduled != null;
     if (full || wanted || (old && machine.appliedIndex() > checkpointIndex)) {
       switchMemtable();
     }
@@ -325,8 +397,11 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     checkpointIndex = machine.appliedIndex();
     inCheckpoint = scheduled;
     scheduled = null;
-    writingCheckpointWaiters.addAll(checkpointWaiters);
-    checkpointWaiters.clear();
+    checkpointUnfinished = machine.isPaused();
+    if (!checkpointUnfinished) {
+      writingCheckpointWaiters.addAll(checkpointWaiters);
+      checkpointWaiters.clear();
+    }
     // The epoch has changed: from now on readers must join the disk with these memtables.
     dependencies.reader().publish(machine.memtables());
     dependencies.checkpointer().tell(new Checkpointer.Write(immutable, meta));
@@ -348,15 +423,6 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     return applyWaiting();
   }
 
-  /** Applies one waiting batch, so that the RaftActor, which hears of each, can run in between. */
-  private Behavior<Command> applyWaiting() {
-    if (!waitingBatches.isEmpty() && !isFull() && installing == null) {
-      apply(waitingBatches.remove());
-      getContext().getSelf().tell(Signal.APPLY_WAITING);
-    }
-    return checkpointIfDue();
-  }
-
   private Behavior<Command> onRowsRemoved(RowsRemoved removed) {
     machine.setDiskBytes(removed.diskBytes());
     publishSummary();
@@ -365,6 +431,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
 
   private Behavior<Command> onForceCheckpoint(ForceCheckpoint force) {
     if (machine.appliedIndex() == checkpointIndex
+        && !checkpointUnfinished
         && !machine.hasImmutableMemtable()
         && checkpointIndex != 0) {
       force.done().complete(checkpointIndex);
@@ -374,22 +441,31 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     return checkpointIfDue();
   }
 
-  private Behavior<Command> onAskLease(AskLease ask) {
-    if (installing != null) {
-      waitingLeaseQueries.add(ask);
-      return this;
-    }
-    ReplicatedLease lease = machine.lease(ask.id());
-    if (lease == null) {
-      ask.answer().complete(null);
+  private Behavior<Command> onVisitLeaseKeys(VisitLeaseKeys query) {
+    if (installing != null || (query.exact() && machine.isPaused())) {
+      if (waitingLeaseQueries.size() < LEASE_QUERIES_MAX) {
+        waitingLeaseQueries.add(query);
+      } else {
+        query.done().completeExceptionally(EtcdError.REQUEST_TOO_MANY_REQUESTS.exception());
+      }
       return this;
     }
     // Only a batch can read the store. This one writes nothing.
     try (DiskView view = dependencies.disk().openView()) {
       machine.beginBatch(view);
-      ask.answer().complete(new LeaseKeys(lease, machine.keysOfLease(ask.id())));
-      dependencies.reader().publish(machine.endBatch());
+      RelayPool.runLongTask(() -> machine.forEachKeyOfLease(query.id(), query.visitor()));
+      query.done().complete(null);
+    } catch (EtcdException refusal) {
+      query.done().completeExceptionally(refusal);
+    } finally {
+      machine.endBatch();
     }
     return this;
+  }
+
+  private void answerLeaseQueries() {
+    while (!waitingLeaseQueries.isEmpty() && !machine.isPaused()) {
+      onVisitLeaseKeys(waitingLeaseQueries.remove());
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.quorate.auth.AuthInfo;
 import io.quorate.base.Bytes;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +64,9 @@ public interface LeasePort {
   /** Asks the leader for the TTL of a lease, with retries as in {@link #renewAtLeader}. */
   CompletionStage<LeaseTimeToLive> timeToLiveAtLeader(long id, boolean keys);
 
-  /** The keys of a lease in order; none if it does not exist. */
+  /** The keys of a lease in order; none if it does not exist. Fails if they exceed the memory. */
   CompletionStage<List<Bytes>> keys(long id);
+
+  /** Passes each key of a lease to {@code check}; fails with the first error that it throws. */
+  CompletionStage<Void> checkKeys(long id, Consumer<Bytes> check);
 }

@@ -300,13 +300,13 @@ public final class RaftActor extends AbstractBehavior<RaftCommand> {
     boolean wasForcing = isForcingNewCluster();
     applied = message.index();
     snapshots.dropUpTo(applied);
-    stalls.applied(applied >= handedToApply, System.nanoTime());
+    stalls.applied(applied >= handedToApply, message.paused(), System.nanoTime());
     raft.applied(applied);
     if (wasForcing && !isForcingNewCluster()) {
       // No other member is left that could lead.
       raft.campaign();
     }
-    dependencies.reads().applied(applied);
+    dependencies.reads().applied(applied, message.paused());
     return processReady(raft);
   }
 
@@ -414,7 +414,7 @@ public final class RaftActor extends AbstractBehavior<RaftCommand> {
     }
     applied = message.index();
     handedToApply = applied;
-    stalls.applied(true, System.nanoTime());
+    stalls.applied(true, false, System.nanoTime());
     SnapshotMeta rewound = snapshots.repaired();
     if (rewound == null) {
       Ready.Persist persist = snapshots.installed(message.index());
@@ -427,7 +427,7 @@ public final class RaftActor extends AbstractBehavior<RaftCommand> {
       dependencies.owner().onRepaired();
     }
     noteMembership(raft.membership());
-    dependencies.reads().applied(applied);
+    dependencies.reads().applied(applied, false);
     return processReady(raft);
   }
 

@@ -32,8 +32,10 @@ public sealed interface RaftCommand {
    * Everything up to {@code index} is applied and visible to reads.
    *
    * @param changes the membership changes among these entries, without rejected ones, in order
+   * @param paused whether the next entry is a large one, of which a step was applied
    */
-  record Applied(long index, List<ApplyActor.ConfChanged> changes) implements RaftCommand {}
+  record Applied(long index, List<ApplyActor.ConfChanged> changes, boolean paused)
+      implements RaftCommand {}
 
   /** A Raft message of another member. */
   record Received(Message message) implements RaftCommand {}

@@ -11,6 +11,7 @@ import io.quorate.auth.User;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
+import io.quorate.mvcc.PairMeter;
 import io.quorate.node.request.Completion;
 import io.quorate.node.request.PendingProposals;
 import io.quorate.node.request.PendingReads;
@@ -71,20 +72,25 @@ public final class RaftRequests {
    *
    * @param client whom it acts for, whose rights are checked when it is applied; null if nobody has
    *     logged in
+   * @param meter accounts for the pairs of the response; if it refuses one, the response lacks it
    */
   public void propose(
       @Nullable AuthInfo client,
       StateMachineCommand command,
+      PairMeter meter,
       Completion<CommandResponse> completion) {
     long id = inFlight.proposals().newId();
-    propose(RaftInbox.Proposal.command(id, CommandCodec.encode(id, client, command)), completion);
+    propose(
+        RaftInbox.Proposal.command(id, CommandCodec.encode(id, client, command)),
+        meter,
+        completion);
   }
 
-  /** {@link #propose(AuthInfo, StateMachineCommand, Completion)} as a stage. */
+  /** {@link #propose(AuthInfo, StateMachineCommand, PairMeter, Completion)} as a stage. */
   public CompletionStage<CommandResponse> propose(
       @Nullable AuthInfo client, StateMachineCommand command) {
     CompletableFuture<CommandResponse> future = new CompletableFuture<>();
-    propose(client, command, Completion.of(future));
+    propose(client, command, PairMeter.UNLIMITED, Completion.of(future));
     return future;
   }
 
@@ -94,8 +100,13 @@ public final class RaftRequests {
   }
 
   private void propose(RaftInbox.Proposal proposal, Completion<CommandResponse> completion) {
+    propose(proposal, PairMeter.UNLIMITED, completion);
+  }
+
+  private void propose(
+      RaftInbox.Proposal proposal, PairMeter meter, Completion<CommandResponse> completion) {
     Completion<CommandResponse> outcome = inFlight.observer().proposed(proposal.id(), completion);
-    if (inFlight.proposals().add(proposal, outcome, System.nanoTime())) {
+    if (inFlight.proposals().add(proposal, outcome, meter, System.nanoTime())) {
       inFlight.inbox().put(proposal);
     } else {
       outcome.failed(EtcdError.REQUEST_TOO_MANY_REQUESTS.exception());
@@ -192,6 +203,17 @@ public final class RaftRequests {
     } else {
       completion.failed(EtcdError.REQUEST_TOO_MANY_REQUESTS.exception());
     }
+  }
+
+  /** Like {@link #readIndex()}, but does not wait for a large entry to be applied. */
+  public CompletionStage<ReadConfirmed> confirmLeader() {
+    CompletableFuture<ReadConfirmed> future = new CompletableFuture<>();
+    if (inFlight.reads().addConfirmation(Completion.of(future), System.nanoTime())) {
+      inFlight.inbox().wake();
+    } else {
+      future.completeExceptionally(EtcdError.REQUEST_TOO_MANY_REQUESTS.exception());
+    }
+    return future;
   }
 
   /**

@@ -8,7 +8,14 @@ package io.quorate.node.raft;
 final class StallDetector {
   private static final long NOTHING = -1;
 
+  /**
+   * How many time-outs a step of a large entry may take. It waits for checkpoints, on all members
+   * alike, so that another leader would be no better.
+   */
+  private static final int LARGE_ENTRY_FACTOR = 30;
+
   private final long limitNanos;
+  private long applyLimitNanos;
   private long writingSince = NOTHING;
   private long applyingSince = NOTHING;
   private long tickedAt;
@@ -20,6 +27,7 @@ final class StallDetector {
    */
   StallDetector(long limitNanos, long nowNanos) {
     this.limitNanos = limitNanos;
+    this.applyLimitNanos = limitNanos;
     this.tickedAt = nowNanos;
   }
 
@@ -40,8 +48,14 @@ final class StallDetector {
     }
   }
 
-  /** The state machine has made progress; {@code done} if it has applied all entries. */
-  void applied(boolean done, long nowNanos) {
+  /**
+   * The state machine has made progress.
+   *
+   * @param done whether it has applied all entries
+   * @param paused whether it is in the middle of a large entry
+   */
+  void applied(boolean done, boolean paused, long nowNanos) {
+    applyLimitNanos = paused ? LARGE_ENTRY_FACTOR * limitNanos : limitNanos;
     applyingSince = done ? NOTHING : nowNanos;
   }
 
@@ -61,7 +75,7 @@ final class StallDetector {
     if (writingSince != NOTHING && nowNanos - writingSince > limitNanos) {
       return "disk";
     }
-    if (applyingSince != NOTHING && nowNanos - applyingSince > limitNanos) {
+    if (applyingSince != NOTHING && nowNanos - applyingSince > applyLimitNanos) {
       return "state machine";
     }
     return null;

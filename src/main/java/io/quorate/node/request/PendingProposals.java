@@ -4,6 +4,7 @@ import io.quorate.apply.CommandResponse;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.metrics.Counter;
+import io.quorate.mvcc.PairMeter;
 import io.quorate.raft.ProposalTerm;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -40,6 +41,7 @@ public final class PendingProposals {
   private record Pending(
       RaftInbox.Proposal proposal,
       Completion<CommandResponse> completion,
+      PairMeter meter,
       long deadlineNanos,
       ProposalTerm proposalTerm) {
     int bytes() {
@@ -87,9 +89,16 @@ public final class PendingProposals {
     return Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
   }
 
-  /** Adds {@code proposal}; false if too many proposals or bytes are pending. */
+  /**
+   * Adds {@code proposal}; false if too many proposals or bytes are pending.
+   *
+   * @param meter accounts for the pairs of its response
+   */
   public boolean add(
-      RaftInbox.Proposal proposal, Completion<CommandResponse> completion, long nowNanos) {
+      RaftInbox.Proposal proposal,
+      Completion<CommandResponse> completion,
+      PairMeter meter,
+      long nowNanos) {
     long added = proposal.data().size();
     boolean hasRoom = size.incrementAndGet() <= PENDING_MAX;
     long total = bytes.addAndGet(added);
@@ -100,7 +109,7 @@ public final class PendingProposals {
     }
     pending.put(
         proposal.id(),
-        new Pending(proposal, completion, nowNanos + timeoutNanos, new ProposalTerm()));
+        new Pending(proposal, completion, meter, nowNanos + timeoutNanos, new ProposalTerm()));
     return true;
   }
 
@@ -151,6 +160,12 @@ public final class PendingProposals {
   /** Whether proposal {@code id} is still pending. */
   public boolean isPending(long id) {
     return pending.containsKey(id);
+  }
+
+  /** The meter for the response to proposal {@code id}; null if nobody waits for it here. */
+  public @Nullable PairMeter meterOf(long id) {
+    Pending each = pending.get(id);
+    return each == null ? null : each.meter();
   }
 
   /** The number of pending proposals. */

@@ -7,9 +7,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +28,8 @@ public final class PendingReads {
   /** Reads that one task of the executor completes, so that a large batch uses several cores. */
   private static final int TASK_READS_MAX = 32;
 
-  private record Read(Completion<ReadConfirmed> completion, long deadlineNanos) {}
+  private record Read(
+      Completion<ReadConfirmed> completion, long deadlineNanos, boolean needsState) {}
 
   private record Batch(long context, List<Read> reads, long index) {}
 
@@ -39,6 +42,7 @@ public final class PendingReads {
   private volatile boolean immediate;
   private @Nullable Batch asked;
   private long nextContext;
+  private boolean paused;
 
   /**
    * @param firstContext the context of the first batch. It differs between runs, since a response
@@ -71,11 +75,23 @@ public final class PendingReads {
 
   /** Queues a read; false if too many are pending. */
   public boolean add(Completion<ReadConfirmed> completion, long nowNanos) {
+    return add(new Read(completion, nowNanos + timeoutNanos, true));
+  }
+
+  /**
+   * Queues a read for a caller that only needs the leader confirmed. It does not wait for a large
+   * entry, which may take longer than the leases that the caller renews.
+   */
+  public boolean addConfirmation(Completion<ReadConfirmed> completion, long nowNanos) {
+    return add(new Read(completion, nowNanos + timeoutNanos, false));
+  }
+
+  private boolean add(Read read) {
     if (waiting.incrementAndGet() > WAITING_MAX) {
       waiting.decrementAndGet();
       return false;
     }
-    queued.add(new Read(completion, nowNanos + timeoutNanos));
+    queued.add(read);
     return true;
   }
 
@@ -108,14 +124,35 @@ public final class PendingReads {
       release(batch);
     } else {
       confirmed.add(new Batch(context, batch.reads(), index));
+      if (paused) {
+        confirmed.add(releaseConfirmations(confirmed.removeLast()));
+      }
     }
   }
 
-  /** Everything up to {@code index} is applied and visible to readers. */
-  public void applied(long index) {
+  /**
+   * Everything up to {@code index} is applied and visible to readers.
+   *
+   * @param inLargeEntry whether the next entry has paused
+   */
+  public void applied(long index, boolean inLargeEntry) {
     while (!confirmed.isEmpty() && confirmed.peek().index() <= index) {
       release(confirmed.remove());
     }
+    if (inLargeEntry && !paused) {
+      for (int left = confirmed.size(); left > 0; left--) {
+        confirmed.add(releaseConfirmations(confirmed.remove()));
+      }
+    }
+    paused = inLargeEntry;
+  }
+
+  /** Releases the reads of {@code batch} that need no state; returns the others. */
+  private Batch releaseConfirmations(Batch batch) {
+    Map<Boolean, List<Read>> byNeed =
+        batch.reads().stream().collect(Collectors.partitioningBy(Read::needsState));
+    release(new Batch(batch.context(), byNeed.getOrDefault(false, List.of()), batch.index()));
+    return new Batch(batch.context(), byNeed.getOrDefault(true, List.of()), batch.index());
   }
 
   private void release(Batch batch) {

@@ -10,6 +10,7 @@ import io.quorate.mvcc.Revision;
 import io.quorate.mvcc.RevisionRow;
 import io.quorate.mvcc.SystemTable;
 import io.quorate.node.store.CompactionHold;
+import io.quorate.node.store.FinishedCheckpoint;
 import io.quorate.raft.SnapshotMeta;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -19,6 +20,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -46,6 +48,8 @@ public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
   private final CompactionHold.Hold hold;
   private final Deque<SystemTable> tables = new ArrayDeque<>(List.of(SystemTable.values()));
   private final StoreMeta meta;
+  // Whether the checkpoint lies between two entries; no other one may be sent.
+  private final boolean finished;
   private final Revision resumed;
   private final Digest digest = new Digest(0);
   private @Nullable DiskView tablesView;
@@ -67,10 +71,12 @@ public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
     // The hold comes first. Otherwise a compaction step that has begun before could remove rows
     // between two chunks.
     CompactionHold.Hold hold = hold(store.holds());
-    return store
-        .checkpoint()
-        .get()
-        .thenApplyAsync(done -> new SnapshotReader(store.disk(), hold, held), pool)
+    return FinishedCheckpoint.open(
+            store.checkpoint(),
+            () ->
+                Optional.of(new SnapshotReader(store.disk(), hold, held))
+                    .filter(SnapshotReader::keptIfFinished),
+            pool)
         .whenComplete(
             (reader, failure) -> {
               if (failure != null) {
@@ -99,13 +105,22 @@ public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
     this.hold = hold;
     DiskView view = disk.openView();
     try {
-      meta = Objects.requireNonNull(LmdbStore.stateOf(view), "no checkpoint").meta();
+      LmdbStore.DiskState state = Objects.requireNonNull(LmdbStore.stateOf(view), "no checkpoint");
+      meta = state.meta();
+      finished = !state.unfinished();
     } catch (RuntimeException e) {
       view.close();
       throw e;
     }
     tablesView = view;
     resumed = held.main() <= meta.revision() ? held : Revision.START;
+  }
+
+  private boolean keptIfFinished() {
+    if (!finished) {
+      closeTables();
+    }
+    return finished;
   }
 
   /** The next chunk of the system tables; null after the last one. */

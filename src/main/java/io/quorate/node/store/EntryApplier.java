@@ -3,22 +3,33 @@ package io.quorate.node.store;
 import io.quorate.apply.CommandCodec;
 import io.quorate.apply.MemberChange;
 import io.quorate.apply.StateMachine;
+import io.quorate.mvcc.PairMeter;
 import io.quorate.raft.ConfChange;
 import io.quorate.raft.LogEntry;
 import io.quorate.raft.Reconfiguration;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Applies entries of the log to the state machine. Stateless. */
 public final class EntryApplier {
   private EntryApplier() {}
 
-  /** Applies {@code entry} within the batch of {@code machine}. */
-  public static StateMachine.Applied apply(StateMachine machine, LogEntry entry) {
+  /**
+   * Applies {@code entry} within the batch of {@code machine}.
+   *
+   * @param meters gives the meter of the client who waits for a proposal here, or null
+   * @return null if the entry has paused
+   */
+  public static StateMachine.@Nullable Applied apply(
+      StateMachine machine, LogEntry entry, LongFunction<@Nullable PairMeter> meters) {
     if (entry.kind() == LogEntry.Kind.CONF_CHANGE) {
       return changeMembers(machine, entry);
     }
-    return entry.data().isEmpty()
-        ? machine.applyNoOp(entry.index(), entry.term())
-        : machine.apply(entry.index(), entry.term(), CommandCodec.decode(entry.data()));
+    if (entry.data().isEmpty()) {
+      return machine.applyNoOp(entry.index(), entry.term());
+    }
+    CommandCodec.DecodedCommand command = CommandCodec.decode(entry.data());
+    return machine.apply(entry.index(), entry.term(), command, meters.apply(command.proposalId()));
   }
 
   /**

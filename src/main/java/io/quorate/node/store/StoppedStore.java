@@ -8,6 +8,7 @@ import io.quorate.lease.LeaseLimits;
 import io.quorate.lmdb.LmdbStore;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.Memtable;
+import io.quorate.node.config.MemoryLimits;
 import io.quorate.raft.LogEntry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,8 +23,7 @@ import java.util.function.Consumer;
  * short TTL to the minimum of the default ones. No lease gets less than its client asked for.
  */
 public final class StoppedStore implements AutoCloseable {
-  /** The memtable is written at this size, in bytes of heap. */
-  private static final long MEMTABLE_BYTES = 24L << 20;
+  private static final MemoryLimits MEMORY = MemoryLimits.ofThisProcess();
 
   /** How much of the log is read at once, in bytes. */
   private static final long READ_BYTES = 4L << 20;
@@ -38,7 +38,8 @@ public final class StoppedStore implements AutoCloseable {
   private StoppedStore(LmdbStore disk, StoreMeta meta) {
     this.disk = disk;
     try (DiskView view = disk.openView()) {
-      this.machine = new StateMachine(meta, view, disk.diskBytes(), TTL_SECONDS_MIN);
+      this.machine =
+          new StateMachine(meta, view, disk.diskBytes(), TTL_SECONDS_MIN, MEMORY.writes());
     }
   }
 
@@ -66,16 +67,13 @@ public final class StoppedStore implements AutoCloseable {
     try (StoppedLog log = StoppedLog.open(journal)) {
       long committed = log.committedIndex(machine.membership());
       while (machine.appliedIndex() < committed) {
-        List<LogEntry> entries = log.read(machine.appliedIndex() + 1, committed, READ_BYTES);
-        apply(batch -> entries.forEach(entry -> apply(batch, entry)));
+        for (LogEntry entry : log.read(machine.appliedIndex() + 1, committed, READ_BYTES)) {
+          applyingIndex = entry.index();
+          apply(state -> EntryApplier.apply(state, entry, proposal -> null));
+        }
       }
     }
     checkpoint();
-  }
-
-  private void apply(StateMachine batch, LogEntry entry) {
-    applyingIndex = entry.index();
-    EntryApplier.apply(batch, entry);
   }
 
   /** The entry that {@link #catchUp} began to apply last; 0 before the first one. */
@@ -93,14 +91,21 @@ public final class StoppedStore implements AutoCloseable {
     return machine.members();
   }
 
-  /** Applies a batch of entries. */
-  public void apply(Consumer<StateMachine> batch) {
+  /** Applies one entry, which {@code begin} passes to the state machine, with all its steps. */
+  public void apply(Consumer<StateMachine> begin) {
+    step(begin);
+    while (machine.isPaused()) {
+      step(StateMachine::proceed);
+    }
+  }
+
+  private void step(Consumer<StateMachine> batch) {
     try (DiskView view = disk.openView()) {
       machine.beginBatch(view);
       batch.accept(machine);
       machine.endBatch();
     }
-    if (machine.activeMemtable().heapBytes() >= MEMTABLE_BYTES) {
+    if (machine.activeMemtable().heapBytes() >= MEMORY.memtableBytes()) {
       checkpoint();
     }
   }

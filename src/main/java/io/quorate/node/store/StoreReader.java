@@ -80,10 +80,10 @@ public final class StoreReader {
   }
 
   /**
-   * Runs {@code read} on the newest state, on this thread. If it meets a damaged row, it fails with
-   * "server stopped", after which clients try another member.
+   * Runs {@code read} on the newest state, on this thread, until it returns a result. If it meets a
+   * damaged row, it fails with "server stopped", after which clients try another member.
    */
-  public <T> T read(Function<StoreView, T> read) {
+  public <T> T read(Function<StoreView, @Nullable T> read) {
     while (true) {
       T result = tryRead(read);
       if (result != null) {
@@ -97,7 +97,7 @@ public final class StoreReader {
    * Like {@link #read}, but null while the store is being replaced. For threads that must not wait,
    * since the replacement may need them.
    */
-  public <T> @Nullable T tryRead(Function<StoreView, T> read) {
+  public <T> @Nullable T tryRead(Function<StoreView, @Nullable T> read) {
     RelayPool.releaseUrgent();
     while (true) {
       int replacements = replacementsDone.get();

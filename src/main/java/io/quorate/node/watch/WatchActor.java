@@ -1,5 +1,6 @@
 package io.quorate.node.watch;
 
+import io.quorate.watch.Delivery;
 import io.quorate.watch.HistoryRead;
 import io.quorate.watch.HistorySlice;
 import io.quorate.watch.RevisionEvents;
@@ -28,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * response. So a client that has seen a revision and then requests progress gets at least that
  * revision.
  *
- * <p>Its senders bound its mailbox: by the number of proposals in flight, and because the requests
- * of a stream are held while that stream is full, or has a thousand that wait here.
+ * <p>Its senders bound its mailbox: {@link WatchFeed} bounds the events in it, and the requests of
+ * a stream are held while that stream is full, or has a thousand that wait here.
  */
 public final class WatchActor extends AbstractBehavior<WatchActor.Command> {
   private static final Duration RETRY = Duration.ofMillis(100);
@@ -65,7 +66,16 @@ public final class WatchActor extends AbstractBehavior<WatchActor.Command> {
   public record Writable(long streamId) implements Command {}
 
   /** The store has changed. Revisions come in order, without gaps, and once. */
-  public record Applied(List<RevisionEvents> changes) implements Command {}
+  public record Applied(List<RevisionEvents> changes, Runnable handled) implements Command {}
+
+  /**
+   * The store has reached {@code revision}, and the events since the last message are only there.
+   */
+  public record Stored(long revision) implements Command {}
+
+  /** A stream could not send {@code stored}; {@code last} ends the watch. */
+  public record Undelivered(long streamId, Delivery.Stored stored, Delivery last)
+      implements Command {}
 
   /** Events below {@code revision} may be removed. */
   public record Compacted(long revision) implements Command {}
@@ -145,6 +155,8 @@ public final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         .onMessage(Fence.class, this::onFence)
         .onMessage(ReadDone.class, this::onReadDone)
         .onMessage(Wake.class, this::onWake)
+        .onMessage(Stored.class, this::onStored)
+        .onMessage(Undelivered.class, this::onUndelivered)
         .onMessage(Compacted.class, this::onCompacted)
         .onMessage(Restored.class, this::onRestored)
         .onMessage(GetStats.class, this::onGetStats)
@@ -153,7 +165,18 @@ public final class WatchActor extends AbstractBehavior<WatchActor.Command> {
 
   private Behavior<Command> onApplied(Applied applied) {
     hub.onApplied(applied.changes());
+    applied.handled().run();
     return settle();
+  }
+
+  private Behavior<Command> onStored(Stored stored) {
+    hub.onStored(stored.revision());
+    return settle();
+  }
+
+  private Behavior<Command> onUndelivered(Undelivered failed) {
+    hub.onUndelivered(failed.streamId(), failed.stored(), failed.last());
+    return this;
   }
 
   private Behavior<Command> onWritable(Writable writable) {

@@ -11,7 +11,7 @@ import io.quorate.mvcc.KvOp;
 import io.quorate.server.auth.CertificateLogin;
 import io.quorate.server.auth.TokenProvider;
 import io.quorate.server.grpc.RequestContext;
-import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -143,7 +143,5 @@ final class Authenticator {
   }
 
   /** A read attaches nothing to leases. */
-  private static List<Bytes> noKeys(long lease) {
-    return List.of();
-  }
+  private static void noKeys(long lease, Consumer<Bytes> visitor) {}
 }

@@ -89,7 +89,9 @@ record ContenderCalls(LocalCalls calls, RequestContext client) {
   LocalCalls.Call watch(
       WatchCreateRequest.Builder watch, long revision, LocalCalls.Receiver receiver) {
     WatchRequest request =
-        WatchRequest.newBuilder().setCreateRequest(watch.setStartRevision(revision)).build();
+        WatchRequest.newBuilder()
+            .setCreateRequest(watch.setStartRevision(revision).setFragment(true))
+            .build();
     return calls.open(client, "/" + WatchService.NAME + "/Watch", request, receiver);
   }
 

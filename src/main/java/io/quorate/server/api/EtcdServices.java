@@ -60,6 +60,7 @@ public final class EtcdServices {
     WatchService watch =
         new WatchService(
             node.watches(),
+            node.readAccess(),
             node,
             (context, keys) -> authenticator.access(context).read(keys),
             limits.requestBytesMax());

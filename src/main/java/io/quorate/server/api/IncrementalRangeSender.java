@@ -4,7 +4,6 @@ import io.quorate.base.Bytes;
 import io.quorate.base.Check;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
-import io.quorate.mvcc.KeyRange;
 import io.quorate.mvcc.MvccKeyValue;
 import io.quorate.mvcc.RangeReader;
 import io.quorate.server.grpc.FramedMessage;
@@ -13,12 +12,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A sender of one RangeResponse, in parts; the size of the response is known. It reads the pairs of
- * a part when the previous part has been taken. So a response that the client does not read holds
- * three parts, whatever its size: one that is almost sent, one in the connection and one in the
- * queue. The steps run one after the other, each on the executor.
+ * A sender of one response with many pairs, in parts; the size of the response is known. It reads
+ * the pairs of a part when the previous part has been taken. So a response that the client does not
+ * read holds three parts, whatever its size: one that is almost sent, one in the connection and one
+ * in the queue. The steps run one after the other, each on the executor.
  */
 final class IncrementalRangeSender {
   /** The size of a part with small pairs: what the connection sends at a time. */
@@ -38,10 +38,10 @@ final class IncrementalRangeSender {
     /**
      * Visits pairs until the visitor has enough.
      *
-     * @param from the lowest key to visit
-     * @param sentPairs the number of pairs before it
+     * @param last the key of the last pair that was sent; null before the first one
+     * @param sentPairs the number of pairs that were sent
      */
-    void visit(Bytes from, long sentPairs, RangeReader.Visitor visitor);
+    void visit(@Nullable Bytes last, long sentPairs, RangeReader.Visitor visitor);
   }
 
   /**
@@ -67,28 +67,29 @@ final class IncrementalRangeSender {
   }
 
   private final ResponseStream out;
+  private final PairsLayout layout;
   private final Size size;
   private final PairSource source;
   private final Executor executor;
   private final Runnable onSourceDone;
-  private Bytes from;
+  private @Nullable Bytes last;
   private long sentPairs;
   private long sentPairsBytes;
-  // The bytes that were sent of the pair at `from`.
+  // The bytes that were sent of the next pair.
   private int pairBytesSent;
 
   private IncrementalRangeSender(
       ResponseStream out,
+      PairsLayout layout,
       Size size,
       PairSource source,
       Executor executor,
-      Bytes from,
       Runnable onSourceDone) {
     this.out = out;
     this.size = size;
     this.source = source;
     this.executor = executor;
-    this.from = from;
+    this.layout = layout;
     this.onSourceDone = onSourceDone;
   }
 
@@ -102,13 +103,13 @@ final class IncrementalRangeSender {
   static void send(
       ResponseStream out,
       FramedMessage begin,
+      PairsLayout layout,
       Size size,
       PairSource source,
       Executor executor,
-      Bytes from,
       Runnable onSourceDone) {
     out.offer(begin);
-    new IncrementalRangeSender(out, size, source, executor, from, onSourceDone).step();
+    new IncrementalRangeSender(out, layout, size, source, executor, onSourceDone).step();
   }
 
   private void step() {
@@ -127,11 +128,11 @@ final class IncrementalRangeSender {
           sentPairsBytes,
           size.pairsBytes());
       onSourceDone.run();
-      out.offer(FramedMessage.raw(KvResponses.rangeEnd(size.more(), size.count())));
+      out.offer(FramedMessage.raw(layout.end(size)));
       out.close();
     } catch (EtcdException refusal) {
       onSourceDone.run();
-      out.close(refusal.code(), refusal.text());
+      out.close(layout.refusal(refusal));
     } catch (RuntimeException failure) {
       onSourceDone.run();
       out.close(EtcdError.Code.INTERNAL, "etcdserver: " + failure);
@@ -141,10 +142,10 @@ final class IncrementalRangeSender {
 
   private byte[] nextPart() {
     Batch batch = new Batch();
-    source.visit(from, sentPairs, batch);
+    source.visit(last, sentPairs, batch);
     Check.that(
         !batch.pairs.isEmpty(), "%d pairs, but the first pass counted %d", sentPairs, size.pairs());
-    byte[] bytes = KvResponses.pairs(batch.pairs, batch.bytes);
+    byte[] bytes = layout.pairs(batch.pairs, batch.bytes);
     int end = pairBytesSent + size.partBytes();
     if (batch.pairs.size() == 1 && end < bytes.length) {
       byte[] piece = Arrays.copyOfRange(bytes, pairBytesSent, end);
@@ -156,14 +157,8 @@ final class IncrementalRangeSender {
     pairBytesSent = 0;
     sentPairs += batch.pairs.size();
     sentPairsBytes += bytes.length;
-    from = nextKey(batch.pairs.get(batch.pairs.size() - 1).key());
+    last = batch.pairs.get(batch.pairs.size() - 1).key();
     return part;
-  }
-
-  /** The first key that may follow {@code key}. */
-  static Bytes nextKey(Bytes key) {
-    Bytes next = KeyRange.single(key).to();
-    return next == null ? Bytes.EMPTY : next;
   }
 
   /** Collects the pairs of one part, and at least one pair. */

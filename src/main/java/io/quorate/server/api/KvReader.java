@@ -2,12 +2,13 @@ package io.quorate.server.api;
 
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
+import io.quorate.mvcc.KeyRange;
 import io.quorate.mvcc.KvOp;
 import io.quorate.mvcc.KvOpResult;
 import io.quorate.mvcc.MvccKeyValue;
 import io.quorate.mvcc.RangeReader;
 import io.quorate.mvcc.StoreView;
-import io.quorate.mvcc.TxnExecutor;
+import io.quorate.mvcc.TxnPlan;
 import io.quorate.node.ReadAccess;
 import io.quorate.node.request.Completion;
 import io.quorate.node.request.ReadConfirmed;
@@ -21,12 +22,6 @@ import java.util.function.Function;
  * responses, within one memory budget.
  */
 final class KvReader {
-  /** The heap memory of a pair besides its key and value, in bytes, rounded up. */
-  private static final int PAIR_BYTES = 128;
-
-  /** A materialized read reserves memory in steps of this size. */
-  private static final int RESERVATION_STEP_BYTES = 64 * 1024;
-
   private final ReadAccess access;
   private final PageCounts pageCounts;
   private final KvResponses responses;
@@ -53,16 +48,35 @@ final class KvReader {
           single,
           reply,
           reservation -> pointOrCount(range, single, reservation, reply));
-    } else if (TwoPassRange.supports(range)) {
+    } else if (range.isByKey()) {
       read(
           serializable,
           false,
           reply,
           reservation ->
-              new TwoPassRange(access, pageCounts, responses, reservation, range, reply).run());
+              new TwoPassRange(
+                      access, pageCounts, reservation, range, responses.rangeLayout(), reply)
+                  .run());
     } else {
       read(serializable, false, reply, reservation -> materialized(range, reservation, reply));
     }
+  }
+
+  /** Responds to a deletion of {@code keys} at {@code revision}, with the previous pairs. */
+  void deletedPairs(KeyRange keys, long revision, UnaryReply reply) {
+    KvOp.Range before =
+        new KvOp.Range(
+            keys, 0, revision - 1, KvOp.Sort.NONE, false, false, KvOp.RevisionBounds.NONE);
+    PairsLayout layout = responses.deletionLayout(revision);
+    Read read =
+        reservation -> {
+          try {
+            new TwoPassRange(access, pageCounts, reservation, before, layout, reply).run();
+          } catch (EtcdException refusal) {
+            throw layout.refusal(refusal);
+          }
+        };
+    read(true, false, reply, read);
   }
 
   /** Responds to a read-only transaction. */
@@ -129,14 +143,13 @@ final class KvReader {
 
   /**
    * Responds to a range that must be read completely before its first pair is known, because it is
-   * sorted or has revision bounds.
+   * not sorted by key.
    */
   private void materialized(
       KvOp.Range range, ResponseBudget.Reservation reservation, UnaryReply reply) {
-    MemoryMeter meter = new MemoryMeter(reservation);
+    ResponseMeter meter = new ResponseMeter(reservation, 1);
     KvOpResult.Range result = access.read(view -> RangeReader.execute(view, range, meter));
-    // A copy does not keep the pairs alive that the limit cut off.
-    List<MvccKeyValue> kvs = List.copyOf(result.kvs());
+    List<MvccKeyValue> kvs = result.kvs();
     long bytes = 0;
     int largest = 0;
     long heap = 0;
@@ -144,7 +157,7 @@ final class KvReader {
       int pair = KvResponses.pairSize(kv);
       bytes += pair;
       largest = Math.max(largest, pair);
-      heap += heapBytes(kv);
+      heap += kv.heapBytes();
     }
     if (bytes <= TwoPassRange.WHOLE_BYTES_MAX) {
       meter.shrinkTo(0);
@@ -156,15 +169,16 @@ final class KvReader {
     IncrementalRangeSender.Size size =
         new IncrementalRangeSender.Size(
             result.revision(), kvs.size(), bytes, largest, result.more(), result.count());
-    FramedMessage begin = responses.rangeBegin(size.revision(), bytes, size.more(), size.count());
+    PairsLayout layout = responses.rangeLayout();
+    FramedMessage begin = layout.begin(size);
     reservation.reserve(size.heldBytes());
     IncrementalRangeSender.send(
         reply.stream(reservation::close),
         begin,
+        layout,
         size,
-        (from, sentPairs, visitor) -> visitPairs(kvs, sentPairs, visitor),
+        (last, sentPairs, visitor) -> visitPairs(kvs, sentPairs, visitor),
         access.readerPool(),
-        range.keys().from(),
         () -> {});
   }
 
@@ -177,51 +191,11 @@ final class KvReader {
   }
 
   private void txn(KvOp.Txn txn, ResponseBudget.Reservation reservation, UnaryReply reply) {
-    MemoryMeter meter = new MemoryMeter(reservation);
-    KvOpResult.Txn result = access.read(view -> TxnExecutor.read(view, txn, meter));
+    ResponseMeter meter = new ResponseMeter(reservation, 2);
+    KvOpResult.Txn result = access.read(view -> TxnPlan.read(view, txn, meter));
     access.metrics().read(result);
-    // The same amount again for the message. After that the pairs are garbage.
-    long collected = meter.reservedBytes();
-    reservation.reserve(collected);
     FramedMessage message = responses.of(result);
-    long rest = Math.min(2 * collected, message.length());
-    reservation.release(2 * collected - rest);
+    meter.shrinkTo(message.length());
     LargeResponse.send(reply, message, reservation);
-  }
-
-  private static long heapBytes(MvccKeyValue kv) {
-    return PAIR_BYTES + kv.key().size() + (long) kv.value().size();
-  }
-
-  /** Reserves memory for the pairs that a read collects. */
-  private static final class MemoryMeter implements RangeReader.Meter {
-    private final ResponseBudget.Reservation reservation;
-    private long readBytes;
-    private long reserved;
-
-    MemoryMeter(ResponseBudget.Reservation reservation) {
-      this.reservation = reservation;
-    }
-
-    @Override
-    public void add(MvccKeyValue kv) {
-      readBytes += heapBytes(kv);
-      if (readBytes > reserved) {
-        long step = readBytes - reserved + RESERVATION_STEP_BYTES;
-        reservation.reserve(step);
-        reserved += step;
-      }
-    }
-
-    long reservedBytes() {
-      return reserved;
-    }
-
-    /** Releases all but {@code bytes}. */
-    void shrinkTo(long bytes) {
-      long rest = Math.min(bytes, reserved);
-      reservation.release(reserved - rest);
-      reserved = rest;
-    }
   }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.base.Bytes;
+import io.quorate.base.EtcdException;
 import io.quorate.mvcc.KvOpResult;
 import io.quorate.mvcc.MvccKeyValue;
 import io.quorate.node.MemberFacts;
@@ -26,9 +27,11 @@ final class KvResponses {
   private static final int RANGE_KVS = 2;
   private static final int RANGE_MORE = 3;
   private static final int RANGE_COUNT = 4;
+  private static final int DELETE_PREV_KVS = 3;
   private static final int STREAM_RANGE_RESPONSE = 1;
 
   private final MemberFacts facts;
+  private final PairsLayout rangeLayout = new RangeLayout();
 
   KvResponses(MemberFacts facts) {
     this.facts = facts;
@@ -112,29 +115,86 @@ final class KvResponses {
     return FramedMessage.ofEncoded(array, array.length);
   }
 
-  /**
-   * The beginning of a RangeResponse that is sent in parts: the prefix and the header.
-   *
-   * @param pairsSize the sum of {@link #pairSize} for all pairs
-   * @throws io.quorate.base.EtcdException RESOURCE_EXHAUSTED if the message is too large
-   */
-  FramedMessage rangeBegin(long revision, long pairsSize, boolean more, long count) {
+  /** The layout of a RangeResponse. */
+  PairsLayout rangeLayout() {
+    return rangeLayout;
+  }
+
+  /** The layout of a DeleteRangeResponse for a deletion at {@code revision}. */
+  PairsLayout deletionLayout(long revision) {
+    return new DeletionLayout(revision);
+  }
+
+  private final class RangeLayout implements PairsLayout {
+    @Override
+    public FramedMessage whole(KvOpResult.Range range, long pairsBytes) {
+      return range(range, pairsBytes);
+    }
+
+    @Override
+    public FramedMessage begin(IncrementalRangeSender.Size size) {
+      return firstPart(size.revision(), size.pairsBytes() + end(size).length);
+    }
+
+    @Override
+    public byte[] pairs(List<MvccKeyValue> kvs, int bytes) {
+      return encode(bytes, out -> writePairs(out, RANGE_KVS, kvs));
+    }
+
+    @Override
+    public byte[] end(IncrementalRangeSender.Size size) {
+      return encode(
+          endSize(size.more(), size.count()), out -> writeEnd(out, size.more(), size.count()));
+    }
+
+    @Override
+    public EtcdException refusal(EtcdException cause) {
+      return cause;
+    }
+  }
+
+  private final class DeletionLayout implements PairsLayout {
+    private final long revision;
+
+    DeletionLayout(long revision) {
+      this.revision = revision;
+    }
+
+    @Override
+    public FramedMessage whole(KvOpResult.Range range, long pairsBytes) {
+      return of(new KvOpResult.DeleteRange(revision, range.count(), range.kvs()));
+    }
+
+    @Override
+    public FramedMessage begin(IncrementalRangeSender.Size size) {
+      return firstPart(revision, size.pairsBytes() + end(size).length);
+    }
+
+    @Override
+    public byte[] pairs(List<MvccKeyValue> kvs, int bytes) {
+      return encode(bytes, out -> writePairs(out, DELETE_PREV_KVS, kvs));
+    }
+
+    @Override
+    public byte[] end(IncrementalRangeSender.Size size) {
+      return DeleteRangeResponse.newBuilder().setDeleted(size.count()).build().toByteArray();
+    }
+
+    @Override
+    public EtcdException refusal(EtcdException cause) {
+      return WriteResponder.appliedButUnanswered(
+          revision, "its previous pairs cannot be sent: " + cause.text());
+    }
+  }
+
+  /** The prefix and the header of a response that has {@code restBytes} after these. */
+  private FramedMessage firstPart(long revision, long restBytes) {
     byte[] header = ResponseHeaderCodec.field(facts, revision, facts.term());
-    long size = header.length + pairsSize + endSize(more, count);
+    long size = header.length + restBytes;
     if (size > FramedMessage.MESSAGE_BYTES_MAX) {
       throw FramedMessage.tooLarge(size);
     }
     return FramedMessage.firstPart((int) size, header);
-  }
-
-  /** Pairs of a RangeResponse. {@code size} is the sum of their {@link #pairSize}. */
-  static byte[] pairs(List<MvccKeyValue> kvs, int size) {
-    return encode(size, out -> writePairs(out, kvs));
-  }
-
-  /** The end of a RangeResponse, after its pairs. */
-  static byte[] rangeEnd(boolean more, long count) {
-    return encode(endSize(more, count), out -> writeEnd(out, more, count));
   }
 
   private static byte[] encode(int size, Writer writer) {
@@ -152,7 +212,7 @@ final class KvResponses {
     }
   }
 
-  /** The size of a pair in a RangeResponse, in bytes. */
+  /** The size of a pair in a response, in bytes. */
   static int pairSize(MvccKeyValue kv) {
     int pair = size(kv);
     return CodedOutputStream.computeTagSize(RANGE_KVS)
@@ -178,13 +238,14 @@ final class KvResponses {
   }
 
   private static void writeBody(CodedOutputStream out, KvOpResult.Range range) throws IOException {
-    writePairs(out, range.kvs());
+    writePairs(out, RANGE_KVS, range.kvs());
     writeEnd(out, range.more(), range.count());
   }
 
-  private static void writePairs(CodedOutputStream out, List<MvccKeyValue> kvs) throws IOException {
+  private static void writePairs(CodedOutputStream out, int field, List<MvccKeyValue> kvs)
+      throws IOException {
     for (MvccKeyValue kv : kvs) {
-      out.writeTag(RANGE_KVS, DELIMITED);
+      out.writeTag(field, DELIMITED);
       out.writeUInt32NoTag(size(kv));
       write(out, kv);
     }

@@ -2,12 +2,10 @@ package io.quorate.server.api;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.quorate.apply.CommandResponse;
 import io.quorate.apply.QuotaCost;
 import io.quorate.apply.StateMachineCommand;
 import io.quorate.auth.AuthInfo;
 import io.quorate.base.EtcdError;
-import io.quorate.base.EtcdException;
 import io.quorate.mvcc.KvOp;
 import io.quorate.node.MemberFacts;
 import io.quorate.node.Node;
@@ -15,7 +13,6 @@ import io.quorate.node.ReadAccess;
 import io.quorate.node.StoreMaintenance;
 import io.quorate.node.members.RootRequests;
 import io.quorate.node.raft.RaftRequests;
-import io.quorate.node.request.Completion;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.CompactionResponse;
 import io.quorate.proto.etcd.DeleteRangeRequest;
@@ -155,28 +152,12 @@ public final class KvService {
       throw EtcdError.REQUEST_TOO_LARGE.exception();
     }
     if (returnsPairs(op)) {
-      // Once the write is applied, its response must be sent, so there must be memory for it.
+      // Better to refuse the write than to apply it and have no memory for its response.
       budget.checkNotExhausted();
     }
-    requests.propose(
-        client,
-        new StateMachineCommand.Write(op),
-        new Completion<CommandResponse>() {
-          @Override
-          public void done(CommandResponse response) {
-            FramedMessage message = responses.of(((CommandResponse.Written) response).result());
-            ResponseBudget.Reservation reservation = budget.reservation();
-            if (message.length() > LargeResponse.UNTRACKED_BYTES_MAX) {
-              reservation.forceReserve(message.length());
-            }
-            LargeResponse.send(reply, message, reservation);
-          }
-
-          @Override
-          public void failed(EtcdException error) {
-            reply.fail(error);
-          }
-        });
+    WriteResponder responder =
+        new WriteResponder(op, responses, () -> reader(context, op), budget, reply);
+    requests.propose(client, new StateMachineCommand.Write(op), responder, responder);
   }
 
   /** Whether the response to a write contains pairs. */

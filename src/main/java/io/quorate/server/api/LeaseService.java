@@ -96,7 +96,7 @@ public final class LeaseService {
     }
     AccessCheck access = authenticator.access(context);
     access.auth().checkLoggedIn(access.client());
-    return access.isRoot() ? null : port.keys(id).thenAccept(access::writeEach);
+    return access.isRoot() ? null : port.checkKeys(id, access::writeKey);
   }
 
   private void grant(RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
@@ -149,7 +149,7 @@ public final class LeaseService {
         ttl,
         reply,
         found -> {
-          authenticator.access(context).readEach(found.keys());
+          found.keys().forEach(authenticator.access(context)::readKey);
           return timeToLive(found);
         });
     actor.tell(new LeaseActor.TimeToLive(request.getID(), keys, true, ttl));
@@ -202,8 +202,7 @@ public final class LeaseService {
       permitted.complete(null);
       return;
     }
-    port.keys(leases.next())
-        .thenAccept(access::readEach)
+    port.checkKeys(leases.next(), access::readKey)
         .whenComplete(
             (done, refusal) -> {
               if (refusal == null) {

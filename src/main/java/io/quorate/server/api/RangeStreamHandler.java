@@ -9,6 +9,7 @@ import io.quorate.mvcc.KvOpResult;
 import io.quorate.mvcc.MvccKeyValue;
 import io.quorate.mvcc.RangeReader;
 import io.quorate.node.ReadAccess;
+import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.request.Completion;
 import io.quorate.node.request.ReadConfirmed;
 import io.quorate.proto.etcd.RangeRequest;
@@ -30,6 +31,9 @@ final class RangeStreamHandler implements StreamHandler {
    * on the size.
    */
   private static final int CHUNK_PAIRS_FIRST = 10;
+
+  /** The heap of its pairs at which a chunk ends, however few they are. */
+  private static final long CHUNK_BYTES_MAX = MemoryLimits.ofThisProcess().chunkBytes();
 
   private final Function<KvOp, Runnable> permissions;
   private final KvResponses responses;
@@ -54,7 +58,7 @@ final class RangeStreamHandler implements StreamHandler {
     this.access = access;
     this.permissions = permissions;
     this.responses = responses;
-    this.chunkBytesTarget = chunkBytesTarget;
+    this.chunkBytesTarget = Math.min(chunkBytesTarget, CHUNK_BYTES_MAX / 2);
     this.out = out;
   }
 
@@ -127,7 +131,7 @@ final class RangeStreamHandler implements StreamHandler {
   private void sendChunk() {
     long limit = Math.min(chunkPairs, pairsLeft);
     RangeReader.Chunk chunk =
-        access.read(view -> RangeReader.chunk(view, remaining, limit, pairsLeft));
+        access.read(view -> RangeReader.chunk(view, remaining, limit, pairsLeft, CHUNK_BYTES_MAX));
     if (headerRevision == 0) {
       headerRevision = chunk.revision();
     }
@@ -155,7 +159,9 @@ final class RangeStreamHandler implements StreamHandler {
             remaining.keysOnly(),
             false,
             remaining.bounds());
-    if (message.length() < chunkBytesTarget / 2) {
+    if (kvs.size() < limit) {
+      chunkPairs = kvs.size();
+    } else if (message.length() < chunkBytesTarget / 2) {
       chunkPairs = limit * 2;
     } else if (message.length() > chunkBytesTarget * 2) {
       chunkPairs = Math.max(1, limit / 2);

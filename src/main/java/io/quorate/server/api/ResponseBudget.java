@@ -2,6 +2,7 @@ package io.quorate.server.api;
 
 import io.quorate.base.Check;
 import io.quorate.base.EtcdError;
+import io.quorate.base.EtcdException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -12,6 +13,9 @@ import java.util.concurrent.atomic.AtomicLong;
 final class ResponseBudget {
   /** The budget is the maximum heap divided by this. */
   private static final int HEAP_DIVISOR = 4;
+
+  private static final String REMEDY =
+      "set a limit, read fewer keys, or use a range sorted by key outside a transaction";
 
   private final long bytesMax;
   private final AtomicLong reserved = new AtomicLong();
@@ -29,15 +33,17 @@ final class ResponseBudget {
     return new ResponseBudget(Math.max(1 << 20, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR));
   }
 
+  /** The size of the budget, in bytes. */
+  long bytesMax() {
+    return bytesMax;
+  }
+
   /** The bytes that are reserved at the moment. */
   long reservedBytes() {
     return reserved.get();
   }
 
-  /**
-   * Refuses a request if the budget is exhausted. For requests that call {@link
-   * Reservation#forceReserve} later.
-   */
+  /** Refuses a request if the budget is exhausted: for a write, before it is proposed. */
   void checkNotExhausted() {
     if (reserved.get() >= bytesMax) {
       throw EtcdError.REQUEST_TOO_MANY_REQUESTS.exception();
@@ -60,26 +66,17 @@ final class ResponseBudget {
     /**
      * Reserves {@code more} bytes.
      *
-     * @throws io.quorate.base.EtcdException "too many requests" if the budget does not suffice
+     * @throws EtcdException "too many requests" if other requests hold the memory; another error if
+     *     this one alone needs more than the budget, or has ended
      */
-    void reserve(long more) {
-      add(more, false);
-    }
-
-    /**
-     * Reserves {@code more} bytes even beyond the budget: for the response to a write that is
-     * already applied.
-     */
-    void forceReserve(long more) {
-      add(more, true);
-    }
-
-    private synchronized void add(long more, boolean force) {
+    synchronized void reserve(long more) {
       if (closed) {
-        return;
+        throw EtcdError.CANCELED.exception();
       }
-      long total = reserved.addAndGet(more);
-      if (total > bytesMax && !force) {
+      if (bytes + more > bytesMax) {
+        throw EtcdException.responseTooLarge(bytesMax, REMEDY);
+      }
+      if (reserved.addAndGet(more) > bytesMax) {
         reserved.addAndGet(-more);
         throw EtcdError.REQUEST_TOO_MANY_REQUESTS.exception();
       }

@@ -2,7 +2,6 @@ package io.quorate.server.api;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
-import io.quorate.mvcc.KeyRange;
 import io.quorate.mvcc.KvOp;
 import io.quorate.mvcc.KvOpResult;
 import io.quorate.mvcc.MvccKeyValue;
@@ -18,10 +17,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A range over many keys, in key order and without revision bounds. The first pass computes the
- * size of the response and collects the pairs of a small one, which is then sent as a whole. A
- * large response is never held on the heap: a second pass reads its pairs again, at the same
- * revision, while they are sent.
+ * A range over many keys, sorted by key in either direction. The first pass computes the size of
+ * the response and collects the pairs of a small one, which is then sent as a whole. A large
+ * response is never held on the heap: a second pass reads its pairs again, at the same revision,
+ * while they are sent.
  *
  * <p>Both passes change to a new view of the store at intervals, since an open view pins pages.
  * From the first change on, a hold keeps compaction from removing rows of the revision.
@@ -37,19 +36,20 @@ final class TwoPassRange {
 
   private final ReadAccess access;
   private final PageCounts pageCounts;
-  private final KvResponses responses;
+  private final PairsLayout layout;
   private final ResponseBudget.Reservation reservation;
   private final KvOp.Range range;
   private final UnaryReply reply;
 
   private long readRevision;
   private long headerRevision;
-  private Bytes from;
   private @Nullable List<MvccKeyValue> collected = new ArrayList<>();
   private long pairs;
   private long pairsBytes;
   private int pairBytesMax;
+  private long unvisited;
   private long count;
+  private boolean more;
   private @Nullable Bytes last;
   private long slicePairs;
   private long sliceBytes;
@@ -64,28 +64,16 @@ final class TwoPassRange {
   TwoPassRange(
       ReadAccess access,
       PageCounts pageCounts,
-      KvResponses responses,
       ResponseBudget.Reservation reservation,
       KvOp.Range range,
+      PairsLayout layout,
       UnaryReply reply) {
     this.access = access;
     this.pageCounts = pageCounts;
-    this.responses = responses;
+    this.layout = layout;
     this.reservation = reservation;
     this.range = range;
     this.reply = reply;
-    this.from = range.keys().from();
-  }
-
-  /**
-   * Whether this class supports {@code range}: the others need all pairs before the first one is
-   * known.
-   */
-  static boolean supports(KvOp.Range range) {
-    return !range.keys().isSingle()
-        && !range.countOnly()
-        && range.inKeyOrder()
-        && !range.bounds().any();
   }
 
   /**
@@ -118,26 +106,19 @@ final class TwoPassRange {
       reservation.reserve(pairsBytes);
     }
     releaseHold();
-    KvOpResult.Range result = new KvOpResult.Range(headerRevision, whole, pairs < count, count);
-    LargeResponse.send(reply, responses.range(result, pairsBytes), reservation);
+    KvOpResult.Range result = new KvOpResult.Range(headerRevision, whole, more, count);
+    LargeResponse.send(reply, layout.whole(result, pairsBytes), reservation);
   }
 
   private void sendParts() {
-    boolean more = pairs < count;
     IncrementalRangeSender.Size size =
         new IncrementalRangeSender.Size(
             headerRevision, pairs, pairsBytes, pairBytesMax, more, count);
-    FramedMessage begin = responses.rangeBegin(headerRevision, pairsBytes, more, count);
+    FramedMessage begin = layout.begin(size);
     reservation.reserve(size.heldBytes());
     ResponseStream out = reply.stream(this::release);
     IncrementalRangeSender.send(
-        out,
-        begin,
-        size,
-        this::visitPairs,
-        access.readerPool(),
-        range.keys().from(),
-        this::releaseHold);
+        out, begin, layout, size, this::visitPairs, access.readerPool(), this::releaseHold);
   }
 
   /** Releases the hold and the memory. */
@@ -173,22 +154,21 @@ final class TwoPassRange {
     sliceBytes = 0;
     long wanted = range.limit() > 0 ? range.limit() : Long.MAX_VALUE;
     boolean counts = count == PageCounts.UNKNOWN;
-    RangeReader.ScanPosition scan =
-        RangeReader.scan(view, rangeFrom(from), readRevision, wanted - pairs, counts, this::visit);
-    Bytes next = scan.nextKey();
-    if ((next != null || collected == null) && hold == null && !holdCompaction()) {
+    RangeReader.ScanEnd end =
+        RangeReader.scan(view, rest(last), readRevision, wanted - pairs, counts, this::visit);
+    unvisited += end.unvisited();
+    if ((end.interrupted() || collected == null) && hold == null && !holdCompaction()) {
       return false;
     }
-    if (next != null) {
-      from = next;
+    if (end.interrupted()) {
       return false;
     }
+    more = end.more();
     if (counts) {
-      count = pairs + scan.restCount();
+      count = pairs + unvisited;
     }
-    if (last != null && pairs < count) {
-      KeyRange rest = new KeyRange(IncrementalRangeSender.nextKey(last), range.keys().to());
-      pageCounts.put(rest, readRevision, count - pairs);
+    if (last != null && more && !range.bounds().any()) {
+      pageCounts.put(rest(last).keys(), readRevision, count - pairs);
     }
     return true;
   }
@@ -224,7 +204,8 @@ final class TwoPassRange {
       return true;
     }
     newHold.close();
-    from = range.keys().from();
+    last = null;
+    unvisited = 0;
     collected = new ArrayList<>();
     pairs = 0;
     pairsBytes = 0;
@@ -241,23 +222,16 @@ final class TwoPassRange {
 
   // ---- second pass
 
-  private void visitPairs(Bytes first, long pairsBefore, RangeReader.Visitor visitor) {
+  private void visitPairs(@Nullable Bytes sent, long pairsBefore, RangeReader.Visitor visitor) {
     access.read(
         view -> {
           checkHeld(view);
-          return RangeReader.scan(
-              view, rangeFrom(first), readRevision, Long.MAX_VALUE, false, visitor);
+          return RangeReader.scan(view, rest(sent), readRevision, Long.MAX_VALUE, false, visitor);
         });
   }
 
-  private KvOp.Range rangeFrom(Bytes first) {
-    return new KvOp.Range(
-        new KeyRange(first, range.keys().to()),
-        0,
-        readRevision,
-        range.sort(),
-        range.keysOnly(),
-        false,
-        range.bounds());
+  /** The part of the range that follows the key {@code passed}; all of it if that is null. */
+  private KvOp.Range rest(@Nullable Bytes passed) {
+    return passed == null ? range : range.after(passed, readRevision);
   }
 }

@@ -5,6 +5,7 @@ import io.quorate.base.Bytes;
 import io.quorate.mvcc.Event;
 import io.quorate.mvcc.MvccKeyValue;
 import io.quorate.node.MemberFacts;
+import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.server.grpc.FramedMessage;
 import io.quorate.watch.Delivery;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * one array, each with its gRPC prefix. The field numbers are those of {@code watch.proto} and
  * {@code mvcc.proto}.
  *
- * <p>Not thread-safe: only the thread that owns the hub may use it.
+ * <p>Not thread-safe: only the thread that owns the hub may use an instance.
  */
 final class WatchEncoder {
   /** The size of the cache of encoded events, in bytes, without the current list. */
@@ -211,14 +212,47 @@ final class WatchEncoder {
     return bytes;
   }
 
+  /** The fields of a response that precede its events. Any thread. */
+  static byte[] head(MemberFacts facts, long watchId, long revision, boolean fragment) {
+    return WatchResponse.newBuilder()
+        .setHeader(ResponseHeaderCodec.message(facts, revision))
+        .setWatchId(watchId)
+        .setFragment(fragment)
+        .build()
+        .toByteArray();
+  }
+
+  /** A response of {@code head} and {@code events}, with their previous pairs. Any thread. */
+  static FramedMessage message(byte[] head, List<Event> events) {
+    int size = Math.toIntExact(head.length + size(events));
+    ResponseBuffer buffer = new ResponseBuffer((long) FramedMessage.PREFIX_BYTES + size);
+    buffer.begin(size);
+    buffer.put(head);
+    events.forEach(event -> buffer.put(encode(event, true)));
+    return buffer.framed();
+  }
+
+  /** {@code events} as fields of a response, with their previous pairs. Any thread. */
+  static byte[] encode(List<Event> events) {
+    ResponseBuffer buffer = new ResponseBuffer(size(events));
+    events.forEach(event -> buffer.put(encode(event, true)));
+    return buffer.array;
+  }
+
+  /** The size of {@link #encode(List)}, in bytes. */
+  static long size(List<Event> events) {
+    return events.stream().mapToLong(event -> delimited(bodySize(event, event.prevKv()))).sum();
+  }
+
+  private static int bodySize(Event event, @Nullable MvccKeyValue prevKv) {
+    return (event.isDelete() ? 2 : 0)
+        + delimited(size(event.kv()))
+        + (prevKv == null ? 0 : delimited(size(prevKv)));
+  }
+
   private static byte[] encode(Event event, boolean previous) {
     MvccKeyValue prevKv = previous ? event.prevKv() : null;
-    int kvSize = size(event.kv());
-    int prevKvSize = prevKv == null ? 0 : size(prevKv);
-    int body = (event.isDelete() ? 2 : 0) + delimited(kvSize);
-    if (prevKv != null) {
-      body += delimited(prevKvSize);
-    }
+    int body = bodySize(event, prevKv);
     byte[] bytes = new byte[delimited(body)];
     CodedOutputStream out = CodedOutputStream.newInstance(bytes);
     try {
@@ -228,11 +262,11 @@ final class WatchEncoder {
         out.writeEnum(1, 1);
       }
       out.writeTag(2, DELIMITED);
-      out.writeUInt32NoTag(kvSize);
+      out.writeUInt32NoTag(size(event.kv()));
       write(out, event.kv());
       if (prevKv != null) {
         out.writeTag(3, DELIMITED);
-        out.writeUInt32NoTag(prevKvSize);
+        out.writeUInt32NoTag(size(prevKv));
         write(out, prevKv);
       }
       out.checkNoSpaceLeft();

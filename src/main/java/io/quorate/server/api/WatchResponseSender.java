@@ -1,6 +1,5 @@
 package io.quorate.server.api;
 
-import io.quorate.node.MemberFacts;
 import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.server.grpc.FramedMessage;
 import io.quorate.server.grpc.ResponseStream;
@@ -8,43 +7,62 @@ import io.quorate.watch.Delivery;
 import io.quorate.watch.WatchSink;
 import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sender of the watch hub's responses on one stream. It encodes them and puts them into the
  * queue of the stream; what the full queue refuses waits in a small queue here. While the stream is
  * full, the reading of its requests is paused. The threads of the hub and of the connection share
  * this object; its lock is held only briefly.
+ *
+ * <p>Events that only the store has wait in that queue as a description. When their turn comes, a
+ * {@link StoredEventsSender} sends them, and the stream is full until it has ended.
  */
 final class WatchResponseSender implements WatchSink {
+  /** How a sender reaches the hub; any thread. */
+  interface Hub {
+    /** The stream was full, and has room again. */
+    void writable();
+
+    /** Ends the watch of {@code stored} with {@code last}, and then runs {@code then}. */
+    void undelivered(Delivery.Stored stored, Delivery last, Runnable then);
+  }
+
+  private sealed interface Waiting {}
+
+  private record Encoded(FramedMessage message) implements Waiting {}
+
+  private record InStore(Delivery.Stored stored) implements Waiting {}
+
   private final ResponseStream out;
   private final WatchEncoder encoder;
-  private final MemberFacts facts;
+  private final StoredEventsSender.Settings settings;
   private final LongSupplier budgetBytes;
   private final LongSupplier responseBytes;
-  private final Runnable writable;
-  private final ArrayDeque<FramedMessage> overflow = new ArrayDeque<>();
+  private final Hub hub;
+  private final ArrayDeque<Waiting> overflow = new ArrayDeque<>();
   private boolean waiting;
+  private volatile @Nullable StoredEventsSender sending;
 
   /**
    * A sender for the stream {@code out}.
    *
    * @param budgetBytes how much the stream may queue at the moment
    * @param responseBytes how many bytes of events one response may hold at the moment
-   * @param writable runs when a full stream has room again, on any thread
    */
   WatchResponseSender(
       ResponseStream out,
       WatchEncoder encoder,
-      MemberFacts facts,
+      StoredEventsSender.Settings settings,
       LongSupplier budgetBytes,
       LongSupplier responseBytes,
-      Runnable writable) {
+      Hub hub) {
     this.out = out;
     this.encoder = encoder;
-    this.facts = facts;
+    this.settings = settings;
     this.budgetBytes = budgetBytes;
     this.responseBytes = responseBytes;
-    this.writable = writable;
+    this.hub = hub;
   }
 
   @Override
@@ -78,20 +96,30 @@ final class WatchResponseSender implements WatchSink {
   @Override
   public void send(Delivery delivery) {
     if (delivery instanceof Delivery.Events events) {
-      encoder.encode(events, this::offer);
+      encoder.encode(events, message -> offer(new Encoded(message)));
+    } else if (delivery instanceof Delivery.Stored stored) {
+      offer(new InStore(stored));
     } else {
-      offer(FramedMessage.of(response(delivery)));
+      offer(new Encoded(FramedMessage.of(response(delivery))));
     }
   }
 
-  private void offer(FramedMessage message) {
+  /** The stream was closed. */
+  void close() {
+    StoredEventsSender sender = sending;
+    if (sender != null) {
+      sender.release();
+    }
+  }
+
+  private void offer(Waiting response) {
     boolean wait = false;
     synchronized (this) {
-      if (!overflow.isEmpty() || !out.offer(message)) {
+      if (!overflow.isEmpty() || !isQueued(response)) {
         if (out.isClosed()) {
           return;
         }
-        overflow.add(message);
+        overflow.add(response);
         wait = !waiting;
         waiting = true;
       }
@@ -102,26 +130,53 @@ final class WatchResponseSender implements WatchSink {
     }
   }
 
+  private boolean isQueued(Waiting response) {
+    return response instanceof Encoded encoded && out.offer(encoded.message());
+  }
+
   private void onWritable() {
-    boolean full;
+    Waiting next;
     synchronized (this) {
-      FramedMessage next = overflow.peek();
-      while (next != null && out.offer(next)) {
+      next = overflow.peek();
+      while (next != null && isQueued(next)) {
         overflow.remove();
         next = overflow.peek();
       }
-      full = next != null;
-      waiting = full;
+      waiting = next != null;
       if (out.isClosed()) {
         return;
       }
     }
-    if (full) {
-      out.onWritable(budgetBytes.getAsLong() / 2, this::onWritable);
-    } else {
+    if (next == null) {
       out.resumeRequests();
-      writable.run();
+      hub.writable();
+    } else if (next instanceof InStore inStore) {
+      sendFromStore(inStore.stored());
+    } else {
+      out.onWritable(budgetBytes.getAsLong() / 2, this::onWritable);
     }
+  }
+
+  private void sendFromStore(Delivery.Stored stored) {
+    sending =
+        StoredEventsSender.start(
+            settings,
+            stored,
+            out,
+            last -> {
+              if (last == null) {
+                onSentFromStore();
+              } else {
+                hub.undelivered(stored, last, this::onSentFromStore);
+              }
+            });
+  }
+
+  private void onSentFromStore() {
+    synchronized (this) {
+      overflow.remove();
+    }
+    onWritable();
   }
 
   private WatchResponse response(Delivery delivery) {
@@ -137,6 +192,9 @@ final class WatchResponseSender implements WatchSink {
     } else if (delivery instanceof Delivery.Canceled canceled) {
       revision = canceled.revision();
       response.setWatchId(canceled.watchId()).setCanceled(true);
+    } else if (delivery instanceof Delivery.Aborted aborted) {
+      revision = aborted.revision();
+      response.setWatchId(aborted.watchId()).setCanceled(true).setCancelReason(aborted.reason());
     } else if (delivery instanceof Delivery.Compacted compacted) {
       response.setWatchId(compacted.watchId()).setCanceled(true);
       response.setCompactRevision(compacted.compactRevision());
@@ -144,6 +202,6 @@ final class WatchResponseSender implements WatchSink {
       revision = progress.revision();
       response.setWatchId(progress.watchId());
     }
-    return response.setHeader(ResponseHeaderCodec.message(facts, revision)).build();
+    return response.setHeader(ResponseHeaderCodec.message(settings.facts(), revision)).build();
   }
 }

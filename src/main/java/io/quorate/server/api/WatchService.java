@@ -6,13 +6,18 @@ import io.quorate.base.Bytes;
 import io.quorate.base.EtcdException;
 import io.quorate.mvcc.KeyRange;
 import io.quorate.node.MemberFacts;
+import io.quorate.node.ReadAccess;
+import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.watch.WatchActor;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchRequest;
+import io.quorate.server.auth.CertificateLogin;
+import io.quorate.server.grpc.FramedMessage;
 import io.quorate.server.grpc.RequestContext;
 import io.quorate.server.grpc.ResponseStream;
 import io.quorate.server.grpc.StreamHandler;
 import io.quorate.server.grpc.StreamMethod;
+import io.quorate.watch.Delivery;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -51,7 +56,9 @@ public final class WatchService implements StreamMethod {
   private static final Bytes LOWEST_KEY = Bytes.wrap(new byte[] {0});
 
   private final ActorRef<WatchActor.Command> actor;
+  private final ReadAccess access;
   private final MemberFacts facts;
+  private final int requestBytesMax;
   private final WatchGuard guard;
   private final WatchEncoder encoder;
   private final AtomicLong ids = new AtomicLong();
@@ -62,16 +69,20 @@ public final class WatchService implements StreamMethod {
    *
    * @param actor the owner of the watches; no other service may use it, since its thread owns the
    *     encoder
+   * @param access reads the events of large revisions
    * @param requestBytesMax responses of this size are fragmented if the client permits it: {@link
    *     GrpcLimits#requestBytesMax}
    */
   public WatchService(
       ActorRef<WatchActor.Command> actor,
+      ReadAccess access,
       MemberFacts facts,
       WatchGuard guard,
       int requestBytesMax) {
     this.actor = actor;
+    this.access = access;
     this.facts = facts;
+    this.requestBytesMax = requestBytesMax;
     this.guard = guard;
     this.encoder = new WatchEncoder(facts, requestBytesMax);
   }
@@ -80,12 +91,32 @@ public final class WatchService implements StreamMethod {
   public StreamHandler open(RequestContext context, ResponseStream out) {
     long id = ids.incrementAndGet();
     open.incrementAndGet();
-    Runnable writable = () -> actor.tell(new WatchActor.Writable(id));
+    // The gateway prints a message when it has all of it.
+    long messageBytesMax =
+        context.metadata(CertificateLogin.GATEWAY_HEADER) == null
+            ? FramedMessage.MESSAGE_BYTES_MAX
+            : MemoryLimits.ofThisProcess().chunkBytes();
+    var settings = new StoredEventsSender.Settings(access, facts, requestBytesMax, messageBytesMax);
     WatchResponseSender sender =
         new WatchResponseSender(
-            out, encoder, facts, this::shareBytes, this::responseBytes, writable);
+            out, encoder, settings, this::shareBytes, this::responseBytes, hubOf(id));
     actor.tell(new WatchActor.Open(id, sender));
-    return new Stream(context, id, out);
+    return new Stream(context, id, out, sender);
+  }
+
+  private WatchResponseSender.Hub hubOf(long id) {
+    return new WatchResponseSender.Hub() {
+      @Override
+      public void writable() {
+        actor.tell(new WatchActor.Writable(id));
+      }
+
+      @Override
+      public void undelivered(Delivery.Stored stored, Delivery last, Runnable then) {
+        actor.tell(new WatchActor.Undelivered(id, stored, last));
+        actor.tell(new WatchActor.Fence(then));
+      }
+    };
   }
 
   private long shareBytes() {
@@ -120,10 +151,12 @@ public final class WatchService implements StreamMethod {
     private final RequestContext context;
     private final long id;
     private final ResponseStream out;
+    private final WatchResponseSender sender;
     private final AtomicBoolean cancelled = new AtomicBoolean();
     private int unfenced;
 
-    Stream(RequestContext context, long id, ResponseStream out) {
+    Stream(RequestContext context, long id, ResponseStream out, WatchResponseSender sender) {
+      this.sender = sender;
       this.context = context;
       this.id = id;
       this.out = out;
@@ -187,6 +220,7 @@ public final class WatchService implements StreamMethod {
     public void onCancel() {
       if (cancelled.compareAndSet(false, true)) {
         open.decrementAndGet();
+        sender.close();
         actor.tell(new WatchActor.Close(id));
       }
     }

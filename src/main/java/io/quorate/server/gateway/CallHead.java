@@ -34,6 +34,7 @@ final class CallHead {
       case "content-type" -> "application/grpc";
       case TOKEN -> token(head);
       case "grpc-timeout" -> head.headers().first(name);
+      case "grpcgateway-accept" -> "application/json";
       default -> head.headers().first("grpc-metadata-" + name);
     };
   }

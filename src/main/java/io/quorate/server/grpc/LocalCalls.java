@@ -6,6 +6,7 @@ import com.google.protobuf.Parser;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.base.EtcdException;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -88,9 +89,17 @@ public final class LocalCalls {
   public Call open(RequestContext client, String path, MessageLite request, Receiver receiver) {
     Stream out =
         new Stream() {
+          // A large message arrives in parts.
+          private final ByteArrayOutputStream begun = new ByteArrayOutputStream();
+
           @Override
-          void onMessage(FramedMessage message) throws InvalidProtocolBufferException {
-            receiver.onMessage(message.message());
+          void onMessage(FramedMessage part) throws InvalidProtocolBufferException {
+            begun.write(part.unsafeArray(), 0, part.length());
+            byte[] framed = begun.toByteArray();
+            if (framed.length == FramedMessage.PREFIX_BYTES + ByteBuffer.wrap(framed).getInt(1)) {
+              begun.reset();
+              receiver.onMessage(FramedMessage.raw(framed).message());
+            }
           }
 
           @Override

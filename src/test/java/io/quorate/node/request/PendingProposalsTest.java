@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.apply.CommandResponse;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
+import io.quorate.mvcc.PairMeter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -26,7 +27,7 @@ class PendingProposalsTest {
 
   private RecordedCompletion<CommandResponse> add(long id, long nowNanos) {
     RecordedCompletion<CommandResponse> outcome = new RecordedCompletion<>();
-    assertThat(proposals.add(proposal(id, BYTES), outcome, nowNanos)).isTrue();
+    assertThat(proposals.add(proposal(id, BYTES), outcome, PairMeter.UNLIMITED, nowNanos)).isTrue();
     return outcome;
   }
 
@@ -72,32 +73,50 @@ class PendingProposalsTest {
   @Test
   void rejectsProposalsBeyondItsLimit() {
     for (long id = 1; id <= PendingProposals.PENDING_MAX; id++) {
-      assertThat(proposals.add(proposal(id, BYTES), new RecordedCompletion<>(), 0)).isTrue();
+      assertThat(
+              proposals.add(
+                  proposal(id, BYTES), new RecordedCompletion<>(), PairMeter.UNLIMITED, 0))
+          .isTrue();
     }
     RecordedCompletion<CommandResponse> late = new RecordedCompletion<>();
-    assertThat(proposals.add(proposal(0, BYTES), late, 0)).isFalse();
-    assertThat(proposals.add(proposal(0, BYTES), late, 0)).isFalse();
+    assertThat(proposals.add(proposal(0, BYTES), late, PairMeter.UNLIMITED, 0)).isFalse();
+    assertThat(proposals.add(proposal(0, BYTES), late, PairMeter.UNLIMITED, 0)).isFalse();
     assertThat(late.isOpen()).isTrue();
     proposals.done(5, new CommandResponse.Done(1));
     proposals.done(5, new CommandResponse.Done(1));
-    assertThat(proposals.add(proposal(0, BYTES), late, 0)).isTrue();
-    assertThat(proposals.add(proposal(-1, BYTES), late, 0)).isFalse();
+    assertThat(proposals.add(proposal(0, BYTES), late, PairMeter.UNLIMITED, 0)).isTrue();
+    assertThat(proposals.add(proposal(-1, BYTES), late, PairMeter.UNLIMITED, 0)).isFalse();
     proposals.expire(TIMEOUT_NANOS, () -> Set.of());
     for (long id = 1; id <= PendingProposals.PENDING_MAX; id++) {
-      assertThat(proposals.add(proposal(id, BYTES), new RecordedCompletion<>(), 0)).isTrue();
+      assertThat(
+              proposals.add(
+                  proposal(id, BYTES), new RecordedCompletion<>(), PairMeter.UNLIMITED, 0))
+          .isTrue();
     }
   }
 
   @Test
   void rejectsBytesBeyondItsLimitExceptForASingleProposal() {
-    assertThat(proposals.add(proposal(1, BYTES_MAX + 1), new RecordedCompletion<>(), 0)).isTrue();
-    assertThat(proposals.add(proposal(2, 1), new RecordedCompletion<>(), 0)).isFalse();
+    assertThat(
+            proposals.add(
+                proposal(1, BYTES_MAX + 1), new RecordedCompletion<>(), PairMeter.UNLIMITED, 0))
+        .isTrue();
+    assertThat(proposals.add(proposal(2, 1), new RecordedCompletion<>(), PairMeter.UNLIMITED, 0))
+        .isFalse();
     proposals.done(1, new CommandResponse.Done(1));
-    assertThat(proposals.add(proposal(3, BYTES_MAX - 1), new RecordedCompletion<>(), 0)).isTrue();
-    assertThat(proposals.add(proposal(4, 2), new RecordedCompletion<>(), 0)).isFalse();
-    assertThat(proposals.add(proposal(5, 1), new RecordedCompletion<>(), 0)).isTrue();
+    assertThat(
+            proposals.add(
+                proposal(3, BYTES_MAX - 1), new RecordedCompletion<>(), PairMeter.UNLIMITED, 0))
+        .isTrue();
+    assertThat(proposals.add(proposal(4, 2), new RecordedCompletion<>(), PairMeter.UNLIMITED, 0))
+        .isFalse();
+    assertThat(proposals.add(proposal(5, 1), new RecordedCompletion<>(), PairMeter.UNLIMITED, 0))
+        .isTrue();
     proposals.expire(TIMEOUT_NANOS, () -> Set.of());
-    assertThat(proposals.add(proposal(6, BYTES_MAX), new RecordedCompletion<>(), 0)).isTrue();
+    assertThat(
+            proposals.add(
+                proposal(6, BYTES_MAX), new RecordedCompletion<>(), PairMeter.UNLIMITED, 0))
+        .isTrue();
   }
 
   @Test

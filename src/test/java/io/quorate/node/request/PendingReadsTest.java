@@ -93,14 +93,14 @@ class PendingReadsTest {
     queue.confirmed(queue.nextBatch(), 7, 6);
     RecordedCompletion<ReadConfirmed> second = add(0);
     queue.confirmed(queue.nextBatch(), 9, 6);
-    queue.applied(6);
+    queue.applied(6, false);
     runTasks();
     assertThat(first.isOpen()).isTrue();
-    queue.applied(7);
+    queue.applied(7, false);
     runTasks();
     assertThat(isDone(first)).isTrue();
     assertThat(second.isOpen()).isTrue();
-    queue.applied(20);
+    queue.applied(20, false);
     runTasks();
     assertThat(isDone(second)).isTrue();
   }
@@ -135,7 +135,7 @@ class PendingReadsTest {
     assertThat(young.isOpen()).isTrue();
     assertThat(queue.unanswered()).isZero();
     queue.confirmed(round, 1, 1);
-    queue.applied(99);
+    queue.applied(99, false);
     queue.confirmed(queue.nextBatch(), 99, 99);
     runTasks();
     assertThat(isDone(young)).isTrue();
@@ -181,7 +181,7 @@ class PendingReadsTest {
     queue.stop();
     assertThat(List.of(confirmed, asked, fresh))
         .allMatch(outcome -> isRefused(outcome, EtcdError.STOPPED));
-    queue.applied(99);
+    queue.applied(99, false);
     runTasks();
     assertThat(confirmed.results()).isEmpty();
   }

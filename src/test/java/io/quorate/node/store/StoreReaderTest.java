@@ -17,7 +17,8 @@ import io.quorate.mvcc.Memtable;
 import io.quorate.mvcc.MvccKeyValue;
 import io.quorate.mvcc.RangeReader;
 import io.quorate.mvcc.StoreView;
-import io.quorate.mvcc.TxnExecutor;
+import io.quorate.mvcc.WriteExecution;
+import io.quorate.mvcc.WriteLimits;
 import io.quorate.mvcc.WriteTxn;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -159,8 +160,8 @@ class StoreReaderTest {
             ? new KvOp.Put(TOGGLE, Bytes.EMPTY, 0, false, false, false)
             : new KvOp.DeleteRange(KeyRange.single(TOGGLE), false));
     keys.beginBatch(view);
-    WriteTxn txn = keys.beginTxn(new NoLeases());
-    TxnExecutor.execute(keys.view(), txn, new KvOp.Txn(List.of(), ops, List.of()));
+    WriteTxn txn = keys.beginTxn(new NoLeases(), WriteLimits.DEFAULT, kv -> {});
+    new WriteExecution(txn, new KvOp.Txn(List.of(), ops, List.of()), null).proceed();
     txn.end();
     reader.publish(keys.endBatch());
   }
@@ -209,7 +210,8 @@ class StoreReaderTest {
     }
     long from = Math.max(2, Math.max(view.compacted() + 1, revision - 3));
     if (from <= revision) {
-      EventReader.Slice slice = EventReader.read(view, from, revision, Long.MAX_VALUE);
+      EventReader.Slice slice =
+          EventReader.read(view, from, revision, Long.MAX_VALUE, Long.MAX_VALUE);
       long writes = (revision - from + 1) * (KEYS + 1);
       assertThat(slice.events()).hasSize((int) writes);
       assertThat(slice.next()).isEqualTo(revision + 1);

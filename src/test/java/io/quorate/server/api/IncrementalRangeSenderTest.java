@@ -50,11 +50,11 @@ class IncrementalRangeSenderTest {
         new IncrementalRangeSender.Size(9, kvs.size(), bytes, largest, more, count);
     IncrementalRangeSender.send(
         out,
-        responses.rangeBegin(9, bytes, more, count),
+        responses.rangeLayout().begin(size),
+        responses.rangeLayout(),
         size,
-        (from, passed, visitor) -> show(kvs, from, visitor),
+        (last, passed, visitor) -> show(kvs, last, visitor),
         steps::add,
-        kvs.get(0).key(),
         () -> sourceDone++);
     runSteps();
     return size;
@@ -66,10 +66,10 @@ class IncrementalRangeSenderTest {
     }
   }
 
-  private void show(List<MvccKeyValue> kvs, Bytes from, RangeReader.Visitor visitor) {
+  private void show(List<MvccKeyValue> kvs, Bytes last, RangeReader.Visitor visitor) {
     reads++;
     for (MvccKeyValue kv : kvs) {
-      if (kv.key().compareTo(from) >= 0 && !visitor.visit(kv)) {
+      if ((last == null || kv.key().compareTo(last) > 0) && !visitor.visit(kv)) {
         return;
       }
     }
@@ -125,11 +125,11 @@ class IncrementalRangeSenderTest {
         new IncrementalRangeSender.Size(9, 11, 100_000, 200, false, 11);
     IncrementalRangeSender.send(
         out,
-        responses.rangeBegin(9, 100_000, false, 11),
+        responses.rangeLayout().begin(wrong),
+        responses.rangeLayout(),
         wrong,
-        (from, passed, visitor) -> show(kvs, from, visitor),
+        (last, passed, visitor) -> show(kvs, last, visitor),
         steps::add,
-        kvs.get(0).key(),
         () -> sourceDone++);
     assertThatThrownBy(this::runSteps).hasMessageContaining("first pass counted 11");
     assertThat(out.status()).startsWith("internal");

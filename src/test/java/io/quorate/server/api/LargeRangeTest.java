@@ -250,7 +250,7 @@ class LargeRangeTest {
   @Test
   void anExhaustedBudgetRefusesLargeReadsOnly() throws Exception {
     try (ResponseBudget.Reservation others = budget.reservation()) {
-      others.forceReserve(Runtime.getRuntime().maxMemory());
+      others.reserve(budget.bytesMax());
       for (RangeRequest.Builder large :
           List.of(all(), all().setLimit(100), all().setSortOrder(RangeRequest.SortOrder.DESCEND))) {
         Status refused = call("Range", large.build()).status();

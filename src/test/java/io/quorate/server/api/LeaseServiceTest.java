@@ -45,6 +45,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,11 @@ class LeaseServiceTest {
 
   /** The port to the other parts of the member: it applies proposals immediately. */
   private final class Port implements LeasePort {
+    @Override
+    public CompletionStage<Void> checkKeys(long id, Consumer<Bytes> check) {
+      return keys(id).thenAccept(attached -> attached.forEach(check));
+    }
+
     final Set<Long> leases = new ConcurrentSkipListSet<>();
     final List<StateMachineCommand> proposed = new CopyOnWriteArrayList<>();
     volatile boolean fresh = true;

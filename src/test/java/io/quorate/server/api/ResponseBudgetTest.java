@@ -26,14 +26,22 @@ class ResponseBudgetTest {
   }
 
   @Test
+  void saysWhatToChangeIfNoRetryCanHelp() {
+    ResponseBudget.Reservation alone = budget.reservation();
+    alone.reserve(60);
+    assertThatThrownBy(() -> alone.reserve(41))
+        .hasMessageContainingAll("set a limit", "QUORATE_HEAP");
+  }
+
+  @Test
   void releasesOnceAndReservesNothingAfterwards() {
     ResponseBudget.Reservation share = budget.reservation();
-    share.forceReserve(300);
-    share.release(100);
-    assertThat(budget.reservedBytes()).isEqualTo(200);
+    share.reserve(30);
+    share.release(10);
+    assertThat(budget.reservedBytes()).isEqualTo(20);
     share.close();
     share.close();
-    share.reserve(1000);
+    assertThatThrownBy(() -> share.reserve(1)).hasMessage(EtcdError.CANCELED.text());
     share.release(5);
     assertThat(budget.reservedBytes()).isZero();
   }

@@ -12,6 +12,16 @@ import org.junit.jupiter.api.Test;
 class WatchResponseSenderTest {
   private static final int QUEUE_BYTES = 200;
 
+  private static final class IdleHub implements WatchResponseSender.Hub {
+    @Override
+    public void writable() {}
+
+    @Override
+    public void undelivered(Delivery.Stored stored, Delivery last, Runnable then) {
+      throw new AssertionError("nothing is sent from the store");
+    }
+  }
+
   @Test
   void keepsAShortResponseBehindALongOneThatTheStreamRefused()
       throws InvalidProtocolBufferException {
@@ -21,7 +31,12 @@ class WatchResponseSenderTest {
     out.read(false);
     WatchResponseSender sender =
         new WatchResponseSender(
-            out, new WatchEncoder(facts, 1 << 20), facts, () -> 0, () -> QUEUE_BYTES, () -> {});
+            out,
+            new WatchEncoder(facts, 1 << 20),
+            new StoredEventsSender.Settings(null, facts, 0, 0),
+            () -> 0,
+            () -> QUEUE_BYTES,
+            new IdleHub());
     sender.send(new Delivery.Created(1, 1));
     sender.send(new Delivery.Refused(2, "x".repeat(QUEUE_BYTES)));
     sender.send(new Delivery.Canceled(1, 3));

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.EtcdError;
 import io.quorate.base.WaitLimit;
+import io.quorate.node.ReadAccess;
 import io.quorate.node.watch.WatchActor;
 import io.quorate.proto.etcd.WatchCancelRequest;
 import io.quorate.proto.etcd.WatchCreateRequest;
@@ -34,6 +35,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class WatchServiceTest {
+  /** No revision of these tests is so large that it is sent from the store. */
+  private static final ReadAccess NO_STORE = null;
+
   private static final RequestContext CONTEXT =
       RequestContext.of("/etcdserverpb.Watch/Watch", Map.of());
 
@@ -66,7 +70,7 @@ class WatchServiceTest {
                     failures.getAndDecrement() > 0
                         ? CompletableFuture.failedFuture(new IOException("disk is slow"))
                         : CompletableFuture.completedFuture(history.read(read))));
-    service = new WatchService(actor, facts, guard, 1 << 20);
+    service = new WatchService(actor, NO_STORE, facts, guard, 1 << 20);
     stream = service.open(CONTEXT, out);
   }
 
@@ -87,7 +91,7 @@ class WatchServiceTest {
   }
 
   private void apply(String... keys) {
-    actor.tell(new WatchActor.Applied(List.of(history.change(keys))));
+    actor.tell(new WatchActor.Applied(List.of(history.change(keys)), () -> {}));
   }
 
   private List<WatchResponse> responses() {
@@ -138,7 +142,8 @@ class WatchServiceTest {
   @Test
   void readsNoMoreRequestsThanTheActorHandles() throws Exception {
     TestProbe<WatchActor.Command> busy = kit.createTestProbe();
-    stream = new WatchService(busy.ref(), facts, WatchGuard.NONE, 1 << 20).open(CONTEXT, out);
+    stream =
+        new WatchService(busy.ref(), NO_STORE, facts, WatchGuard.NONE, 1 << 20).open(CONTEXT, out);
     for (int i = 0; i < WatchService.WAITING_REQUESTS_MAX; i++) {
       assertThat(out.paused).isFalse();
       create(key("a"));
@@ -213,7 +218,9 @@ class WatchServiceTest {
 
   @Test
   void aSlowClientIsPausedAndLaterGetsAllEvents() throws Exception {
-    start(new WatchLimits(10_000, 1000, 5000, Long.MAX_VALUE, 100, 1L << 60), WatchGuard.NONE);
+    start(
+        new WatchLimits(10_000, 1000, 5000, Long.MAX_VALUE, Long.MAX_VALUE, 100, 1L << 60),
+        WatchGuard.NONE);
     create(key("a"));
     response(0);
     out.read(false);
@@ -223,7 +230,7 @@ class WatchServiceTest {
       for (int j = 0; j < 100; j++) {
         changes.add(history.change("a"));
       }
-      actor.tell(new WatchActor.Applied(changes));
+      actor.tell(new WatchActor.Applied(changes, () -> {}));
     }
     await().until(() -> stats().slow() == 1);
     assertThat(out.paused).isTrue();

@@ -1,0 +1,53 @@
+package io.quorate.node.watch;
+
+import io.quorate.mvcc.WrittenRevision;
+import io.quorate.watch.RevisionEvents;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * Passes new revisions to the {@link WatchActor}. Applying never waits for watches. So if the actor
+ * is too far behind, or a revision is too large for memory, the actor hears only the number, and
+ * watches read the events from the store. For the thread that applies entries.
+ */
+public final class WatchFeed {
+  private final ActorRef<WatchActor.Command> actor;
+  private final long backlogBytesMax;
+  private final AtomicLong backlogBytes = new AtomicLong();
+
+  /** A feed that lets events of about {@code backlogBytesMax} wait for {@code actor}. */
+  public WatchFeed(ActorRef<WatchActor.Command> actor, long backlogBytesMax) {
+    this.actor = actor;
+    this.backlogBytesMax = backlogBytesMax;
+  }
+
+  /** The store has written {@code revisions}, in order. */
+  public void written(List<WrittenRevision> revisions) {
+    if (backlogBytes.get() > backlogBytesMax
+        || revisions.stream().anyMatch(WrittenRevision::isLarge)) {
+      actor.tell(new WatchActor.Stored(revisions.get(revisions.size() - 1).revision()));
+      return;
+    }
+    List<RevisionEvents> changes = new ArrayList<>(revisions.size());
+    long bytes = 0;
+    for (WrittenRevision each : revisions) {
+      changes.add(new RevisionEvents(each.revision(), each.events()));
+      bytes += each.eventBytes();
+    }
+    long queued = bytes;
+    backlogBytes.addAndGet(queued);
+    actor.tell(new WatchActor.Applied(changes, () -> backlogBytes.addAndGet(-queued)));
+  }
+
+  /** The store was compacted at {@code revision}. */
+  public void compacted(long revision) {
+    actor.tell(new WatchActor.Compacted(revision));
+  }
+
+  /** A snapshot has replaced the store. */
+  public void restored(long revision, long compacted) {
+    actor.tell(new WatchActor.Restored(revision, compacted));
+  }
+}

@@ -1,0 +1,29 @@
+package io.quorate.server.api;
+
+import io.quorate.base.EtcdException;
+import io.quorate.mvcc.KvOpResult;
+import io.quorate.mvcc.MvccKeyValue;
+import io.quorate.server.grpc.FramedMessage;
+import java.util.List;
+
+/** The encoding of a response that lists the pairs of a range, as a whole or in parts. */
+interface PairsLayout {
+  /** The complete response; {@code pairsBytes} is the sum of {@link KvResponses#pairSize}. */
+  FramedMessage whole(KvOpResult.Range range, long pairsBytes);
+
+  /**
+   * The first part: the prefix, and the fields before the pairs.
+   *
+   * @throws EtcdException RESOURCE_EXHAUSTED if the message is too large
+   */
+  FramedMessage begin(IncrementalRangeSender.Size size);
+
+  /** Some pairs; {@code bytes} is the sum of their {@link KvResponses#pairSize}. */
+  byte[] pairs(List<MvccKeyValue> kvs, int bytes);
+
+  /** The fields after the pairs. */
+  byte[] end(IncrementalRangeSender.Size size);
+
+  /** The error for the client if the pairs cannot be read because of {@code cause}. */
+  EtcdException refusal(EtcdException cause);
+}
