@@ -2,9 +2,28 @@ package io.quorate.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Message;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdException;
 import io.quorate.base.SeededRandom;
+import io.quorate.chaos.grammar.Answer;
+import io.quorate.chaos.grammar.Answers;
+import io.quorate.chaos.grammar.Call;
+import io.quorate.chaos.grammar.Call.Method;
+import io.quorate.chaos.grammar.ReferenceStore;
+import io.quorate.chaos.grammar.RequestGenerator;
+import io.quorate.proto.etcd.CompactionRequest;
+import io.quorate.proto.etcd.CompactionResponse;
+import io.quorate.proto.etcd.HashKVRequest;
+import io.quorate.proto.etcd.HashKVResponse;
+import io.quorate.proto.etcd.KeyValue;
+import io.quorate.proto.etcd.LeaseGrantRequest;
+import io.quorate.proto.etcd.RangeRequest;
+import io.quorate.proto.etcd.RangeResponse;
+import io.quorate.proto.etcd.ResponseHeader;
+import io.quorate.proto.etcd.WatchCreateRequest;
+import io.quorate.proto.etcd.WatchResponse;
+import io.quorate.server.api.KvMessages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -12,36 +31,24 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Runs a random history, reproducible by its seed, on a {@link KvStoreHarness} and on the {@link
- * StoreModel}: writes, reads at any revision, compactions in steps, flushes of memtables, restarts.
- * Every result must be equal.
+ * Runs generated requests on a {@link KvStoreHarness} and on the {@link ReferenceStore}, and
+ * between them what no client can time: each step of a flush, compactions in small steps, restarts.
+ * Every answer must be equal, and so must the rows that are left on the disk.
  */
 public final class StoreModelRun {
-  private static final int LEASES = 3;
+  private static final RangeRequest ALL = (RangeRequest) Call.READ_ALL.request();
 
   private final KvStoreHarness harness;
   private final SeededRandom random;
-  private final StoreModel model = new StoreModel();
-  private final List<Bytes> keys;
+  private final RequestGenerator generator;
+  private final ReferenceStore model = new ReferenceStore();
+  private final TreeSet<Bytes> written = new TreeSet<>();
 
-  /** A history on {@code harness} over {@code keys}, which are in order. */
-  public StoreModelRun(KvStoreHarness harness, List<Bytes> keys, long seed) {
+  /** A history on {@code harness} that depends on {@code seed} alone. */
+  public StoreModelRun(KvStoreHarness harness, long seed) {
     this.harness = harness;
-    this.keys = keys;
-    this.random = new SeededRandom(seed);
-    for (long lease = 1; lease <= LEASES; lease++) {
-      harness.grant(lease);
-      model.grant(lease);
-    }
-  }
-
-  /** A few short keys; some are neighbours or prefixes of others. */
-  public static List<Bytes> shortKeys() {
-    return java.util.stream.Stream.of(
-            "a", "a\\x00", "a\\x00\\x00", "aa", "ab", "b", "b\\x7f", "b\\xff", "c", "\\xff\\xff")
-        .map(StoreScript::bytes)
-        .sorted()
-        .toList();
+    this.random = new SeededRandom(~seed);
+    this.generator = new RequestGenerator(seed);
   }
 
   /** Runs {@code steps} random steps, then compares everything. */
@@ -54,27 +61,24 @@ public final class StoreModelRun {
 
   private void step() {
     int roll = random.nextInt(100);
-    if (roll < 32) {
-      write(put(true));
-    } else if (roll < 40) {
-      write(delete());
-    } else if (roll < 55) {
-      write(txn(2));
-    } else if (roll < 75) {
-      KvOp.Range range = range(true);
-      compare(() -> model.range(range), () -> harness.range(range), range);
-    } else if (roll < 79) {
-      chunks();
-    } else if (roll < 83) {
-      events();
-    } else if (roll < 86) {
-      hash();
-    } else if (roll < 88) {
-      compact();
-    } else if (roll < 92) {
+    if (roll < 4) {
       harness.removeRows(1 + random.nextInt(20));
-    } else {
+    } else if (roll < 12) {
       memtables(random.nextInt(13));
+    } else {
+      Call call = generator.next(model.revision(), model.compacted());
+      switch (call.method()) {
+        case RANGE -> range(call);
+        case RANGE_STREAM -> rangeInChunks(call);
+        case PUT, DELETE_RANGE, TXN -> write(call);
+        case COMPACT -> compact(call);
+        case WATCH -> events();
+        case HASH_KV -> hash(retainedRevision());
+        case LEASE_GRANT -> grant(call);
+        default -> {
+          // The store knows no more of leases.
+        }
+      }
     }
   }
 
@@ -94,51 +98,74 @@ public final class StoreModelRun {
     assertThat(harness.store().compacted()).isEqualTo(model.compacted());
   }
 
-  private void write(KvOp op) {
-    long before = model.revision();
-    List<KvStoreHarness.Written> written = new ArrayList<>();
-    compare(
-        () -> model.write(op),
-        () -> {
-          written.add(harness.write(op));
-          return written.get(0).result();
-        },
-        op);
-    List<StoreModel.Change> expected = model.changes(before + 1, model.revision());
-    if (written.isEmpty()) {
-      assertThat(expected).as("changes of the refused %s", op).isEmpty();
-    } else {
-      assertThat(changes(written.get(0).events())).as("changes of %s", op).isEqualTo(expected);
-    }
-    assertThat(harness.store().revision()).isEqualTo(model.revision());
-    TreeMap<Long, TreeSet<Bytes>> attached = new TreeMap<>();
-    model.at(model.revision()).values().stream()
-        .filter(kv -> kv.lease() != 0)
-        .forEach(kv -> attached.computeIfAbsent(kv.lease(), id -> new TreeSet<>()).add(kv.key()));
-    assertThat(harness.attached()).as("keys of leases after %s", op).isEqualTo(attached);
-  }
-
-  private static List<StoreModel.Change> changes(List<Event> events) {
-    return events.stream().map(event -> new StoreModel.Change(event.kv(), event.prevKv())).toList();
-  }
-
-  private void compare(Supplier<Object> expected, Supplier<Object> actual, KvOp op) {
-    assertThat(answer(actual)).as("%s", op).isEqualTo(answer(expected));
-  }
-
-  private static Object answer(Supplier<Object> answer) {
+  /** Returns whether the call has succeeded. */
+  private boolean compare(Call call, Supplier<Message> response) {
+    Answer actual;
     try {
-      return answer.get();
-    } catch (EtcdException refusal) {
-      return refusal.text();
+      actual = new Answer.Response(response.get());
+    } catch (EtcdException refused) {
+      actual = new Answer.Refusal(refused.code(), refused.text());
+    }
+    List<Answer> allowed = model.execute(call);
+    if (!Answers.EXACT.match(call, allowed, actual)) {
+      throw new AssertionError(Answers.EXACT.describeDifference(call, allowed, actual));
+    }
+    return actual instanceof Answer.Response;
+  }
+
+  private void grant(Call call) {
+    if (model.execute(call).get(0) instanceof Answer.Response) {
+      harness.grant(((LeaseGrantRequest) call.request()).getID());
     }
   }
 
-  private void chunks() {
-    KvOp.Range range = range(false);
-    if (!(answer(() -> model.range(range)) instanceof KvOpResult.Range whole)) {
-      return;
+  private boolean range(Call call) {
+    return compare(
+        call,
+        () -> KvMessages.encode(harness.range((KvOp.Range) KvMessages.decode(call.request()))));
+  }
+
+  private void write(Call call) {
+    long before = model.revision();
+    List<Event> events = new ArrayList<>();
+    compare(
+        call,
+        () -> {
+          KvStoreHarness.Written result = harness.write(KvMessages.decode(call.request()));
+          events.addAll(result.events());
+          return KvMessages.encode(result.result());
+        });
+    assertThat(harness.store().revision()).isEqualTo(model.revision());
+    compareEvents(before + 1, events);
+    events.forEach(event -> written.add(event.kv().key()));
+    TreeMap<Long, TreeSet<Bytes>> attached = new TreeMap<>();
+    for (KeyValue kv : pairsAt(model.revision())) {
+      if (kv.getLease() != 0) {
+        attached
+            .computeIfAbsent(kv.getLease(), id -> new TreeSet<>())
+            .add(Bytes.wrap(kv.getKey().toByteArray()));
+      }
     }
+    assertThat(harness.attached()).as("keys of leases after %s", call).isEqualTo(attached);
+  }
+
+  private void rangeInChunks(Call call) {
+    RangeRequest asked = (RangeRequest) call.request();
+    RangeRequest inKeyOrder =
+        RangeRequest.newBuilder()
+            .setKey(asked.getKey())
+            .setRangeEnd(asked.getRangeEnd())
+            .setLimit(asked.getLimit())
+            .setRevision(asked.getRevision())
+            .setKeysOnly(asked.getKeysOnly())
+            .build();
+    if (range(new Call(Method.RANGE, inKeyOrder))) {
+      chunks((KvOp.Range) KvMessages.decode(inKeyOrder));
+    }
+  }
+
+  private void chunks(KvOp.Range range) {
+    KvOpResult.Range whole = harness.range(range);
     long wanted = range.limit() > 0 ? range.limit() : Long.MAX_VALUE;
     List<MvccKeyValue> kvs = new ArrayList<>();
     KvOp.Range next = range;
@@ -170,66 +197,80 @@ public final class StoreModelRun {
         KvOp.RevisionBounds.NONE);
   }
 
-  private void events() {
+  private long retainedRevision() {
     long lowest = Math.max(1, model.compacted());
-    long from = lowest + random.nextInt((int) (model.revision() - lowest + 1));
-    long to = from + random.nextInt((int) (model.revision() - from + 1));
-    List<StoreModel.Change> read = new ArrayList<>();
-    long bytesMax = 1 + random.nextInt(60);
+    return lowest + random.nextInt((int) (model.revision() - lowest + 1));
+  }
+
+  private void events() {
+    long from = retainedRevision();
+    long bytesMax = 1 + random.nextInt(2000);
+    List<Event> read = new ArrayList<>();
     long next = from;
-    while (next <= to) {
+    while (next <= model.revision()) {
+      long to = next + random.nextInt((int) (model.revision() - next + 1));
       EventReader.Slice slice = harness.events(next, to, bytesMax);
-      assertThat(slice.next()).isGreaterThan(next);
-      assertThat(kept(changes(slice.events())))
-          .as("slice of revisions %d to %d", next, slice.next() - 1)
-          .isEqualTo(kept(model.changes(next, slice.next() - 1)));
-      read.addAll(changes(slice.events()));
+      assertThat(slice.next()).isBetween(next + 1, to + 1);
+      for (Event event : slice.events()) {
+        assertThat(event.kv().modRevision()).isBetween(next, slice.next() - 1);
+        read.add(event);
+      }
       next = slice.next();
     }
-    assertThat(next).isEqualTo(to + 1);
-    assertThat(kept(read)).isEqualTo(kept(model.changes(from, to)));
+    compareEvents(from, read);
   }
 
-  /**
-   * Drops the puts of the compact revision that the same transaction deleted: compaction may have
-   * removed them.
-   */
-  private List<StoreModel.Change> kept(List<StoreModel.Change> changes) {
-    return changes.stream()
-        .filter(
-            change ->
-                change.kv().modRevision() > model.compacted()
-                    || model.physical().stream().anyMatch(write -> write.kv().equals(change.kv())))
-        .toList();
+  private static Call watch(long from) {
+    return new Call(
+        Method.WATCH,
+        WatchCreateRequest.newBuilder()
+            .setKey(ALL.getKey())
+            .setRangeEnd(ALL.getRangeEnd())
+            .setStartRevision(from)
+            .setPrevKv(true)
+            .build());
   }
 
-  private void hash() {
-    long lowest = Math.max(1, model.compacted());
-    long at = lowest + random.nextInt((int) (model.revision() - lowest + 1));
-    assertThat(harness.hash(at))
-        .as("hash at %d of %d, compacted at %d", at, model.revision(), model.compacted())
-        .isEqualTo(new KeyValueHash(model.hash(at), model.compacted(), at));
+  private void compareEvents(long from, List<Event> events) {
+    WatchResponse.Builder response =
+        WatchResponse.newBuilder().setHeader(header()).setCreated(true);
+    for (Event event : events) {
+      var message = response.addEventsBuilder().setKv(KvMessages.encode(event.kv()));
+      message.setTypeValue(event.kv().isTombstone() ? 1 : 0);
+      if (event.prevKv() != null) {
+        message.setPrevKv(KvMessages.encode(event.prevKv()));
+      }
+    }
+    compare(watch(from), response::build);
   }
 
-  private void compact() {
-    long at = model.revision() - random.nextInt(12) + 1;
-    long previous = model.compacted();
-    Supplier<Object> actual =
+  private ResponseHeader header() {
+    return ResponseHeader.newBuilder().setRevision(harness.store().revision()).build();
+  }
+
+  private void hash(long at) {
+    assertThat(harness.hash(at)).isEqualTo(hashOf(hashes(at).get(0)));
+  }
+
+  private List<Answer> hashes(long at) {
+    return model.execute(
+        new Call(Method.HASH_KV, HashKVRequest.newBuilder().setRevision(at).build()));
+  }
+
+  private static KeyValueHash hashOf(Answer answer) {
+    HashKVResponse hash = (HashKVResponse) ((Answer.Response) answer).message();
+    return new KeyValueHash(hash.getHash(), hash.getCompactRevision(), hash.getHashRevision());
+  }
+
+  private void compact(Call call) {
+    long at = ((CompactionRequest) call.request()).getRevision();
+    Supplier<Message> response =
         () -> {
           harness.compact(at);
-          return "done";
+          return CompactionResponse.newBuilder().setHeader(header()).build();
         };
-    Supplier<Object> expected =
-        () -> {
-          model.compact(at);
-          return "done";
-        };
-    Object answer = answer(expected);
-    assertThat(answer(actual)).isEqualTo(answer);
-    if (answer.equals("done")) {
-      assertThat(harness.hashKv(at))
-          .as("hash of the compaction at %d after %d", at, previous)
-          .isEqualTo(new KeyValueHash(model.compactionHash(previous, at), previous, at));
+    if (compare(call, response) && at > 0) {
+      assertThat(harness.hashKv(at)).as("hash of %s", call).isEqualTo(hashOf(hashes(at).get(1)));
       harness.removeRows(random.nextInt(3) == 0 ? 1000 : random.nextInt(5));
     }
   }
@@ -241,158 +282,51 @@ public final class StoreModelRun {
     while (!harness.removeRows(3)) {
       assertThat(++rounds).isLessThan(10_000);
     }
-    long lowest = Math.max(1, model.compacted());
-    for (long at = lowest; at <= model.revision(); at++) {
-      KvOp.Range all = all(at);
-      compare(() -> model.range(all), () -> harness.range(all), all);
+    for (long at = Math.max(1, model.compacted()); at <= model.revision(); at++) {
+      range(new Call(Method.RANGE, ALL.toBuilder().setRevision(at).build()));
     }
     comparePhysical();
     restart();
     comparePhysical();
-    hash();
+    hash(retainedRevision());
+  }
+
+  private List<KeyValue> pairsAt(long revision) {
+    Call read = new Call(Method.RANGE, ALL.toBuilder().setRevision(revision).build());
+    return ((RangeResponse) ((Answer.Response) model.execute(read).get(0)).message()).getKvsList();
+  }
+
+  /** The pairs that are older than the compaction, and the fewest events that a watch may get. */
+  private List<KeyValue> rowsOfModel() {
+    long lowest = Math.max(1, model.compacted());
+    List<KeyValue> rows = new ArrayList<>(pairsAt(lowest));
+    rows.removeIf(kv -> kv.getModRevision() == lowest);
+    List<Answer> watches = model.execute(watch(lowest));
+    WatchResponse fewest =
+        (WatchResponse) ((Answer.Response) watches.get(watches.size() - 1)).message();
+    fewest.getEventsList().forEach(event -> rows.add(event.getKv()));
+    return rows;
   }
 
   private void comparePhysical() {
-    List<StoreModel.Write> rows = new ArrayList<>();
+    List<KeyValue> rows = new ArrayList<>();
+    TreeSet<Bytes> keys = new TreeSet<>();
     long bytes = 0;
     try (DiskView view = harness.disk().openView();
         DiskView.RevisionCursor cursor = view.revisions(0)) {
       while (cursor.next()) {
-        rows.add(new StoreModel.Write(cursor.row().kv(), cursor.row().sub()));
+        rows.add(KvMessages.encode(cursor.row().kv()));
+        keys.add(cursor.row().key());
         bytes += cursor.row().countedBytes();
       }
+      for (Bytes key : written) {
+        assertThat(view.newest(key) != null)
+            .as("newest row of %s", key)
+            .isEqualTo(keys.contains(key));
+      }
     }
-    assertThat(rows).isEqualTo(model.physical());
+    assertThat(rows).containsExactlyInAnyOrderElementsOf(rowsOfModel());
     assertThat(harness.disk().bytes()).isEqualTo(bytes);
     assertThat(harness.store().countedBytes()).isEqualTo(bytes);
-    try (DiskView view = harness.disk().openView()) {
-      for (Bytes key : keys) {
-        boolean there = rows.stream().anyMatch(row -> row.kv().key().equals(key));
-        assertThat(view.newest(key) != null).as("newest row of %s", key).isEqualTo(there);
-      }
-    }
-  }
-
-  private static KvOp.Range all(long at) {
-    return new KvOp.Range(
-        new KeyRange(Bytes.EMPTY, null),
-        0,
-        at,
-        KvOp.Sort.NONE,
-        false,
-        false,
-        KvOp.RevisionBounds.NONE);
-  }
-
-  private Bytes key() {
-    return keys.get(random.nextInt(keys.size()));
-  }
-
-  private KeyRange keyRange() {
-    Bytes from = random.chance(100) ? Bytes.EMPTY : key();
-    return switch (random.nextInt(6)) {
-      case 0, 1 -> KeyRange.single(key());
-      case 2 -> new KeyRange(from, null);
-      default -> new KeyRange(from, key());
-    };
-  }
-
-  private KvOp.Range range(boolean anyOrder) {
-    long lowest = Math.max(1, model.compacted());
-    long at = lowest - 1 + random.nextInt((int) (model.revision() - lowest + 3));
-    KvOp.RevisionBounds bounds =
-        anyOrder && random.chance(300)
-            ? new KvOp.RevisionBounds(bound(), bound(), bound(), bound())
-            : KvOp.RevisionBounds.NONE;
-    return new KvOp.Range(
-        keyRange(),
-        random.nextInt(6) - 1,
-        random.chance(300) ? 0 : at,
-        new KvOp.Sort(
-            KvOp.SortOrder.values()[anyOrder ? random.nextInt(3) : 0],
-            KvOp.SortTarget.values()[anyOrder ? random.nextInt(5) : 0]),
-        random.chance(200),
-        anyOrder && random.chance(150),
-        bounds);
-  }
-
-  private long bound() {
-    return random.chance(500) ? 0 : random.nextInt((int) model.revision() + 2);
-  }
-
-  private KvOp.Put put(boolean anyLease) {
-    boolean ignoreValue = random.chance(80);
-    boolean ignoreLease = random.chance(80);
-    int lease = random.nextInt(LEASES * 2) - LEASES + 1;
-    boolean unknown = anyLease && random.chance(30);
-    return new KvOp.Put(
-        key(),
-        ignoreValue ? Bytes.EMPTY : value(),
-        ignoreLease ? 0 : unknown ? 99 : Math.max(0, lease),
-        random.chance(500),
-        ignoreValue,
-        ignoreLease);
-  }
-
-  private Bytes value() {
-    int size = random.nextInt(8);
-    if (random.chance(100)) {
-      size = 509 + random.nextInt(8);
-    }
-    byte[] bytes = new byte[size];
-    for (int i = 0; i < size; i++) {
-      bytes[i] = (byte) random.nextInt(256);
-    }
-    return Bytes.wrap(bytes);
-  }
-
-  private KvOp.DeleteRange delete() {
-    return new KvOp.DeleteRange(
-        random.chance(700) ? KeyRange.single(key()) : keyRange(), random.chance(500));
-  }
-
-  private KvOp.Txn txn(int depth) {
-    List<KvOp.Compare> compares = new ArrayList<>();
-    for (int i = random.nextInt(3); i > 0; i--) {
-      compares.add(compare());
-    }
-    return new KvOp.Txn(compares, ops(depth), ops(depth));
-  }
-
-  /** As the API demands, no key is written twice, except by a deletion after a put. */
-  private List<KvOp> ops(int depth) {
-    List<KvOp> ops = new ArrayList<>();
-    TreeSet<Bytes> put = new TreeSet<>();
-    for (int i = random.nextInt(4); i > 0; i--) {
-      KvOp.Put each = put(false);
-      if (put.add(each.key())) {
-        ops.add(each);
-      }
-      if (random.chance(300)) {
-        ops.add(range(true));
-      }
-    }
-    if (depth > 0 && random.chance(300)) {
-      ops.clear();
-      ops.add(txn(depth - 1));
-    }
-    for (int i = random.nextInt(3); i > 0; i--) {
-      ops.add(delete());
-    }
-    if (random.chance(300)) {
-      ops.add(range(true));
-    }
-    return ops;
-  }
-
-  private KvOp.Compare compare() {
-    KvOp.Target target = KvOp.Target.values()[random.nextInt(5)];
-    boolean value = target == KvOp.Target.VALUE;
-    return new KvOp.Compare(
-        random.chance(700) ? KeyRange.single(key()) : keyRange(),
-        target,
-        KvOp.Relation.values()[random.nextInt(4)],
-        value ? 0 : random.nextInt(4),
-        value ? value() : null);
   }
 }

@@ -8,6 +8,6 @@ class StoreModelTest {
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16})
   void answersAsTheModel(long seed) {
     KvStoreHarness harness = new KvStoreHarness(new MemoryDisk());
-    new StoreModelRun(harness, StoreModelRun.shortKeys(), seed).play(400);
+    new StoreModelRun(harness, seed).play(400);
   }
 }

@@ -4,8 +4,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.quorate.mvcc.KvOp;
 import io.quorate.mvcc.KvOpResult;
+import io.quorate.mvcc.MvccKeyValue;
 import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.DeleteRangeResponse;
+import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.PutResponse;
 import io.quorate.proto.etcd.RangeRequest;
@@ -34,6 +36,11 @@ public final class KvMessages {
     KvOp.Txn txn = KvRequests.txn((TxnRequest) request, TXN_OPS_MAX);
     TxnOverlap.check(txn);
     return txn;
+  }
+
+  /** A pair as a client reads it. */
+  public static KeyValue encode(MvccKeyValue kv) {
+    return KvResponses.message(kv);
   }
 
   /** The response as a client reads it. */
