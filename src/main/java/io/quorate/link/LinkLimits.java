@@ -1,5 +1,7 @@
 package io.quorate.link;
 
+import io.quorate.base.Heap;
+
 /** The limits of peer connections that their users must know. */
 public final class LinkLimits {
   /**
@@ -41,7 +43,7 @@ public final class LinkLimits {
    * The most bytes of appends and proposals that are queued for one connection; a single larger one
    * is allowed.
    */
-  public static final long LARGE_BYTES_MAX = 32L * 1024 * 1024;
+  public static final long LARGE_BYTES_MAX = Heap.scaled(32L * 1024 * 1024);
 
   /** The most other messages (votes, heartbeats, responses) that are queued for one connection. */
   public static final int SMALL_FRAMES_MAX = 4096;

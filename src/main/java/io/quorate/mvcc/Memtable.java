@@ -1,6 +1,7 @@
 package io.quorate.mvcc;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.Heap;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.SortedMap;
@@ -30,12 +31,14 @@ public final class Memtable {
     keys.put(row);
     byRevision.append(row);
     countedBytes += row.countedBytes();
-    heapBytes += RevisionRow.HEAP_OVERHEAD_BYTES + row.key().size() + row.kv().value().size();
+    heapBytes +=
+        RevisionRow.HEAP_OVERHEAD_BYTES + Heap.sizeOf(row.key()) + Heap.sizeOf(row.kv().value());
   }
 
   void putTable(SystemTable table, Bytes key, @Nullable Bytes value) {
     changesOf(table).put(key, value);
-    heapBytes += RevisionRow.HEAP_OVERHEAD_BYTES + key.size() + (value == null ? 0 : value.size());
+    heapBytes +=
+        RevisionRow.HEAP_OVERHEAD_BYTES + key.size() + (value == null ? 0 : Heap.sizeOf(value));
   }
 
   RowMap keys() {

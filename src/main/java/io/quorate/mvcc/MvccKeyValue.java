@@ -2,6 +2,7 @@ package io.quorate.mvcc;
 
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
+import io.quorate.base.Heap;
 
 /**
  * One key at one revision, as etcd's {@code mvccpb.KeyValue}. A tombstone has only {@code key} and
@@ -31,7 +32,7 @@ public record MvccKeyValue(
 
   /** An estimate of the heap that this pair takes, in bytes. */
   public long heapBytes() {
-    return HEAP_OVERHEAD_BYTES + key.size() + (long) value.size();
+    return HEAP_OVERHEAD_BYTES + Heap.sizeOf(key) + Heap.sizeOf(value);
   }
 
   /** This pair with an empty value. */

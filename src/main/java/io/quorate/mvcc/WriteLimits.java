@@ -1,5 +1,7 @@
 package io.quorate.mvcc;
 
+import io.quorate.base.Heap;
+
 /**
  * The bounds on the memory of one write, in bytes of the heap. They change neither what is written
  * nor what clients see, so members may have different ones.
@@ -10,15 +12,7 @@ package io.quorate.mvcc;
  *     larger revisions from the store
  */
 public record WriteLimits(long stepBytes, long eventBytes) {
-  private static final int HEAP_DIVISOR = 64;
-  private static final long BYTES_MAX = 4L << 20;
-
-  /** The limits for the default heap, and any larger one. */
-  public static final WriteLimits DEFAULT = new WriteLimits(BYTES_MAX, BYTES_MAX);
-
-  /** The limits for a maximum heap of {@code heapBytes}. */
-  public static WriteLimits ofHeap(long heapBytes) {
-    long bytes = Math.min(BYTES_MAX, heapBytes / HEAP_DIVISOR);
-    return new WriteLimits(bytes, bytes);
-  }
+  /** The limits for the heap of this process. */
+  public static final WriteLimits DEFAULT =
+      new WriteLimits(Heap.scaled(4L << 20), Heap.scaled(8L << 20));
 }

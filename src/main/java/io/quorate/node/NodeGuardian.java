@@ -6,12 +6,14 @@ import io.quorate.apply.StateMachine;
 import io.quorate.apply.StateMachineCommand;
 import io.quorate.apply.StoreMeta;
 import io.quorate.base.Durations;
+import io.quorate.base.Heap;
 import io.quorate.journal.JournalRegistry;
 import io.quorate.journal.RaftRecovery;
 import io.quorate.lease.LeaseLimits;
 import io.quorate.lease.LessorPromotion;
 import io.quorate.lmdb.LmdbStore;
 import io.quorate.mvcc.DiskView;
+import io.quorate.mvcc.WriteLimits;
 import io.quorate.node.apply.ApplyActor;
 import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.config.NodeSettings;
@@ -63,8 +65,6 @@ final class NodeGuardian {
    * after two time-outs. etcd waits a second.
    */
   private static final int REMOVED_TIMEOUTS = 3;
-
-  private static final MemoryLimits MEMORY = MemoryLimits.ofThisProcess();
 
   /** The actors that other parts of the member use. */
   record Refs(
@@ -143,13 +143,12 @@ final class NodeGuardian {
             context.spawn(
                 ApplyActor.create(
                     () -> restoreMachine(leaseLimits, leases),
-                    MEMORY,
                     new ApplyActor.Dependencies(
                         disk,
                         node.store(),
                         node.requestsInFlight().proposals(),
                         new ChangeFanout(
-                            new WatchFeed(watches, MEMORY.watchBacklogBytes()),
+                            new WatchFeed(watches, MemoryLimits.WATCH_BACKLOG_BYTES),
                             leases,
                             new AuthChangeListener(node.state(), node.logins()),
                             node.hashes(),
@@ -178,7 +177,7 @@ final class NodeGuardian {
     try (DiskView view = disk.openView()) {
       StateMachine machine =
           new StateMachine(
-              node.meta(), view, disk.diskBytes(), limits.minTtlSeconds(), MEMORY.writes());
+              node.meta(), view, disk.diskBytes(), limits.minTtlSeconds(), WriteLimits.DEFAULT);
       leases.tell(new LeaseActor.Replaced(machine.leases()));
       node.state().update(machine.auth());
       return machine;
@@ -228,7 +227,7 @@ final class NodeGuardian {
     return WatchActor.create(
         new WatchActor.Settings(
             WatchLimits.DEFAULT
-                .withHeap(MEMORY.heapBytes())
+                .withHeap(Heap.share(1))
                 .withProgressInterval(settings.timing().watchProgress().toNanos()),
             meta.revision(),
             meta.compacted(),
@@ -273,14 +272,14 @@ final class NodeGuardian {
             settings.timing().electionTicks(),
             1,
             settings.peers().preVote(),
-            MEMORY.raft());
+            MemoryLimits.RAFT);
     return RaftActor.create(
         new RaftActor.Settings(
             core,
             settings.timing().tick(),
             new RaftRecovery.StoreState(origin(), SnapshotReader.metaOf(meta)),
             settings.peers().initialElectionTickAdvance(),
-            MEMORY.logTailBytes(),
+            MemoryLimits.LOG_TAIL_BYTES,
             ThreadLocalRandom.current().nextLong(),
             forced(settings)),
         new RaftActor.Dependencies(

@@ -110,12 +110,14 @@ final class NodeLeasePort implements LeasePort {
     return node.cluster()
         .retrying(
             () -> node.state().isLeader() ? here.get() : node.cluster().askLeader(kind, request),
-            refusal -> refusal.code() != EtcdError.Code.NOT_FOUND);
+            refusal ->
+                refusal.code() != EtcdError.Code.NOT_FOUND
+                    && refusal.code() != EtcdError.Code.RESOURCE_EXHAUSTED);
   }
 
   @Override
   public CompletionStage<List<Bytes>> keys(long id) {
-    long bytesMax = MemoryLimits.ofThisProcess().leaseKeysBytes();
+    long bytesMax = MemoryLimits.LEASE_KEYS_BYTES;
     List<Bytes> keys = new ArrayList<>();
     long[] bytes = {0};
     Consumer<Bytes> collect =

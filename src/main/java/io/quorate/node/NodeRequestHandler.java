@@ -4,8 +4,10 @@ import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.CodedEnum;
+import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.lease.RenewReply;
+import io.quorate.link.LinkLimits;
 import io.quorate.node.apply.StateSummary;
 import io.quorate.node.lease.LeaseActor;
 import io.quorate.node.lease.LeaseTimeToLive;
@@ -108,7 +110,14 @@ final class NodeRequestHandler implements PeerRequest.Handler {
     ByteWriter out = new ByteWriter(64).putLong(view.id()).putLong(view.grantedSeconds());
     out.putLong(view.remainingSeconds()).putVarLong(view.keys().size());
     view.keys().forEach(out::putBytes);
-    return out.toBytes();
+    Bytes encoded = out.toBytes();
+    if (encoded.size() >= LinkLimits.REQUEST_BYTES_MAX) {
+      throw new EtcdException(
+          EtcdError.Code.RESOURCE_EXHAUSTED,
+          "etcdserver: the keys of the lease exceed what the leader can pass on: "
+              + "ask without the keys, or ask the leader");
+    }
+    return encoded;
   }
 
   /** Decodes the TTL of a lease from the response of another member. */

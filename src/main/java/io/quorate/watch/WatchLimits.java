@@ -1,5 +1,6 @@
 package io.quorate.watch;
 
+import io.quorate.base.Heap;
 import io.quorate.mvcc.WriteLimits;
 
 /**
@@ -36,7 +37,7 @@ public record WatchLimits(
    */
   public static final WatchLimits DEFAULT =
       new WatchLimits(
-          4 * MIB,
+          (int) Heap.scaled(4L * MIB),
           MIB / 16,
           MIB,
           WriteLimits.DEFAULT.eventBytes(),
@@ -47,10 +48,10 @@ public record WatchLimits(
   /** These limits for a maximum heap of {@code bytes}. */
   public WatchLimits withHeap(long bytes) {
     return new WatchLimits(
-        (int) Math.min(recentBytesMax, WriteLimits.ofHeap(bytes).eventBytes()),
+        recentBytesMax,
         responseBytesMax,
         historyBytesMax,
-        WriteLimits.ofHeap(bytes).eventBytes(),
+        revisionBytesMax,
         bytes / HEAP_DIVISOR,
         catchUpWatchersMax,
         progressIntervalNanos);

@@ -207,6 +207,14 @@ class LargeEntryTest {
   }
 
   @Test
+  void anEventThatCreatesAKeyAgainHasNoPreviousPair() {
+    KvOp deletion = new KvOp.DeleteRange(KeyRange.single(Bytes.utf8("k01")), false);
+    assertThat(atOnce.apply(txn(List.of(deletion, put("k01", 0, false)))).events())
+        .extracting(event -> event.prevKv() != null)
+        .containsExactly(true, false);
+  }
+
+  @Test
   void aRevocationDeletesInKeyOrder() {
     assertThat(atOnce.apply(new StateMachineCommand.LeaseRevoke(FEW_LONG)).events())
         .extracting(event -> event.kv().key())

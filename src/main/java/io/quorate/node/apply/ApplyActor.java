@@ -10,6 +10,7 @@ import io.quorate.lmdb.LmdbStore;
 import io.quorate.lmdb.StoreImport;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.Memtable;
+import io.quorate.mvcc.WriteLimits;
 import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.request.PendingProposals;
 import io.quorate.node.store.Checkpointer;
@@ -48,9 +49,8 @@ import org.slf4j.spi.LoggingEventBuilder;
  * and rejects proposals once its own limit is reached. So memory is bounded however slow the disk
  * is.
  *
- * <p>A batch ends when it has taken one step's memory ({@link MemoryLimits#writes}), which may be
- * in the middle of a large entry. Memtables then go to disk as always, with rows that nobody sees
- * yet.
+ * <p>A batch ends when it has taken one step's memory ({@link WriteLimits}), which may be in the
+ * middle of a large entry. Memtables then go to disk as always, with rows that nobody sees yet.
  */
 public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
   /** The messages of the actor. */
@@ -140,6 +140,9 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
   /** The most queries for keys of leases that wait for a large entry or a snapshot. */
   private static final int LEASE_QUERIES_MAX = 10_000;
 
+  /** An entry is logged when it has taken so many steps. */
+  private static final int LOGGED_STEPS = 16;
+
   private static final Duration TICK = Duration.ofSeconds(1);
 
   private final Supplier<StateMachine> restore;
@@ -147,9 +150,9 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
   private @Nullable StoreImport installing;
   private final Deque<VisitLeaseKeys> waitingLeaseQueries = new ArrayDeque<>();
   private final Dependencies dependencies;
-  private final MemoryLimits memory;
   // The committed entries that are not applied; the first one may have paused.
   private final Deque<LogEntry> waiting = new ArrayDeque<>();
+  private int steps;
   private boolean signalled;
   private final List<CompletableFuture<Long>> checkpointWaiters = new ArrayList<>();
   private final List<CompletableFuture<Long>> writingCheckpointWaiters = new ArrayList<>();
@@ -171,10 +174,8 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       Supplier<StateMachine> restore,
-      MemoryLimits memory,
       Dependencies dependencies) {
     super(context);
-    this.memory = memory;
     this.dependencies = dependencies;
     this.restore = restore;
     this.machine = restore.get();
@@ -184,11 +185,10 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
 
   /** The behavior of an actor whose state machine {@code restore} reads from the store. */
   public static Behavior<Command> create(
-      Supplier<StateMachine> restore, MemoryLimits memory, Dependencies dependencies) {
+      Supplier<StateMachine> restore, Dependencies dependencies) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(
-                timers -> new ApplyActor(context, timers, restore, memory, dependencies)));
+            Behaviors.withTimers(timers -> new ApplyActor(context, timers, restore, dependencies)));
   }
 
   @Override
@@ -233,7 +233,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
 
   private boolean isFull() {
     return machine.hasImmutableMemtable()
-        && machine.activeMemtable().heapBytes() >= memory.memtableBytesMax();
+        && machine.activeMemtable().heapBytes() >= MemoryLimits.MEMTABLE_BYTES_MAX;
   }
 
   private void applyBatch() {
@@ -260,7 +260,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
   }
 
   private void applyEntries(List<StateMachine.Applied> results, List<ConfChanged> confChanges) {
-    long bytesMax = machine.activeMemtable().heapBytes() + memory.writes().stepBytes();
+    long bytesMax = machine.activeMemtable().heapBytes() + WriteLimits.DEFAULT.stepBytes();
     long resultsBytes = 0;
     while (!waiting.isEmpty() && machine.activeMemtable().heapBytes() + resultsBytes < bytesMax) {
       LogEntry entry = waiting.element();
@@ -280,15 +280,14 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
 
   private StateMachine.@Nullable Applied applyStep(LogEntry entry) {
     try {
-      if (machine.isPaused()) {
-        return machine.proceed();
+      if (!machine.isPaused()) {
+        steps = 1;
+        return EntryApplier.apply(machine, entry, dependencies.proposals()::meterOf);
       }
-      StateMachine.Applied result =
-          EntryApplier.apply(machine, entry, dependencies.proposals()::meterOf);
-      if (result == null) {
-        describe(LOG.atInfo(), entry).log("applying a large entry in steps");
+      if (++steps == LOGGED_STEPS) {
+        describe(LOG.atInfo(), entry).log("applying a large entry; later ones wait for it");
       }
-      return result;
+      return machine.proceed();
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError failure) {
       describe(LOG.atError(), entry)
           .addKeyValue("error", failure.toString())
@@ -380,7 +379,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     if (machine.hasImmutableMemtable() || installing != null) {
       return this;
     }
-    boolean full = machine.activeMemtable().heapBytes() >= memory.memtableBytes();
+    boolean full = machine.activeMemtable().heapBytes() >= MemoryLimits.MEMTABLE_BYTES;
     boolean old = System.nanoTime() - switchedAtNanos >= MEMTABLE_AGE_MAX.toNanos();
     boolean awaited = !checkpointWaiters.isEmpty() || checkpointUnfinished;
     boolean wanted = (awaited && !machine.isPaused()) || scheduled != null;

@@ -3,6 +3,7 @@ package io.quorate.node.request;
 import io.quorate.apply.CommandResponse;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
+import io.quorate.base.Heap;
 import io.quorate.metrics.Counter;
 import io.quorate.mvcc.PairMeter;
 import io.quorate.raft.ProposalTerm;
@@ -86,7 +87,7 @@ public final class PendingProposals {
 
   /** The bytes that may be pending in this JVM. */
   public static long bytesMaxOfHeap() {
-    return Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
+    return Heap.share(HEAP_DIVISOR);
   }
 
   /**

@@ -8,6 +8,7 @@ import io.quorate.lease.LeaseLimits;
 import io.quorate.lmdb.LmdbStore;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.Memtable;
+import io.quorate.mvcc.WriteLimits;
 import io.quorate.node.config.MemoryLimits;
 import io.quorate.raft.LogEntry;
 import java.io.IOException;
@@ -23,7 +24,6 @@ import java.util.function.Consumer;
  * short TTL to the minimum of the default ones. No lease gets less than its client asked for.
  */
 public final class StoppedStore implements AutoCloseable {
-  private static final MemoryLimits MEMORY = MemoryLimits.ofThisProcess();
 
   /** How much of the log is read at once, in bytes. */
   private static final long READ_BYTES = 4L << 20;
@@ -39,7 +39,7 @@ public final class StoppedStore implements AutoCloseable {
     this.disk = disk;
     try (DiskView view = disk.openView()) {
       this.machine =
-          new StateMachine(meta, view, disk.diskBytes(), TTL_SECONDS_MIN, MEMORY.writes());
+          new StateMachine(meta, view, disk.diskBytes(), TTL_SECONDS_MIN, WriteLimits.DEFAULT);
     }
   }
 
@@ -105,7 +105,7 @@ public final class StoppedStore implements AutoCloseable {
       batch.accept(machine);
       machine.endBatch();
     }
-    if (machine.activeMemtable().heapBytes() >= MEMORY.memtableBytes()) {
+    if (machine.activeMemtable().heapBytes() >= MemoryLimits.MEMTABLE_BYTES) {
       checkpoint();
     }
   }

@@ -1,6 +1,7 @@
 package io.quorate.server.admission;
 
 import io.quorate.admission.FairQueue;
+import io.quorate.base.Heap;
 import io.quorate.metrics.Counter;
 import io.quorate.metrics.MetricsSource;
 import io.quorate.metrics.MetricsText;
@@ -97,10 +98,7 @@ public final class AdmissionControl implements MetricsSource {
     writes =
         new Gate(
             settings.writeBytes(),
-            new FairQueue.Bounds(
-                WAITING_MAX,
-                Runtime.getRuntime().maxMemory() / HEAP_DIVISOR,
-                WRITE_WAIT_MAX.toNanos()),
+            new FairQueue.Bounds(WAITING_MAX, Heap.share(HEAP_DIVISOR), WRITE_WAIT_MAX.toNanos()),
             threads);
     classes =
         List.of(

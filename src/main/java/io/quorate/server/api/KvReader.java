@@ -160,8 +160,7 @@ final class KvReader {
       heap += kv.heapBytes();
     }
     if (bytes <= TwoPassRange.WHOLE_BYTES_MAX) {
-      meter.shrinkTo(0);
-      reservation.reserve(bytes);
+      meter.shrinkTo(bytes);
       LargeResponse.send(reply, responses.range(result, bytes), reservation);
       return;
     }

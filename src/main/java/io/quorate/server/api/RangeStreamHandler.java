@@ -32,9 +32,6 @@ final class RangeStreamHandler implements StreamHandler {
    */
   private static final int CHUNK_PAIRS_FIRST = 10;
 
-  /** The heap of its pairs at which a chunk ends, however few they are. */
-  private static final long CHUNK_BYTES_MAX = MemoryLimits.ofThisProcess().chunkBytes();
-
   private final Function<KvOp, Runnable> permissions;
   private final KvResponses responses;
   private final long chunkBytesTarget;
@@ -58,7 +55,7 @@ final class RangeStreamHandler implements StreamHandler {
     this.access = access;
     this.permissions = permissions;
     this.responses = responses;
-    this.chunkBytesTarget = Math.min(chunkBytesTarget, CHUNK_BYTES_MAX / 2);
+    this.chunkBytesTarget = Math.min(chunkBytesTarget, MemoryLimits.CHUNK_BYTES / 2);
     this.out = out;
   }
 
@@ -131,7 +128,8 @@ final class RangeStreamHandler implements StreamHandler {
   private void sendChunk() {
     long limit = Math.min(chunkPairs, pairsLeft);
     RangeReader.Chunk chunk =
-        access.read(view -> RangeReader.chunk(view, remaining, limit, pairsLeft, CHUNK_BYTES_MAX));
+        access.read(
+            view -> RangeReader.chunk(view, remaining, limit, pairsLeft, MemoryLimits.CHUNK_BYTES));
     if (headerRevision == 0) {
       headerRevision = chunk.revision();
     }

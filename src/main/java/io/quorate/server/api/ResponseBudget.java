@@ -3,6 +3,7 @@ package io.quorate.server.api;
 import io.quorate.base.Check;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
+import io.quorate.base.Heap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -30,7 +31,7 @@ final class ResponseBudget {
 
   /** The budget for the heap of this process. */
   static ResponseBudget ofHeap() {
-    return new ResponseBudget(Math.max(1 << 20, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR));
+    return new ResponseBudget(Heap.share(HEAP_DIVISOR));
   }
 
   /** The size of the budget, in bytes. */

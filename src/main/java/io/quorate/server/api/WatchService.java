@@ -95,7 +95,7 @@ public final class WatchService implements StreamMethod {
     long messageBytesMax =
         context.metadata(CertificateLogin.GATEWAY_HEADER) == null
             ? FramedMessage.MESSAGE_BYTES_MAX
-            : MemoryLimits.ofThisProcess().chunkBytes();
+            : MemoryLimits.CHUNK_BYTES;
     var settings = new StoredEventsSender.Settings(access, facts, requestBytesMax, messageBytesMax);
     WatchResponseSender sender =
         new WatchResponseSender(

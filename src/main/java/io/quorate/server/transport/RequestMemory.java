@@ -1,6 +1,7 @@
 package io.quorate.server.transport;
 
 import io.quorate.base.Check;
+import io.quorate.base.Heap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -34,7 +35,7 @@ public final class RequestMemory implements Extension {
 
     @Override
     public RequestMemory createExtension(ExtendedActorSystem system) {
-      return new RequestMemory(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+      return new RequestMemory(Heap.share(HEAP_DIVISOR));
     }
   }
 

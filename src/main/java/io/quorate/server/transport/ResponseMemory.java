@@ -1,6 +1,7 @@
 package io.quorate.server.transport;
 
 import io.quorate.base.Check;
+import io.quorate.base.Heap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -56,8 +57,7 @@ final class ResponseMemory implements Extension {
 
     @Override
     public ResponseMemory createExtension(ExtendedActorSystem system) {
-      ResponseMemory memory =
-          new ResponseMemory(Math.max(1 << 20, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR));
+      ResponseMemory memory = new ResponseMemory(Heap.share(HEAP_DIVISOR));
       system.scheduler().scheduleWithFixedDelay(SWEEP, SWEEP, memory::sweep, system.dispatcher());
       return memory;
     }

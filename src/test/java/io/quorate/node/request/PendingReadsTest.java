@@ -88,6 +88,29 @@ class PendingReadsTest {
   }
 
   @Test
+  void aConfirmationOfTheLeaderDoesNotWaitForALargeEntry() {
+    RecordedCompletion<ReadConfirmed> before = new RecordedCompletion<>();
+    queue.addConfirmation(before, 0);
+    RecordedCompletion<ReadConfirmed> read = add(0);
+    queue.confirmed(queue.nextBatch(), 7, 6);
+    runTasks();
+    assertThat(before.isOpen()).isTrue();
+
+    queue.applied(6, true);
+    RecordedCompletion<ReadConfirmed> during = new RecordedCompletion<>();
+    queue.addConfirmation(during, 0);
+    queue.confirmed(queue.nextBatch(), 7, 6);
+    runTasks();
+    assertThat(isDone(before)).isTrue();
+    assertThat(isDone(during)).isTrue();
+    assertThat(read.isOpen()).isTrue();
+
+    queue.applied(7, false);
+    runTasks();
+    assertThat(isDone(read)).isTrue();
+  }
+
+  @Test
   void waitsUntilTheConfirmedIndexIsApplied() {
     RecordedCompletion<ReadConfirmed> first = add(0);
     queue.confirmed(queue.nextBatch(), 7, 6);

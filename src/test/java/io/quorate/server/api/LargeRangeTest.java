@@ -20,6 +20,7 @@ import io.quorate.node.Node;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.DeleteRangeRequest;
+import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeResponse;
@@ -260,6 +261,62 @@ class LargeRangeTest {
       assertThat(range(all().setLimit(5)).getKvsCount()).isEqualTo(5);
       assertThat(range(all().setCountOnly(true)).getCount()).isEqualTo(KEYS);
       assertThat(put("other").isOk()).isTrue();
+    }
+  }
+
+  @Test
+  void aRangeWithALimitHoldsOnlyThePairsOfItsResult() throws Exception {
+    try (ResponseBudget.Reservation others = budget.reservation()) {
+      others.reserve(budget.bytesMax());
+      for (RangeRequest.SortTarget target :
+          List.of(
+              RangeRequest.SortTarget.KEY,
+              RangeRequest.SortTarget.CREATE,
+              RangeRequest.SortTarget.VALUE)) {
+        RangeResponse last =
+            range(
+                all()
+                    .setSortOrder(RangeRequest.SortOrder.DESCEND)
+                    .setSortTarget(target)
+                    .setLimit(1));
+        assertThat(last.getKvsList())
+            .singleElement()
+            .matches(kv -> kv.getValue().size() == VALUE_BYTES);
+        assertThat(last.getCount()).isEqualTo(KEYS);
+        assertThat(last.getMore()).isTrue();
+      }
+    }
+  }
+
+  @Test
+  void aLargeRangeWithRevisionBoundsIsSentIncrementally() throws Exception {
+    List<KeyValue> whole = range(all()).getKvsList();
+    long bound = whole.get(KEYS / 2).getCreateRevision();
+    List<KeyValue> newer = whole.stream().filter(kv -> kv.getCreateRevision() >= bound).toList();
+    try (ResponseBudget.Reservation others = budget.reservation()) {
+      others.reserve(budget.bytesMax() - (1 << 20));
+      RangeResponse bounded = range(all().setMinCreateRevision(bound).setLimit(newer.size()));
+      assertThat(bounded.getKvsList()).isEqualTo(newer);
+      assertThat(bounded.getCount()).isEqualTo(KEYS);
+      assertThat(bounded.getMore()).isFalse();
+    }
+  }
+
+  @Test
+  void aTransactionIsAppliedEvenIfItsRangesExceedTheBudget() throws Exception {
+    ByteString key = ByteString.copyFromUtf8("written");
+    TxnRequest txn =
+        TxnRequest.newBuilder()
+            .addSuccess(RequestOp.newBuilder().setRequestRange(all()))
+            .addSuccess(RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(key)))
+            .build();
+    try (ResponseBudget.Reservation others = budget.reservation()) {
+      others.reserve(budget.bytesMax() - (1 << 20));
+      Status status = call("Txn", txn).status();
+      long revision = range(RangeRequest.newBuilder().setKey(key)).getKvs(0).getModRevision();
+      assertThat(status.getCode()).isEqualTo(Status.Code.UNKNOWN);
+      assertThat(status.getDescription())
+          .startsWith("etcdserver: the request was applied at revision " + revision + ", but");
     }
   }
 
