@@ -22,6 +22,11 @@ public final class AttachedKeys {
     return LongKeys.isInline(key) ? Bytes.EMPTY : key;
   }
 
+  /** The key that a row attaches. */
+  public static Bytes keyIn(Bytes rowKey, Bytes rowValue) {
+    return LongKeys.nameIn(rowKey, Long.BYTES, rowValue);
+  }
+
   /** Visits the short keys of {@code lease} from {@code from} on, until the visitor declines. */
   static void forEachShort(KvStore store, long lease, Bytes from, Predicate<Bytes> visitor) {
     Bytes prefix = LongKeys.inlinePrefix(Bytes.ofLong(lease));
@@ -41,9 +46,6 @@ public final class AttachedKeys {
 
   private static void forEach(KvStore store, Bytes prefix, Bytes from, Predicate<Bytes> visitor) {
     store.forEachTableRow(
-        SystemTable.LEASE_KEY,
-        prefix,
-        from,
-        (row, value) -> visitor.test(LongKeys.nameIn(row, Long.BYTES, value)));
+        SystemTable.LEASE_KEY, prefix, from, (row, value) -> visitor.test(keyIn(row, value)));
   }
 }

@@ -1,6 +1,6 @@
 package io.quorate.lmdb;
 
-import io.quorate.apply.AttachedKey;
+import io.quorate.apply.AttachedKeys;
 import io.quorate.base.Bytes;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.Revision;
@@ -154,11 +154,11 @@ public final class DerivedTables {
   }
 
   private static boolean isAttached(DiskView view, Bytes row, Bytes value) {
-    AttachedKey attached = AttachedKey.decode(row, value);
-    RevisionRow newest = attached == null ? null : view.newest(attached.key(), false);
+    RevisionRow newest =
+        row.size() > Long.BYTES ? view.newest(AttachedKeys.keyIn(row, value), false) : null;
     return newest != null
         && !newest.isTombstone()
-        && new AttachedKey(newest.kv().lease(), newest.key()).row().equals(row);
+        && AttachedKeys.rowKey(newest.kv().lease(), newest.key()).equals(row);
   }
 
   /** Attaches each key to its lease, if that exists. */
@@ -166,7 +166,7 @@ public final class DerivedTables {
     Bytes from = Bytes.EMPTY;
     boolean more = true;
     while (more) {
-      List<AttachedKey> batch = new ArrayList<>();
+      List<RevisionRow> batch = new ArrayList<>();
       try (DiskView view = store.openView();
           DiskView.KeyCursor cursor = view.keys(from, null)) {
         long bytes = 0;
@@ -174,21 +174,25 @@ public final class DerivedTables {
           more = cursor.next();
           RevisionRow row = more && !cursor.isTombstone() ? cursor.row(false) : null;
           if (row != null && row.kv().lease() != 0 && lacksRow(view, row)) {
-            batch.add(new AttachedKey(row.kv().lease(), row.key()));
+            batch.add(row);
             bytes += row.key().size();
             from = row.key().concat(SUCCESSOR);
           }
         }
       }
-      write(
-          batch, (txn, key) -> writer.putTable(txn, SystemTable.LEASE_KEY, key.row(), key.value()));
+      write(batch, this::attach);
     }
+  }
+
+  private void attach(Txn<ByteBuffer> txn, RevisionRow row) {
+    Bytes key = AttachedKeys.rowKey(row.kv().lease(), row.key());
+    writer.putTable(txn, SystemTable.LEASE_KEY, key, AttachedKeys.rowValue(row.key()));
   }
 
   private static boolean lacksRow(DiskView view, RevisionRow row) {
     long lease = row.kv().lease();
     return has(view, SystemTable.LEASE, Bytes.ofLong(lease))
-        && !has(view, SystemTable.LEASE_KEY, new AttachedKey(lease, row.key()).row());
+        && !has(view, SystemTable.LEASE_KEY, AttachedKeys.rowKey(lease, row.key()));
   }
 
   private static boolean has(DiskView view, SystemTable table, Bytes key) {

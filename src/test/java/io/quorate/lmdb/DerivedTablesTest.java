@@ -3,7 +3,7 @@ package io.quorate.lmdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.apply.AttachedKey;
+import io.quorate.apply.AttachedKeys;
 import io.quorate.base.Bytes;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.KeyRange;
@@ -58,15 +58,16 @@ class DerivedTablesTest {
           for (KvOp op : leased) {
             Bytes key = ((KvOp.Put) op).key();
             if (!key.equals(Bytes.utf8("k1"))) {
-              attach(writer, txn, new AttachedKey(LEASE, key));
+              attach(writer, txn, LEASE, key);
             }
           }
         });
     intact = rows();
   }
 
-  private static void attach(LmdbWriter writer, Txn<ByteBuffer> txn, AttachedKey key) {
-    writer.putTable(txn, SystemTable.LEASE_KEY, key.row(), key.value());
+  private static void attach(LmdbWriter writer, Txn<ByteBuffer> txn, long lease, Bytes key) {
+    writer.putTable(
+        txn, SystemTable.LEASE_KEY, AttachedKeys.rowKey(lease, key), AttachedKeys.rowValue(key));
   }
 
   private List<String> rows() {
@@ -122,7 +123,7 @@ class DerivedTablesTest {
           LmdbWriter writer = new LmdbWriter(lmdb);
           for (int i = 0; i < MANY; i++) {
             Tampering.flip(lmdb.keys(), txn, new LmdbKeys().ofKey(Bytes.utf8("k" + i)));
-            attach(writer, txn, new AttachedKey(LEASE + 1, Bytes.utf8("k" + i)));
+            attach(writer, txn, LEASE + 1, Bytes.utf8("k" + i));
           }
           try (Cursor<ByteBuffer> cursor = lmdb.longKeys().openCursor(txn)) {
             cursor.first();
