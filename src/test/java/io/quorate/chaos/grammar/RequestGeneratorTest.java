@@ -116,11 +116,16 @@ class RequestGeneratorTest {
   @Test
   void acceptedTransactionsWriteAKeyTwiceInBothOrders() {
     Set<Boolean> firstIsDeletion = new TreeSet<>();
-    RequestGenerator generator = new RequestGenerator(1);
-    ReferenceStore store = new ReferenceStore();
-    for (int i = 0; i < 2000; i++) {
-      store.execute(generator.next(store.revision(), store.compacted()));
-      store.log().superseded(store.revision()).forEach(it -> firstIsDeletion.add(it.isDeletion()));
+    for (long seed = 1; seed <= SEEDS; seed++) {
+      RequestGenerator generator = new RequestGenerator(seed);
+      ReferenceStore store = new ReferenceStore();
+      for (int i = 0; i < CALLS; i++) {
+        store.execute(generator.next(store.revision(), store.compacted()));
+        store
+            .log()
+            .superseded(store.revision())
+            .forEach(it -> firstIsDeletion.add(it.isDeletion()));
+      }
     }
     assertThat(firstIsDeletion).containsExactly(false, true);
   }
