@@ -8,7 +8,7 @@ final class SimMaintenance {
   private static final int PAUSE_MILLIS_MAX = 200;
   private static final int DEFRAGMENTATION_BEGINS_PER_MILLE = 8;
   private static final int DEFRAGMENTATION_ENDS_PER_MILLE = 200;
-  private static final int VERIFY_PER_MILLE = 25;
+  private static final int VERIFY_PER_MILLE = 10;
   private static final int REBUILD_PER_MILLE = 100;
 
   private final SimNode node;

@@ -195,8 +195,14 @@ final class SimStore {
     return true;
   }
 
+  /** Takes a step of a compaction. What it has lost must be seen before a write replaces it. */
   void removeRows() {
-    disk.removeRows();
-    machine.setDiskBytes(disk.rows.bytes());
+    if (disk.isCompacting()) {
+      disk.removeRows();
+      machine.setDiskBytes(disk.rows.bytes());
+      if (!disk.isCompacting()) {
+        verify();
+      }
+    }
   }
 }
