@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class GeneratedRequests implements SimClient.Requests {
   private static final int GUEST_PER_MILLE = 250;
   private static final int NOBODY_PER_MILLE = 40;
+  private static final int TXN_PER_MILLE = 400;
+  private static final int FULL_COMPACTION_PER_MILLE = 25;
   private static final int RIGHTS_CHANGE_PER_MILLE = 10;
 
   /** The guest is slow to notice that its login is outdated. */
@@ -80,7 +82,22 @@ final class GeneratedRequests implements SimClient.Requests {
       return SimRequest.Proposal.of(
           new StateMachineCommand.ChangeAuth(RightsModel.anyChange(random)), login);
     }
-    return request(generator.next(model.revision(), model.compacted()), login);
+    return request(nextCall(), login);
+  }
+
+  /**
+   * Faults leave a run few requests, and keys are soon overwritten. So there are more transactions
+   * than the generator would draw, and more compactions of all history.
+   */
+  private Call nextCall() {
+    if (random.chance(FULL_COMPACTION_PER_MILLE)) {
+      return new Call(
+          Call.Method.COMPACT,
+          CompactionRequest.newBuilder().setRevision(model.revision()).build());
+    }
+    return random.chance(TXN_PER_MILLE)
+        ? generator.next(Call.Method.TXN, model.revision(), model.compacted())
+        : generator.next(model.revision(), model.compacted());
   }
 
   @Override

@@ -140,7 +140,9 @@ final class InvariantChecker {
       List<EventHistory.Change> changes =
           outcome.events().stream().map(EventHistory.Change::of).toList();
       check(
-          changes.equals(effect.changes()),
+          // Only watches see the events of a large revision.
+          outcome.written().rows() == effect.changes().size()
+              && (outcome.written().isLarge() || changes.equals(effect.changes())),
           "entry %d has other events than the model:%n%s%ninstead of %s",
           entry.index(),
           changes,

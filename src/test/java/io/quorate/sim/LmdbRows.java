@@ -72,6 +72,14 @@ final class LmdbRows implements SimRows {
   }
 
   @Override
+  public boolean isUnfinished() {
+    try (DiskView view = store.openView()) {
+      LmdbStore.DiskState state = LmdbStore.stateOf(view);
+      return state != null && state.unfinished();
+    }
+  }
+
+  @Override
   public long removed() {
     return store.compactionProgress().finished();
   }

@@ -6,7 +6,7 @@ import io.quorate.mvcc.KvStore;
 import io.quorate.mvcc.MemoryDisk;
 import io.quorate.mvcc.Memtable;
 
-/** Rows in memory. A compaction takes one step. */
+/** Rows in memory. A compaction takes one step, and so must every entry. */
 final class MemoryRows implements SimRows {
   private record Copy(MemoryDisk disk, long compacted) implements Snapshot {}
 
@@ -28,6 +28,11 @@ final class MemoryRows implements SimRows {
   public void write(Memtable memtable, StoreMeta meta) {
     disk.write(memtable, meta.revision(), meta.compacted());
     compacted = meta.compacted();
+  }
+
+  @Override
+  public boolean isUnfinished() {
+    return false;
   }
 
   @Override

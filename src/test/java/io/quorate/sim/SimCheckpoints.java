@@ -8,6 +8,8 @@ final class SimCheckpoints {
   private static final int WRITES = 4;
   private static final int REMOVAL_MILLIS_MAX = 500;
   private static final int LOG_KEPT_MAX = 40;
+  private static final int UNFINISHED_PER_MILLE = 30;
+  private static final int UNFINISHED_CRASH_PER_MILLE = 200;
 
   private final SimNode node;
   private final SimNode.World world;
@@ -28,11 +30,20 @@ final class SimCheckpoints {
             });
   }
 
+  /** An entry has paused. Now and then the memtable is full at that moment. */
+  void paused() {
+    if (!world.swarm().isFaultFree() && world.random().chance(UNFINISHED_PER_MILLE)) {
+      write();
+    }
+  }
+
   private void write() {
     // While a snapshot is installed, the log is ahead of the state machine.
     SimStore store = node.store();
     if (store.isCheckpointing()
-        || node.machine().appliedIndex() <= node.disk().meta.appliedIndex()
+        || store.isBeingReplaced()
+        || (node.machine().appliedIndex() == node.disk().meta.appliedIndex()
+            && !node.machine().isPaused())
         || node.core().log().applied() < node.core().log().first() - 1) {
       return;
     }
@@ -47,8 +58,19 @@ final class SimCheckpoints {
                   long removal = world.random().nextInt(REMOVAL_MILLIS_MAX) * VirtualTime.MILLIS;
                   node.process().later(removal, store::removeRows);
                 }
+                crashIfUnfinished();
               }
             });
+  }
+
+  /** Other crashes would seldom find a checkpoint in the middle of an entry. */
+  private void crashIfUnfinished() {
+    if (node.disk().rows.isUnfinished()
+        && !world.swarm().isFaultFree()
+        && world.random().chance(UNFINISHED_CRASH_PER_MILLE)) {
+      world.stats().count(SimFault.CRASH);
+      node.crash();
+    }
   }
 
   /** Compacts the log, but mostly keeps some entries for members that lag a little. */

@@ -163,6 +163,9 @@ final class SimNode {
   /** Starts the process from its disk. */
   void start() {
     process.start();
+    if (disk.rows.isUnfinished()) {
+      world.stats().count(SimFault.ROLLBACK);
+    }
     disk.rows.reopen();
     disk.open(id, world.invariants());
     LogSource source =
@@ -180,7 +183,8 @@ final class SimNode {
             disk,
             world.invariants(),
             leases::changed,
-            world.swarm().leaseLimits().minTtlSeconds());
+            world.swarm().leaseLimits().minTtlSeconds(),
+            world.swarm().writeLimits(world.random()));
     leases.replaced(machine().leases());
     soleMember = new SoleMember();
     skipsReadIndex = false;
@@ -429,7 +433,7 @@ final class SimNode {
           () -> {
             applyDue = false;
             List<LogEntry> entries = applying.poll();
-            if (entries != null) {
+            if (entries != null && !store.isBeingReplaced()) {
               apply(entries);
             }
             if (process.isUp() && !applying.isEmpty()) {
@@ -440,9 +444,13 @@ final class SimNode {
   }
 
   private void apply(List<LogEntry> entries) {
-    List<StateMachine.Applied> outcomes = store.apply(entries, this::change);
+    SimStore.Batch batch = store.apply(entries, this::change, proposals::isPending);
+    if (machine().isPaused()) {
+      applying.addFirst(entries.subList(batch.entries(), entries.size()));
+      checkpoints.paused();
+    }
     core.applied(machine().appliedIndex());
-    proposals.applied(core, outcomes, entries.get(entries.size() - 1).term());
+    proposals.applied(core, batch.outcomes(), machine().meta().appliedTerm());
     reads.serve(machine().appliedIndex());
     if (isRemoved()) {
       world.listener().removed(this);

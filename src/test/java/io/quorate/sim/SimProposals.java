@@ -35,6 +35,10 @@ final class SimProposals {
     return true;
   }
 
+  boolean isPending(long id) {
+    return pending.containsKey(id);
+  }
+
   private static boolean take(RaftCore core, Pending each) {
     each.term().proposed(core.term());
     boolean taken = core.propose(List.of(each.command())).accepted();

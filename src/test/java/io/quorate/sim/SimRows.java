@@ -17,6 +17,9 @@ interface SimRows extends AutoCloseable {
   /** Writes a checkpoint. */
   void write(Memtable memtable, StoreMeta meta);
 
+  /** Whether the checkpoint is in the middle of an entry. */
+  boolean isUnfinished();
+
   /** The revision up to which compaction has removed all obsolete rows. */
   long removed();
 
@@ -32,7 +35,7 @@ interface SimRows extends AutoCloseable {
   /** Removes all rows. */
   void clear();
 
-  /** Forgets what only the process knew. */
+  /** Forgets what only the process knew, and rolls an unfinished entry back. */
   void reopen();
 
   @Override

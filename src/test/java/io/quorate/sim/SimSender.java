@@ -5,6 +5,8 @@ import io.quorate.raft.SnapshotMeta;
 
 /** Sends the messages and snapshots of a member. */
 final class SimSender {
+  private static final long RETRY = 50 * VirtualTime.MILLIS;
+
   private final SimNode node;
   private final SimNode.World world;
 
@@ -17,6 +19,11 @@ final class SimSender {
   void send(Message m, SimDurableState disk) {
     if (!(m instanceof Message.InstallSnapshot wanted)) {
       world.network().send(coarse(m));
+      return;
+    }
+    if (disk.rows.isUnfinished()) {
+      // A server waits for the next checkpoint; here Raft asks again.
+      node.process().later(RETRY, () -> node.core().reportSnapshot(wanted.to(), false));
       return;
     }
     // Sends the newest checkpoint, after which the log still has all entries.

@@ -10,11 +10,15 @@ import io.quorate.base.Membership;
 import io.quorate.chaos.grammar.Call;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.Event;
+import io.quorate.mvcc.EventReader;
 import io.quorate.mvcc.Memtable;
 import io.quorate.mvcc.PairMeter;
+import io.quorate.mvcc.Revision;
 import io.quorate.mvcc.StoreView;
 import io.quorate.mvcc.WriteLimits;
+import io.quorate.mvcc.WrittenRevision;
 import io.quorate.raft.LogEntry;
+import io.quorate.watch.Delivery;
 import io.quorate.watch.HistoryRead;
 import io.quorate.watch.HistorySlice;
 import io.quorate.watch.RevisionEvents;
@@ -24,14 +28,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** The state machine of one process, with its watches and checkpoints. */
 final class SimStore {
   /** More steps than any watchers need to catch up. */
   private static final int SETTLE_STEPS_MAX = 100_000;
 
-  private static final WatchLimits WATCH =
-      new WatchLimits(3_000, 1_000, 1_500, Long.MAX_VALUE, Long.MAX_VALUE, 3, 50);
+  /** The size of one part of a large revision, in bytes of events. */
+  private static final long PART_BYTES_MAX = 700;
+
+  /**
+   * What one batch has applied.
+   *
+   * @param entries how many entries it has finished; the next one, if any, has paused
+   * @param outcomes the results of the proposals among them
+   */
+  record Batch(int entries, List<StateMachine.Applied> outcomes) {}
 
   /** An immutable memtable that is being written to disk. */
   record PendingCheckpoint(
@@ -42,6 +56,7 @@ final class SimStore {
   private final InvariantChecker invariants;
   private final Consumer<StateChange> leases;
   private final long ttlMin;
+  private final WriteLimits limits;
   private StateMachine machine;
   private final WatchHub hub;
   private boolean compacting;
@@ -52,22 +67,26 @@ final class SimStore {
       SimDurableState disk,
       InvariantChecker invariants,
       Consumer<StateChange> leases,
-      long ttlMin) {
+      long ttlMin,
+      WriteLimits limits) {
+    this.limits = limits;
     this.member = member;
     this.disk = disk;
     this.invariants = invariants;
     this.leases = leases;
     this.ttlMin = ttlMin;
     this.machine = load();
+    WatchLimits watch =
+        new WatchLimits(3_000, 1_000, 1_500, limits.eventBytes(), Long.MAX_VALUE, 3, 50);
     this.hub =
         new WatchHub(
-            WATCH, machine.meta().revision(), machine.meta().compacted(), bound -> bound / 2);
+            watch, machine.meta().revision(), machine.meta().compacted(), bound -> bound / 2);
     disk.removeRows();
   }
 
   private StateMachine load() {
     try (DiskView view = disk.rows.openView()) {
-      return new StateMachine(disk.meta, view, disk.rows.bytes(), ttlMin, WriteLimits.DEFAULT);
+      return new StateMachine(disk.meta, view, disk.rows.bytes(), ttlMin, limits);
     }
   }
 
@@ -92,15 +111,23 @@ final class SimStore {
   }
 
   /**
-   * Applies {@code entries} as one batch.
+   * Whether a snapshot has replaced the rows while the process was paused. It hears of that after
+   * its other tasks, which in a server wait for the end of the installation.
+   */
+  boolean isBeingReplaced() {
+    return disk.meta.appliedIndex() > machine.appliedIndex();
+  }
+
+  /**
+   * Applies {@code entries} as one batch, until one of them pauses. The first one may have paused.
    *
    * @param onChange receives each membership change in its order, and returns the new membership
-   * @return the results of the proposals among them
+   * @param awaited whether a client of this member waits for a proposal
    */
-  List<StateMachine.Applied> apply(
-      List<LogEntry> entries, Function<LogEntry, Membership> onChange) {
+  Batch apply(
+      List<LogEntry> entries, Function<LogEntry, Membership> onChange, LongPredicate awaited) {
     List<StateMachine.Applied> outcomes = new ArrayList<>();
-    List<RevisionEvents> changes = new ArrayList<>();
+    int finished = 0;
     try (DiskView view = disk.rows.openView()) {
       machine.beginBatch(view);
       for (LogEntry entry : entries) {
@@ -111,28 +138,52 @@ final class SimStore {
         } else if (entry.data().isEmpty()) {
           machine.applyNoOp(entry.index(), entry.term());
         } else {
-          outcome =
-              machine.apply(
-                  entry.index(),
-                  entry.term(),
-                  CommandCodec.decode(entry.data()),
-                  PairMeter.UNLIMITED);
+          outcome = machine.isPaused() ? machine.proceed() : begin(entry, awaited);
+          if (outcome == null) {
+            break;
+          }
           outcomes.add(outcome);
           outcome.changes().forEach(this::follow);
-          List<Event> events = outcome.events();
-          if (!events.isEmpty()) {
-            changes.add(new RevisionEvents(events.get(0).revision(), events));
-          }
         }
         invariants.applied(member, machine.digest(), entry, outcome);
+        finished++;
       }
       machine.endBatch();
     }
     hub.onCompacted(Math.max(0, machine.meta().compacted()));
-    if (!changes.isEmpty()) {
-      hub.onApplied(changes);
+    feed(outcomes.stream().map(StateMachine.Applied::written).filter(w -> w.rows() > 0).toList());
+    return new Batch(finished, outcomes);
+  }
+
+  private StateMachine.@Nullable Applied begin(LogEntry entry, LongPredicate awaited) {
+    CommandCodec.DecodedCommand command = CommandCodec.decode(entry.data());
+    PairMeter meter = awaited.test(command.proposalId()) ? PairMeter.UNLIMITED : null;
+    return machine.apply(entry.index(), entry.term(), command, meter);
+  }
+
+  /** Passes the revisions of a batch to the watches, as {@code WatchFeed} does. */
+  private void feed(List<WrittenRevision> revisions) {
+    if (revisions.stream().anyMatch(WrittenRevision::isLarge)) {
+      hub.onStored(revisions.get(revisions.size() - 1).revision());
+    } else if (!revisions.isEmpty()) {
+      hub.onApplied(
+          revisions.stream().map(w -> new RevisionEvents(w.revision(), w.events())).toList());
     }
-    return outcomes;
+  }
+
+  /** Reads the events of a large revision part by part; it must not be compacted. */
+  List<Event> events(Delivery.Stored stored) {
+    List<Event> events = new ArrayList<>();
+    try (DiskView rows = disk.rows.openView()) {
+      StoreView view = new StoreView(machine.memtables(), rows);
+      boolean withPrevious = stored.options().prevKv() && stored.first().main() > view.compacted();
+      for (Revision from = stored.first(); from != null; ) {
+        EventReader.Part part = stored.read(view, from, withPrevious, PART_BYTES_MAX);
+        events.addAll(part.events());
+        from = part.next();
+      }
+    }
+    return events;
   }
 
   private void follow(StateChange change) {
@@ -142,6 +193,9 @@ final class SimStore {
 
   /** Answers {@code call}, and compares that with the model. Returns the revision of the store. */
   long read(Call call) {
+    if (isBeingReplaced()) {
+      return disk.meta.revision();
+    }
     try (DiskView rows = disk.rows.openView()) {
       StoreView view = new StoreView(machine.memtables(), rows);
       invariants.model().checkRead(machine.appliedIndex(), call, SimReader.answer(view, call));
@@ -156,7 +210,7 @@ final class SimStore {
 
   /** Lets unsynced watchers catch up. */
   void settle() {
-    boolean more = true;
+    boolean more = !isBeingReplaced();
     for (int steps = 0; more; steps++) {
       Check.that(steps < SETTLE_STEPS_MAX, "watchers do not catch up in %d steps", steps);
       more = hub.catchUp();

@@ -143,6 +143,8 @@ final class SimWatcher {
         // The batch covers at least the revision of its last event.
         invariants.check(
             events.revision() >= seen, "a watch receives %d after %d", events.revision(), seen);
+      } else if (delivery instanceof Delivery.Stored stored) {
+        readStored(stored);
       } else if (delivery instanceof Delivery.Progress progress) {
         long next = history.next(watch, seen);
         invariants.check(
@@ -159,6 +161,22 @@ final class SimWatcher {
         stats.count(SimFault.WATCH_COMPACTED);
         seen = compacted.compactRevision() - 1;
         time.after(0, () -> lost(id));
+      }
+    }
+
+    private void readStored(Delivery.Stored stored) {
+      SimStore store = node.store();
+      long compacted = store.machine().meta().compacted();
+      if (stored.first().main() < compacted) {
+        send(new Delivery.Compacted(stored.watchId(), compacted));
+        // The stream takes nothing more until it is replaced.
+        room = 0;
+        armed = true;
+      } else {
+        stats.count(SimFault.STORED_EVENTS);
+        List<Event> events = store.events(stored);
+        room -= 100L * events.size();
+        see(events);
       }
     }
 

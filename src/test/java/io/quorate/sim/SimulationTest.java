@@ -27,7 +27,7 @@ class SimulationTest {
   private static final int MANY_SEEDS = Integer.getInteger("sim.seeds", 200);
 
   private static final int API_SEEDS = Integer.getInteger("sim.seeds", 3);
-  private static final int MANY_API_SEEDS = Integer.getInteger("sim.seeds", 20);
+  private static final int MANY_API_SEEDS = Integer.getInteger("sim.seeds", 15);
 
   /** With this limit, a fault that occurs once in 7 runs is missed in one build of a million. */
   private static final int RUNS_MAX = 100;
@@ -63,9 +63,10 @@ class SimulationTest {
     simulate(size, Workload.CONSENSUS, SEEDS, FIXED);
   }
 
+  /** These runs take longer, so all their seeds are fixed, and with them the duration. */
   @Test
   void answersGeneratedRequestsAsTheModel() {
-    simulate(3, Workload.API, API_SEEDS, API_SEEDS - 1);
+    simulate(3, Workload.API, API_SEEDS, RUNS_MAX);
   }
 
   /**

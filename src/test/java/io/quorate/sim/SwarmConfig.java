@@ -2,6 +2,7 @@ package io.quorate.sim;
 
 import io.quorate.base.SeededRandom;
 import io.quorate.lease.LeaseLimits;
+import io.quorate.mvcc.WriteLimits;
 import io.quorate.raft.RaftConfig;
 import java.util.EnumMap;
 import java.util.Map;
@@ -99,7 +100,7 @@ final class SwarmConfig {
     inflightMax = draw(random, 1, 8);
     delayMicros = draw(random, DELAY_MICROS, DELAY_MICROS, 10_000, 50_000);
     diskMicros = draw(random, 200, DISK_MICROS, 20_000);
-    applyMicros = draw(random, APPLY_MICROS, APPLY_MICROS, 50_000);
+    applyMicros = draw(random, APPLY_MICROS, APPLY_MICROS, mild ? 10_000 : 50_000);
     thinkMillis = draw(random, mild ? 100 : 5, THINK_MILLIS, 300);
     clientTimeoutMillis = draw(random, mild ? 300 : 50, 300, 3_000);
     leaseClients = draw(random, 0, 2, 6);
@@ -154,6 +155,13 @@ final class SwarmConfig {
         1,
         preVote,
         new RaftConfig.Limits(appendBytesMax, inflightMax, 8_000, 100_000, 20_000, 1_000));
+  }
+
+  /** The limits of a starting process: so low that ordinary entries are large ones, or not. */
+  WriteLimits writeLimits(SeededRandom random) {
+    return workload == Workload.API
+        ? new WriteLimits(draw(random, 1, 1_000, 1 << 20), draw(random, 1, 2_000, 1 << 20))
+        : WriteLimits.DEFAULT;
   }
 
   /** The maximal delay of a message, in microseconds. */
