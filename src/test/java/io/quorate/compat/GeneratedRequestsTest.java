@@ -27,7 +27,8 @@ class GeneratedRequestsTest {
   @TempDir Path folder;
 
   static LongStream seeds() {
-    int first = Servers.intProperty("compat.seed", 1);
+    // Seed 7 fills the store, and seed 10 compacts a key that one transaction has written twice.
+    int first = Servers.intProperty("compat.seed", 7);
     return LongStream.range(first, first + Servers.intProperty("compat.seeds", 4));
   }
 
