@@ -47,7 +47,7 @@ final class BackendApplier implements Applier {
         return null;
       }
       entry.get().written = txn.end();
-      return new CommandResponse.Written(result, write.pairsBytes());
+      return new CommandResponse.Written(result, write.resultBytes());
     };
   }
 

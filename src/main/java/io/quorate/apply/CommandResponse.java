@@ -9,8 +9,8 @@ public sealed interface CommandResponse {
   /** The revision for the header of the response. */
   long revision();
 
-  /** The response to a write, whose pairs take {@code pairsBytes} of the heap. */
-  record Written(KvOpResult result, long pairsBytes) implements CommandResponse {
+  /** The response to a write, which takes {@code heapBytes} of the heap. */
+  record Written(KvOpResult result, long heapBytes) implements CommandResponse {
     @Override
     public long revision() {
       return result.revision();

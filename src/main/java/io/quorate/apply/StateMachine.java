@@ -71,7 +71,7 @@ public final class StateMachine {
     /** The heap that its events and its response take, in bytes. */
     public long heapBytes() {
       return written.eventBytes()
-          + (response instanceof CommandResponse.Written write ? write.pairsBytes() : 0);
+          + (response instanceof CommandResponse.Written write ? write.heapBytes() : 0);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.mvcc;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.EtcdError;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -61,6 +62,11 @@ public final class StoreView {
     RevisionRow row = newest;
     while (row != null && row.main() > revision) {
       Revision previous = row.previous();
+      if (previous == null && revision < compacted() && row.main() > revision + 2) {
+        // A hold keeps the rows of a compacted revision. But after a deletion and a compaction a
+        // new row does not link to them, so this key may have existed.
+        throw EtcdError.COMPACTED.exception();
+      }
       row = previous == null ? null : at(previous);
     }
     return row;

@@ -50,6 +50,11 @@ public final class TxnPlan {
     return ops;
   }
 
+  /** The number of results: those of {@link #ops}, and of the transactions on the path. */
+  int size() {
+    return ops.size() + path.size();
+  }
+
   /** The result of the request, from those of {@link #ops}. */
   KvOpResult assemble(List<KvOpResult> results) {
     return assemble(request, revision, path.iterator(), results.iterator());

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * written never depends on that.
  */
 public final class WriteExecution {
+  /** The heap that the result of one operation takes without its pairs, rounded up. */
+  private static final int RESULT_BYTES = 96;
+
   private final WriteTxn txn;
   private final TxnPlan plan;
   private final List<KvOpResult> results = new ArrayList<>(1);
@@ -66,9 +69,9 @@ public final class WriteExecution {
     return plan.assemble(results);
   }
 
-  /** The heap that the pairs of the result take, in bytes. */
-  public long pairsBytes() {
-    return pairsBytes;
+  /** The heap that the result takes, in bytes. */
+  public long resultBytes() {
+    return pairsBytes + (long) RESULT_BYTES * plan.size();
   }
 
   private @Nullable KvOpResult execute(KvOp op) {

@@ -58,6 +58,8 @@ public final class WatchHub {
           Comparator.comparingLong((WatchStream stream) -> stream.progressDueNanos)
               .thenComparingLong(stream -> stream.id));
 
+  // The memory of all watches that streams keep: also of those that are gone, but keep their ids.
+  private long watchersBytes;
   private long revision;
   private long compactRevision;
   private @Nullable HistoryRead reading;
@@ -113,6 +115,7 @@ public final class WatchHub {
       progressDue.remove(stream);
       for (Watcher watcher : stream.watchers.values()) {
         states.move(watcher, Watcher.SyncState.GONE, 0);
+        watchersBytes -= watcher.sizeBytes();
       }
     }
   }
@@ -132,7 +135,7 @@ public final class WatchHub {
     } else if (request.watchId() != WatchRequest.AUTO_ID
         && stream.watchers.containsKey(request.watchId())) {
       refuse(stream, DUPLICATE_ID);
-    } else if (states.watchersBytes() >= limits.watchersBytesMax()) {
+    } else if (watchersBytes >= limits.watchersBytesMax()) {
       refuse(stream, NO_ROOM.formatted(limits.watchersBytesMax()));
     } else {
       boolean auto = request.watchId() == WatchRequest.AUTO_ID;
@@ -153,6 +156,7 @@ public final class WatchHub {
     WatchStream stream = streams.get(streamId);
     Watcher watcher = stream == null ? null : stream.watchers.remove(watchId);
     if (watcher != null) {
+      watchersBytes -= watcher.sizeBytes();
       end(watcher, new Delivery.Canceled(watchId, revision));
     }
   }
@@ -372,6 +376,7 @@ public final class WatchHub {
     Watcher watcher = new Watcher(stream, id, request);
     watcher.progressAt = sender.deliveries();
     stream.watchers.put(id, watcher);
+    watchersBytes += watcher.sizeBytes();
     stream.sink.send(new Delivery.Created(id, revision));
     long start = request.startRevision();
     if (start > 0 && start < compactRevision) {

@@ -26,7 +26,6 @@ final class WatcherStates {
   // Streams that are writable and, as far as is known, have victims.
   private final Set<WatchStream> writable = new LinkedHashSet<>();
   private int watchers;
-  private long watchersBytes;
   private int slow;
 
   WatcherIndex synced() {
@@ -47,11 +46,6 @@ final class WatcherStates {
   /** The number of watches that are not gone. */
   int watchers() {
     return watchers;
-  }
-
-  /** About how much memory they take. */
-  long watchersBytes() {
-    return watchersBytes;
   }
 
   /** The number of unsynced watches and victims. */
@@ -81,10 +75,7 @@ final class WatcherStates {
       case FUTURE -> take(future, watcher);
       case UNSYNCED -> take(unsynced, watcher);
       case VICTIM -> stream.victims.remove(watcher);
-      case GONE -> {
-        watchers++;
-        watchersBytes += watcher.sizeBytes();
-      }
+      case GONE -> watchers++;
     }
     count(watcher, -1);
     watcher.state = to;
@@ -98,10 +89,7 @@ final class WatcherStates {
       case FUTURE -> put(future, watcher);
       case UNSYNCED -> put(unsynced, watcher);
       case VICTIM -> stream.victims.add(watcher);
-      case GONE -> {
-        watchers--;
-        watchersBytes -= watcher.sizeBytes();
-      }
+      case GONE -> watchers--;
     }
   }
 

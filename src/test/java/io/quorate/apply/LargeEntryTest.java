@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -212,6 +213,13 @@ class LargeEntryTest {
     assertThat(atOnce.apply(txn(List.of(deletion, put("k01", 0, false)))).events())
         .extracting(event -> event.prevKv() != null)
         .containsExactly(true, false);
+  }
+
+  @Test
+  void aResultWithoutPairsCountsForItsBatch() {
+    KvOp empty = new KvOp.Txn(List.of(), List.of(), List.of());
+    assertThat(atOnce.apply(txn(Collections.nCopies(1_000, empty))).heapBytes())
+        .isGreaterThan(50_000);
   }
 
   @Test

@@ -46,6 +46,20 @@ class WatchHubTest {
   }
 
   @Test
+  void aWatchThatWasCompactedTakesMemoryUntilItsClientCancelsIt() {
+    history.change("a");
+    history.change("a");
+    history.compacted = 2;
+    openAt(WatchLimits.DEFAULT.withHeap(2));
+    watch(key("a"), 1);
+    watch(key("a"), 1);
+    assertThat(out.take()).last().asString().contains("no memory for another watch");
+    hub.cancel(1, 0);
+    watch(key("a"), 0);
+    assertThat(out.take()).last().isEqualTo("created 1 @2");
+  }
+
+  @Test
   void assignsIdsInOrderAndSkipsChosenOnes() {
     open();
     watch(key("a"), 0);

@@ -11,6 +11,7 @@ import io.quorate.auth.User;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
+import io.quorate.link.LinkLimits;
 import io.quorate.mvcc.PairMeter;
 import io.quorate.node.request.Completion;
 import io.quorate.node.request.PendingProposals;
@@ -36,6 +37,12 @@ import org.jspecify.annotations.Nullable;
  * time-out.
  */
 public final class RaftRequests {
+  /**
+   * The largest entry. One that no link can carry would stop all later ones, and an entry can be
+   * twice as large as its request.
+   */
+  private static final int ENTRY_BYTES_MAX = LinkLimits.MESSAGE_BYTES_MAX - 512 * 1024;
+
   /**
    * The requests in flight.
    *
@@ -106,7 +113,9 @@ public final class RaftRequests {
   private void propose(
       RaftInbox.Proposal proposal, PairMeter meter, Completion<CommandResponse> completion) {
     Completion<CommandResponse> outcome = inFlight.observer().proposed(proposal.id(), completion);
-    if (inFlight.proposals().add(proposal, outcome, meter, System.nanoTime())) {
+    if (proposal.data().size() > ENTRY_BYTES_MAX) {
+      outcome.failed(EtcdError.REQUEST_TOO_LARGE.exception());
+    } else if (inFlight.proposals().add(proposal, outcome, meter, System.nanoTime())) {
       inFlight.inbox().put(proposal);
     } else {
       outcome.failed(EtcdError.REQUEST_TOO_MANY_REQUESTS.exception());

@@ -129,6 +129,7 @@ public final class KvService {
 
   private void txn(RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
       throws InvalidProtocolBufferException {
+    TxnSize.check(array, offset, length, txnOpsMax);
     TxnRequest request = TxnRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
     KvOp.Txn txn = KvRequests.txn(request, txnOpsMax);
     TxnOverlap.check(txn);
@@ -155,8 +156,12 @@ public final class KvService {
       // Better to refuse the write than to apply it and have no memory for its response.
       budget.checkNotExhausted();
     }
-    WriteResponder responder =
-        new WriteResponder(op, responses, () -> reader(context, op), budget, reply);
+    // A waiting write keeps no decoded transaction, which is much larger than its entry.
+    WriteResponder.Deletion deletion =
+        op instanceof KvOp.DeleteRange delete && delete.prevKv()
+            ? new WriteResponder.Deletion(delete.keys(), reader(context, op))
+            : null;
+    WriteResponder responder = new WriteResponder(deletion, responses, budget, reply);
     requests.propose(client, new StateMachineCommand.Write(op), responder, responder);
   }
 

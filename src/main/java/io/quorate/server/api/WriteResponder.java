@@ -3,13 +3,13 @@ package io.quorate.server.api;
 import io.quorate.apply.CommandResponse;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
-import io.quorate.mvcc.KvOp;
+import io.quorate.mvcc.KeyRange;
 import io.quorate.mvcc.KvOpResult;
 import io.quorate.mvcc.PairMeter;
 import io.quorate.node.request.Completion;
 import io.quorate.server.grpc.FramedMessage;
 import io.quorate.server.grpc.UnaryReply;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Responds to one write. A committed write cannot be refused, but the pairs that it returns may
@@ -17,9 +17,11 @@ import java.util.function.Supplier;
  * parts. A transaction gets an error that says that it was applied.
  */
 final class WriteResponder implements Completion<CommandResponse>, PairMeter {
-  private final KvOp op;
+  /** A deletion that returns its previous pairs, and a reader with the rights of its client. */
+  record Deletion(KeyRange keys, KvReader reader) {}
+
+  private final @Nullable Deletion deletion;
   private final KvResponses responses;
-  private final Supplier<KvReader> reader;
   private final ResponseBudget.Reservation reservation;
   private final ResponseMeter meter;
   private final UnaryReply reply;
@@ -28,17 +30,12 @@ final class WriteResponder implements Completion<CommandResponse>, PairMeter {
   private boolean incomplete;
 
   /**
-   * @param reader gives a reader with the rights of the client
+   * @param deletion null for any other write
    */
   WriteResponder(
-      KvOp op,
-      KvResponses responses,
-      Supplier<KvReader> reader,
-      ResponseBudget budget,
-      UnaryReply reply) {
-    this.op = op;
+      @Nullable Deletion deletion, KvResponses responses, ResponseBudget budget, UnaryReply reply) {
+    this.deletion = deletion;
     this.responses = responses;
-    this.reader = reader;
     this.reservation = budget.reservation();
     this.meter = new ResponseMeter(reservation, 2);
     this.reply = reply;
@@ -58,8 +55,8 @@ final class WriteResponder implements Completion<CommandResponse>, PairMeter {
   public void add(long bytes) {
     pairsBytes += bytes;
     incomplete = true;
-    if (op instanceof KvOp.DeleteRange delete
-        && !delete.keys().isSingle()
+    if (deletion != null
+        && !deletion.keys().isSingle()
         && pairsBytes > TwoPassRange.WHOLE_BYTES_MAX) {
       throw EtcdError.REQUEST_TOO_MANY_REQUESTS.exception();
     }
@@ -77,8 +74,8 @@ final class WriteResponder implements Completion<CommandResponse>, PairMeter {
       return;
     }
     reservation.close();
-    if (op instanceof KvOp.DeleteRange delete) {
-      reader.get().deletedPairs(delete.keys(), result.revision(), reply);
+    if (deletion != null) {
+      deletion.reader().deletedPairs(deletion.keys(), result.revision(), reply);
     } else {
       reply.fail(
           appliedButUnanswered(

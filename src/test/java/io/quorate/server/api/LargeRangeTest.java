@@ -13,9 +13,12 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.quorate.apply.AutoCompaction;
 import io.quorate.apply.ClusterMember;
+import io.quorate.apply.StateMachineCommand;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
+import io.quorate.base.WaitLimit;
 import io.quorate.mvcc.KeyRange;
+import io.quorate.mvcc.KvOp;
 import io.quorate.node.Node;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.proto.etcd.CompactionRequest;
@@ -36,6 +39,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -203,7 +207,7 @@ class LargeRangeTest {
                 .setSortOrder(RangeRequest.SortOrder.DESCEND)
                 .setSortTarget(RangeRequest.SortTarget.KEY));
     List<Object> up = new ArrayList<>(range(all()).getKvsList());
-    java.util.Collections.reverse(up);
+    Collections.reverse(up);
     assertThat(down.getKvsList()).isEqualTo(up);
   }
 
@@ -235,6 +239,50 @@ class LargeRangeTest {
     RangeResponse read = RangeResponse.parseFrom(call.read(2).only());
     assertThat(read.getKvsList()).isEqualTo(whole.getKvsList());
     assertThat(compacted.status().isOk()).isTrue();
+  }
+
+  @Test
+  void aRangeFailsRatherThanOmitAKeyThatWasDeletedCompactedAndCreatedAgain() {
+    TestCall call = stalled(all().setLimit(KEYS - 10));
+    await().until(() -> node.compactionHold().size() == 1);
+    ByteString key = ByteString.copyFromUtf8("k/%06d".formatted(KEYS - 20));
+    call("DeleteRange", DeleteRangeRequest.newBuilder().setKey(key).build()).only();
+    assertThat(put("other").isOk()).isTrue();
+    call("Compact", CompactionRequest.newBuilder().setRevision(node.revision()).build()).only();
+    call(
+            "Put",
+            PutRequest.newBuilder()
+                .setKey(key)
+                .setValue(ByteString.copyFrom(new byte[VALUE_BYTES]))
+                .build())
+        .only();
+    assertThat(call.read(2).status().isOk()).isFalse();
+  }
+
+  @Test
+  void anEntryThatNoLinkCouldCarryIsRefused() {
+    // The entry has a single key twice, as the beginning and as the end of its range.
+    KvOp deletion = new KvOp.DeleteRange(KeyRange.single(Bytes.wrap(new byte[9 << 20])), false);
+    assertThat(node.requests().propose(new StateMachineCommand.Write(deletion)))
+        .failsWithin(WaitLimit.MAX)
+        .withThrowableThat()
+        .withMessageContaining(EtcdError.REQUEST_TOO_LARGE.text());
+  }
+
+  @Test
+  void theOperationsOfATransactionAreBoundedOverAllItsLevels() {
+    assertThat(call("Txn", nested(24, 24, 24)).status().isOk()).isTrue();
+    assertThat(call("Txn", nested(40, 40, 40)).status().getDescription())
+        .isEqualTo(EtcdError.TOO_MANY_OPS.text());
+  }
+
+  private static TxnRequest nested(int... sizes) {
+    TxnRequest txn = TxnRequest.getDefaultInstance();
+    for (int size : sizes) {
+      RequestOp op = RequestOp.newBuilder().setRequestTxn(txn).build();
+      txn = TxnRequest.newBuilder().addAllSuccess(Collections.nCopies(size, op)).build();
+    }
+    return txn;
   }
 
   @Test
