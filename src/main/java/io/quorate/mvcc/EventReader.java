@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * of {@link Event#heapBytes}, previous pairs included.
  */
 public final class EventReader {
+  private static final int KEYS_BYTES_MAX = 1 << 20;
+
   private EventReader() {}
 
   /**
@@ -82,17 +84,32 @@ public final class EventReader {
     return new Part(events, next.isEmpty() ? null : next.get(0));
   }
 
-  /** Passes each key that revision {@code main} wrote to {@code visitor}, with its sub revision. */
-  public static void forEachKey(StoreView view, long main, ObjIntConsumer<Bytes> visitor) {
+  /**
+   * Passes the keys that one revision wrote to {@code visitor}, with their sub revisions, from
+   * {@code from} on, until their rows have {@value #KEYS_BYTES_MAX} bytes.
+   *
+   * @return the position of the next key; null if there is none
+   */
+  public static @Nullable Revision forEachKey(
+      StoreView view, Revision from, ObjIntConsumer<Bytes> visitor) {
+    List<Revision> next = new ArrayList<>(1);
+    long[] bytes = {0};
     view.forEachRow(
-        Revision.firstOf(main),
-        false,
+        from,
+        true,
         row -> {
-          if (row.main() == main) {
-            visitor.accept(row.key(), row.sub());
+          if (row.main() != from.main()) {
+            return false;
           }
-          return row.main() == main;
+          if (bytes[0] >= KEYS_BYTES_MAX) {
+            next.add(row.revision());
+            return false;
+          }
+          bytes[0] += row.countedBytes();
+          visitor.accept(row.key(), row.sub());
+          return true;
         });
+    return next.isEmpty() ? null : next.get(0);
   }
 
   /**

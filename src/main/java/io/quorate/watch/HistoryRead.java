@@ -4,16 +4,24 @@ import io.quorate.mvcc.EventReader;
 import io.quorate.mvcc.KeyRange;
 import io.quorate.mvcc.StoreView;
 import java.util.Collection;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.Optional;
 
 /** A request of the hub to the store, which unsynced watches need to catch up. */
 public sealed interface HistoryRead {
   /** The first revision that is needed. */
   long fromRevision();
 
-  /** Executes the request on {@code view}, whose revision is not below {@link #fromRevision}. */
-  HistorySlice execute(StoreView view);
+  /** Begins to execute the request. */
+  Execution begin();
+
+  /** A request that is being executed, in steps that are short enough for one view each. */
+  interface Execution {
+    /**
+     * Executes a step on {@code view}, whose revision is not below {@link #fromRevision}; returns
+     * the result after the last one.
+     */
+    Optional<HistorySlice> proceed(StoreView view);
+  }
 
   /**
    * A request for a slice of events.
@@ -26,7 +34,11 @@ public sealed interface HistoryRead {
   record Events(long fromRevision, long toRevision, int bytesMax, long revisionBytesMax)
       implements HistoryRead {
     @Override
-    public HistorySlice execute(StoreView view) {
+    public Execution begin() {
+      return view -> Optional.of(read(view));
+    }
+
+    private HistorySlice read(StoreView view) {
       if (fromRevision < view.compacted()) {
         return new HistorySlice.Compacted(view.compacted());
       }
@@ -45,36 +57,8 @@ public sealed interface HistoryRead {
    */
   record Locate(long fromRevision, Collection<KeyRange> ranges) implements HistoryRead {
     @Override
-    public HistorySlice execute(StoreView view) {
-      if (fromRevision < view.compacted()) {
-        return new HistorySlice.Compacted(view.compacted());
-      }
-      // The first and the last sub revision of each range; -1 for none.
-      Map<KeyRange, int[]> subs = new LinkedHashMap<>();
-      IntervalTree<int[]> index = new IntervalTree<>();
-      for (KeyRange range : ranges) {
-        int[] found = {-1, -1};
-        subs.put(range, found);
-        index.put(range, found);
-      }
-      EventReader.forEachKey(
-          view,
-          fromRevision,
-          (key, sub) ->
-              index.forEachContaining(
-                  key,
-                  found -> {
-                    found[0] = found[0] < 0 ? sub : found[0];
-                    found[1] = sub;
-                  }));
-      Map<KeyRange, EventSpan> spans = new LinkedHashMap<>();
-      subs.forEach(
-          (range, found) -> {
-            if (found[0] >= 0) {
-              spans.put(range, new EventSpan(fromRevision, found[0], found[1]));
-            }
-          });
-      return new HistorySlice.Located(spans);
+    public Execution begin() {
+      return new EventLocator(fromRevision, ranges);
     }
   }
 }

@@ -26,9 +26,11 @@ import io.quorate.watch.WatchHub;
 import io.quorate.watch.WatchLimits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine of one process, with its watches and checkpoints. */
@@ -224,7 +226,12 @@ final class SimStore {
 
   private HistorySlice history(HistoryRead read) {
     try (DiskView rows = disk.rows.openView()) {
-      return read.execute(new StoreView(machine.memtables(), rows));
+      HistoryRead.Execution execution = read.begin();
+      StoreView view = new StoreView(machine.memtables(), rows);
+      return Stream.generate(() -> execution.proceed(view))
+          .flatMap(Optional::stream)
+          .findFirst()
+          .orElseThrow();
     }
   }
 

@@ -3,6 +3,7 @@ package io.quorate.node.watch;
 import io.quorate.node.store.StoreReader;
 import io.quorate.watch.HistoryRead;
 import io.quorate.watch.HistorySlice;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -20,9 +21,18 @@ public final class StoreHistoryReader implements HistoryReader {
 
   @Override
   public CompletionStage<HistorySlice> read(HistoryRead read) {
-    // Watches hear of a batch just before reads see it; until then the reader repeats the read.
-    return CompletableFuture.supplyAsync(
-        () -> store.read(view -> view.revision() < read.fromRevision() ? null : read.execute(view)),
-        pool);
+    return CompletableFuture.supplyAsync(() -> execute(read), pool);
+  }
+
+  private HistorySlice execute(HistoryRead read) {
+    HistoryRead.Execution execution = read.begin();
+    Optional<HistorySlice> slice = Optional.empty();
+    while (slice.isEmpty()) {
+      // Watches hear of a batch just before reads see it; until then the reader repeats the step.
+      slice =
+          store.read(
+              view -> view.revision() < read.fromRevision() ? null : execution.proceed(view));
+    }
+    return slice.get();
   }
 }
