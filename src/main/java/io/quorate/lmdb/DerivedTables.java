@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -65,19 +66,65 @@ public final class DerivedTables {
   }
 
   /**
-   * Restores the keys that a compaction of commits f7fd05d and beff47e1 has dropped, because one
-   * transaction had deleted and then put them. Reads the compacted revisions once, in order.
+   * Whether a compaction of commits f7fd05d and beff47e1 may have dropped a key, because one
+   * transaction had deleted and then put it. Reads the compacted revisions once, in order.
    *
-   * @param restored hears of each such key
+   * @throws CorruptStoreException if a revision is damaged
+   */
+  public static boolean hasDroppedKeys(LmdbStore store) {
+    boolean[] found = {false};
+    new DerivedTables(store)
+        .forEachBatch(
+            compacted(store), DerivedTables::isDropped, rows -> found[0] |= !rows.isEmpty());
+    return found[0];
+  }
+
+  /**
+   * Restores such keys. If one was written again meanwhile, its dropped row is removed instead: no
+   * row links to it, so no compaction would, and it would outlast the key.
+   *
+   * @param restored hears of each restored key
    * @throws CorruptStoreException if a revision is damaged
    */
   public static void restoreDroppedKeys(LmdbStore store, Consumer<Bytes> restored) {
-    long compacted = store.meta() == null ? 0 : store.meta().compacted();
-    new DerivedTables(store).restoreKeys(compacted, DerivedTables::isSecondWrite, restored);
+    DerivedTables tables = new DerivedTables(store);
+    tables.restoreKeys(compacted(store), DerivedTables::isSecondWrite, restored);
+    tables.forEachBatch(
+        compacted(store),
+        DerivedTables::isDropped,
+        rows -> tables.write(rows, (txn, row) -> tables.writer.removeRevisions(txn, List.of(row))));
+  }
+
+  private static long compacted(LmdbStore store) {
+    return store.meta() == null ? 0 : store.meta().compacted();
+  }
+
+  /** Whether {@code row} is a second write, and neither its key nor a later row leads to it. */
+  private static boolean isDropped(DiskView view, RevisionRow row) {
+    if (!isSecondWrite(row) || row.isTombstone()) {
+      return false;
+    }
+    RevisionRow reached = view.newest(row.key(), false);
+    while (reached != null && row.revision().isBefore(reached.revision())) {
+      reached = reached.previous() == null ? null : view.at(reached.previous());
+    }
+    return reached == null;
   }
 
   /** Gives each key its newest row among the {@code candidates} up to revision {@code last}. */
   private void restoreKeys(long last, Predicate<RevisionRow> candidates, Consumer<Bytes> restored) {
+    forEachBatch(
+        last,
+        (view, row) -> candidates.test(row) && isNewer(row, view.newest(row.key(), false)),
+        rows -> {
+          write(rows, writer::putKey);
+          rows.forEach(row -> restored.accept(row.key()));
+        });
+  }
+
+  /** Passes the {@code selected} rows up to revision {@code last} on, while no view is open. */
+  private void forEachBatch(
+      long last, BiPredicate<DiskView, RevisionRow> selected, Consumer<List<RevisionRow>> action) {
     Revision reached = Revision.START;
     boolean more = true;
     while (more) {
@@ -90,15 +137,14 @@ public final class DerivedTables {
           if (more) {
             RevisionRow row = cursor.row();
             reached = row.revision();
-            if (candidates.test(row) && isNewer(row, view.newest(row.key(), false))) {
+            if (selected.test(view, row)) {
               batch.add(row);
               bytes += row.countedBytes();
             }
           }
         }
       }
-      write(batch, writer::putKey);
-      batch.forEach(row -> restored.accept(row.key()));
+      action.accept(batch);
     }
   }
 

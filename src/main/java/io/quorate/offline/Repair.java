@@ -72,7 +72,9 @@ public final class Repair {
     } else if (diagnosis.store() == null) {
       repair.planStore(diagnosis, isSole);
     } else if (!diagnosis.storeDamage().isEmpty()) {
-      repair.plan("rebuild the keys from their revisions: nothing is lost", repair::rebuild);
+      Path log = files.log();
+      repair.plan(
+          "rebuild the keys from their revisions: nothing is lost", () -> repair.rebuild(log));
     }
     if (repair.setsAside && Files.exists(repair.aside)) {
       throw cannot(repair.aside + " holds what an earlier repair has removed; move it away first");
@@ -186,10 +188,10 @@ public final class Repair {
     plan(exit.step(), () -> exit.take(store));
   }
 
-  private void rebuild() throws IOException {
+  private void rebuild(Path log) throws IOException {
     Rebuild.request(files.store());
     try (LmdbStore disk = new LmdbStore(files.store(), InitialStore.MAP_BYTES)) {
-      Rebuild.runIfDue(files.store(), disk);
+      Rebuild.runIfDue(files.store(), log, disk);
     }
   }
 }

@@ -101,6 +101,44 @@ class DerivedTablesTest {
   }
 
   @Test
+  void removesTheDroppedRowOfAKeyThatWasWrittenAgain(@TempDir Path other) {
+    KvOp deletion = new KvOp.DeleteRange(new KeyRange(Bytes.EMPTY, null), false);
+    try (LmdbDisk disk = new LmdbDisk(other)) {
+      KvStoreHarness harness = new KvStoreHarness(disk);
+      harness.write(put("a", "first", 0));
+      harness.write(put("b", "first", 0));
+      harness.write(
+          new KvOp.Txn(
+              List.of(),
+              List.of(deletion, put("a", "second", 0), put("b", "second", 0)),
+              List.of()));
+      harness.write(put("c", "v", 0));
+      harness.compact(harness.store().revision());
+      harness.removeRows(100);
+      assertThat(DerivedTables.hasDroppedKeys(disk.store())).isFalse();
+      LmdbGeneration lmdb = disk.store().generation();
+      try (Txn<ByteBuffer> txn = lmdb.env().txnWrite()) {
+        lmdb.keys().delete(txn, new LmdbKeys().ofKey(Bytes.utf8("a")));
+        txn.commit();
+      }
+      harness.write(put("a", "again", 0));
+      harness.write(put("b", "again", 0));
+      harness.flush();
+      assertThat(DerivedTables.hasDroppedKeys(disk.store())).isTrue();
+
+      DerivedTables.restoreDroppedKeys(disk.store(), key -> {});
+      List<String> left = new ArrayList<>();
+      try (DiskView view = disk.openView();
+          DiskView.RevisionCursor rows = view.revisions(0)) {
+        while (rows.next()) {
+          left.add(rows.row().key() + "=" + rows.row().kv().value());
+        }
+      }
+      assertThat(left).containsExactly("b=second", "c=v", "a=again", "b=again");
+    }
+  }
+
+  @Test
   void rebuildsEmptyTables() {
     assertRebuiltAfter(
         (lmdb, txn) -> {

@@ -160,6 +160,15 @@ class ReleasedDataTest {
     }
   }
 
+  @Test
+  void replaysTheLogBeforeItRestoresADroppedKey() throws Exception {
+    ReleasedData.BEFF47E1.unzip("created-again.zip", dir);
+    try (TestMember member = start();
+        Client client = client(member)) {
+      assertThat(get(client.get("app/short")).orElseThrow().valueText()).isEqualTo("again");
+    }
+  }
+
   /** One transaction has deleted and put them; {@code compat/freeze-faults} made the data. */
   @Test
   void restoresTheKeysThatACompactionHasDropped() throws Exception {

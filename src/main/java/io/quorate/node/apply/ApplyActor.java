@@ -152,6 +152,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
   private final Dependencies dependencies;
   // The committed entries that are not applied; the first one may have paused.
   private final Deque<LogEntry> waiting = new ArrayDeque<>();
+  private boolean usersChanged;
   private int steps;
   private boolean signalled;
   private final List<CompletableFuture<Long>> checkpointWaiters = new ArrayList<>();
@@ -246,7 +247,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
       machine.beginBatch(view);
       // An entry may scan a million keys, or wait for the disk; that must not delay heartbeats.
       RelayPool.runLongTask(() -> applyEntries(results, confChanges));
-      results.forEach(this::scheduleCompaction);
+      results.forEach(this::scheduleCheckpoint);
       dependencies.listener().applied(results);
       dependencies.reader().publish(machine.endBatch());
     }
@@ -302,13 +303,17 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
         .addKeyValue("bytes", entry.data().size());
   }
 
-  /** Records a compaction. Its rows may be removed once a checkpoint contains it. */
-  private void scheduleCompaction(StateMachine.Applied result) {
+  /**
+   * Records what needs a checkpoint soon. The rows of a compaction may be removed only after it.
+   * And a member that restarts without a majority knows only the users of its last one.
+   */
+  private void scheduleCheckpoint(StateMachine.Applied result) {
     for (StateChange change : result.changes()) {
       if (change instanceof StateChange.Compacted compacted) {
         long previous = scheduled == null ? compacted.previous() : scheduled.previous();
         scheduled = new Checkpointer.Compact(previous, compacted.revision());
       }
+      usersChanged |= change instanceof StateChange.AuthChanged;
     }
   }
 
@@ -381,7 +386,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     }
     boolean full = machine.activeMemtable().heapBytes() >= MemoryLimits.MEMTABLE_BYTES;
     boolean old = System.nanoTime() - switchedAtNanos >= MEMTABLE_AGE_MAX.toNanos();
-    boolean awaited = !checkpointWaiters.isEmpty() || checkpointUnfinished;
+    boolean awaited = !checkpointWaiters.isEmpty() || checkpointUnfinished || usersChanged;
     boolean wanted = (awaited && !machine.isPaused()) || scheduled != null;
     if (full || wanted || (old && machine.appliedIndex() > checkpointIndex)) {
       switchMemtable();
@@ -396,6 +401,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     checkpointIndex = machine.appliedIndex();
     inCheckpoint = scheduled;
     scheduled = null;
+    usersChanged = false;
     checkpointUnfinished = machine.isPaused();
     if (!checkpointUnfinished) {
       writingCheckpointWaiters.addAll(checkpointWaiters);

@@ -41,7 +41,7 @@ public record OpenedStore(LmdbStore disk, @Nullable Quarantine quarantine, boole
     }
     if (found == null) {
       try {
-        return openRebuilt(dir);
+        return openRebuilt(dir, settings.journalDir());
       } catch (RuntimeException e) {
         String corruption = CorruptStoreException.reason(e);
         if (corruption == null || isAlone(settings)) {
@@ -56,10 +56,10 @@ public record OpenedStore(LmdbStore disk, @Nullable Quarantine quarantine, boole
     return new OpenedStore(new LmdbStore(dir, InitialStore.MAP_BYTES), found, false);
   }
 
-  private static OpenedStore openRebuilt(Path dir) throws IOException {
+  private static OpenedStore openRebuilt(Path dir, Path journalDir) throws IOException {
     LmdbStore disk = new LmdbStore(dir, InitialStore.MAP_BYTES);
     try {
-      return new OpenedStore(disk, null, Rebuild.runIfDue(dir, disk));
+      return new OpenedStore(disk, null, Rebuild.runIfDue(dir, journalDir, disk));
     } catch (IOException | RuntimeException e) {
       disk.close();
       throw e;

@@ -4,6 +4,7 @@ import io.quorate.lmdb.CorruptStoreException;
 import io.quorate.lmdb.DerivedTables;
 import io.quorate.lmdb.LmdbStore;
 import io.quorate.node.store.DurableFile;
+import io.quorate.node.store.StoppedStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,16 +37,21 @@ public final class Rebuild {
    * Does what is due for the store {@code disk} in {@code storeDir}, which nothing else uses yet.
    * Damaged revisions end the work, and are left to the scrub.
    *
+   * @param journalDir the log of the store
    * @return whether a rebuild was requested
    */
-  public static boolean runIfDue(Path storeDir, LmdbStore disk) throws IOException {
+  public static boolean runIfDue(Path storeDir, Path journalDir, LmdbStore disk)
+      throws IOException {
     boolean requested = Files.exists(storeDir.resolve(REQUESTED));
     boolean searched = Files.exists(storeDir.resolve(SEARCHED));
     try {
       if (requested) {
         LOG.warn("rebuilding the tables that follow from the revisions");
         LOG.atWarn().addKeyValue("rows", DerivedTables.rebuild(disk)).log("rebuilt the tables");
-      } else if (!searched) {
+      }
+      if (!searched && DerivedTables.hasDroppedKeys(disk)) {
+        // Entries that were applied without these keys must have the same effect again.
+        StoppedStore.catchUp(disk, journalDir);
         DerivedTables.restoreDroppedKeys(
             disk,
             key -> LOG.atWarn().addKeyValue("key", key).log("restored a key from its revision"));

@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * each other member has an empty log in this round or is unreachable. The check waits for every
  * member that is running, since that one may know better.
  *
- * <p>One case stays open. Of three initial members one was never started, one loses its disk, and
- * the third is down: then the first two cannot know that the cluster had started.
+ * <p>One case stays open. If a quorum has empty disks, lost or never used, and the other members
+ * are down, that quorum cannot know that the cluster had started.
  */
 public final class WipedDiskCheck {
   /** The pause between two rounds. */

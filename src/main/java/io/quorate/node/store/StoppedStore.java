@@ -14,6 +14,7 @@ import io.quorate.raft.LogEntry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -76,7 +77,12 @@ public final class StoppedStore implements AutoCloseable {
     checkpoint();
   }
 
-  /** The entry that {@link #catchUp} began to apply last; 0 before the first one. */
+  /** {@link #catchUp(Path)} for {@code disk}, which has a checkpoint and stays open. */
+  public static void catchUp(LmdbStore disk, Path journal) throws IOException {
+    new StoppedStore(disk, Objects.requireNonNull(disk.meta())).catchUp(journal);
+  }
+
+  /** The entry that {@link #catchUp(Path)} began to apply last; 0 before the first one. */
   public long applyingIndex() {
     return applyingIndex;
   }

@@ -17,7 +17,7 @@ class RebuildTest {
 
   private static boolean hasKeyAfterStart(Path store) throws IOException {
     try (LmdbDisk disk = new LmdbDisk(store)) {
-      Rebuild.runIfDue(store, disk.store());
+      Rebuild.runIfDue(store, store.resolveSibling("journal"), disk.store());
       try (DiskView view = disk.openView()) {
         return view.newest(Bytes.utf8(DROPPED)) != null;
       }
