@@ -81,6 +81,8 @@ public final class StateMachine {
    */
   static final int EMPTY_STORE_BYTES = 4 * 4096;
 
+  private static final EntryInProgress NO_ENTRY = new EntryInProgress(0, 0, 0, null, null);
+
   private final KvStore store;
   private final LeaseTable leases;
   private final AlarmTable alarms;
@@ -95,7 +97,7 @@ public final class StateMachine {
   private long appliedDigest;
   // Includes what the entry at hand has written so far.
   private final Digest digest;
-  private EntryInProgress entry = new EntryInProgress(0, 0, 0, null, null);
+  private EntryInProgress entry = NO_ENTRY;
   private @Nullable Execution paused;
 
   /**
@@ -212,17 +214,20 @@ public final class StateMachine {
   }
 
   private Applied applied(@Nullable CommandResponse response, @Nullable EtcdException error) {
-    appliedIndex = entry.index;
-    appliedTerm = entry.term;
+    EntryInProgress ended = entry;
+    // Its meter would keep the call of a client, and so its connection, in the heap.
+    entry = NO_ENTRY;
+    appliedIndex = ended.index;
+    appliedTerm = ended.term;
     appliedDigest = digest.value();
     return new Applied(
         appliedIndex,
         appliedDigest,
-        entry.proposalId,
+        ended.proposalId,
         response,
         error,
-        entry.written,
-        entry.changes);
+        ended.written,
+        ended.changes);
   }
 
   /**
