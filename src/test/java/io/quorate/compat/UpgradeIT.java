@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.Client;
+import io.quorate.proto.etcd.CompactionRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,11 +45,11 @@ class UpgradeIT {
         replaceEach(servers, Servers.underTest(), load);
         System.out.println("upgrade, downgrade and upgrade: " + load.finish());
       }
-      addUser(servers);
+      useNewFormats(servers);
       for (ServerProcess server : servers) {
         server.terminate();
         assertThatThrownBy(() -> server.withCommand(released.get()).start())
-            .hasMessageContaining("has format 2, but this version only knows formats up to 1");
+            .hasMessageContaining("has format 3, but this version only knows formats up to");
       }
       ServerProcess.startAll(servers);
       assertThat(users(servers)).containsExactly("somebody");
@@ -71,11 +72,16 @@ class UpgradeIT {
     load.await(OPERATIONS_BETWEEN, "with " + program.get(0));
   }
 
-  private static void addUser(List<ServerProcess> servers) {
+  private static void useNewFormats(List<ServerProcess> servers) {
     try (Client client = Client.at(servers.get(0).endpoint()).open()) {
       client.auth().addUserWithoutPassword("somebody").toCompletableFuture().join();
     }
-    // Each member has applied it, so it is in the log of each.
+    // A compaction names its requester, which no release reads.
+    try (EtcdClient client = new EtcdClient(servers.get(0).endpoint())) {
+      long revision = GrpcCalls.range(servers.get(0), "any", false).getHeader().getRevision();
+      client.call(EtcdClient.COMPACT, CompactionRequest.newBuilder().setRevision(revision).build());
+    }
+    // Each member has applied both, so they are in the log of each.
     users(servers);
   }
 
