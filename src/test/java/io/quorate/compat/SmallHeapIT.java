@@ -277,7 +277,15 @@ class SmallHeapIT {
     compact();
     call(EtcdClient.DEFRAGMENT, DefragmentRequest.getDefaultInstance());
     lagging.start(WITHIN);
-    assertThat(Files.readString(lagging.logFile())).contains("snapshot");
+    await().until(() -> allLogs().contains("rows of a snapshot to member"));
+  }
+
+  private static String allLogs() throws IOException {
+    StringBuilder logs = new StringBuilder();
+    for (ServerProcess server : servers) {
+      logs.append(Files.readString(server.logFile()));
+    }
+    return logs.toString();
   }
 
   private static void compact() {
