@@ -114,9 +114,11 @@ public final class CommandCodec {
         out.put(change.raise()).putLong(change.alarm().member()).put(change.alarm().type().code());
         out.put(change.byQuota());
       }
-      case PUBLISH -> {
-        ClusterMember member = ((StateMachineCommand.Publish) command).member();
-        out.putLong(member.id()).putBytes(member.encode());
+      case PUBLISH -> putMember(out, ((StateMachineCommand.Publish) command).member());
+      case FIRST_PUBLISH -> {
+        StateMachineCommand.FirstPublish first = (StateMachineCommand.FirstPublish) command;
+        putMember(out, first.member());
+        out.putLong(first.incarnation());
       }
       case CLUSTER_VERSION ->
           ((StateMachineCommand.SetClusterVersion) command).version().writeTo(out);
@@ -190,13 +192,21 @@ public final class CommandCodec {
               in.getBoolean(),
               new Alarm(in.getLong(), CodedEnum.ofCode(Alarm.Type.values(), in.get())),
               in.getBoolean());
-      case PUBLISH ->
-          new StateMachineCommand.Publish(ClusterMember.decode(in.getLong(), in.getBytes()));
+      case PUBLISH -> new StateMachineCommand.Publish(getMember(in));
+      case FIRST_PUBLISH -> new StateMachineCommand.FirstPublish(getMember(in), in.getLong());
       case AUTH -> new StateMachineCommand.ChangeAuth(AuthChange.decode(in));
       case LOGIN -> new StateMachineCommand.Login(in.getText(), in.getText());
       case CLUSTER_VERSION -> new StateMachineCommand.SetClusterVersion(ClusterVersion.read(in));
       case DOWNGRADE -> new StateMachineCommand.SetDowngrade(ClusterVersion.readOptional(in));
     };
+  }
+
+  private static void putMember(ByteWriter out, ClusterMember member) {
+    out.putLong(member.id()).putBytes(member.encode());
+  }
+
+  private static ClusterMember getMember(ByteReader in) {
+    return ClusterMember.decode(in.getLong(), in.getBytes());
   }
 
   private static int sizeHint(StateMachineCommand command) {

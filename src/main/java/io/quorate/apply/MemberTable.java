@@ -14,17 +14,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The members of the cluster, and the ids of removed ones. The rules are etcd's
- * (server/etcdserver/api/membership). They depend on this table and the change alone, so every
- * member refuses the same changes. Used by one thread.
+ * The members of the cluster, the ids of removed ones, and its {@link Incarnation}. The rules are
+ * etcd's (server/etcdserver/api/membership). They depend on this table and the change alone, so
+ * every member refuses the same changes. Used by one thread.
  */
 final class MemberTable {
   /** The row of a removed member; that of a present one is longer. */
   private static final Bytes REMOVED = Bytes.wrap(new byte[] {0});
 
+  private static final Bytes INCARNATION = Bytes.utf8("incarnation");
+
   private final KvStore store;
   private final SortedMap<Long, ClusterMember> members = new TreeMap<>(Long::compareUnsigned);
   private final SortedSet<Long> removed = new TreeSet<>(Long::compareUnsigned);
+  private long incarnation = Incarnation.UNKNOWN;
 
   /** Reads the table from {@code disk}; changes go to {@code store}. */
   MemberTable(DiskView disk, KvStore store) {
@@ -41,6 +44,38 @@ final class MemberTable {
           }
           return true;
         });
+    disk.scan(
+        SystemTable.META,
+        INCARNATION,
+        (key, value) -> {
+          if (key.equals(INCARNATION)) {
+            incarnation = value.longAt(0);
+          }
+          return false;
+        });
+  }
+
+  /** Removes the incarnation of another cluster from {@code store}. */
+  static void clearIncarnation(KvStore store) {
+    store.putTable(SystemTable.META, INCARNATION, null);
+  }
+
+  /** The incarnation of the cluster. Once it is known, it never changes. */
+  long incarnation() {
+    if (incarnation != Incarnation.UNKNOWN) {
+      return incarnation;
+    }
+    boolean started =
+        !removed.isEmpty() || members.values().stream().anyMatch(m -> !m.clientUrls().isEmpty());
+    return started ? Incarnation.UNNUMBERED : Incarnation.UNKNOWN;
+  }
+
+  /** Gives the cluster the incarnation {@code drawn}, unless it has one. */
+  void beginIncarnation(long drawn) {
+    if (incarnation() == Incarnation.UNKNOWN) {
+      incarnation = drawn;
+      store.putTable(SystemTable.META, INCARNATION, Bytes.ofLong(drawn));
+    }
   }
 
   /** The members, by id. */

@@ -131,17 +131,27 @@ public final class StateMachine {
    * store that was restored, it replaces what belonged to the former cluster.
    */
   public static Memtable bootstrapMemtable(Collection<ClusterMember> members) {
-    KvStore empty = new KvStore(KvStore.FIRST_REVISION, KvStore.NEVER_COMPACTED, 0);
+    KvStore empty = emptyStore();
     for (ClusterMember member : members) {
       empty.putTable(SystemTable.MEMBER, Bytes.ofLong(member.id()), member.encode());
     }
     VersionTable.clear(empty);
+    MemberTable.clearIncarnation(empty);
     return empty.switchMemtable();
   }
 
   /** The users and roles on {@code disk}, for readers of a store that has no state machine yet. */
   public static AuthState authOn(DiskView disk) {
     return AuthTable.read(disk);
+  }
+
+  /** The {@link Incarnation} on {@code disk}, for a member that has no state machine yet. */
+  public static long incarnationOn(DiskView disk) {
+    return new MemberTable(disk, emptyStore()).incarnation();
+  }
+
+  private static KvStore emptyStore() {
+    return new KvStore(KvStore.FIRST_REVISION, KvStore.NEVER_COMPACTED, 0);
   }
 
   /**
@@ -269,6 +279,11 @@ public final class StateMachine {
       case LEASE_CHECKPOINT -> checkpoint((StateMachineCommand.LeaseCheckpoints) command);
       case ALARM -> changeAlarm((StateMachineCommand.ChangeAlarm) command);
       case PUBLISH -> publish(((StateMachineCommand.Publish) command).member());
+      case FIRST_PUBLISH -> {
+        StateMachineCommand.FirstPublish first = (StateMachineCommand.FirstPublish) command;
+        members.beginIncarnation(first.incarnation());
+        yield publish(first.member());
+      }
       case CLUSTER_VERSION ->
           change(
               versions
@@ -345,6 +360,11 @@ public final class StateMachine {
   /** The ids of the members that were removed. */
   public List<Long> removedMembers() {
     return members.removed();
+  }
+
+  /** The {@link Incarnation} of the cluster. */
+  public long incarnation() {
+    return members.incarnation();
   }
 
   /** The version that the cluster uses, and that of a downgrade. */

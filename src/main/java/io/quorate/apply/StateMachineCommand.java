@@ -22,7 +22,8 @@ public sealed interface StateMachineCommand {
     AUTH(8, FormatVersions.DATA_DIR_WITH_USERS),
     LOGIN(9, FormatVersions.DATA_DIR_WITH_USERS),
     CLUSTER_VERSION(16, FormatVersions.DATA_DIR_WITH_USERS),
-    DOWNGRADE(17, FormatVersions.DATA_DIR_WITH_USERS);
+    DOWNGRADE(17, FormatVersions.DATA_DIR_WITH_USERS),
+    FIRST_PUBLISH(18, FormatVersions.DATA_DIR_WITH_REQUESTERS);
 
     private final int code;
     private final int dataDirVersion;
@@ -140,6 +141,14 @@ public sealed interface StateMachineCommand {
     @Override
     public Kind kind() {
       return Kind.PUBLISH;
+    }
+  }
+
+  /** Like {@link Publish}, and gives the cluster its {@link Incarnation} unless it has one. */
+  record FirstPublish(ClusterMember member, long incarnation) implements StateMachineCommand {
+    @Override
+    public Kind kind() {
+      return Kind.FIRST_PUBLISH;
     }
   }
 

@@ -19,7 +19,7 @@ public final class FormatVersions {
    */
   public static final int DATA_DIR_WITH_USERS = 2;
 
-  /** A data directory whose log has entries that name their requester. */
+  /** A data directory whose log has entries that name their requester, or an incarnation. */
   public static final int DATA_DIR_WITH_REQUESTERS = 3;
 
   /** The latest version of the data directory. */

@@ -27,18 +27,27 @@ final class Dialler {
   private final LinkTiming timing;
   private final RefusalLog refusals;
   private final OpenConnections open;
+  private final ResponseCheck responseCheck;
+
+  /** Judges a member that has accepted a connection. */
+  interface ResponseCheck {
+    /** Throws {@link RefusedException} to close the connection before anything is sent. */
+    void check(long member, long incarnation);
+  }
 
   Dialler(
       PeerSockets sockets,
       Materializer materializer,
       LinkTiming timing,
       RefusalLog refusals,
-      OpenConnections open) {
+      OpenConnections open,
+      ResponseCheck responseCheck) {
     this.sockets = sockets;
     this.materializer = materializer;
     this.timing = timing;
     this.refusals = refusals;
     this.open = open;
+    this.responseCheck = responseCheck;
   }
 
   LinkTiming timing() {
@@ -106,7 +115,7 @@ final class Dialler {
             .flatMapPrefix(
                 1,
                 first -> {
-                  readResponse(first);
+                  responseCheck.check(preface.receiver(), readResponse(first));
                   attempt.accepted = true;
                   return Frames.split(preface.type().payloadBytesMax()).via(then.get());
                 })
@@ -151,11 +160,11 @@ final class Dialler {
     }
   }
 
-  private static void readResponse(List<ByteString> first) {
+  private static long readResponse(List<ByteString> first) {
     if (first.isEmpty()) {
       throw new LinkException(LinkException.Reason.UNREACHABLE, "closed without a response");
     }
-    Preface.readResponse(Bytes.wrap(first.get(0).toArrayUnsafe()));
+    return Preface.readResponse(Bytes.wrap(first.get(0).toArrayUnsafe()));
   }
 
   /**

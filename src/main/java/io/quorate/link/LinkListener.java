@@ -16,6 +16,12 @@ public interface LinkListener {
   boolean admits(long member);
 
   /**
+   * The incarnation of this member's cluster, 0 while it is unknown. Members of different ones do
+   * not connect. Call {@link PeerTransport#checkIncarnations} when it becomes known.
+   */
+  long incarnation();
+
+  /**
    * A Raft message from the member that opened the connection to this one. Each connection delivers
    * its messages in order, one at a time.
    */

@@ -146,7 +146,7 @@ final class PeerAcceptor {
             : preface.type().payloadBytesMax();
     return Frames.split(bytesMax)
         .via(protocol(preface, inbound.traffic))
-        .prepend(Source.single(Frames.of(Preface.accepted())));
+        .prepend(Source.single(Frames.of(Preface.accepted(listener.incarnation()))));
   }
 
   private void check(Preface preface) {

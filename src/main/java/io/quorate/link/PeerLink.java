@@ -125,6 +125,13 @@ final class PeerLink {
     }
   }
 
+  /** Closes the present connection, if there is one, and dials again. */
+  synchronized void reconnect() {
+    if (state instanceof Trying trying) {
+      trying.attempt().close(); // onEnded dials again
+    }
+  }
+
   /**
    * The peer has opened a connection to this member, so its process is running. Dials it now if
    * this link is not open: ends the pause between two attempts, or an attempt that has heard

@@ -80,6 +80,7 @@ public final class PeerTransport {
   private final PeerSockets sockets;
   private final LinkListener listener;
   private final OpenConnections open = new OpenConnections();
+  private final IncarnationCheck incarnations;
   private final Dialler dialler;
   private final PeerAcceptor acceptor;
   private final PeerMetrics metrics;
@@ -92,8 +93,16 @@ public final class PeerTransport {
     this.settings = settings;
     this.listener = listener;
     this.sockets = new PeerSockets(system, settings.tls());
+    this.incarnations = new IncarnationCheck(listener::incarnation);
     RefusalLog refusals = new RefusalLog(System::nanoTime);
-    this.dialler = new Dialler(sockets, materializer(system), settings.timing(), refusals, open);
+    this.dialler =
+        new Dialler(
+            sockets,
+            materializer(system),
+            settings.timing(),
+            refusals,
+            open,
+            this::checkIncarnation);
     this.metrics = new PeerMetrics(settings.memberId());
     this.acceptor =
         new PeerAcceptor(settings, listener, refusals, open, metrics, this::onPeerConnected);
@@ -185,6 +194,31 @@ public final class PeerTransport {
         peer.requests().closeUnlessOpen();
       }
       peer.link().dispatchEvents();
+    }
+  }
+
+  private void checkIncarnation(long member, long named) {
+    try {
+      incarnations.check(member, named);
+    } catch (RefusedException mismatch) {
+      // It may have connected before this member knew its own.
+      acceptor.closeFrom(member);
+      throw mismatch;
+    }
+  }
+
+  /**
+   * Closes the connections that were opened before {@link LinkListener#incarnation} was known, if
+   * the other side has another one.
+   */
+  public void checkIncarnations() {
+    for (long member : incarnations.takeMismatches()) {
+      Peer peer = peers.get(member);
+      if (peer != null) {
+        peer.requests().close();
+        peer.link().reconnect();
+      }
+      acceptor.closeFrom(member);
     }
   }
 
@@ -302,7 +336,8 @@ public final class PeerTransport {
             materializer(system),
             LinkTiming.DEFAULT,
             STRANGER_REFUSALS,
-            new OpenConnections());
+            new OpenConnections(),
+            (member, incarnation) -> {});
     PeerRequestClient client =
         new PeerRequestClient(
             Preface.ofNonMember(), () -> urls, system, dialler, new PeerTraffic());

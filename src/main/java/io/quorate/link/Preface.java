@@ -4,13 +4,12 @@ import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.LogSanitizer;
-import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
  * The first frame of a connection: its type, sender and receiver. The first frame of the other side
  * is the response; everything else follows only then. Both begin with the magic number and the
- * version, and the response never changes its format, so that members of different versions can
+ * version, and the response only ever grows at its end, so that members of different versions can
  * report the mismatch.
  *
  * <p>A non-member sends 0 for the cluster and both members, and may only open a request connection.
@@ -105,9 +104,9 @@ record Preface(ConnectionType type, long cluster, long sender, long receiver) {
         });
   }
 
-  /** The response that accepts a connection. */
-  static Bytes accepted() {
-    return head(8).put(0).toBytes();
+  /** The response that accepts a connection. Earlier releases ignore the incarnation. */
+  static Bytes accepted(long incarnation) {
+    return head(16).put(0).putLong(incarnation).toBytes();
   }
 
   /** The response that refuses a connection. */
@@ -119,19 +118,21 @@ record Preface(ConnectionType type, long cluster, long sender, long receiver) {
         .toBytes();
   }
 
-  /** Decodes a response; throws {@link RefusedException} unless it accepts the connection. */
-  static void readResponse(Bytes frame) {
-    Optional<RefusedException> refused = read(frame, Preface::refusal);
-    if (refused.isPresent()) {
-      throw refused.get();
-    }
-  }
-
-  private static Optional<RefusedException> refusal(ByteReader in) {
-    int code = in.get();
-    return code == 0
-        ? Optional.empty()
-        : Optional.of(new RefusedException(Refusal.of(code), LogSanitizer.sanitize(in.getText())));
+  /**
+   * Decodes a response; throws {@link RefusedException} unless it accepts the connection.
+   *
+   * @return the incarnation of the other side, see {@link IncarnationCheck}
+   */
+  static long readResponse(Bytes frame) {
+    return read(
+        frame,
+        in -> {
+          int code = in.get();
+          if (code != 0) {
+            throw new RefusedException(Refusal.of(code), LogSanitizer.sanitize(in.getText()));
+          }
+          return in.isAtEnd() ? IncarnationCheck.UNKNOWN : in.getLong();
+        });
   }
 
   private static ByteWriter head(int bytes) {

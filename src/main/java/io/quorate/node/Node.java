@@ -100,11 +100,15 @@ public final class Node implements MemberFacts {
       bootstrapStore(quarantine != null);
     }
     StoreMeta meta = meta();
-    this.state =
-        new MemberState(
-            settings.cluster().id(), settings.self().id(), members, meta.appliedIndex());
-    // The store can be read before the state machine is restored.
+    // The store can be read, and peers can connect, before the state machine is restored.
     try (DiskView view = disk.openView()) {
+      this.state =
+          new MemberState(
+              settings.cluster().id(),
+              settings.self().id(),
+              members,
+              meta.appliedIndex(),
+              StateMachine.incarnationOn(view));
       state.update(StateMachine.authOn(view));
     }
     this.reader =

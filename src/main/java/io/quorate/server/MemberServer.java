@@ -378,7 +378,7 @@ public final class MemberServer implements RunningMember {
 
   /** Proposes the member's name and client URLs; the member is ready once they are applied. */
   private void publish(ClusterMember self) {
-    Publication.publish(node.requests(), self)
+    Publication.publish(node.requests(), node.state(), self)
         .whenComplete(
             (confirmed, failure) -> {
               if (failure == null) {

@@ -1,9 +1,12 @@
 package io.quorate.server;
 
 import io.quorate.apply.ClusterMember;
+import io.quorate.apply.Incarnation;
 import io.quorate.apply.StateMachineCommand;
+import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.request.ReadConfirmed;
+import java.security.SecureRandom;
 import java.util.concurrent.CompletionStage;
 
 /** Publishes the name and the client URLs of a member that has started. */
@@ -16,14 +19,21 @@ final class Publication {
    *
    * <p>Before the proposal the member catches up. A member that joins, or that was down for long,
    * gets a snapshot first. If that contained the proposal, the member would never apply its entry,
-   * and would wait until the request timed out.
+   * and would wait until the request timed out. It then knows, too, whether the cluster is new.
    */
-  static CompletionStage<ReadConfirmed> publish(RaftRequests requests, ClusterMember self) {
+  static CompletionStage<ReadConfirmed> publish(
+      RaftRequests requests, MemberState state, ClusterMember self) {
     return requests
         .readIndex()
-        .thenCompose(caughtUp -> requests.propose(new StateMachineCommand.Publish(self)))
+        .thenCompose(caughtUp -> requests.propose(command(state, self)))
         // If this member leads, the read completes only once it has taken over all duties of a
         // leader, such as the expiry of leases.
         .thenCompose(published -> requests.readIndex());
+  }
+
+  private static StateMachineCommand command(MemberState state, ClusterMember self) {
+    return state.summary().incarnation() == Incarnation.UNKNOWN
+        ? new StateMachineCommand.FirstPublish(self, Incarnation.draw(new SecureRandom()))
+        : new StateMachineCommand.Publish(self);
   }
 }

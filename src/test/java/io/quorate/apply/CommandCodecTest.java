@@ -79,6 +79,10 @@ class CommandCodecTest {
         "publish-started",
         new StateMachineCommand.Publish(
             new ClusterMember(7, "", List.of(), List.of("http://c:3"), false)));
+    all.put(
+        "first-publish",
+        new StateMachineCommand.FirstPublish(
+            new ClusterMember(7, "", List.of(), List.of("http://c:3"), false), 0x1234));
     ClusterVersion target = new ClusterVersion(3, 6);
     all.put("cluster-version", new StateMachineCommand.SetClusterVersion(target));
     all.put("downgrade", new StateMachineCommand.SetDowngrade(Optional.of(target)));

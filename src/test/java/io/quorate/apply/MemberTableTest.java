@@ -92,6 +92,29 @@ class MemberTableTest {
     assertRefused(EtcdError.MEMBER_NOT_FOUND, urls(2, "http://q:3"));
   }
 
+  private static ClusterMember started(long id) {
+    return new ClusterMember(id, "n", List.of(), List.of("http://c"), false);
+  }
+
+  @Test
+  void theFirstMemberThatStartsGivesTheClusterItsIncarnation() {
+    change(add(2, false));
+    assertThat(machine.state().incarnation()).isEqualTo(Incarnation.UNKNOWN);
+    machine.apply(new StateMachineCommand.FirstPublish(started(1), 7));
+    machine.apply(new StateMachineCommand.FirstPublish(started(2), 8));
+    machine.checkpoint();
+    machine.restore();
+    assertThat(machine.state().incarnation()).isEqualTo(7);
+    assertThat(machine.state().members()).noneMatch(member -> member.clientUrls().isEmpty());
+  }
+
+  @Test
+  void aClusterOfAnEarlierReleaseNeverGetsANumber() {
+    machine.apply(new StateMachineCommand.Publish(started(1)));
+    machine.apply(new StateMachineCommand.FirstPublish(started(1), 7));
+    assertThat(machine.state().incarnation()).isEqualTo(Incarnation.UNNUMBERED);
+  }
+
   @Test
   void refusesIdsAndUrlsThatAreTaken() {
     change(add(2, false));

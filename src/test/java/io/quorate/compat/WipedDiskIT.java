@@ -3,7 +3,9 @@ package io.quorate.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
+import io.quorate.proto.etcd.RangeRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,6 +95,59 @@ class WipedDiskIT {
       assertThat(GrpcCalls.hash(lost)).isEqualTo(GrpcCalls.hash(servers.get(0)));
     } finally {
       servers.forEach(ServerProcess::close);
+    }
+  }
+
+  /** Two empty members cannot know of the third, and bootstrap a cluster with the same ids. */
+  @Test
+  void survivorKeepsItsDataBesideAClusterThatWasBootstrappedAgain() throws Exception {
+    List<ServerProcess> servers =
+        ServerProcess.cluster(
+            MEMBERS, Servers.underTest(), folder, List.of("--replace-lost-member"));
+    try {
+      ServerProcess.startAll(servers);
+      ServerProcess survivor = servers.get(MEMBERS - 1);
+      List<ServerProcess> wiped = servers.subList(0, MEMBERS - 1);
+      put(survivor, "precious", "v");
+      survivor.terminate();
+      for (ServerProcess server : wiped) {
+        server.kill();
+        deleteAll(server.dataDir());
+      }
+      ServerProcess.startAll(wiped);
+      for (int i = 0; i < 20; i++) {
+        put(wiped.get(0), "new" + i, "v");
+      }
+      // It does not become ready.
+      CompletableFuture.runAsync(survivor::start);
+      for (ServerProcess server : servers) {
+        Awaitility.await("the refusal")
+            .atMost(WITHIN)
+            .until(
+                () -> Files.readString(server.logFile()).contains("cluster incarnation mismatch"));
+      }
+      put(wiped.get(1), "new", "v");
+      assertThat(keys(wiped.get(1))).hasSize(21).doesNotContain("precious");
+
+      servers.forEach(ServerProcess::kill);
+      try (ServerProcess alone = survivor.withFlags(List.of("--force-new-cluster"))) {
+        alone.start();
+        assertThat(keys(alone)).containsExactly("precious");
+      }
+    } finally {
+      servers.forEach(ServerProcess::close);
+    }
+  }
+
+  private static List<String> keys(ServerProcess server) {
+    ByteString all = ByteString.copyFrom(new byte[] {0});
+    try (EtcdClient client = new EtcdClient(server.endpoint())) {
+      return client
+          .call(EtcdClient.RANGE, RangeRequest.newBuilder().setKey(all).setRangeEnd(all).build())
+          .getKvsList()
+          .stream()
+          .map(pair -> pair.getKey().toStringUtf8())
+          .toList();
     }
   }
 

@@ -145,7 +145,7 @@ class PeerTransportTest {
       a.links.connect(2, List.of("http://127.0.0.1:" + silent.getLocalPort()));
       try (Socket socket = silent.accept()) {
         RawPeerSocket.read(socket);
-        RawPeerSocket.write(socket, Preface.accepted());
+        RawPeerSocket.write(socket, Preface.accepted(0));
         stopListening(silent);
         await().until(() -> a.events.size() == 2);
         assertThat(a.events).containsExactly("up 2", "down 2");
@@ -162,7 +162,7 @@ class PeerTransportTest {
       a.links.connect(2, List.of("http://127.0.0.1:" + silent.getLocalPort()));
       try (Socket socket = silent.accept()) {
         RawPeerSocket.read(socket);
-        RawPeerSocket.write(socket, Preface.accepted());
+        RawPeerSocket.write(socket, Preface.accepted(0));
         a.awaitUp(2);
       }
       try (Socket next = silent.accept()) {
@@ -201,13 +201,13 @@ class PeerTransportTest {
             Socket again = RawPeerSocket.open(a, raft)) {
           RawPeerSocket.awaitEnd(silent);
           RawPeerSocket.awaitEnd(started);
-          RawPeerSocket.write(dialled, Preface.accepted());
+          RawPeerSocket.write(dialled, Preface.accepted(0));
           a.awaitUp(2);
           RawPeerSocket.write(again, MessageCodec.encode(heartbeat(2, 1, 7)));
           await().until(() -> !a.messages.isEmpty());
           a.links.request(2, 1, Bytes.EMPTY, WaitLimit.MAX);
           accept(proxy, ConnectionType.REQUEST).close();
-          RawPeerSocket.write(silentToo, Preface.accepted());
+          RawPeerSocket.write(silentToo, Preface.accepted(0));
           RawPeerSocket.awaitEnd(silentToo);
         }
       }

@@ -62,7 +62,10 @@ class PrefaceTest {
 
   @Test
   void decodesAnAcceptedResponse() {
-    Preface.readResponse(Preface.accepted());
+    Bytes response = Preface.accepted(7);
+    assertThat(Preface.readResponse(response)).isEqualTo(7);
+    Bytes ofAnEarlierRelease = response.slice(0, response.size() - Long.BYTES);
+    assertThat(Preface.readResponse(ofAnEarlierRelease)).isEqualTo(IncarnationCheck.UNKNOWN);
   }
 
   @Test

@@ -43,6 +43,7 @@ final class TestPeer implements LinkListener, AutoCloseable {
   final Set<Long> banned = ConcurrentHashMap.newKeySet();
   final PeerTransport links;
   private final boolean tls;
+  volatile long incarnation;
   volatile Function<ReceivedRequest, CompletionStage<Bytes>> answer =
       asked -> CompletableFuture.completedFuture(asked.request());
   volatile Function<ReceivedTransfer, CompletionStage<Bytes>> receive =
@@ -108,6 +109,11 @@ final class TestPeer implements LinkListener, AutoCloseable {
 
   void awaitUp(long member) {
     await().until(() -> !links.connectedFor(member).isZero());
+  }
+
+  @Override
+  public long incarnation() {
+    return incarnation;
   }
 
   @Override

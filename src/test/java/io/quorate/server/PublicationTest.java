@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.apply.ClusterMember;
 import io.quorate.apply.CommandResponse;
+import io.quorate.apply.Incarnation;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.request.PendingProposals;
@@ -23,10 +24,11 @@ class PublicationTest {
   private final PendingProposals proposals =
       new PendingProposals(2, 0, TIMEOUT_NANOS, BYTES_MAX, inbox::put);
   private final PendingReads reads = new PendingReads(Runnable::run, TIMEOUT_NANOS, 1);
+  private final MemberState state = new MemberState(1, 2, List.of(), 1, Incarnation.UNKNOWN);
   private final RaftRequests requests =
       new RaftRequests(
           new RaftRequests.InFlight(inbox, proposals, reads, ProposalObserver.NONE),
-          new MemberState(1, 2, List.of(), 1),
+          state,
           () -> true,
           command -> {});
 
@@ -35,7 +37,7 @@ class PublicationTest {
     ClusterMember self =
         new ClusterMember(2, "m2", List.of("http://p:1"), List.of("http://c:1"), false);
     CompletableFuture<ReadConfirmed> published =
-        Publication.publish(requests, self).toCompletableFuture();
+        Publication.publish(requests, state, self).toCompletableFuture();
     // The leader has committed up to 9, and its log begins there.
     reads.confirmed(reads.nextBatch(), 9, 1);
     assertThat(inbox.isEmpty()).isTrue();

@@ -152,7 +152,8 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
   private final Dependencies dependencies;
   // The committed entries that are not applied; the first one may have paused.
   private final Deque<LogEntry> waiting = new ArrayDeque<>();
-  private boolean usersChanged;
+  // Whether the users or the incarnation have changed, which a start must know before its replay.
+  private boolean startStateChanged;
   private int steps;
   private boolean signalled;
   private final List<CompletableFuture<Long>> checkpointWaiters = new ArrayList<>();
@@ -241,6 +242,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     List<StateMachine.Applied> results = new ArrayList<>();
     List<ConfChanged> confChanges = new ArrayList<>(0);
     long termBefore = term;
+    long incarnationBefore = machine.incarnation();
     long begin = System.nanoTime();
     dependencies.reader().beginBatch();
     try (DiskView view = dependencies.disk().openView()) {
@@ -248,6 +250,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
       // An entry may scan a million keys, or wait for the disk; that must not delay heartbeats.
       RelayPool.runLongTask(() -> applyEntries(results, confChanges));
       results.forEach(this::scheduleCheckpoint);
+      startStateChanged |= machine.incarnation() != incarnationBefore;
       dependencies.listener().applied(results);
       dependencies.reader().publish(machine.endBatch());
     }
@@ -313,7 +316,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
         long previous = scheduled == null ? compacted.previous() : scheduled.previous();
         scheduled = new Checkpointer.Compact(previous, compacted.revision());
       }
-      usersChanged |= change instanceof StateChange.AuthChanged;
+      startStateChanged |= change instanceof StateChange.AuthChanged;
     }
   }
 
@@ -332,6 +335,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
             new StateSummary(
                 machine.members(),
                 machine.removedMembers(),
+                machine.incarnation(),
                 machine.alarms(),
                 machine.alarmsByQuota(),
                 machine.versions(),
@@ -386,7 +390,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     }
     boolean full = machine.activeMemtable().heapBytes() >= MemoryLimits.MEMTABLE_BYTES;
     boolean old = System.nanoTime() - switchedAtNanos >= MEMTABLE_AGE_MAX.toNanos();
-    boolean awaited = !checkpointWaiters.isEmpty() || checkpointUnfinished || usersChanged;
+    boolean awaited = !checkpointWaiters.isEmpty() || checkpointUnfinished || startStateChanged;
     boolean wanted = (awaited && !machine.isPaused()) || scheduled != null;
     if (full || wanted || (old && machine.appliedIndex() > checkpointIndex)) {
       switchMemtable();
@@ -401,7 +405,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     checkpointIndex = machine.appliedIndex();
     inCheckpoint = scheduled;
     scheduled = null;
-    usersChanged = false;
+    startStateChanged = false;
     checkpointUnfinished = machine.isPaused();
     if (!checkpointUnfinished) {
       writingCheckpointWaiters.addAll(checkpointWaiters);

@@ -3,6 +3,7 @@ package io.quorate.node.apply;
 import io.quorate.apply.Alarm;
 import io.quorate.apply.ClusterMember;
 import io.quorate.apply.ClusterVersions;
+import io.quorate.apply.Incarnation;
 import java.util.List;
 
 /**
@@ -10,6 +11,7 @@ import java.util.List;
  *
  * @param members the members
  * @param removed the ids of removed members
+ * @param incarnation the {@link Incarnation} of the cluster
  * @param alarms the raised alarms
  * @param alarmsByQuota the alarms among them that the quota raised, not an operator
  * @param versions the version of the cluster, and that of a downgrade
@@ -19,6 +21,7 @@ import java.util.List;
 public record StateSummary(
     List<ClusterMember> members,
     List<Long> removed,
+    long incarnation,
     List<Alarm> alarms,
     List<Alarm> alarmsByQuota,
     ClusterVersions versions,
@@ -27,7 +30,7 @@ public record StateSummary(
   /** The same summary with other members. */
   public StateSummary withMembers(List<ClusterMember> others) {
     return new StateSummary(
-        others, removed, alarms, alarmsByQuota, versions, countedBytes, appliedIndex);
+        others, removed, incarnation, alarms, alarmsByQuota, versions, countedBytes, appliedIndex);
   }
 
   /** Copies the lists. */

@@ -228,6 +228,7 @@ final class PeerRouter implements RaftTransport, LinkListener {
 
   @Override
   public synchronized void updateMembers(List<ClusterMember> members) {
+    transport.checkIncarnations();
     Map<Long, List<String>> replicated = new HashMap<>();
     for (ClusterMember member : members) {
       if (member.id() != state.memberId()) {
@@ -279,6 +280,11 @@ final class PeerRouter implements RaftTransport, LinkListener {
   @Override
   public synchronized boolean admits(long member) {
     return peers.containsKey(member);
+  }
+
+  @Override
+  public long incarnation() {
+    return state.summary().incarnation();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.quorate.node.members;
 
 import io.quorate.apply.ClusterMember;
+import io.quorate.apply.Incarnation;
 import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
@@ -32,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * each other member has an empty log in this round or is unreachable. The check waits for every
  * member that is running, since that one may know better.
  *
- * <p>One case stays open. If a quorum has empty disks, lost or never used, and the other members
- * are down, that quorum cannot know that the cluster had started.
+ * <p>If a quorum has empty disks and the other members are down, that quorum cannot know that the
+ * cluster had started. It bootstraps a new {@link Incarnation}, to which the others do not connect.
  */
 public final class WipedDiskCheck {
   /** The pause between two rounds. */

@@ -33,9 +33,14 @@ public final class MemberState {
   /**
    * @param initialMembers the members while the state machine has none: those that a joining member
    *     was told of
+   * @param incarnation that of the cluster in the store
    */
   public MemberState(
-      long clusterId, long memberId, List<ClusterMember> initialMembers, long appliedIndex) {
+      long clusterId,
+      long memberId,
+      List<ClusterMember> initialMembers,
+      long appliedIndex,
+      long incarnation) {
     this.clusterId = clusterId;
     this.memberId = memberId;
     this.initialMembers = initialMembers;
@@ -43,6 +48,7 @@ public final class MemberState {
         new StateSummary(
             initialMembers,
             List.of(),
+            incarnation,
             List.of(),
             List.of(),
             ClusterVersions.INITIAL,

@@ -38,6 +38,11 @@ class ClusterMembersTest {
   /** Answers each request with {@code answer}. */
   private record Answering(CompletionStage<Bytes> answer) implements LinkListener {
     @Override
+    public long incarnation() {
+      return 0;
+    }
+
+    @Override
     public boolean admits(long member) {
       return true;
     }

@@ -66,6 +66,12 @@ class DataDirVersionTest {
   }
 
   @Test
+  void isRaisedForAnIncarnation() {
+    version.prepareFor(List.of(command(new StateMachineCommand.FirstPublish(MEMBER, 7))));
+    assertThat(raised).containsExactly(3);
+  }
+
+  @Test
   void isRaisedForAForcedMembership() {
     ConfChange forced = ConfChange.forced(1, MemberChange.keepOnly(MEMBER).encode());
     version.prepareFor(List.of(entry(LogEntry.Kind.CONF_CHANGE, forced.encode())));

@@ -78,6 +78,7 @@ class NoSpaceAlarmActorTest {
             .mapToObj(id -> new ClusterMember(id, "m" + id, List.of(), List.of(), false))
             .toList(),
         List.of(),
+        0,
         alarms,
         alarms,
         ClusterVersions.INITIAL,

@@ -69,7 +69,7 @@ class CatchUpInterceptorTest {
   }
 
   private static MemberState behind() {
-    return new MemberState(1, 1, List.of(), 0);
+    return new MemberState(1, 1, List.of(), 0, 0);
   }
 
   private static FramedMessage echo(byte[] message) {
