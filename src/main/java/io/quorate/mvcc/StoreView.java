@@ -125,7 +125,8 @@ public final class StoreView {
 
   /** A scan over the live rows as of one revision, in the order of their keys. Must be closed. */
   final class Scan implements AutoCloseable {
-    private final KeyRange range;
+    // The bound that the scan approaches; the cursors begin at the other one.
+    private final @Nullable Bytes end;
     private final long revision;
     private final boolean withValues;
     private final int direction;
@@ -136,7 +137,7 @@ public final class StoreView {
     private @Nullable RevisionRow row;
 
     private Scan(KeyRange range, long revision, boolean withValues, boolean descending) {
-      this.range = range;
+      this.end = descending ? range.from() : range.to();
       this.revision = revision;
       this.withValues = withValues;
       this.direction = descending ? -1 : 1;
@@ -200,7 +201,10 @@ public final class StoreView {
     }
 
     private @Nullable RevisionRow within(@Nullable RevisionRow candidate) {
-      return candidate != null && range.contains(candidate.key()) ? candidate : null;
+      if (candidate == null || end == null) {
+        return candidate;
+      }
+      return (candidate.key().compareTo(end) < 0) == (direction > 0) ? candidate : null;
     }
 
     private boolean isFirst(RevisionRow memory) {

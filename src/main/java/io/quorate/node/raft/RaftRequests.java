@@ -216,6 +216,9 @@ public final class RaftRequests {
 
   /** Like {@link #readIndex()}, but does not wait for a large entry to be applied. */
   public CompletionStage<ReadConfirmed> confirmLeader() {
+    if (inFlight.reads().isImmediate()) {
+      return CompletableFuture.completedFuture(ReadConfirmed.CONFIRMED);
+    }
     CompletableFuture<ReadConfirmed> future = new CompletableFuture<>();
     if (inFlight.reads().addConfirmation(Completion.of(future), System.nanoTime())) {
       inFlight.inbox().wake();
