@@ -13,7 +13,9 @@ public final class Heap {
   private static final int REGION_BYTES = 1 << 20;
 
   private static final int ARRAY_HEADER_BYTES = 16;
-  private static final long MAX_BYTES = Runtime.getRuntime().maxMemory();
+
+  /** The largest size of the heap. */
+  public static final long MAX_BYTES = Runtime.getRuntime().maxMemory();
 
   private Heap() {}
 

@@ -3,6 +3,7 @@ package io.quorate.lmdb;
 import io.quorate.apply.AttachedKeys;
 import io.quorate.base.Bytes;
 import io.quorate.mvcc.DiskView;
+import io.quorate.mvcc.KeyRange;
 import io.quorate.mvcc.Revision;
 import io.quorate.mvcc.RevisionRow;
 import io.quorate.mvcc.SystemTable;
@@ -31,8 +32,6 @@ public final class DerivedTables {
   static final int BATCH_ROWS_MAX = 1_000;
 
   private static final long BATCH_BYTES_MAX = 4L << 20;
-
-  private static final Bytes SUCCESSOR = Bytes.wrap(new byte[1]);
 
   private final LmdbStore store;
   private final LmdbGeneration generation;
@@ -183,11 +182,12 @@ public final class DerivedTables {
   private void detachKeys() {
     List<Bytes> stale = new ArrayList<>();
     do {
+      Bytes from = stale.isEmpty() ? Bytes.EMPTY : stale.get(stale.size() - 1);
       stale.clear();
       try (DiskView view = store.openView()) {
         view.scan(
             SystemTable.LEASE_KEY,
-            Bytes.EMPTY,
+            from,
             (row, value) -> {
               if (!isAttached(view, row, value)) {
                 stale.add(row);
@@ -222,7 +222,7 @@ public final class DerivedTables {
           if (row != null && row.kv().lease() != 0 && lacksRow(view, row)) {
             batch.add(row);
             bytes += row.key().size();
-            from = row.key().concat(SUCCESSOR);
+            from = KeyRange.successor(row.key());
           }
         }
       }

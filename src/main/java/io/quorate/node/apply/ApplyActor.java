@@ -336,8 +336,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
                 machine.members(),
                 machine.removedMembers(),
                 machine.incarnation(),
-                machine.alarms(),
-                machine.alarmsByQuota(),
+                new StateSummary.Alarms(machine.alarms(), machine.alarmsByQuota()),
                 machine.versions(),
                 machine.countedBytes(),
                 machine.appliedIndex()));

@@ -12,8 +12,7 @@ import java.util.List;
  * @param members the members
  * @param removed the ids of removed members
  * @param incarnation the {@link Incarnation} of the cluster
- * @param alarms the raised alarms
- * @param alarmsByQuota the alarms among them that the quota raised, not an operator
+ * @param raised the raised alarms
  * @param versions the version of the cluster, and that of a downgrade
  * @param countedBytes the bytes that count towards the quota
  * @param appliedIndex the applied index
@@ -22,22 +21,37 @@ public record StateSummary(
     List<ClusterMember> members,
     List<Long> removed,
     long incarnation,
-    List<Alarm> alarms,
-    List<Alarm> alarmsByQuota,
+    Alarms raised,
     ClusterVersions versions,
     long countedBytes,
     long appliedIndex) {
-  /** The same summary with other members. */
-  public StateSummary withMembers(List<ClusterMember> others) {
-    return new StateSummary(
-        others, removed, incarnation, alarms, alarmsByQuota, versions, countedBytes, appliedIndex);
+  /**
+   * The raised alarms.
+   *
+   * @param byQuota those of {@code all} that the quota raised, not an operator
+   */
+  public record Alarms(List<Alarm> all, List<Alarm> byQuota) {
+    /** Copies the lists. */
+    public Alarms {
+      all = List.copyOf(all);
+      byQuota = List.copyOf(byQuota);
+    }
   }
 
   /** Copies the lists. */
   public StateSummary {
     members = List.copyOf(members);
     removed = List.copyOf(removed);
-    alarms = List.copyOf(alarms);
-    alarmsByQuota = List.copyOf(alarmsByQuota);
+  }
+
+  /** All raised alarms. */
+  public List<Alarm> alarms() {
+    return raised.all();
+  }
+
+  /** The same summary with other members. */
+  public StateSummary withMembers(List<ClusterMember> others) {
+    return new StateSummary(
+        others, removed, incarnation, raised, versions, countedBytes, appliedIndex);
   }
 }

@@ -4,6 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.Digest;
 import io.quorate.lmdb.CorruptStoreException;
 import io.quorate.mvcc.DiskView;
+import io.quorate.mvcc.KeyRange;
 import io.quorate.mvcc.Revision;
 import io.quorate.mvcc.RevisionRow;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +26,6 @@ public record ScrubStep(Place end, boolean more, long digest, @Nullable Finding 
 
   /** The bytes of rows after which a step ends. */
   static final long BYTES_MAX = 1L << 20;
-
-  /** Appended to a key, it makes the next possible one. */
-  private static final Bytes SUCCESSOR = Bytes.wrap(new byte[1]);
 
   /** Where a step begins. */
   public sealed interface Place {}
@@ -67,7 +65,7 @@ public record ScrubStep(Place end, boolean more, long digest, @Nullable Finding 
         derived = false;
         bytes += cursor.row(true).countedBytes();
         derived = true;
-        end = new Keys(key.concat(SUCCESSOR));
+        end = new Keys(KeyRange.successor(key));
       }
       return new ScrubStep(end, false, 0, null);
     } catch (RuntimeException e) {

@@ -49,8 +49,7 @@ public final class MemberState {
             initialMembers,
             List.of(),
             incarnation,
-            List.of(),
-            List.of(),
+            new StateSummary.Alarms(List.of(), List.of()),
             ClusterVersions.INITIAL,
             0,
             appliedIndex);

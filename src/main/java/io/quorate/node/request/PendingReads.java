@@ -123,10 +123,8 @@ public final class PendingReads {
     if (index <= appliedIndex) {
       release(batch);
     } else {
-      confirmed.add(new Batch(context, batch.reads(), index));
-      if (paused) {
-        confirmed.add(releaseConfirmations(confirmed.removeLast()));
-      }
+      Batch ahead = new Batch(context, batch.reads(), index);
+      confirmed.add(paused ? releaseConfirmations(ahead) : ahead);
     }
   }
 

@@ -127,7 +127,7 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
     }
     loggedShortage = isDiskShort;
     Optional<Alarm> mine =
-        state.alarmsByQuota().stream().filter(alarm -> isMine(alarm, state)).findFirst();
+        state.raised().byQuota().stream().filter(alarm -> isMine(alarm, state)).findFirst();
     boolean couldDisarm = mine.isPresent() && !isDiskShort && hasRoom(state);
     checksWithSpace = couldDisarm ? Math.min(checksWithSpace + 1, CHECKS_WITH_SPACE_MIN) : 0;
     if (isDiskShort && !state.alarms().contains(ownAlarm)) {

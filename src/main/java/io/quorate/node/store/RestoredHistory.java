@@ -7,6 +7,7 @@ import io.quorate.lmdb.LmdbStore;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.Memtable;
 import io.quorate.mvcc.MvccKeyValue;
+import io.quorate.node.config.MemoryLimits;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -17,9 +18,6 @@ import java.util.List;
  * bounded by checkpoints. After an exception the store must be discarded. For one thread.
  */
 public final class RestoredHistory implements AutoCloseable {
-  /** The heap of the changes after which they are written to disk, in bytes. */
-  private static final long CHECKPOINT_BYTES = 24L << 20;
-
   private final Path dir;
   private final LmdbStore disk;
   private final HistoryReplay replay;
@@ -67,7 +65,7 @@ public final class RestoredHistory implements AutoCloseable {
     } catch (IllegalArgumentException e) {
       throw new BadSnapshotException(String.valueOf(e.getMessage()));
     }
-    if (replay.heapBytes() >= CHECKPOINT_BYTES) {
+    if (replay.heapBytes() >= MemoryLimits.MEMTABLE_BYTES) {
       checkpoint();
     }
   }

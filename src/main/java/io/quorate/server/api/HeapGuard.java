@@ -6,6 +6,7 @@ import io.quorate.auth.AuthHeap;
 import io.quorate.auth.AuthState;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
+import io.quorate.base.Heap;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -39,7 +40,7 @@ final class HeapGuard {
 
   /** The limits for the heap of this JVM. */
   static HeapGuard ofHeap() {
-    return new HeapGuard(Runtime.getRuntime().maxMemory());
+    return new HeapGuard(Heap.MAX_BYTES);
   }
 
   /** Refuses a further lease if there are too many {@code leases}. */

@@ -79,8 +79,7 @@ class NoSpaceAlarmActorTest {
             .toList(),
         List.of(),
         0,
-        alarms,
-        alarms,
+        new StateSummary.Alarms(alarms, alarms),
         ClusterVersions.INITIAL,
         countedBytes,
         1);

@@ -185,7 +185,7 @@ class QuotaTest {
     start();
     fill();
     assertThat(alarm(AlarmRequest.AlarmAction.ACTIVATE)).containsExactly(NOSPACE);
-    assertThat(node.state().summary().alarmsByQuota()).isEmpty();
+    assertThat(node.state().summary().raised().byQuota()).isEmpty();
     compact(node.revision());
     await().until(() -> node.state().summary().countedBytes() < QUOTA_BYTES / 2);
     assertRefused(put("b", 0));
@@ -222,7 +222,7 @@ class QuotaTest {
   void aNearlyFullDiskRaisesTheAlarm() throws Exception {
     start(-1, Long.MAX_VALUE, AutoCompaction.Policy.OFF);
     await().untilAsserted(() -> assertThat(errors()).hasSize(1));
-    assertThat(node.state().summary().alarmsByQuota()).hasSize(1);
+    assertThat(node.state().summary().raised().byQuota()).hasSize(1);
     assertRefused(put("a", 0));
   }
 
