@@ -15,13 +15,33 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread at a time uses it. The caller closes the view of the disk that it has opened.
  */
 public final class StoreView {
+  /** How many rows a view passes between two calls of its monitor. */
+  private static final int MONITOR_ROWS = 256;
+
   private final MemtableView memtables;
   private final DiskView disk;
+  private final Runnable monitor;
+  private int passedRows;
 
   /** Joins {@code memtables} with a view of the disk that was opened in the same epoch. */
   public StoreView(MemtableView memtables, DiskView disk) {
+    this(memtables, disk, () -> {});
+  }
+
+  /**
+   * The same with a {@code monitor}, which runs at intervals during long reads, and may throw to
+   * end them.
+   */
+  public StoreView(MemtableView memtables, DiskView disk, Runnable monitor) {
     this.memtables = memtables;
     this.disk = disk;
+    this.monitor = monitor;
+  }
+
+  private void passRow() {
+    if (++passedRows % MONITOR_ROWS == 0) {
+      monitor.run();
+    }
   }
 
   /** The newest revision. */
@@ -100,6 +120,7 @@ public final class StoreView {
     if (inMemory == null || from.isBefore(inMemory)) {
       try (DiskView.RevisionCursor rows = disk.revisions(from)) {
         while (rows.next()) {
+          passRow();
           RevisionRow row = rows.row(withValues);
           if (inMemory != null && !row.revision().isBefore(inMemory)) {
             break;
@@ -112,6 +133,7 @@ public final class StoreView {
     }
     for (var rows : List.of(memtables.immutableByRevision(), memtables.activeByRevision())) {
       for (int i = rows.firstAtOrAbove(from); i < rows.size(); i++) {
+        passRow();
         if (!visitor.test(rows.get(i))) {
           return;
         }
@@ -158,6 +180,7 @@ public final class StoreView {
     /** Moves to the next live row; false at the end of the range. */
     boolean next() {
       while (true) {
+        passRow();
         RevisionRow memory = memory();
         if (memory == null && !onDisk) {
           return false;
@@ -175,6 +198,7 @@ public final class StoreView {
     long countRest() {
       long count = 0;
       while (true) {
+        passRow();
         RevisionRow memory = memory();
         if (memory == null && !onDisk) {
           return count;

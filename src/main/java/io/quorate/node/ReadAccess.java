@@ -30,9 +30,9 @@ public record ReadAccess(
     return new ReadAccess(requests, store, holds, readerPool, metrics, permission);
   }
 
-  /** {@link StoreReader#read} with the permission checked in the view. */
+  /** {@link StoreReader#readRestartable} with the permission checked in the view. */
   public <T> T read(Function<StoreView, T> read) {
-    return store.read(permitted(read));
+    return store.readRestartable(permitted(read));
   }
 
   /** {@link StoreReader#tryRead} with the permission checked in the view. */

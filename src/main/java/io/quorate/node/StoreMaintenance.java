@@ -104,7 +104,7 @@ public final class StoreMaintenance {
 
   private KeyValueHash hashNow(long revision) {
     KeyValueHash cached = revision > 0 ? hashes.find(revision) : null;
-    return cached != null ? cached : reader.read(view -> hash(view, revision));
+    return cached != null ? cached : reader.readRestartable(view -> hash(view, revision));
   }
 
   private static KeyValueHash hash(StoreView view, long revision) {

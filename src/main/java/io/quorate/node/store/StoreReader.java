@@ -1,14 +1,18 @@
 package io.quorate.node.store;
 
+import io.quorate.apply.StoreMeta;
 import io.quorate.base.EtcdError;
 import io.quorate.lmdb.CorruptStoreException;
 import io.quorate.lmdb.LmdbStore;
 import io.quorate.mvcc.DiskView;
+import io.quorate.mvcc.KvStore;
 import io.quorate.mvcc.MemtableView;
 import io.quorate.mvcc.StoreView;
 import io.quorate.node.threads.RelayPool;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +24,18 @@ import org.jspecify.annotations.Nullable;
 public final class StoreReader {
   /** How often a read checks whether the store has been replaced, which takes milliseconds. */
   private static final long REPLACING_NANOS = 500_000;
+
+  /** After so many epochs both memtables of a view are on disk, and nothing else refers to them. */
+  private static final int OUTLIVED_EPOCHS = 3;
+
+  /** Ends a read whose memtables have been replaced. */
+  private static final class OutlivedException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    OutlivedException() {
+      super(null, null, false, false);
+    }
+  }
 
   private final LmdbStore disk;
   private final Consumer<CorruptStoreException> onCorruption;
@@ -84,8 +100,39 @@ public final class StoreReader {
    * damaged row, it fails with "server stopped", after which clients try another member.
    */
   public <T> T read(Function<StoreView, @Nullable T> read) {
+    return read(StoreView::new, read);
+  }
+
+  /**
+   * Like {@link #read}, for a read that may take long. A view keeps its memtables in the heap, so a
+   * few such reads beside writes would exhaust it. If these memtables are replaced meanwhile, the
+   * read ends with an exception, and runs once more on the last checkpoint, which contains them.
+   */
+  public <T> T readRestartable(Function<StoreView, @Nullable T> read) {
+    try {
+      return read((memory, view) -> new StoreView(memory, view, monitor(memory.epoch())), read);
+    } catch (OutlivedException outlived) {
+      return read((memory, view) -> checkpointIn(view), read);
+    }
+  }
+
+  private Runnable monitor(long epoch) {
+    return () -> {
+      if (recent.epoch() - epoch >= OUTLIVED_EPOCHS) {
+        throw new OutlivedException();
+      }
+    };
+  }
+
+  private static StoreView checkpointIn(DiskView view) {
+    StoreMeta meta = Objects.requireNonNull(LmdbStore.stateOf(view), "no checkpoint").meta();
+    return new StoreView(new KvStore(meta.revision(), meta.compacted(), 0).memtables(), view);
+  }
+
+  private <T> T read(
+      BiFunction<MemtableView, DiskView, StoreView> join, Function<StoreView, @Nullable T> read) {
     while (true) {
-      T result = tryRead(read);
+      T result = tryRead(join, read);
       if (result != null) {
         return result;
       }
@@ -98,6 +145,11 @@ public final class StoreReader {
    * since the replacement may need them.
    */
   public <T> @Nullable T tryRead(Function<StoreView, @Nullable T> read) {
+    return tryRead(StoreView::new, read);
+  }
+
+  private <T> @Nullable T tryRead(
+      BiFunction<MemtableView, DiskView, StoreView> join, Function<StoreView, @Nullable T> read) {
     RelayPool.releaseUrgent();
     while (true) {
       int replacements = replacementsDone.get();
@@ -109,7 +161,7 @@ public final class StoreReader {
         // Within one epoch the memtables contain everything that the disk lacks. In another epoch
         // the view may be newer than the memtables, or lack rows that these have dropped.
         if (replacementsBegun.get() == replacements && recent.epoch() == memory.epoch()) {
-          return read.apply(new StoreView(memory, view));
+          return read.apply(join.apply(memory, view));
         }
       } catch (CorruptStoreException e) {
         onCorruption.accept(e);

@@ -148,7 +148,7 @@ final class KvReader {
   private void materialized(
       KvOp.Range range, ResponseBudget.Reservation reservation, UnaryReply reply) {
     ResponseMeter meter = new ResponseMeter(reservation, 1);
-    KvOpResult.Range result = access.read(view -> RangeReader.execute(view, range, meter));
+    KvOpResult.Range result = access.read(view -> RangeReader.execute(view, range, meter.reset()));
     List<MvccKeyValue> kvs = result.kvs();
     long bytes = 0;
     int largest = 0;
@@ -191,7 +191,7 @@ final class KvReader {
 
   private void txn(KvOp.Txn txn, ResponseBudget.Reservation reservation, UnaryReply reply) {
     ResponseMeter meter = new ResponseMeter(reservation, 2);
-    KvOpResult.Txn result = access.read(view -> TxnPlan.read(view, txn, meter));
+    KvOpResult.Txn result = access.read(view -> TxnPlan.read(view, txn, meter.reset()));
     access.metrics().read(result);
     FramedMessage message = responses.of(result);
     meter.shrinkTo(message.length());

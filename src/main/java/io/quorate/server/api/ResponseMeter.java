@@ -30,6 +30,12 @@ final class ResponseMeter implements PairMeter {
     }
   }
 
+  /** Forgets the pairs of a read that starts again, and returns this meter. */
+  ResponseMeter reset() {
+    bytes = 0;
+    return this;
+  }
+
   /** Releases all but {@code kept} bytes. */
   void shrinkTo(long kept) {
     long rest = Math.min(kept, reserved);

@@ -14,6 +14,7 @@ import io.quorate.server.grpc.ResponseStream;
 import io.quorate.server.grpc.UnaryReply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,11 @@ final class TwoPassRange {
 
   private static final long SLICE_BYTES_MAX = 16L << 20;
 
+  /** How far the first pass has come. */
+  private record Progress(@Nullable Bytes last, long pairs, long pairsBytes, long unvisited) {
+    static final Progress NONE = new Progress(null, 0, 0, 0);
+  }
+
   private final ReadAccess access;
   private final PageCounts pageCounts;
   private final PairsLayout layout;
@@ -51,6 +57,7 @@ final class TwoPassRange {
   private long count;
   private boolean more;
   private @Nullable Bytes last;
+  private Progress sliceStart = Progress.NONE;
   private long slicePairs;
   private long sliceBytes;
   private CompactionHold.@Nullable Hold hold;
@@ -143,6 +150,7 @@ final class TwoPassRange {
    */
   private boolean count(StoreView view) {
     if (hold == null) {
+      sliceStart = Progress.NONE;
       RangeReader.check(view, range.revision());
       headerRevision = view.revision();
       readRevision = range.revision() > 0 ? range.revision() : headerRevision;
@@ -150,13 +158,13 @@ final class TwoPassRange {
     } else {
       checkHeld(view);
     }
-    slicePairs = 0;
-    sliceBytes = 0;
+    rewind();
     long wanted = range.limit() > 0 ? range.limit() : Long.MAX_VALUE;
     boolean counts = count == PageCounts.UNKNOWN;
     RangeReader.ScanEnd end =
         RangeReader.scan(view, rest(last), readRevision, wanted - pairs, counts, this::visit);
     unvisited += end.unvisited();
+    sliceStart = new Progress(last, pairs, pairsBytes, unvisited);
     if ((end.interrupted() || collected == null) && hold == null && !holdCompaction()) {
       return false;
     }
@@ -204,13 +212,23 @@ final class TwoPassRange {
       return true;
     }
     newHold.close();
-    last = null;
-    unvisited = 0;
-    collected = new ArrayList<>();
-    pairs = 0;
-    pairsBytes = 0;
-    pairBytesMax = 0;
     return false;
+  }
+
+  /** Forgets what an unfinished slice has visited. */
+  private void rewind() {
+    last = sliceStart.last();
+    pairs = sliceStart.pairs();
+    pairsBytes = sliceStart.pairsBytes();
+    unvisited = sliceStart.unvisited();
+    slicePairs = 0;
+    sliceBytes = 0;
+    if (pairs == 0) {
+      collected = new ArrayList<>();
+      pairBytesMax = 0;
+    } else if (collected != null) {
+      collected.subList((int) pairs, collected.size()).clear();
+    }
   }
 
   private void checkHeld(StoreView view) {
@@ -223,10 +241,18 @@ final class TwoPassRange {
   // ---- second pass
 
   private void visitPairs(@Nullable Bytes sent, long pairsBefore, RangeReader.Visitor visitor) {
+    // A read that starts again continues after the pairs that it has passed on.
+    AtomicReference<@Nullable Bytes> passed = new AtomicReference<>(sent);
+    RangeReader.Visitor noting =
+        kv -> {
+          passed.setPlain(kv.key());
+          return visitor.visit(kv);
+        };
     access.read(
         view -> {
           checkHeld(view);
-          return RangeReader.scan(view, rest(sent), readRevision, Long.MAX_VALUE, false, visitor);
+          return RangeReader.scan(
+              view, rest(passed.get()), readRevision, Long.MAX_VALUE, false, noting);
         });
   }
 

@@ -9,6 +9,7 @@ import io.quorate.lmdb.LmdbDisk;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.EventReader;
 import io.quorate.mvcc.KeyRange;
+import io.quorate.mvcc.KeyValueHash;
 import io.quorate.mvcc.KvOp;
 import io.quorate.mvcc.KvOpResult;
 import io.quorate.mvcc.KvStore;
@@ -106,6 +107,33 @@ class StoreReaderTest {
     assertThat(reader.isCurrent()).isFalse();
     reader.publish(keys.memtables());
     assertThat(reader.isCurrent()).isTrue();
+  }
+
+  @Test
+  void aReadThatOutlivesItsMemtablesStartsAgainOnTheCheckpoint() {
+    for (int i = 0; i < 50; i++) {
+      writeAll();
+    }
+    List<Long> revisions = new ArrayList<>();
+    KeyValueHash hash =
+        reader.readRestartable(
+            view -> {
+              revisions.add(view.revision());
+              // Neither attempt sees these writes.
+              writeAndCheckpoint();
+              writeAndCheckpoint();
+              return KeyValueHash.of(view, view.compacted(), 51);
+            });
+    assertThat(revisions).containsExactly(51L, 53L);
+    assertThat(hash).isEqualTo(reader.read(view -> KeyValueHash.of(view, view.compacted(), 51)));
+  }
+
+  private void writeAndCheckpoint() {
+    writeAll();
+    Memtable memtable = keys.switchMemtable();
+    disk.write(memtable, keys.revision(), keys.compacted());
+    keys.dropImmutableMemtable(disk.bytes());
+    reader.publish(keys.memtables());
   }
 
   @Test

@@ -20,6 +20,7 @@ import io.quorate.base.WaitLimit;
 import io.quorate.mvcc.KeyRange;
 import io.quorate.mvcc.KvOp;
 import io.quorate.node.Node;
+import io.quorate.node.ReadAccess;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.DeleteRangeRequest;
@@ -32,15 +33,20 @@ import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.server.grpc.GrpcLimits;
 import io.quorate.server.grpc.HttpRoutes;
 import io.quorate.server.grpc.MethodTable;
+import io.quorate.server.grpc.RequestContext;
 import io.quorate.server.grpc.TestCall;
 import io.quorate.server.grpc.TestServer;
+import io.quorate.server.grpc.UnaryReply;
 import io.quorate.tls.TlsContext;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -90,6 +96,7 @@ class LargeRangeTest {
     pageCounts = kv.pageCounts();
     MethodTable.Builder table = MethodTable.builder();
     kv.addTo(table);
+    table.unary(KvService.NAME, "OutlivedRange", LargeRangeTest::outlivedRange);
     server = new TestServer(table.build(), HttpRoutes.NONE, GrpcLimits.defaults());
     channel = server.channel();
     await().ignoreExceptions().until(() -> put("first").isOk());
@@ -112,6 +119,24 @@ class LargeRangeTest {
   private static Status put(String key) {
     PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
     return call("Put", put).status();
+  }
+
+  /** A range whose first view outlives its memtables. */
+  private static void outlivedRange(
+      RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
+      throws IOException {
+    AtomicInteger views = new AtomicInteger();
+    Runnable replaceMemtables =
+        () -> {
+          for (int left = views.incrementAndGet() == 1 ? 2 : 0; left > 0; left--) {
+            assertThat(put("first").isOk()).isTrue();
+            node.maintenance().checkpoint().toCompletableFuture().join();
+          }
+        };
+    ReadAccess access = node.readAccess().subjectTo(replaceMemtables);
+    RangeRequest request = RangeRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
+    new KvReader(access, new PageCounts(), new KvResponses(node), budget)
+        .range(KvRequests.range(request), true, reply);
   }
 
   private static void fill() {
@@ -333,6 +358,27 @@ class LargeRangeTest {
         assertThat(last.getCount()).isEqualTo(KEYS);
         assertThat(last.getMore()).isTrue();
       }
+    }
+  }
+
+  @Test
+  void aRangeThatStartsAgainAnswersTheSame() throws Exception {
+    long second = range(all()).getKvs(PUTS_PER_TXN).getModRevision();
+    for (RangeRequest.Builder request :
+        List.of(
+            all().setKeysOnly(true).setMinModRevision(second),
+            all().setMinModRevision(second),
+            all().setCountOnly(true),
+            all()
+                .setSortTarget(RangeRequest.SortTarget.MOD)
+                .setSortOrder(RangeRequest.SortOrder.DESCEND)
+                .setLimit(3))) {
+      RangeResponse expected = range(request);
+      TestCall call = call("OutlivedRange", request.build());
+      assertThat(call.status().isOk()).isTrue();
+      RangeResponse again = RangeResponse.parseFrom(call.only());
+      assertThat(again.getHeader().getRevision()).isEqualTo(expected.getHeader().getRevision() + 2);
+      assertThat(again.toBuilder().setHeader(expected.getHeader()).build()).isEqualTo(expected);
     }
   }
 
