@@ -27,6 +27,17 @@ final class LongKeyBucket {
     return bytes;
   }
 
+  /** Divides {@code entries} into buckets that have a single key or at most {@link #BYTES_MAX}. */
+  static List<List<LongKeyTable.LongKeyEntry>> split(List<LongKeyTable.LongKeyEntry> entries) {
+    if (entries.size() == 1 || sizeOf(entries) <= BYTES_MAX) {
+      return List.of(entries);
+    }
+    int half = entries.size() / 2;
+    List<List<LongKeyTable.LongKeyEntry>> parts = new ArrayList<>(split(entries.subList(0, half)));
+    parts.addAll(split(entries.subList(half, entries.size())));
+    return parts;
+  }
+
   /**
    * The index of {@code suffix}; as {@link java.util.Collections#binarySearch} if there is none.
    */
@@ -64,8 +75,10 @@ final class LongKeyBucket {
   }
 
   static List<LongKeyTable.LongKeyEntry> decode(ByteBuffer lmdbKey, ByteBuffer in) {
-    Bytes all = Bytes.copyOf(in);
-    Bytes bytes = all.slice(0, all.size() - Integer.BYTES);
+    if (in.remaining() <= Integer.BYTES) {
+      throw new CorruptStoreException("bucket of " + in.remaining() + " bytes");
+    }
+    Bytes bytes = Bytes.copyOf(in.slice(in.position(), in.remaining() - Integer.BYTES));
     int expected = in.getInt(in.limit() - Integer.BYTES);
     int actual = checksum(lmdbKey, bytes);
     if (expected != actual) {

@@ -4,7 +4,6 @@ import io.quorate.base.Bytes;
 import io.quorate.mvcc.Revision;
 import io.quorate.mvcc.RevisionRow;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -17,17 +16,14 @@ import org.lmdbjava.Txn;
  * bytes share a sequence of buckets. Each bucket is a sorted list of entries (suffix of the key,
  * newest revision). Values are only in {@code revs}.
  *
- * <p>The LMDB key of a bucket ends with its ordinal. Ordinals ascend with the keys, with gaps: when
- * a bucket splits, its upper half gets an ordinal between its own and the next one. When no ordinal
- * is left between them, all buckets of the prefix are renumbered. A binary search over the ordinals
- * finds a bucket, with at most 64 seeks.
+ * <p>The LMDB key of a bucket ends with its ordinal. Ordinals ascend with the keys, with gaps; see
+ * {@link BucketOrdinals}. A binary search over the ordinals finds a bucket, with at most 64 seeks.
  */
 final class LongKeyTable {
   /** The length of the prefix that is part of the LMDB key, in bytes. */
   static final int PREFIX_BYTES = 480;
 
-  private static final long ORDINAL_FIRST = 1L << 40;
-  private static final long ORDINAL_STEP = 1L << 32;
+  private static final int ORDINAL_AT = Integer.BYTES + PREFIX_BYTES;
 
   /** The newest revision of a long key. */
   record LongKeyEntry(Bytes suffix, Revision revision, boolean tombstone) {}
@@ -59,7 +55,7 @@ final class LongKeyTable {
     try (Cursor<ByteBuffer> cursor = generation.longKeys().openCursor(txn)) {
       LocatedBucket bucket = locate(cursor, key);
       if (bucket == null) {
-        store(generation, txn, key, ORDINAL_FIRST, List.of(entry));
+        store(generation, txn, key, BucketOrdinals.FIRST, List.of(entry));
         return;
       }
       List<LongKeyEntry> entries = bucket.entries();
@@ -69,10 +65,12 @@ final class LongKeyTable {
       } else {
         entries.add(-index - 1, entry);
       }
-      if (entries.size() == 1 || LongKeyBucket.sizeOf(entries) <= LongKeyBucket.BYTES_MAX) {
-        store(generation, txn, key, bucket.ordinal(), entries);
-      } else {
-        split(generation, txn, cursor, key, bucket);
+      List<List<LongKeyEntry>> parts = LongKeyBucket.split(entries);
+      long ordinal = bucket.ordinal();
+      store(generation, txn, key, ordinal, parts.get(0));
+      for (List<LongKeyEntry> part : parts.subList(1, parts.size())) {
+        ordinal = BucketOrdinals.freeAfter(bucketsOf(generation, txn, cursor, key), ordinal);
+        store(generation, txn, key, ordinal, part);
       }
     }
   }
@@ -94,55 +92,24 @@ final class LongKeyTable {
     }
   }
 
-  private static void split(
-      LmdbGeneration generation,
-      Txn<ByteBuffer> txn,
-      Cursor<ByteBuffer> cursor,
-      Bytes key,
-      LocatedBucket bucket) {
-    int half = bucket.entries().size() / 2;
-    long next = ordinalAfter(cursor, key, bucket.ordinal());
-    long upper =
-        next == Long.MAX_VALUE
-            ? bucket.ordinal() + ORDINAL_STEP
-            : bucket.ordinal() + (next - bucket.ordinal()) / 2;
-    if (upper == bucket.ordinal() || upper < 0) {
-      renumber(generation, txn, cursor, key);
-      LocatedBucket again = Objects.requireNonNull(locate(cursor, key));
-      split(generation, txn, cursor, key, new LocatedBucket(again.ordinal(), bucket.entries()));
-      return;
-    }
-    store(generation, txn, key, bucket.ordinal(), bucket.entries().subList(0, half));
-    store(generation, txn, key, upper, bucket.entries().subList(half, bucket.entries().size()));
-  }
-
-  private static void renumber(
+  private static BucketOrdinals.Buckets bucketsOf(
       LmdbGeneration generation, Txn<ByteBuffer> txn, Cursor<ByteBuffer> cursor, Bytes key) {
-    List<Long> ordinals = new ArrayList<>();
-    long ordinal = -1;
-    while ((ordinal = ordinalAfter(cursor, key, ordinal)) != Long.MAX_VALUE) {
-      ordinals.add(ordinal);
-    }
-    // One bucket at a time. In this order none moves onto another one, or past it.
-    for (int i = 0; i < ordinals.size(); i++) {
-      if (ordinals.get(i) > ORDINAL_FIRST + i * ORDINAL_STEP) {
-        move(generation, txn, key, ordinals.get(i), ORDINAL_FIRST + i * ORDINAL_STEP);
+    ByteBuffer lmdbKey = lmdbKey(key, 0);
+    return new BucketOrdinals.Buckets() {
+      @Override
+      public long after(long ordinal) {
+        return ordinalAfter(cursor, lmdbKey, ordinal);
       }
-    }
-    for (int i = ordinals.size() - 1; i >= 0; i--) {
-      if (ordinals.get(i) < ORDINAL_FIRST + i * ORDINAL_STEP) {
-        move(generation, txn, key, ordinals.get(i), ORDINAL_FIRST + i * ORDINAL_STEP);
-      }
-    }
-  }
 
-  private static void move(
-      LmdbGeneration generation, Txn<ByteBuffer> txn, Bytes key, long from, long to) {
-    ByteBuffer old = lmdbKey(key, from);
-    List<LongKeyEntry> entries =
-        LongKeyBucket.decode(old, Objects.requireNonNull(generation.longKeys().get(txn, old)));
-    generation.longKeys().delete(txn, old);
-    store(generation, txn, key, to, entries);
+      @Override
+      public void move(long from, long to) {
+        ByteBuffer old = lmdbKey.putLong(ORDINAL_AT, from);
+        List<LongKeyEntry> entries =
+            LongKeyBucket.decode(old, Objects.requireNonNull(generation.longKeys().get(txn, old)));
+        generation.longKeys().delete(txn, old);
+        store(generation, txn, key, to, entries);
+      }
+    };
   }
 
   private static void store(
@@ -160,16 +127,17 @@ final class LongKeyTable {
    */
   private static @Nullable LocatedBucket locate(Cursor<ByteBuffer> cursor, Bytes key) {
     Bytes suffix = suffixOf(key);
-    long low = ordinalAfter(cursor, key, -1);
-    if (low == Long.MAX_VALUE) {
+    ByteBuffer sought = lmdbKey(key, 0);
+    long low = ordinalAfter(cursor, sought, -1);
+    if (low == BucketOrdinals.END) {
       return null;
     }
     // The ordinal of the bucket is at least low, and below high.
     List<LongKeyEntry> best = LongKeyBucket.decode(cursor.key(), cursor.val());
-    long high = Long.MAX_VALUE;
+    long high = BucketOrdinals.END;
     while (low + 1 < high) {
       long middle = low + (high - low) / 2;
-      long found = ordinalAfter(cursor, key, middle - 1);
+      long found = ordinalAfter(cursor, sought, middle - 1);
       if (found >= high) {
         high = middle;
         continue;
@@ -186,25 +154,21 @@ final class LongKeyTable {
   }
 
   /**
-   * Moves to the first bucket of the prefix above {@code ordinal}; returns its ordinal, or {@link
-   * Long#MAX_VALUE} if there is none.
+   * Moves to the first bucket above {@code ordinal} with the prefix of the LMDB key {@code sought},
+   * which it overwrites; returns its ordinal, or {@link BucketOrdinals#END} if there is none.
    */
-  private static long ordinalAfter(Cursor<ByteBuffer> cursor, Bytes key, long ordinal) {
-    ByteBuffer sought = lmdbKey(key, ordinal + 1);
-    if (!cursor.get(sought, GetOp.MDB_SET_RANGE)) {
-      return Long.MAX_VALUE;
+  private static long ordinalAfter(Cursor<ByteBuffer> cursor, ByteBuffer sought, long ordinal) {
+    if (!cursor.get(sought.putLong(ORDINAL_AT, ordinal + 1), GetOp.MDB_SET_RANGE)) {
+      return BucketOrdinals.END;
     }
     ByteBuffer found = cursor.key();
-    int prefixBytes = Integer.BYTES + PREFIX_BYTES;
-    ByteBuffer foundPrefix = found.duplicate().limit(found.position() + prefixBytes);
-    if (!foundPrefix.equals(sought.duplicate().position(0).limit(prefixBytes))) {
-      return Long.MAX_VALUE;
-    }
-    return found.getLong(found.position() + prefixBytes);
+    boolean samePrefix =
+        found.slice(found.position(), ORDINAL_AT).equals(sought.slice(0, ORDINAL_AT));
+    return samePrefix ? found.getLong(found.position() + ORDINAL_AT) : BucketOrdinals.END;
   }
 
   private static ByteBuffer lmdbKey(Bytes key, long ordinal) {
-    return ByteBuffer.allocateDirect(Integer.BYTES + PREFIX_BYTES + Long.BYTES)
+    return ByteBuffer.allocateDirect(ORDINAL_AT + Long.BYTES)
         .putInt(0)
         .put(key.unsafeArray(), 0, PREFIX_BYTES)
         .putLong(ordinal)

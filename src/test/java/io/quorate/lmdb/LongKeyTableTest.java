@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lmdbjava.Cursor;
@@ -148,13 +149,36 @@ class LongKeyTableTest {
         expected.put(key, main++);
       }
       List<Long> ordinals = ordinals(generation, txn);
-      // Without renumbering the ordinals would get closer and closer.
+      // More splits than an ordinal has bits.
       assertThat(ordinals.size()).isGreaterThan(70);
-      assertThat(ordinals.get(ordinals.size() - 1)).isGreaterThan((1L << 40) + (60L << 32));
       expected.forEach(
           (key, at) ->
               assertThat(LongKeyTable.find(generation, txn, key).revision().main()).isEqualTo(at));
       assertThat(walk(generation, txn)).containsExactlyElementsOf(expected.keySet());
+    }
+    generation.release();
+  }
+
+  @Test
+  void aHugeKeyHasABucketOfItsOwn() {
+    LmdbGeneration generation = new LmdbGeneration(dir, LmdbDisk.MAP_BYTES);
+    TreeSet<Bytes> keys = new TreeSet<>();
+    try (Txn<ByteBuffer> txn = generation.env().txnWrite()) {
+      for (int i = 0; i < 26; i++) {
+        Bytes huge = Bytes.utf8("x".repeat(i < 20 ? 0 : 2 * LongKeyBucket.BYTES_MAX));
+        keys.add(kilobyte(i).concat(huge));
+        LongKeyTable.put(generation, txn, rowOf(keys.last(), 2 + i));
+        try (Cursor<ByteBuffer> cursor = generation.longKeys().openCursor(txn)) {
+          while (cursor.next()) {
+            assertThat(LongKeyBucket.decode(cursor.key(), cursor.val()))
+                .matches(
+                    each ->
+                        each.size() == 1
+                            || LongKeyBucket.sizeOf(List.copyOf(each)) <= LongKeyBucket.BYTES_MAX);
+          }
+        }
+      }
+      assertThat(walk(generation, txn)).containsExactlyElementsOf(keys);
     }
     generation.release();
   }
