@@ -1,6 +1,7 @@
 package io.quorate.apply;
 
 import io.quorate.mvcc.KvOp;
+import java.util.HashSet;
 import java.util.function.Supplier;
 
 /**
@@ -23,7 +24,17 @@ final class AuthApplier implements Applier {
 
   @Override
   public Execution write(KvOp op) {
-    client.get().execute(op, leases::forEachKey);
+    // A transaction may name one lease with many keys in each of its puts.
+    HashSet<Long> checked = new HashSet<>();
+    client
+        .get()
+        .execute(
+            op,
+            (lease, visitor) -> {
+              if (checked.add(lease)) {
+                leases.forEachKey(lease, visitor);
+              }
+            });
     return inner.write(op);
   }
 

@@ -198,7 +198,13 @@ public final class StateMachine {
 
   /** Applies the next step of the entry that has paused; null if it pauses again. */
   public @Nullable Applied proceed() {
-    CommandResponse response = Objects.requireNonNull(paused, "no entry has paused").proceed();
+    CommandResponse response;
+    try {
+      response = Objects.requireNonNull(paused, "no entry has paused").proceed();
+    } catch (EtcdException error) {
+      paused = null;
+      return refused(error);
+    }
     if (response == null) {
       return null;
     }

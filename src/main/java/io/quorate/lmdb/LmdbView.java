@@ -81,6 +81,12 @@ final class LmdbView implements DiskView {
         : codec.decode(lmdbKey, ReadAhead.whole(found), Bytes.EMPTY, withValue);
   }
 
+  @Override
+  public @Nullable Revision previousOf(Revision revision) {
+    ByteBuffer found = generation.revs().get(txn, keys.ofRevision(revision));
+    return found == null ? null : codec.previous(found);
+  }
+
   /** The row of {@code revs} that {@code key} points to. */
   private RevisionRow rowOf(Bytes key, Revision revision, boolean withValue) {
     RevisionRow found = at(revision, withValue);

@@ -29,6 +29,7 @@ final class RowCodec {
   private static final int HAS_VALUE = 2;
   private static final int HAS_LEASE = 4;
   private static final int HAS_KEY = 8;
+  private static final int FIELDS_BEFORE_PREVIOUS = 4;
   private static final int FIXED_BYTES_MAX = 1 + 6 * 10 + 8 + 5 + 5 + 4;
 
   private final CRC32C crc = new CRC32C();
@@ -103,6 +104,19 @@ final class RowCodec {
   Revision revision(ByteBuffer in) {
     long main = main(in);
     return new Revision(main, (int) getVarLong(in));
+  }
+
+  /** The superseded revision of the row in {@code in}, unverified; null if it cannot be read. */
+  @Nullable Revision previous(ByteBuffer in) {
+    try {
+      at = in.position() + 1;
+      for (int field = 0; field < FIELDS_BEFORE_PREVIOUS; field++) {
+        getVarLong(in);
+      }
+      return RevisionRow.previousOf(getVarLong(in), (int) getVarLong(in));
+    } catch (IndexOutOfBoundsException damaged) {
+      return null;
+    }
   }
 
   /**

@@ -25,6 +25,15 @@ public interface DiskView extends AutoCloseable {
   @Nullable RevisionRow at(Revision revision);
 
   /**
+   * The revision that the row of {@code revision} supersedes; null if there is none, or no such
+   * row. It may neither read the whole row nor verify its checksum, so it is only a hint.
+   */
+  default @Nullable Revision previousOf(Revision revision) {
+    RevisionRow row = at(revision);
+    return row == null ? null : row.previous();
+  }
+
+  /**
    * The newest row of each key from {@code from}, inclusive, to {@code to}, exclusive, in key
    * order.
    */

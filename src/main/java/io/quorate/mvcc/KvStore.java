@@ -141,7 +141,12 @@ public final class KvStore {
 
   /** A view for reads of the writing thread; valid until the next write. */
   public StoreView view() {
-    return new StoreView(memtables(), openDisk());
+    return view(() -> {});
+  }
+
+  /** The same with a monitor of long reads. */
+  StoreView view(Runnable monitor) {
+    return new StoreView(memtables(), openDisk(), monitor);
   }
 
   /**

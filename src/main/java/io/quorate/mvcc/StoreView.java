@@ -79,7 +79,7 @@ public final class StoreView {
 
   /** The newest row of the same key not above {@code revision}, perhaps a tombstone. */
   private @Nullable RevisionRow newestUpTo(RevisionRow newest, long revision) {
-    RevisionRow row = newest;
+    RevisionRow row = newest.main() > revision ? skipLaterRows(newest, revision) : newest;
     while (row != null && row.main() > revision) {
       Revision previous = row.previous();
       if (previous == null && revision < compacted() && row.main() > revision + 2) {
@@ -90,6 +90,24 @@ public final class StoreView {
       row = previous == null ? null : at(previous);
     }
     return row;
+  }
+
+  /**
+   * The oldest row of the same key above {@code revision}. The rows in between may be many and
+   * large, so only their links are read. These are not verified: if they lead astray, the result is
+   * {@code newest}, from which a walk over whole rows finds the damage.
+   */
+  private RevisionRow skipLaterRows(RevisionRow newest, long revision) {
+    Revision reached = null;
+    Revision next = newest.previous();
+    while (next != null && next.main() > revision && (reached == null || next.isBefore(reached))) {
+      passRow();
+      reached = next;
+      RevisionRow inMemory = memtables.at(reached);
+      next = inMemory != null ? inMemory.previous() : disk.previousOf(reached);
+    }
+    RevisionRow row = reached == null ? null : at(reached);
+    return row != null && row.key().equals(newest.key()) ? row : newest;
   }
 
   private static @Nullable RevisionRow live(@Nullable RevisionRow row) {

@@ -1,9 +1,13 @@
 package io.quorate.mvcc;
 
 import io.quorate.base.Bytes;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The operations that a request executes. As in etcd, all conditions, nested ones too, are
@@ -16,29 +20,64 @@ public final class TxnPlan {
   // Whether the conditions held, for each transaction on the path, in the order of the request.
   private final List<Boolean> path = new ArrayList<>(0);
   private final List<KvOp> ops = new ArrayList<>(1);
+  // The rest of each chosen branch that is not planned yet, the innermost first.
+  private final Deque<Iterator<KvOp>> branches = new ArrayDeque<>(0);
+  // The transaction whose conditions are being evaluated, and how many of them have held.
+  private KvOp.@Nullable Txn undecided;
+  private int held;
 
   private TxnPlan(KvOp request, long revision) {
     this.request = request;
     this.revision = revision;
   }
 
-  /** The plan of an operation that is no transaction. */
-  static TxnPlan of(KvOp op) {
-    TxnPlan plan = new TxnPlan(op, 0);
-    plan.ops.add(op);
+  /** Begins the plan of {@code op} in the state at {@code revision}; see {@link #advance}. */
+  static TxnPlan of(KvOp op, long revision) {
+    TxnPlan plan = new TxnPlan(op, revision);
+    plan.take(op);
     return plan;
   }
 
-  /** The plan of {@code txn} in the state {@code before}. */
-  static TxnPlan of(StoreView before, KvOp.Txn txn) {
-    TxnPlan plan = new TxnPlan(txn, before.revision());
-    plan.choose(before, txn);
-    return plan;
+  /** Whether all conditions on the path are evaluated. */
+  boolean isComplete() {
+    return undecided == null;
+  }
+
+  /** Evaluates at most one condition in {@code before}, a view of the plan's revision. */
+  void advance(StoreView before) {
+    KvOp.Txn txn = Objects.requireNonNull(undecided, "the plan is complete");
+    List<KvOp.Compare> compares = txn.compares();
+    boolean holds = compares.isEmpty() || holds(before, compares.get(held));
+    if (holds && ++held < compares.size()) {
+      return;
+    }
+    undecided = null;
+    path.add(holds);
+    branches.push((holds ? txn.success() : txn.failure()).iterator());
+    while (undecided == null && !branches.isEmpty()) {
+      if (branches.element().hasNext()) {
+        take(branches.element().next());
+      } else {
+        branches.pop();
+      }
+    }
+  }
+
+  private void take(KvOp op) {
+    if (op instanceof KvOp.Txn txn) {
+      undecided = txn;
+      held = 0;
+    } else {
+      ops.add(op);
+    }
   }
 
   /** The result of {@code txn}, a transaction of ranges alone. */
   public static KvOpResult.Txn read(StoreView view, KvOp.Txn txn, PairMeter meter) {
-    TxnPlan plan = of(view, txn);
+    TxnPlan plan = of(txn, view.revision());
+    while (!plan.isComplete()) {
+      plan.advance(view);
+    }
     plan.ops.forEach(op -> RangeReader.check(view, ((KvOp.Range) op).revision()));
     List<KvOpResult> results = new ArrayList<>();
     plan.ops.forEach(op -> results.add(RangeReader.execute(view, (KvOp.Range) op, meter)));
@@ -74,27 +113,6 @@ public final class TxnPlan {
       revision = result.revision();
     }
     return new KvOpResult.Txn(revision, succeeded, nested);
-  }
-
-  private void choose(StoreView before, KvOp.Txn txn) {
-    boolean succeeded = holds(before, txn.compares());
-    path.add(succeeded);
-    for (KvOp each : succeeded ? txn.success() : txn.failure()) {
-      if (each instanceof KvOp.Txn nested) {
-        choose(before, nested);
-      } else {
-        ops.add(each);
-      }
-    }
-  }
-
-  private static boolean holds(StoreView before, List<KvOp.Compare> compares) {
-    for (KvOp.Compare compare : compares) {
-      if (!holds(before, compare)) {
-        return false;
-      }
-    }
-    return true;
   }
 
   private static boolean holds(StoreView before, KvOp.Compare compare) {

@@ -7,7 +7,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes one request that may write, in steps of bounded memory.
+ * Executes one request that may write, in steps of bounded memory and work.
  *
  * <p>The pairs of the response, those of ranges and previous ones, are read only for a client that
  * waits, and only as long as its meter accepts them. Otherwise the result lacks them. What is
@@ -21,6 +21,7 @@ public final class WriteExecution {
   private final TxnPlan plan;
   private final List<KvOpResult> results = new ArrayList<>(1);
   private @Nullable PairMeter meter;
+  private boolean checked;
   private long pairsBytes;
   private @Nullable Deletion deletion;
 
@@ -37,15 +38,27 @@ public final class WriteExecution {
   }
 
   /**
-   * Plans and checks {@code op}, and writes nothing yet.
+   * An execution of {@code op} that has not begun.
    *
    * @param meter that of the client who waits for the response; null if there is none
-   * @throws EtcdException if the request is refused
    */
   public WriteExecution(WriteTxn txn, KvOp op, @Nullable PairMeter meter) {
     this.txn = txn;
     this.meter = meter;
-    this.plan = op instanceof KvOp.Txn nested ? TxnPlan.of(txn.view(), nested) : TxnPlan.of(op);
+    this.plan = TxnPlan.of(op, txn.headerRevision());
+  }
+
+  /**
+   * Continues the plan, and checks its operations once it is complete; false if the step is full.
+   */
+  private boolean prepare() {
+    while (!plan.isComplete()) {
+      if (txn.isStepFull()) {
+        return false;
+      }
+      plan.advance(txn.view());
+      txn.countRead();
+    }
     for (KvOp each : plan.ops()) {
       if (each instanceof KvOp.Put put) {
         txn.check(put);
@@ -53,11 +66,28 @@ public final class WriteExecution {
         RangeReader.check(txn.view(), range.revision());
       }
     }
+    return true;
   }
 
-  /** Executes one step; returns the result after the last one, and null before. */
+  /**
+   * Executes one step; returns the result after the last one, and null before.
+   *
+   * @throws EtcdException if the request is refused; then it has written nothing
+   */
   public @Nullable KvOpResult proceed() {
     txn.beginStep();
+    checked = checked || prepare();
+    if (!checked) {
+      return null;
+    }
+    try {
+      return executeOps();
+    } catch (EtcdException late) {
+      throw new IllegalStateException("a request failed after its checks", late);
+    }
+  }
+
+  private @Nullable KvOpResult executeOps() {
     List<KvOp> ops = plan.ops();
     while (results.size() < ops.size()) {
       KvOpResult result = txn.isStepFull() ? null : execute(ops.get(results.size()));
@@ -89,6 +119,7 @@ public final class WriteExecution {
       return new KvOpResult.DeleteRange(
           txn.headerRevision(), before == null ? 0 : 1, kept == null ? List.of() : List.of(kept));
     }
+    txn.countRead();
     Deletion running = deletion == null ? new Deletion(delete.keys(), txn.rows()) : deletion;
     StoreView view = txn.view();
     KeyRange rest =
@@ -114,6 +145,7 @@ public final class WriteExecution {
 
   private KvOpResult.Range range(KvOp.Range range) {
     if (meter != null) {
+      txn.countRead();
       try {
         return RangeReader.read(txn.view(), range, txn.headerRevision(), this::account);
       } catch (EtcdException refused) {

@@ -20,6 +20,12 @@ import org.jspecify.annotations.Nullable;
  * and gives these up when they exceed {@link WriteLimits#eventBytes}.
  */
 public final class WriteTxn {
+  /**
+   * The reads after which a step is full, so that the member can answer others in between. A
+   * condition or a range is one, and so is each call of the monitor of a {@link StoreView}.
+   */
+  private static final int STEP_READS_MAX = 256;
+
   private final KvStore store;
   private final LeaseIndex leases;
   private final WriteLimits limits;
@@ -28,6 +34,7 @@ public final class WriteTxn {
   private int rows;
   private long putBytes;
   private long stepBeginBytes;
+  private int stepReads;
   private @Nullable List<Event> events = new ArrayList<>(0);
   private long eventBytes;
 
@@ -43,11 +50,18 @@ public final class WriteTxn {
   /** Begins the next step, after a pause in which the memtable may have been replaced. */
   public void beginStep() {
     stepBeginBytes = store.activeMemtable().heapBytes();
+    stepReads = 0;
   }
 
-  /** Whether the step at hand has written as much as it may. */
+  /** Counts a read towards the step at hand. */
+  void countRead() {
+    stepReads++;
+  }
+
+  /** Whether the step at hand has written or read as much as it may. */
   public boolean isStepFull() {
-    return store.activeMemtable().heapBytes() - stepBeginBytes >= limits.stepBytes();
+    return stepReads >= STEP_READS_MAX
+        || store.activeMemtable().heapBytes() - stepBeginBytes >= limits.stepBytes();
   }
 
   /** Ends the transaction; the store takes its revision if it has written anything. */
@@ -77,7 +91,7 @@ public final class WriteTxn {
 
   /** The store with the writes of this transaction above its revision; valid for one step. */
   StoreView view() {
-    return store.view();
+    return store.view(this::countRead);
   }
 
   /**
@@ -145,7 +159,7 @@ public final class WriteTxn {
    * @return the keys that are left for the next step; null if there are none
    */
   public @Nullable KeyRange deleteSome(KeyRange keys, Predicate<RevisionRow> selects) {
-    StoreView view = store.view();
+    StoreView view = view();
     try (StoreView.Scan scan = view.scan(keys, next, false)) {
       while (scan.next()) {
         RevisionRow row = scan.row();

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Entries that take several steps, compared with a member that applies each in one. */
 class LargeEntryTest {
@@ -154,6 +155,28 @@ class LargeEntryTest {
     assertThat(applied.written().isLarge()).isTrue();
     assertThat(applied.events()).isEmpty();
     assertThat(applied.written().rows()).isEqualTo(expected.events().size());
+    assertThat(wholeState(stepwise)).isEqualTo(wholeState(atOnce));
+  }
+
+  /** Lease renewals wait for the end of a step, and must not wait for thousands of scans. */
+  @ParameterizedTest
+  @ValueSource(longs = {0, 99})
+  void conditionsAndRangesTakeSteps(long lease) {
+    KvOp.Compare exists =
+        new KvOp.Compare(ALL, KvOp.Target.VERSION, KvOp.Relation.GREATER, 0, null);
+    KvOp nested = new KvOp.Txn(Collections.nCopies(100, exists), List.of(), List.of());
+    List<KvOp> ops = new ArrayList<>(Collections.nCopies(6, nested));
+    ops.addAll(Collections.nCopies(600, KvOp.Range.of(KeyRange.single(Bytes.utf8("k01")))));
+    ops.add(put("new", lease, false));
+    StateMachine.Applied applied = stepwise.begin(entry(stepwise, txn(ops)), PairMeter.UNLIMITED);
+    int pauses = 0;
+    for (; applied == null; pauses++) {
+      stepwise.checkpoint();
+      applied = stepwise.proceed();
+    }
+    assertThat(pauses).isEqualTo(lease == 0 ? 4 : 2);
+    assertThat(applied.response() == null).as("refused for its lease").isEqualTo(lease != 0);
+    assertThat(applied.response()).isEqualTo(atOnce.apply(txn(ops)).response());
     assertThat(wholeState(stepwise)).isEqualTo(wholeState(atOnce));
   }
 

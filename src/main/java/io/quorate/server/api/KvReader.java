@@ -43,11 +43,13 @@ final class KvReader {
     access.metrics().rangeRead();
     boolean single = range.keys().isSingle();
     if (single || range.countOnly()) {
+      // At an earlier revision even one key may take long, since it can have many later versions.
+      boolean inPlace = single && range.revision() <= 0;
       read(
           serializable,
-          single,
+          inPlace,
           reply,
-          reservation -> pointOrCount(range, single, reservation, reply));
+          reservation -> pointOrCount(range, inPlace, reservation, reply));
     } else if (range.isByKey()) {
       read(
           serializable,
