@@ -108,7 +108,9 @@ public final class Node implements MemberFacts {
               settings.self().id(),
               members,
               meta.appliedIndex(),
-              StateMachine.incarnationOn(view));
+              quarantine != null
+                  ? quarantine.cluster().incarnation()
+                  : StateMachine.incarnationOn(view));
       state.update(StateMachine.authOn(view));
     }
     this.reader =

@@ -8,7 +8,6 @@ import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.lease.RenewReply;
 import io.quorate.link.LinkLimits;
-import io.quorate.node.apply.StateSummary;
 import io.quorate.node.lease.LeaseActor;
 import io.quorate.node.lease.LeaseTimeToLive;
 import io.quorate.node.members.ClusterMembers;
@@ -73,8 +72,7 @@ final class NodeRequestHandler implements PeerRequest.Handler {
     if (!request.isEmpty()) {
       node.cluster().heardFrom(ClusterMembers.decode(request));
     }
-    StateSummary published = node.state().summary();
-    return new ClusterMembers(node.clusterId(), published.members(), published.removed()).encode();
+    return ClusterMembers.of(node.state()).encode();
   }
 
   /** Renews a lease if this member leads. */

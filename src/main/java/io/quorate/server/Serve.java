@@ -320,7 +320,7 @@ public final class Serve {
   /** A removed member rejoins only as a pod: Kubernetes started it because it wants it again. */
   private static boolean mayRejoin(MemberGoneException gone, ServerConfig config) {
     return switch (gone.kind()) {
-      case REMOVED, OTHER_CLUSTER -> config.bootstrap().pods().isPresent();
+      case REMOVED, REMOVED_EMPTY, OTHER_CLUSTER -> config.bootstrap().pods().isPresent();
       case BOOTSTRAPPED -> mayBeReplaced(config);
     };
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.apply.Alarm;
+import io.quorate.apply.ClusterMember;
 import io.quorate.apply.StateMachine;
 import io.quorate.apply.StateMachineCommand;
 import io.quorate.apply.StoreMeta;
@@ -261,6 +262,25 @@ class CorruptStoreTest extends InProcessCluster {
     await().until(() -> !repaired.isQuarantined());
     assertThat(keys(repaired)).isEqualTo(keys(leader())).contains("k=v");
     assertThat(hash(repaired)).isEqualTo(hash(leader()));
+  }
+
+  @Test
+  void repairsSuchAStoreFromMembersThatWereAddedLater() throws IOException {
+    bootstrap(1);
+    List<ClusterMember> founders = List.copyOf(members.values());
+    put(leader(), "k", "v");
+    for (long id = 2; id <= 3; id++) {
+      members.put(id, member(id, false));
+      add(members.get(id));
+      readIndex(start(id, List.copyOf(members.values()), true));
+    }
+    put(leader(), "k", "w");
+    join(nodes.get(1L).maintenance().checkpoint());
+    stop(1);
+    flipMagic(dir.resolve("m1/store/gen-1/data.mdb"));
+    Node repaired = start(1, founders, false);
+    await().until(() -> !repaired.isQuarantined());
+    assertThat(keys(repaired)).containsExactly("k=w");
   }
 
   @Test

@@ -22,6 +22,21 @@ class ForceNewClusterTest extends InProcessCluster {
   }
 
   @Test
+  void aFormerMajorityEndsEvenIfItHasALeader() throws Exception {
+    bootstrap(3);
+    put(leader(), "a", "1");
+    List.copyOf(nodes.keySet()).forEach(this::stop);
+    put(restart(1, true), "b", "2");
+    stop(1);
+    List<Node> former = List.of(restart(2, false), restart(3, false));
+    await().until(() -> former.stream().allMatch(Node::hasLeader));
+    restart(1, false);
+    for (Node each : former) {
+      assertThat(join(each.failed())).hasMessageContaining("permanently removed");
+    }
+  }
+
+  @Test
   void keepsItsDataAndTakesNewMembersButNotTheOldOnes() throws Exception {
     bootstrap(3);
     put(leader(), "a", "1");

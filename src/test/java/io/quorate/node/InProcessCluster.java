@@ -46,7 +46,9 @@ abstract class InProcessCluster {
   static final ClusterMembers.CallOptions CALL_OPTIONS =
       new ClusterMembers.CallOptions(TlsContext.none(), Duration.ofSeconds(5));
 
+  private int publications;
   boolean autoPromote;
+  boolean strictReconfigCheck;
   boolean replaceLost;
   boolean forcesNew;
   long freeBytesMin;
@@ -119,7 +121,7 @@ abstract class InProcessCluster {
                             new InetSocketAddress("127.0.0.1", port), scheme().equals("https"))),
                     tls(id),
                     true,
-                    false,
+                    strictReconfigCheck,
                     true,
                     1,
                     new NodeSettings.JoinPolicy(autoPromote, replaceLost, admitted))),
@@ -133,7 +135,10 @@ abstract class InProcessCluster {
     ClusterMember self = members.get(id);
     ClusterMember alive =
         new ClusterMember(id, self.name(), self.peerUrls(), List.of("http://h:1"), false);
-    join(nodes.get(id).requests().propose(new StateMachineCommand.Publish(alive)));
+    // Only the first one of a cluster counts.
+    long incarnation = 100 + ++publications;
+    join(
+        nodes.get(id).requests().propose(new StateMachineCommand.FirstPublish(alive, incarnation)));
   }
 
   void wipe(long id) throws IOException {

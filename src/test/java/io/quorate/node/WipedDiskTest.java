@@ -47,6 +47,46 @@ class WipedDiskTest extends InProcessCluster {
   }
 
   @Test
+  void wipedMemberDoesNotJoinOnTheWordOfOneThatLags() throws IOException {
+    strictReconfigCheck = true;
+    bootstrap(3);
+    stop(1);
+    put(leader(), "acknowledged", "1");
+    publish(3);
+    readIndex(nodes.get(2L));
+    stop(2);
+    stop(3);
+    wipe(3);
+    Node lagging = start(1, new ArrayList<>(members.values()), false);
+    Node wiped = start(3, lagging.state().members(), true);
+    // Several election time-outs.
+    await().during(Duration.ofSeconds(2)).until(() -> !lagging.hasLeader());
+    start(2, new ArrayList<>(members.values()), false);
+    assertThat(join(wiped.failed())).hasMessage("member 3 has already been bootstrapped");
+    assertThat(keys(leader())).containsExactly("acknowledged=1");
+  }
+
+  @Test
+  void aRemovalInAnotherIncarnationEndsNoMember() throws IOException {
+    bootstrap(3);
+    put(leader(), "a", "1");
+    publish(3);
+    join(nodes.get(3L).maintenance().checkpoint());
+    List.of(1L, 2L, 3L).forEach(this::stop);
+    for (long id = 1; id <= 2; id++) {
+      wipe(id);
+      start(id, new ArrayList<>(members.values()), false);
+    }
+    publish(leader().memberId());
+    join(leader().cluster().changes().remove(3));
+    Node survivor = start(3, new ArrayList<>(members.values()), false);
+    // It asks the others each second.
+    await()
+        .during(Duration.ofMillis(2500))
+        .until(() -> !survivor.failed().toCompletableFuture().isDone());
+  }
+
+  @Test
   void wipedMajorityDoesNotBootstrapBesideAnIntactMember() throws IOException {
     bootstrap(3);
     put(leader(), "a", "1");

@@ -49,9 +49,9 @@ public record StateSummary(
     return raised.all();
   }
 
-  /** The same summary with other members. */
-  public StateSummary withMembers(List<ClusterMember> others) {
+  /** The same summary with other members, and the incarnation of their cluster. */
+  public StateSummary withCluster(List<ClusterMember> others, long theirIncarnation) {
     return new StateSummary(
-        others, removed, incarnation, raised, versions, countedBytes, appliedIndex);
+        others, removed, theirIncarnation, raised, versions, countedBytes, appliedIndex);
   }
 }

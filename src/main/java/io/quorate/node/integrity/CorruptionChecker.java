@@ -177,8 +177,7 @@ public final class CorruptionChecker {
     }
     quarantined = true;
     try {
-      new Quarantine(reason, new ClusterMembers(state.clusterId(), state.members(), List.of()))
-          .write(storeDir);
+      new Quarantine(reason, ClusterMembers.of(state)).write(storeDir);
       state.fail(new QuarantinedException(reason));
     } catch (IOException e) {
       state.fail(e);

@@ -1,5 +1,7 @@
 package io.quorate.node.integrity;
 
+import io.quorate.apply.ClusterMember;
+import io.quorate.apply.Incarnation;
 import io.quorate.base.Membership;
 import io.quorate.journal.LogFiles;
 import io.quorate.lmdb.CorruptStoreException;
@@ -9,6 +11,7 @@ import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.store.InitialStore;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -92,14 +95,25 @@ public record OpenedStore(LmdbStore disk, @Nullable Quarantine quarantine, boole
 
   private static Quarantine quarantined(NodeSettings settings, String corruption)
       throws IOException {
-    // Members that were added later are missing. The leader finds this member nevertheless.
+    // The log has only the ids of members that were added later. They say where they are.
+    List<ClusterMember> members = new ArrayList<>(settings.cluster().members());
+    Membership logged = loggedMembership(settings);
+    for (long id : logged == null ? Set.<Long>of() : logged.voters()) {
+      if (members.stream().noneMatch(member -> member.id() == id)) {
+        members.add(new ClusterMember(id, "", List.of(), List.of(), false));
+      }
+    }
     Quarantine found =
         new Quarantine(
             corruption,
-            new ClusterMembers(settings.cluster().id(), settings.cluster().members(), List.of()));
+            new ClusterMembers(settings.cluster().id(), Incarnation.UNKNOWN, members, List.of()));
     found.write(settings.storeDir());
     Quarantine.resume(settings.storeDir());
     return found;
+  }
+
+  private static @Nullable Membership loggedMembership(NodeSettings settings) throws IOException {
+    return LogFiles.open(settings.journalDir()).content(0).members();
   }
 
   /** Whether no other member could lead, and send a snapshot. */
@@ -108,7 +122,7 @@ public record OpenedStore(LmdbStore disk, @Nullable Quarantine quarantine, boole
       return true;
     }
     long self = settings.self().id();
-    Membership logged = LogFiles.open(settings.journalDir()).content(0).members();
+    Membership logged = loggedMembership(settings);
     return logged != null
         ? logged.voters().equals(Set.of(self))
         : settings.cluster().members().stream().allMatch(member -> member.id() == self);

@@ -3,12 +3,15 @@ package io.quorate.node.members;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.apply.ClusterMember;
+import io.quorate.apply.Incarnation;
 import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.link.PeerTransport;
+import io.quorate.node.apply.StateSummary;
+import io.quorate.node.raft.MemberState;
 import io.quorate.node.request.EtcdExceptions;
 import io.quorate.tls.TlsContext;
 import java.time.Duration;
@@ -28,10 +31,12 @@ import org.apache.pekko.actor.ActorSystem;
  * The members of a cluster as one of them knows it.
  *
  * @param id the cluster
+ * @param incarnation its {@link Incarnation}, as far as it is known
  * @param members its members
  * @param removed the ids of removed members
  */
-public record ClusterMembers(long id, List<ClusterMember> members, List<Long> removed) {
+public record ClusterMembers(
+    long id, long incarnation, List<ClusterMember> members, List<Long> removed) {
   /**
    * How members are asked.
    *
@@ -44,6 +49,23 @@ public record ClusterMembers(long id, List<ClusterMember> members, List<Long> re
   public ClusterMembers {
     members = List.copyOf(members);
     removed = List.copyOf(removed);
+  }
+
+  /** The cluster as {@code state} has it. */
+  public static ClusterMembers of(MemberState state) {
+    StateSummary summary = state.summary();
+    return new ClusterMembers(
+        state.clusterId(), summary.incarnation(), summary.members(), summary.removed());
+  }
+
+  /**
+   * Whether this may be the cluster {@code otherId} in its incarnation {@code otherIncarnation}.
+   */
+  public boolean mayBe(long otherId, long otherIncarnation) {
+    return id == otherId
+        && (incarnation == otherIncarnation
+            || incarnation == Incarnation.UNKNOWN
+            || otherIncarnation == Incarnation.UNKNOWN);
   }
 
   /** The member with these {@code peerUrls}, in any order. */
@@ -67,7 +89,8 @@ public record ClusterMembers(long id, List<ClusterMember> members, List<Long> re
     }
     out.putVarLong(removed.size());
     removed.forEach(out::putLong);
-    return out.toBytes();
+    // Last, where earlier releases ignore it.
+    return out.putLong(incarnation).toBytes();
   }
 
   /** Decodes what {@link #encode} encoded. */
@@ -82,7 +105,8 @@ public record ClusterMembers(long id, List<ClusterMember> members, List<Long> re
     for (int left = in.getVarInt(); left > 0; left--) {
       removed.add(in.getLong());
     }
-    return new ClusterMembers(id, members, removed);
+    long incarnation = in.isAtEnd() ? Incarnation.UNKNOWN : in.getLong();
+    return new ClusterMembers(id, incarnation, members, removed);
   }
 
   /**

@@ -310,7 +310,10 @@ public final class MemberChanges {
 
   private Bytes encodeMembers(CommandResponse answer) {
     return new ClusterMembers(
-            state.clusterId(), ((CommandResponse.Members) answer).members(), List.of())
+            state.clusterId(),
+            state.summary().incarnation(),
+            ((CommandResponse.Members) answer).members(),
+            List.of())
         .encode();
   }
 

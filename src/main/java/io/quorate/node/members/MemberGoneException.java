@@ -3,11 +3,15 @@ package io.quorate.node.members;
 /** The reason why a member stops that must never start again under its id. */
 public final class MemberGoneException extends RuntimeException {
   private static final long serialVersionUID = 1;
+  private static final String REMOVED_TEXT =
+      "the member has been permanently removed from the cluster";
 
   /** The kinds of reasons. */
   public enum Kind {
     /** The member was removed from its cluster. */
     REMOVED,
+    /** The same, but its log is empty: it has lost its data before, or never had any. */
+    REMOVED_EMPTY,
     /**
      * The cluster knows the member as started, but its data directory is empty: its votes and
      * acknowledged entries are lost.
@@ -31,8 +35,12 @@ public final class MemberGoneException extends RuntimeException {
 
   /** The exception for {@link Kind#REMOVED}. */
   public static MemberGoneException removed() {
-    return new MemberGoneException(
-        Kind.REMOVED, "the member has been permanently removed from the cluster");
+    return new MemberGoneException(Kind.REMOVED, REMOVED_TEXT);
+  }
+
+  /** The exception for {@link Kind#REMOVED_EMPTY}. */
+  public static MemberGoneException removedEmpty() {
+    return new MemberGoneException(Kind.REMOVED_EMPTY, REMOVED_TEXT);
   }
 
   /** The exception for {@link Kind#BOOTSTRAPPED}. */

@@ -82,7 +82,7 @@ public final class NodeCluster implements RaftTransport {
     this.rootRequests = new RootRequests(state, requests, formats);
     this.changes =
         new MemberChanges(settings.peers(), state, requests, this, promotions, Requester.MEMBER);
-    this.wipedDiskCheck = new WipedDiskCheck(state, threads, requests, this);
+    this.wipedDiskCheck = new WipedDiskCheck(settings, state, threads, requests, this);
     this.versions = new VersionMonitor(state, requests, this);
   }
 
@@ -215,7 +215,10 @@ public final class NodeCluster implements RaftTransport {
     }
   }
 
-  /** A member without a leader has asked this one; {@code sender} is its cluster with itself. */
+  /**
+   * A member that cannot reach this one, or a leader, has asked it; {@code sender} is its cluster
+   * with itself.
+   */
   public void heardFrom(ClusterMembers sender) {
     PeerRouter open = router;
     if (open != null) {

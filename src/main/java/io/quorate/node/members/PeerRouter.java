@@ -10,6 +10,7 @@ import io.quorate.link.PeerTransport;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftCommand;
+import io.quorate.node.raft.RaftStatus;
 import io.quorate.node.raft.RaftTransport;
 import io.quorate.node.snapshot.SnapshotReceiver;
 import io.quorate.node.snapshot.SnapshotSender;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
 final class PeerRouter implements RaftTransport, LinkListener {
   private static final Logger LOG = LoggerFactory.getLogger(PeerRouter.class);
 
-  /** How often a member without a reachable leader asks the others for the members. */
+  /** How often a member asks for the members, see {@link #askPeersForMembers}. */
   private static final Duration POLL_EVERY = Duration.ofSeconds(1);
 
   /** How long a member may take to say how much of a snapshot it has. */
@@ -107,17 +108,24 @@ final class PeerRouter implements RaftTransport, LinkListener {
    * member may have been removed while it was down, which no other message tells it. Or the leader
    * has joined, or changed its URLs, meanwhile. The others learn the URLs of this member: if it has
    * moved, they cannot answer its Raft messages.
+   *
+   * <p>With a leader it asks those that it cannot reach. One of them may have forced a new cluster,
+   * or may have lost the URLs of the others with its store.
    */
   private void askPeersForMembers() {
-    List<String> urls;
+    Map<Long, List<String>> asked;
     synchronized (this) {
-      urls = peers.values().stream().flatMap(List::stream).toList();
+      asked = new HashMap<>(peers);
     }
-    if (reachesLeader() || urls.isEmpty()) {
+    if (reachesLeader()) {
+      asked.keySet().removeIf(this::isReachable);
+    }
+    List<String> urls = asked.values().stream().flatMap(List::stream).toList();
+    if (urls.isEmpty()) {
       return;
     }
     ClusterMembers self =
-        new ClusterMembers(state.clusterId(), List.of(settings.self()), List.of());
+        new ClusterMembers(state.clusterId(), incarnation(), List.of(settings.self()), List.of());
     ClusterMembers.ask(
             Adapter.toClassic(threads.system()),
             new ClusterMembers.CallOptions(settings.peers().tls(), POLL_EVERY),
@@ -137,9 +145,12 @@ final class PeerRouter implements RaftTransport, LinkListener {
     return leader == state.memberId() || (state.hasLeader() && isReachable(leader));
   }
 
-  /** A member without a leader has asked this one; {@code sender} is its cluster with itself. */
+  /**
+   * A member that cannot reach this one, or a leader, has asked it; {@code sender} is its cluster
+   * with itself.
+   */
   void heardFrom(ClusterMembers sender) {
-    if (sender.id() != state.clusterId() || reachesLeader()) {
+    if (!sender.mayBe(state.clusterId(), incarnation()) || reachesLeader()) {
       return;
     }
     synchronized (this) {
@@ -150,11 +161,15 @@ final class PeerRouter implements RaftTransport, LinkListener {
   }
 
   private void learn(ClusterMembers answer) {
-    if (answer.id() != state.clusterId()) {
+    if (!answer.mayBe(state.clusterId(), incarnation())) {
       return;
     }
     if (answer.removed().contains(state.memberId())) {
-      state.fail(MemberGoneException.removed());
+      boolean empty = state.status().condition() == RaftStatus.Condition.EMPTY;
+      state.fail(empty ? MemberGoneException.removedEmpty() : MemberGoneException.removed());
+      return;
+    }
+    if (reachesLeader()) {
       return;
     }
     List<Long> removed = state.summary().removed();
@@ -244,6 +259,7 @@ final class PeerRouter implements RaftTransport, LinkListener {
     Map<Long, List<String>> next = new HashMap<>(replicated);
     next.putAll(learnedPeers);
     ownUrls.forEach((id, urls) -> next.merge(id, urls, PeerRouter::union));
+    next.values().removeIf(List::isEmpty);
     if (next.equals(peers)) {
       return;
     }

@@ -8,6 +8,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.CodedEnum;
 import io.quorate.link.LinkException;
 import io.quorate.node.apply.StateSummary;
+import io.quorate.node.config.NodeSettings;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.raft.RaftStatus;
@@ -23,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether an initial member with an empty log may take part in consensus. Its disk may have
- * been wiped. Then it could vote twice in a term, or lose entries that it has acknowledged. So it
+ * Decides whether a member with an empty log may take part in consensus. Its disk may have been
+ * wiped. Then it could vote twice in a term, or lose entries that it has acknowledged. So it
  * neither votes nor acknowledges until a quorum, itself included, has an empty log, or the cluster
  * says that this member never started. If it did start, it never starts again under its id. Any
  * thread.
@@ -32,6 +33,9 @@ import org.slf4j.LoggerFactory;
  * <p>The check asks all other members at once, in rounds. A quorum of empty logs is enough only if
  * each other member has an empty log in this round or is unreachable. The check waits for every
  * member that is running, since that one may know better.
+ *
+ * <p>A member that joins has its id from a single other member, which may not know yet that it had
+ * started. So it needs the word of the cluster, too, unless that cannot have a quorum without it.
  *
  * <p>If a quorum has empty disks and the other members are down, that quorum cannot know that the
  * cluster had started. It bootstraps a new {@link Incarnation}, to which the others do not connect.
@@ -100,6 +104,9 @@ public final class WipedDiskCheck {
     }
   }
 
+  private static final PeerAnswer UNDECIDED = new PeerAnswer(Verdict.UNKNOWN, 0);
+
+  private final NodeSettings settings;
   private final MemberState state;
   private final MemberThreads threads;
   private final RaftRequests requests;
@@ -108,7 +115,12 @@ public final class WipedDiskCheck {
   private final AtomicBoolean loggedWaiting = new AtomicBoolean();
 
   WipedDiskCheck(
-      MemberState state, MemberThreads threads, RaftRequests requests, NodeCluster cluster) {
+      NodeSettings settings,
+      MemberState state,
+      MemberThreads threads,
+      RaftRequests requests,
+      NodeCluster cluster) {
+    this.settings = settings;
     this.state = state;
     this.threads = threads;
     this.requests = requests;
@@ -129,6 +141,10 @@ public final class WipedDiskCheck {
 
   /** Asks the other members, in rounds, until there is a decision. */
   void start() {
+    if (settings.cluster().joins() && isNeededForConfirmation()) {
+      requests.resume(0);
+      return;
+    }
     CompletableFuture<PeerAnswer> decision = new CompletableFuture<>();
     CompletionStage<List<PeerAnswer>> round = CompletableFuture.completedStage(List.of());
     for (ClusterMember member : state.members()) {
@@ -139,9 +155,19 @@ public final class WipedDiskCheck {
         round = round.thenCombine(one, WipedDiskCheck::append);
       }
     }
-    round.thenAccept(others -> decision.complete(decide(others)));
+    round.thenAccept(
+        others -> decision.complete(settings.cluster().joins() ? UNDECIDED : decide(others)));
     CompletionStage<PeerAnswer> outcome = decision;
     outcome.thenAccept(this::applyDecision);
+  }
+
+  /**
+   * Whether the others may be unable to confirm anything without this member. A single other voter
+   * has all entries anyway. Without the strict check an operator may add voters beyond a quorum.
+   */
+  private boolean isNeededForConfirmation() {
+    long others = state.voters().stream().filter(voter -> voter.id() != state.memberId()).count();
+    return others <= 1 || !settings.peers().strictReconfigCheck();
   }
 
   private static void completeIfLast(CompletableFuture<PeerAnswer> decision, PeerAnswer answer) {

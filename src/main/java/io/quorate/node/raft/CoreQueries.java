@@ -16,12 +16,12 @@ final class CoreQueries {
   /**
    * Whether this member, which has just recovered, may have lost its disk: its log looks as if it
    * had never taken part in consensus. If it knows a later term than that of the bootstrap entry,
-   * it was found not to be wiped before.
+   * it was found not to be wiped before. The log of a member that joins is empty.
    */
   static boolean mayBeWiped(RaftCore raft) {
-    return hasOnlyBootstrapEntry(raft)
-        && raft.term() == raft.log().lastTerm()
-        && raft.membership().voters().size() > 1;
+    boolean joins = raft.log().last() == 0;
+    return raft.term() == raft.log().lastTerm()
+        && (joins || (hasOnlyBootstrapEntry(raft) && raft.membership().voters().size() > 1));
   }
 
   /** The match index of {@code member} in percent of the log; -1 unless {@code raft} leads. */

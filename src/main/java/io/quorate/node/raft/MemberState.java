@@ -22,6 +22,7 @@ public final class MemberState {
   private final long clusterId;
   private final long memberId;
   private final List<ClusterMember> initialMembers;
+  private final long initialIncarnation;
   private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
   private volatile StateSummary summary;
   private volatile RaftStatus status = RaftStatus.NONE;
@@ -33,7 +34,7 @@ public final class MemberState {
   /**
    * @param initialMembers the members while the state machine has none: those that a joining member
    *     was told of
-   * @param incarnation that of the cluster in the store
+   * @param incarnation that of the cluster at the start, as the store or its quarantine has it
    */
   public MemberState(
       long clusterId,
@@ -44,6 +45,7 @@ public final class MemberState {
     this.clusterId = clusterId;
     this.memberId = memberId;
     this.initialMembers = initialMembers;
+    this.initialIncarnation = incarnation;
     this.summary =
         new StateSummary(
             initialMembers,
@@ -137,7 +139,8 @@ public final class MemberState {
 
   /** Takes the summary of a new batch; called by one thread at a time. */
   public void update(StateSummary next) {
-    StateSummary known = next.members().isEmpty() ? next.withMembers(initialMembers) : next;
+    StateSummary known =
+        next.members().isEmpty() ? next.withCluster(initialMembers, initialIncarnation) : next;
     learner = known.members().stream().anyMatch(m -> m.id() == memberId && m.learner());
     summary = known;
   }

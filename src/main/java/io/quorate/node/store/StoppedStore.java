@@ -97,6 +97,11 @@ public final class StoppedStore implements AutoCloseable {
     return machine.members();
   }
 
+  /** The incarnation of the cluster. */
+  public long incarnation() {
+    return machine.incarnation();
+  }
+
   /** Applies one entry, which {@code begin} passes to the state machine, with all its steps. */
   public void apply(Consumer<StateMachine> begin) {
     step(begin);

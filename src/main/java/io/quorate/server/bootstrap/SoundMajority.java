@@ -1,17 +1,16 @@
 package io.quorate.server.bootstrap;
 
 import io.quorate.apply.ClusterMember;
+import io.quorate.apply.Incarnation;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.store.StoppedStore;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.TlsFlags;
 import io.quorate.server.datadir.DataDir;
-import io.quorate.server.datadir.MemberIdentity;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -37,9 +36,9 @@ public final class SoundMajority {
     ClusterMembers.CallOptions options =
         new ClusterMembers.CallOptions(
             TlsFlags.openPeers(stopped.config()), ClusterJoin.PEER_TIMEOUT);
-    List<String> known = knownUrls(owner, stopped.dataDir());
+    ClusterMembers known = known(owner, stopped.dataDir());
     long deadline = System.nanoTime() + WAIT_MAX.toNanos();
-    while (!exists(owner.identity(), known, urls -> ask(urls, options))) {
+    while (!exists(owner.identity().memberId(), known, urls -> ask(urls, options))) {
       if (System.nanoTime() - deadline >= 0 || stopped.stop().toCompletableFuture().isDone()) {
         return false;
       }
@@ -49,30 +48,32 @@ public final class SoundMajority {
   }
 
   /**
-   * Whether a majority of the voters answers with the state of the cluster of {@code self}.
+   * Whether a majority of the voters answers with the state of the cluster of member {@code self}.
    *
-   * @param known the peer URLs of former or present members
+   * @param known that cluster, with former or present members
    * @param ask returns the answers of the members at some peer URLs
    */
   static boolean exists(
-      MemberIdentity self, List<String> known, Function<List<String>, List<ClusterMembers>> ask) {
+      long self, ClusterMembers known, Function<List<String>, List<ClusterMembers>> ask) {
+    List<String> urls =
+        known.members().stream().flatMap(m -> m.peerUrls().stream()).distinct().toList();
     ClusterMembers cluster =
-        ask.apply(known).stream().filter(each -> hasState(each, self)).findFirst().orElse(null);
+        ask.apply(urls).stream().filter(each -> hasState(each, known)).findFirst().orElse(null);
     if (cluster == null) {
       return false;
     }
     List<ClusterMember> voters = cluster.members().stream().filter(m -> !m.learner()).toList();
     long running =
         voters.stream()
-            .filter(voter -> voter.id() != self.memberId())
-            .filter(voter -> ask.apply(voter.peerUrls()).stream().anyMatch(a -> hasState(a, self)))
+            .filter(voter -> voter.id() != self)
+            .filter(voter -> ask.apply(voter.peerUrls()).stream().anyMatch(a -> hasState(a, known)))
             .count();
     return running > voters.size() / 2;
   }
 
   /** A member that has begun anew under the same cluster id knows of no member that has started. */
-  private static boolean hasState(ClusterMembers answer, MemberIdentity self) {
-    return answer.id() == self.clusterId() && answer.hasStartedMember();
+  private static boolean hasState(ClusterMembers answer, ClusterMembers known) {
+    return answer.mayBe(known.id(), known.incarnation()) && answer.hasStartedMember();
   }
 
   private static List<ClusterMembers> ask(List<String> urls, ClusterMembers.CallOptions options) {
@@ -80,14 +81,16 @@ public final class SoundMajority {
     return listening.isEmpty() ? List.of() : ClusterMembers.fetchAll(listening, options);
   }
 
-  private static List<String> knownUrls(DataDir.Owner owner, DataDir dataDir) {
-    Set<String> urls = new TreeSet<>();
-    owner.initialMembers().forEach(member -> urls.addAll(member.peerUrls()));
+  private static ClusterMembers known(DataDir.Owner owner, DataDir dataDir) {
+    List<ClusterMember> members = new ArrayList<>();
+    owner.initialMembers().forEach(member -> members.add(member.toMember()));
+    long incarnation = Incarnation.UNKNOWN;
     try (StoppedStore store = StoppedStore.open(dataDir.store())) {
-      store.members().forEach(member -> urls.addAll(member.peerUrls()));
+      members.addAll(store.members());
+      incarnation = store.incarnation();
     } catch (IOException | RuntimeException e) {
       LOG.debug("cannot read the members from the store", e);
     }
-    return List.copyOf(urls);
+    return new ClusterMembers(owner.identity().clusterId(), incarnation, members, List.of());
   }
 }

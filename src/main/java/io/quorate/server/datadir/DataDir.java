@@ -223,11 +223,26 @@ public final class DataDir implements AutoCloseable {
       moveTo(aside, SNAP);
       // Without the identity first, a crash would leave a member that has forgotten its votes.
       moveTo(aside, DataDirLayout.IDENTITY);
-      new LogLocation(member().resolve(JOURNAL)).setAside(aside.resolve(JOURNAL));
-      moveTo(aside, STORE);
+      moveData(aside);
     } catch (IOException e) {
       throw ConfigException.start("cannot write to data directory " + root + ": " + reason(e));
     }
+  }
+
+  private void moveData(Path aside) throws IOException {
+    new LogLocation(member().resolve(JOURNAL)).setAside(aside.resolve(JOURNAL));
+    moveTo(aside, STORE);
+  }
+
+  /** Where a process that crashed has moved the identity, but not yet the store. */
+  private static Optional<Path> unfinishedAside(Path member) {
+    boolean orphaned =
+        Files.exists(member.resolve(STORE))
+            && !Files.exists(member.resolve(DataDirLayout.IDENTITY));
+    return Stream.of(member.resolve(DAMAGED).resolve(UNUSED), member.resolve(DAMAGED))
+        .filter(aside -> orphaned && Files.exists(aside.resolve(DataDirLayout.IDENTITY)))
+        .filter(aside -> !Files.exists(aside.resolve(STORE)))
+        .findFirst();
   }
 
   private void moveTo(Path aside, String name) throws IOException {
@@ -291,6 +306,9 @@ public final class DataDir implements AutoCloseable {
     List<String> names = list(member);
     if (names.contains(DataDirLayout.IDENTITY)) {
       IdentityFile.read(member.resolve(DataDirLayout.IDENTITY));
+      return;
+    }
+    if (unfinishedAside(member).isPresent()) {
       return;
     }
     for (String name : names) {
@@ -367,7 +385,12 @@ public final class DataDir implements AutoCloseable {
       if (DataDirLayout.isInitialized(root)) {
         createSnap(root.resolve(DataDirLayout.MEMBER));
       }
-      return new DataDir(root, lock);
+      DataDir locked = new DataDir(root, lock);
+      Optional<Path> aside = unfinishedAside(locked.member());
+      if (aside.isPresent()) {
+        locked.moveData(aside.get());
+      }
+      return locked;
     } catch (IOException e) {
       lock.close();
       throw e;

@@ -194,7 +194,8 @@ public final class PodLifecycle {
               if (!told && reason != null) {
                 LOG.atWarn()
                     .addKeyValue("reason", reason)
-                    .log("cannot leave the cluster; the leader removes this member later");
+                    .log(
+                        "cannot leave the cluster; a remaining majority removes this member later");
               }
             });
   }

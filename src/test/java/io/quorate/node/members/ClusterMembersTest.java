@@ -104,7 +104,7 @@ class ClusterMembersTest {
   @Test
   void theFirstAnswerSuffices() {
     String silent = listen(1, new CompletableFuture<>());
-    Bytes members = new ClusterMembers(CLUSTER, List.of(), List.of()).encode();
+    Bytes members = new ClusterMembers(CLUSTER, 0, List.of(), List.of()).encode();
     String answers = listen(2, CompletableFuture.completedFuture(PeerRequest.wrap(members, null)));
     assertThat(fetch(silent, answers).join()).containsExactly(CLUSTER);
   }

@@ -145,6 +145,24 @@ class DataDirTest {
   }
 
   @Test
+  void finishesSettingAsideAfterACrash() throws Exception {
+    initialize(dir, A);
+    try (DataDir data = DataDir.open(dir)) {
+      Files.writeString(data.store().resolve("data"), "precious");
+      Files.writeString(data.journal(Optional.empty()).resolve("log"), "entries");
+      data.setAside();
+    }
+    for (String name : List.of("store", "journal")) {
+      Files.move(dir.resolve("member/damaged/" + name), dir.resolve("member/" + name));
+    }
+    try (DataDir data = DataDir.open(dir)) {
+      assertThat(data.owner()).isEmpty();
+    }
+    assertThat(dir.resolve("member/damaged/store/data")).hasContent("precious");
+    assertThat(dir.resolve("member/damaged/journal/log")).hasContent("entries");
+  }
+
+  @Test
   void refusesASecondLockAndNamesTheHolder() throws Exception {
     try (DataDir first = DataDir.open(dir)) {
       assertThatThrownBy(() -> DataDir.open(dir))
