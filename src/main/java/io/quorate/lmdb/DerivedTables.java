@@ -185,7 +185,7 @@ public final class DerivedTables {
       Bytes from = stale.isEmpty() ? Bytes.EMPTY : stale.get(stale.size() - 1);
       stale.clear();
       try (DiskView view = store.openView()) {
-        view.scan(
+        view.scanFrom(
             SystemTable.LEASE_KEY,
             from,
             (row, value) -> {

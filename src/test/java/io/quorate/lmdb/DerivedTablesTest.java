@@ -96,6 +96,17 @@ class DerivedTablesTest {
   }
 
   @Test
+  void detachesMoreKeysThanOneBatchHolds() {
+    assertRebuiltAfter(
+        (lmdb, txn) -> {
+          LmdbWriter writer = new LmdbWriter(lmdb);
+          for (int i = 0; i < MANY; i++) {
+            attach(writer, txn, LEASE + 1, Bytes.utf8("k" + i));
+          }
+        });
+  }
+
+  @Test
   void writesNothingToAnIntactStore() {
     assertThat(rebuild()).isZero();
   }
