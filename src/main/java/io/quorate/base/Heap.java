@@ -13,9 +13,7 @@ public final class Heap {
   private static final int REGION_BYTES = 1 << 20;
 
   private static final int ARRAY_HEADER_BYTES = 16;
-
-  /** The largest size of the heap. */
-  public static final long MAX_BYTES = Runtime.getRuntime().maxMemory();
+  private static final long MAX_BYTES = Runtime.getRuntime().maxMemory();
 
   private Heap() {}
 
@@ -30,6 +28,14 @@ public final class Heap {
    */
   public static long share(int divisor) {
     return MAX_BYTES < DEFAULT_BYTES ? scaled(DEFAULT_BYTES / divisor) : MAX_BYTES / divisor;
+  }
+
+  /**
+   * A bound for what clients keep in the heap for long, such as leases. It is like {@link #share},
+   * but has twice the share of a heap beyond the default: the memtables need nothing of that part.
+   */
+  public static long residentShare(int divisor) {
+    return share(divisor) + Math.max(0, MAX_BYTES - DEFAULT_BYTES) / divisor;
   }
 
   /**

@@ -6,7 +6,6 @@ import io.quorate.apply.StateMachine;
 import io.quorate.apply.StateMachineCommand;
 import io.quorate.apply.StoreMeta;
 import io.quorate.base.Durations;
-import io.quorate.base.Heap;
 import io.quorate.journal.JournalRegistry;
 import io.quorate.journal.RaftRecovery;
 import io.quorate.lease.LeaseLimits;
@@ -227,7 +226,7 @@ final class NodeGuardian {
     return WatchActor.create(
         new WatchActor.Settings(
             WatchLimits.DEFAULT
-                .withHeap(Heap.share(1))
+                .withMemory(MemoryLimits.WATCHES_BYTES)
                 .withProgressInterval(settings.timing().watchProgress().toNanos()),
             meta.revision(),
             meta.compacted(),

@@ -28,9 +28,6 @@ public record WatchLimits(
   private static final long PROGRESS_NANOS_MIN = 100_000_000L;
   private static final long PROGRESS_NANOS = 600_000_000_000L;
 
-  /** Watches may fill the maximum heap divided by this. */
-  private static final int HEAP_DIVISOR = 2;
-
   /**
    * The limits of a server, with any number of watches; progress notifications every ten minutes,
    * as by default in etcd.
@@ -45,14 +42,14 @@ public record WatchLimits(
           4096,
           PROGRESS_NANOS);
 
-  /** These limits for a maximum heap of {@code bytes}. */
-  public WatchLimits withHeap(long bytes) {
+  /** These limits, with {@code bytes} of the heap for all watches. */
+  public WatchLimits withMemory(long bytes) {
     return new WatchLimits(
         recentBytesMax,
         responseBytesMax,
         historyBytesMax,
         revisionBytesMax,
-        bytes / HEAP_DIVISOR,
+        bytes,
         catchUpWatchersMax,
         progressIntervalNanos);
   }

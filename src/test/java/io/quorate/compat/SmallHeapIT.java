@@ -91,6 +91,18 @@ class SmallHeapIT {
       data.write(client);
     }
     assertThat(GrpcCalls.status(servers.get(0)).getDbSizeInUse()).isGreaterThan(640L << 20);
+    assertThatThrownBy(SmallHeapIT::grantLeases).hasMessageContaining("too many leases");
+  }
+
+  /** Grants leases until one is refused, so that all calls meet a heap with the most of them. */
+  private static void grantLeases() {
+    LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(100_000).build();
+    for (int round = 0; round < 1_000; round++) {
+      IntStream.range(0, TXN_OPS)
+          .mapToObj(i -> client.start(EtcdClient.LEASE_GRANT, grant))
+          .toList()
+          .forEach(CompletableFuture::join);
+    }
   }
 
   @AfterAll

@@ -50,7 +50,7 @@ class WatchHubTest {
     history.change("a");
     history.change("a");
     history.compacted = 2;
-    openAt(WatchLimits.DEFAULT.withHeap(2));
+    openAt(WatchLimits.DEFAULT.withMemory(1));
     watch(key("a"), 1);
     watch(key("a"), 1);
     assertThat(out.take()).last().asString().contains("no memory for another watch");
@@ -385,7 +385,7 @@ class WatchHubTest {
 
   @Test
   void refusesWatchesBeyondTheirMemoryUntilOthersEnd() {
-    openAt(WatchLimits.DEFAULT.withHeap(1000));
+    openAt(WatchLimits.DEFAULT.withMemory(500));
     watch(key("a"), 0);
     watch(range("b", "d"), 0);
     watch(key("c"), 0);

@@ -17,6 +17,18 @@ public final class MemoryLimits {
   /** The pairs of one chunk of a streamed range, and a response of a watch in the gateway. */
   public static final long CHUNK_BYTES = Heap.scaled(4L << 20);
 
+  /**
+   * All watches. With {@link #LEASES_BYTES} and {@link #USERS_BYTES} they must leave room for two
+   * full memtables and a large entry.
+   */
+  public static final long WATCHES_BYTES = Heap.residentShare(4);
+
+  /** All leases. */
+  public static final long LEASES_BYTES = Heap.residentShare(8);
+
+  /** All users and roles. */
+  public static final long USERS_BYTES = Heap.share(16);
+
   /** The keys of a lease that a response may list. */
   public static final long LEASE_KEYS_BYTES = Heap.share(16);
 

@@ -6,7 +6,7 @@ import io.quorate.auth.AuthHeap;
 import io.quorate.auth.AuthState;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
-import io.quorate.base.Heap;
+import io.quorate.node.config.MemoryLimits;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,27 +25,26 @@ final class HeapGuard {
   /** The most characters in all peer URLs of one member. */
   static final int PEER_URLS_CHARS_MAX = 16 << 10;
 
-  /** The heap that each lease needs, in bytes: about twice what it takes. */
-  private static final int HEAP_BYTES_PER_LEASE = 512;
+  /** The heap that a lease takes, in bytes, rounded up. */
+  private static final int LEASE_BYTES = 288;
 
-  /** Users and roles may take one of so many parts of the heap. */
-  private static final int USERS_HEAP_PARTS = 16;
-
-  private final long heapBytes;
+  private final long leasesBytes;
+  private final long usersBytes;
   private final AtomicLong proposedAuthBytes = new AtomicLong();
 
-  HeapGuard(long heapBytes) {
-    this.heapBytes = heapBytes;
+  HeapGuard(long leasesBytes, long usersBytes) {
+    this.leasesBytes = leasesBytes;
+    this.usersBytes = usersBytes;
   }
 
   /** The limits for the heap of this JVM. */
   static HeapGuard ofHeap() {
-    return new HeapGuard(Heap.MAX_BYTES);
+    return new HeapGuard(MemoryLimits.LEASES_BYTES, MemoryLimits.USERS_BYTES);
   }
 
   /** Refuses a further lease if there are too many {@code leases}. */
   void checkLease(int leases) {
-    long max = heapBytes / HEAP_BYTES_PER_LEASE;
+    long max = leasesBytes / LEASE_BYTES;
     if (leases >= max) {
       throw refusal(
           "too many leases: the heap holds " + max + "; revoke some, or raise QUORATE_HEAP");
@@ -72,14 +71,13 @@ final class HeapGuard {
   <T> CompletionStage<T> withRoomFor(
       AuthChange change, Supplier<AuthState> state, Supplier<CompletionStage<T>> propose) {
     long added = AuthHeap.addedBy(change);
-    long max = heapBytes / USERS_HEAP_PARTS;
     // In this order: a change leaves the proposed ones only after it has entered the state.
     long proposed = proposedAuthBytes.addAndGet(added);
-    if (added > 0 && proposed + AuthHeap.of(state.get()) > max) {
+    if (added > 0 && proposed + AuthHeap.of(state.get()) > usersBytes) {
       proposedAuthBytes.addAndGet(-added);
       throw refusal(
           "too many users and roles: they may take "
-              + max
+              + usersBytes
               + " bytes of the heap; delete some, or raise QUORATE_HEAP");
     }
     return propose.get().whenComplete((done, failure) -> proposedAuthBytes.addAndGet(-added));

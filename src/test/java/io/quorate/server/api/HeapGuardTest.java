@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Requests that would let the replicated state outgrow the heap. */
 class HeapGuardTest {
-  private final HeapGuard guard = new HeapGuard(64 << 20);
+  private final HeapGuard guard = new HeapGuard(9 << 20, 4 << 20);
   private AuthState state = AuthState.INITIAL;
 
   private static AuthChange largeRole(int number) {
@@ -69,8 +69,8 @@ class HeapGuardTest {
 
   @Test
   void allowsALeaseForEach512Bytes() {
-    guard.checkLease(131_071);
-    assertThatThrownBy(() -> guard.checkLease(131_072)).hasMessageContaining("too many leases");
+    guard.checkLease(32_767);
+    assertThatThrownBy(() -> guard.checkLease(32_768)).hasMessageContaining("too many leases");
   }
 
   private static AlarmRequest raise(long member) {
