@@ -79,7 +79,7 @@ public final class StateMachine {
    * What an empty store counts against the quota, in bytes: LMDB's two meta pages, its catalogue,
    * and a page for members and versions.
    */
-  static final int EMPTY_STORE_BYTES = 4 * 4096;
+  public static final int EMPTY_STORE_BYTES = 4 * 4096;
 
   private static final EntryInProgress NO_ENTRY = new EntryInProgress(0, 0, 0, null, null);
 

@@ -37,6 +37,8 @@ final class NodeRequestHandler implements PeerRequest.Handler {
       answer =
           switch (CodedEnum.ofCode(PeerRequest.values(), code)) {
             case MEMBERS -> CompletableFuture.completedFuture(members(request));
+            case CONFIRMED_MEMBERS ->
+                node.requests().readIndex().thenApply(confirmed -> members(Bytes.EMPTY));
             case RENEW -> renew(request.longAt(0));
             case TIME_TO_LIVE -> timeToLive(request.longAt(0), request.at(Long.BYTES) != 0);
             case PROMOTE -> node.cluster().changes().promoteAsLeader(request);

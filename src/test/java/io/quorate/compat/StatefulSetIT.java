@@ -236,6 +236,28 @@ class StatefulSetIT {
   }
 
   @Test
+  void podZeroFormsNoClusterBesideThePodsOfALargerOne() {
+    startPods(3);
+    put("k", "v");
+    set.kill(0);
+    set.loseVolume(0);
+    set.want(1);
+    set.create(0);
+    set.awaitReady(0);
+    assertThat(get(0, "k")).isEqualTo("v");
+
+    // While the others are down it cannot know of them. It exits when they are back.
+    List.of(0, 1, 2).forEach(set::kill);
+    set.loseVolume(0);
+    set.create(0);
+    set.awaitReady(0);
+    set.scale(3);
+    awaitLine(0, "the data directory belongs to cluster");
+    set.awaitReady(1);
+    assertThat(get(1, "k")).isEqualTo("v");
+  }
+
+  @Test
   void volumeOfAnotherClusterIsRejectedAndKept() throws IOException {
     startPods(3);
     put("a", "1");

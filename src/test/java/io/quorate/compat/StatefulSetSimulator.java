@@ -89,6 +89,11 @@ final class StatefulSetSimulator implements AutoCloseable {
     }
   }
 
+  /** Changes the replicas, but neither creates nor deletes pods yet. */
+  void want(int size) {
+    replicas = size;
+  }
+
   /** Scales, but kills surplus pods without a graceful shutdown. */
   void scaleAndKill(int size) {
     replicas = size;

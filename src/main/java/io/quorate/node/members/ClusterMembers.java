@@ -158,7 +158,7 @@ public record ClusterMembers(
    */
   public static ClusterMembers replace(
       List<String> peerUrls, ClusterMember lost, CallOptions options) {
-    return requestChange(
+    return requestInTurn(
         peerUrls, PeerRequest.REPLACE, MemberChanges.replaceRequest(lost), options);
   }
 
@@ -171,10 +171,20 @@ public record ClusterMembers(
    */
   public static ClusterMembers join(
       List<String> peerUrls, List<String> ownUrls, CallOptions options) {
-    return requestChange(peerUrls, PeerRequest.JOIN, MemberChanges.joinRequest(ownUrls), options);
+    return requestInTurn(peerUrls, PeerRequest.JOIN, MemberChanges.joinRequest(ownUrls), options);
   }
 
-  private static ClusterMembers requestChange(
+  /**
+   * Asks the members at {@code peerUrls}, one after the other, for the members of a cluster that
+   * has a majority right now. Blocks.
+   *
+   * @throws EtcdException the last error, if none has confirmed that
+   */
+  public static ClusterMembers confirm(List<String> peerUrls, CallOptions options) {
+    return requestInTurn(peerUrls, PeerRequest.CONFIRMED_MEMBERS, Bytes.EMPTY, options);
+  }
+
+  private static ClusterMembers requestInTurn(
       List<String> peerUrls, PeerRequest type, Bytes request, CallOptions options) {
     ActorSystem system = ActorSystem.create("cluster-members", config());
     try {

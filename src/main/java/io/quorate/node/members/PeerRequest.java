@@ -49,7 +49,9 @@ public enum PeerRequest implements CodedEnum {
   /** Asks which version of the cluster the member supports: {@link VersionMonitor}. */
   VERSION(24),
   /** Asks which version of the data directory the member reads: {@link PeerFormats}. */
-  FORMAT(25);
+  FORMAT(25),
+  /** Like {@link #MEMBERS}, but is answered only after a majority has confirmed a leader. */
+  CONFIRMED_MEMBERS(26);
 
   /** Answers requests of other members. */
   public interface Handler {
@@ -70,7 +72,10 @@ public enum PeerRequest implements CodedEnum {
 
   /** Whether a process that is no member may send the request with {@code code}. */
   static boolean isOpenToNonMembers(int code) {
-    return code == MEMBERS.code || code == REPLACE.code || code == JOIN.code;
+    return code == MEMBERS.code
+        || code == CONFIRMED_MEMBERS.code
+        || code == REPLACE.code
+        || code == JOIN.code;
   }
 
   /** The response that carries {@code result}, or else {@code failure}. */

@@ -10,7 +10,6 @@ import io.quorate.link.PeerTransport;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftCommand;
-import io.quorate.node.raft.RaftStatus;
 import io.quorate.node.raft.RaftTransport;
 import io.quorate.node.snapshot.SnapshotReceiver;
 import io.quorate.node.snapshot.SnapshotSender;
@@ -165,8 +164,8 @@ final class PeerRouter implements RaftTransport, LinkListener {
       return;
     }
     if (answer.removed().contains(state.memberId())) {
-      boolean empty = state.status().condition() == RaftStatus.Condition.EMPTY;
-      state.fail(empty ? MemberGoneException.removedEmpty() : MemberGoneException.removed());
+      state.fail(
+          state.isBlank() ? MemberGoneException.removedEmpty() : MemberGoneException.removed());
       return;
     }
     if (reachesLeader()) {

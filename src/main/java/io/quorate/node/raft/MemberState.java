@@ -2,6 +2,7 @@ package io.quorate.node.raft;
 
 import io.quorate.apply.ClusterMember;
 import io.quorate.apply.ClusterVersions;
+import io.quorate.apply.StateMachine;
 import io.quorate.auth.AuthState;
 import io.quorate.node.apply.StateSummary;
 import io.quorate.raft.HardState;
@@ -85,6 +86,14 @@ public final class MemberState {
   /** The state of the Raft group as this member sees it. */
   public RaftStatus status() {
     return status;
+  }
+
+  /** Whether this member is known to have no data: no entry in its log, and no restored store. */
+  public boolean isBlank() {
+    RaftStatus known = status;
+    boolean joins = !known.equals(RaftStatus.NONE) && known.commit() == 0;
+    return (joins || known.condition() == RaftStatus.Condition.EMPTY)
+        && summary.countedBytes() == StateMachine.EMPTY_STORE_BYTES;
   }
 
   /** Whether this member leads. */

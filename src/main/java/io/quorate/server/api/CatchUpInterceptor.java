@@ -57,7 +57,9 @@ final class CatchUpInterceptor implements MethodTable.Interceptor {
   /** A member that has applied nothing saves no snapshot, which could be taken for a backup. */
   private boolean isServedEarly(String path) {
     boolean savesState =
-        path.equals(MemberStateInterceptor.SNAPSHOT) && state.summary().appliedIndex() > 0;
+        path.equals(MemberStateInterceptor.SNAPSHOT)
+            && state.summary().appliedIndex() > 0
+            && !state.isBlank();
     return path.startsWith(MemberStateInterceptor.HEALTH)
         || (state.isLoneSurvivor() && (savesState || path.equals(MemberStateInterceptor.STATUS)));
   }

@@ -2,6 +2,7 @@ package io.quorate.server.bootstrap;
 
 import io.quorate.apply.ClusterMember;
 import io.quorate.apply.Incarnation;
+import io.quorate.base.EtcdException;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.store.StoppedStore;
 import io.quorate.server.config.ConfigException;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +38,7 @@ public final class SoundMajority {
             TlsFlags.openPeers(stopped.config()), ClusterJoin.PEER_TIMEOUT);
     ClusterMembers known = known(owner, stopped.dataDir());
     long deadline = System.nanoTime() + WAIT_MAX.toNanos();
-    while (!exists(owner.identity().memberId(), known, urls -> ask(urls, options))) {
+    while (!exists(known, options)) {
       if (System.nanoTime() - deadline >= 0 || stopped.stop().toCompletableFuture().isDone()) {
         return false;
       }
@@ -48,37 +48,24 @@ public final class SoundMajority {
   }
 
   /**
-   * Whether a majority of the voters answers with the state of the cluster of member {@code self}.
+   * Whether the cluster has a leader that a majority confirms. That a member answers proves too
+   * little: it may not have read its own log yet.
    *
    * @param known that cluster, with former or present members
-   * @param ask returns the answers of the members at some peer URLs
    */
-  static boolean exists(
-      long self, ClusterMembers known, Function<List<String>, List<ClusterMembers>> ask) {
+  public static boolean exists(ClusterMembers known, ClusterMembers.CallOptions options) {
     List<String> urls =
-        known.members().stream().flatMap(m -> m.peerUrls().stream()).distinct().toList();
-    ClusterMembers cluster =
-        ask.apply(urls).stream().filter(each -> hasState(each, known)).findFirst().orElse(null);
-    if (cluster == null) {
+        known.members().stream()
+            .flatMap(member -> member.peerUrls().stream())
+            .distinct()
+            .filter(ClusterJoin::isListening)
+            .toList();
+    try {
+      ClusterMembers confirmed = ClusterMembers.confirm(urls, options);
+      return confirmed.mayBe(known.id(), known.incarnation()) && confirmed.hasStartedMember();
+    } catch (EtcdException noMajority) {
       return false;
     }
-    List<ClusterMember> voters = cluster.members().stream().filter(m -> !m.learner()).toList();
-    long running =
-        voters.stream()
-            .filter(voter -> voter.id() != self)
-            .filter(voter -> ask.apply(voter.peerUrls()).stream().anyMatch(a -> hasState(a, known)))
-            .count();
-    return running > voters.size() / 2;
-  }
-
-  /** A member that has begun anew under the same cluster id knows of no member that has started. */
-  private static boolean hasState(ClusterMembers answer, ClusterMembers known) {
-    return answer.mayBe(known.id(), known.incarnation()) && answer.hasStartedMember();
-  }
-
-  private static List<ClusterMembers> ask(List<String> urls, ClusterMembers.CallOptions options) {
-    List<String> listening = urls.stream().filter(ClusterJoin::isListening).toList();
-    return listening.isEmpty() ? List.of() : ClusterMembers.fetchAll(listening, options);
   }
 
   private static ClusterMembers known(DataDir.Owner owner, DataDir dataDir) {

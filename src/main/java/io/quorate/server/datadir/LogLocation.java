@@ -65,13 +65,16 @@ final class LogLocation {
 
   /**
    * Moves the log to {@code aside}, or, if it is on another disk, beside itself under the name of
-   * the folder of {@code aside}.
+   * the folder of {@code aside}. May be repeated after a crash.
    */
   void setAside(Path aside) throws IOException {
     if (Files.isSymbolicLink(inDataDir)) {
       Path damaged = target().resolveSibling(aside.resolveSibling("").getFileName());
-      DataDir.remove(damaged);
-      Files.move(target(), damaged);
+      if (Files.exists(target())) {
+        DataDir.remove(damaged);
+        Files.move(target(), damaged);
+      }
+      Files.deleteIfExists(aside);
       Files.createSymbolicLink(aside, damaged);
       Files.delete(inDataDir);
     } else if (Files.exists(inDataDir)) {

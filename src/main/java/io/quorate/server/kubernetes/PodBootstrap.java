@@ -53,6 +53,9 @@ public final class PodBootstrap {
   /** Then the process exits, and Kubernetes restarts it. */
   private static final Duration BOOTSTRAP_TIMEOUT = Duration.ofMinutes(5);
 
+  /** How many pods on each side of the wanted ones the first pod asks before it forms a cluster. */
+  private static final int FORMER_PODS_MAX = 6;
+
   private static final Logger LOG = LoggerFactory.getLogger(PodBootstrap.class);
 
   private final StatefulSetPods pods;
@@ -116,7 +119,9 @@ public final class PodBootstrap {
                 + ordinals.first());
       }
       List<String> others =
-          pods.others(ordinals).stream().filter(ClusterJoin::isListening).toList();
+          pods.others(pods.ordinal() == ordinals.first() ? around(ordinals) : ordinals).stream()
+              .filter(ClusterJoin::isListening)
+              .toList();
       List<ClusterMembers> clusters =
           others.isEmpty() ? List.of() : ClusterMembers.fetchAll(others, options);
       Optional<ClusterMembers> existing =
@@ -128,6 +133,14 @@ public final class PodBootstrap {
     } catch (DiscoveryException | EtcdException e) {
       return waiting(String.valueOf(e.getMessage()));
     }
+  }
+
+  /**
+   * The ordinals of the wanted pods, and of those that a change of the replicas has yet to stop.
+   */
+  private static PodOrdinals around(PodOrdinals wanted) {
+    int first = Math.max(0, wanted.first() - FORMER_PODS_MAX);
+    return new PodOrdinals(first, wanted.end() + FORMER_PODS_MAX - first);
   }
 
   private PodOrdinals ordinals() throws DiscoveryException {

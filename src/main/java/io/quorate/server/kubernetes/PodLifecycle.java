@@ -6,10 +6,10 @@ import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.members.MemberGoneException;
 import io.quorate.node.members.NodeCluster;
 import io.quorate.node.raft.MemberState;
-import io.quorate.node.raft.RaftStatus;
 import io.quorate.node.request.EtcdExceptions;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.server.bootstrap.ClusterJoin;
+import io.quorate.server.config.EtcdUrl;
 import io.quorate.server.config.StatefulSetPods;
 import io.quorate.server.datadir.MemberIdentity;
 import io.quorate.server.discovery.PodOrdinals;
@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,8 +32,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The duties of a member that is a pod of a StatefulSet. On a scale-down it leaves the cluster
- * before it stops. As leader it removes pods that were scaled down and could not leave. Without a
- * leader it checks whether the other pods belong to another cluster. Thread-safe.
+ * before it stops. As leader it removes pods that were scaled down and could not leave. It exits if
+ * the other pods belong to another cluster. Thread-safe.
  */
 public final class PodLifecycle {
   /** How often it checks the replicas and the other pods. */
@@ -100,7 +101,11 @@ public final class PodLifecycle {
       findOtherCluster();
     } else if (state.isLeader()) {
       api.ordinals()
-          .thenAccept(this::removeScaledDown)
+          .thenAccept(
+              wanted -> {
+                removeScaledDown(wanted);
+                findLargerCluster(wanted);
+              })
           .exceptionally(
               failure -> {
                 LOG.debug("cannot read the replicas", failure);
@@ -123,16 +128,49 @@ public final class PodLifecycle {
     if (members.id() == state.clusterId() || !members.hasStartedMember()) {
       return;
     }
-    // Only a member without any history may start anew; other data is never discarded.
-    boolean fresh = state.status().condition() == RaftStatus.Condition.EMPTY;
+    // Only a member without any data may start anew.
     otherCluster.complete(
-        fresh
-            ? MemberGoneException.otherCluster(members.id())
-            : new IllegalStateException(
-                "the data directory belongs to cluster "
-                    + MemberIdentity.hex(state.clusterId())
-                    + ", but the other members to cluster "
-                    + MemberIdentity.hex(members.id())));
+        state.isBlank() ? MemberGoneException.otherCluster(members.id()) : mismatch(members));
+  }
+
+  private IllegalStateException mismatch(ClusterMembers other) {
+    return new IllegalStateException(
+        "the data directory belongs to cluster "
+            + MemberIdentity.hex(state.clusterId())
+            + ", but the other members to "
+            + (other.id() == state.clusterId()
+                ? "another incarnation of it"
+                : "cluster " + MemberIdentity.hex(other.id())));
+  }
+
+  /**
+   * Ends this leader if most pods belong to another cluster. It was bootstrapped or restored alone
+   * while they were down, and both clusters would serve behind one Service.
+   */
+  private void findLargerCluster(PodOrdinals wanted) {
+    if (state.members().size() > wanted.replicas() / 2) {
+      return;
+    }
+    List<String> urls =
+        IntStream.range(wanted.first(), wanted.end())
+            .filter(ordinal -> ordinal != pods.ordinal())
+            .mapToObj(ordinal -> EtcdUrl.texts(pods.urls(ordinal)).get(0))
+            .toList();
+    long incarnation = state.summary().incarnation();
+    ClusterMembers.ask(Adapter.toClassic(threads.system()), options, urls, Bytes.EMPTY)
+        .thenAccept(
+            answers -> {
+              List<ClusterMembers> foreign =
+                  answers.stream()
+                      .filter(
+                          each ->
+                              each.hasStartedMember()
+                                  && !each.mayBe(state.clusterId(), incarnation))
+                      .toList();
+              if (foreign.size() > wanted.replicas() / 2) {
+                otherCluster.complete(mismatch(foreign.get(0)));
+              }
+            });
   }
 
   /**

@@ -56,6 +56,16 @@ class LogLocationTest {
   }
 
   @Test
+  void keepsALogThatWasMovedJustBeforeACrash() throws Exception {
+    Files.writeString(open("wal").resolve("1.log"), "x");
+    Files.move(dir.resolve("wal/journal"), dir.resolve("wal/damaged"));
+    Path aside = Files.createDirectories(dir.resolve("damaged")).resolve("journal");
+    location.setAside(aside);
+    assertThat(aside.resolve("1.log")).hasContent("x");
+    assertThat(DataDir.list(open("wal"))).isEmpty();
+  }
+
+  @Test
   void setsTheLogAsideOnItsOwnDisk() throws Exception {
     for (String log : new String[] {"1.log", "2.log"}) {
       Files.writeString(open("wal").resolve(log), "x");
