@@ -3,13 +3,12 @@ package io.quorate.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.apply.StateMachine;
 import io.quorate.apply.StoreMeta;
 import io.quorate.lmdb.LmdbStore;
+import io.quorate.mvcc.KvStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,7 +50,7 @@ class EmbeddedRepairTest {
     try (LmdbStore disk = new LmdbStore(store, MAP_BYTES)) {
       StoreMeta meta = disk.meta();
       disk.writeCheckpoint(
-          StateMachine.bootstrapMemtable(List.of()),
+          new KvStore(1, KvStore.NEVER_COMPACTED, 0).switchMemtable(),
           new StoreMeta(
               meta.appliedIndex(),
               meta.appliedTerm(),

@@ -6,13 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.apply.Alarm;
 import io.quorate.apply.ClusterMember;
-import io.quorate.apply.StateMachine;
 import io.quorate.apply.StateMachineCommand;
 import io.quorate.apply.StoreMeta;
 import io.quorate.base.EtcdError;
 import io.quorate.lmdb.CorruptStoreException;
 import io.quorate.lmdb.LmdbStore;
 import io.quorate.lmdb.Tampering;
+import io.quorate.mvcc.KvStore;
 import io.quorate.node.integrity.Quarantine;
 import io.quorate.node.integrity.QuarantineExit;
 import io.quorate.node.integrity.QuarantinedException;
@@ -75,7 +75,7 @@ class CorruptStoreTest extends InProcessCluster {
               meta.compacted(),
               meta.digest() + 1,
               meta.membership());
-      disk.writeCheckpoint(StateMachine.bootstrapMemtable(List.of()), other);
+      disk.writeCheckpoint(new KvStore(1, KvStore.NEVER_COMPACTED, 0).switchMemtable(), other);
     }
     Node corrupt = start(id, List.copyOf(members.values()), false);
     put(leader(), "a", "1");
