@@ -29,6 +29,9 @@ public final class MemoryLimits {
   /** All users and roles. */
   public static final long USERS_BYTES = Heap.share(16);
 
+  /** One key, which a deletion and a checkpoint copy several times; more than a default request. */
+  public static final long KEY_BYTES = Math.max(2L << 20, Heap.share(32));
+
   /** The keys of a lease that a response may list. */
   public static final long LEASE_KEYS_BYTES = Heap.share(16);
 

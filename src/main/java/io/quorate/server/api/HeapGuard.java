@@ -6,6 +6,7 @@ import io.quorate.auth.AuthHeap;
 import io.quorate.auth.AuthState;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
+import io.quorate.mvcc.KvOp;
 import io.quorate.node.config.MemoryLimits;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -14,9 +15,9 @@ import java.util.function.Supplier;
 
 /**
  * The limits of the replicated state that every member keeps in its heap: leases, users and roles,
- * alarms, and the URLs of members. An entry that exhausted the heap would end all members, and
- * again at each start. A committed entry cannot be refused, so requests are checked before they are
- * proposed, against the heap of the member that gets them. Thread-safe.
+ * alarms, the URLs of members, and one key at a time. An entry that exhausted the heap would end
+ * all members, and again at each start. A committed entry cannot be refused, so requests are
+ * checked before they are proposed, against the heap of the member that gets them. Thread-safe.
  */
 final class HeapGuard {
   /** The most alarms; a client may raise them for any member id. */
@@ -55,6 +56,18 @@ final class HeapGuard {
   static void checkAlarm(Alarm alarm, List<Alarm> raised) {
     if (raised.size() >= ALARMS_MAX && !raised.contains(alarm)) {
       throw refusal("too many alarms: at most " + ALARMS_MAX + " are raised; disarm some");
+    }
+  }
+
+  /** Refuses {@code op} if it may put a key of more than {@code bytesMax}. */
+  static void checkKeys(KvOp op, long bytesMax) {
+    if (op instanceof KvOp.Put put && put.key().size() > bytesMax) {
+      throw refusal(
+          "key is too long: at most " + bytesMax + " bytes; shorten it, or raise QUORATE_HEAP");
+    }
+    if (op instanceof KvOp.Txn txn) {
+      txn.success().forEach(each -> checkKeys(each, bytesMax));
+      txn.failure().forEach(each -> checkKeys(each, bytesMax));
     }
   }
 

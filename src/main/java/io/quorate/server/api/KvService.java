@@ -11,6 +11,7 @@ import io.quorate.node.MemberFacts;
 import io.quorate.node.Node;
 import io.quorate.node.ReadAccess;
 import io.quorate.node.StoreMaintenance;
+import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.members.RootRequests;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.proto.etcd.CompactionRequest;
@@ -151,6 +152,9 @@ public final class KvService {
     long size = ENVELOPE_BYTES + CodedOutputStream.computeUInt32SizeNoTag(length) + (long) length;
     if (size > requestBytesMax) {
       throw EtcdError.REQUEST_TOO_LARGE.exception();
+    }
+    if (length > MemoryLimits.KEY_BYTES) {
+      HeapGuard.checkKeys(op, MemoryLimits.KEY_BYTES);
     }
     if (returnsPairs(op)) {
       // Better to refuse the write than to apply it and have no memory for its response.

@@ -11,12 +11,14 @@ import io.quorate.auth.AuthState;
 import io.quorate.auth.User;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
+import io.quorate.mvcc.KvOp;
 import io.quorate.proto.etcd.AlarmRequest;
 import io.quorate.proto.etcd.AlarmType;
 import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.MemberAddRequest;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -71,6 +73,16 @@ class HeapGuardTest {
   void allowsALeaseForEach512Bytes() {
     guard.checkLease(32_767);
     assertThatThrownBy(() -> guard.checkLease(32_768)).hasMessageContaining("too many leases");
+  }
+
+  @Test
+  void refusesALongKeyInAnyBranchButNotALongValue() {
+    Bytes ten = Bytes.wrap(new byte[10]);
+    KvOp put = new KvOp.Put(ten, ten.concat(ten), 0, false, false, false);
+    KvOp inner = new KvOp.Txn(List.of(), List.of(), List.of(put));
+    KvOp outer = new KvOp.Txn(List.of(), List.of(inner), List.of());
+    HeapGuard.checkKeys(outer, 10);
+    assertThatThrownBy(() -> HeapGuard.checkKeys(outer, 9)).hasMessageContaining("key is too long");
   }
 
   private static AlarmRequest raise(long member) {
