@@ -109,7 +109,8 @@ final class MemberTable {
 
   private void check(MemberChange.Step step, MemberChange whole) {
     ClusterMember requested = step.member();
-    if (removed.contains(requested.id())) {
+    // A forced start applies all entries of its log, which may remove the member itself.
+    if (removed.contains(requested.id()) && step.kind() != MemberChange.Kind.KEEP_ONLY) {
       throw EtcdError.MEMBER_NOT_FOUND.exception();
     }
     switch (step.kind()) {
@@ -178,6 +179,7 @@ final class MemberTable {
       case UPDATE -> put(known(requested.id()).withPeerUrls(requested.peerUrls()));
       case REMOVE -> remove(requested.id());
       case KEEP_ONLY -> {
+        removed.remove(requested.id());
         put(members.getOrDefault(requested.id(), requested).promoted());
         List<Long> others = new ArrayList<>(members.keySet());
         others.remove(requested.id());

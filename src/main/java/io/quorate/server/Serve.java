@@ -320,7 +320,9 @@ public final class Serve {
   /** A removed member rejoins only as a pod: Kubernetes started it because it wants it again. */
   private static boolean mayRejoin(MemberGoneException gone, ServerConfig config) {
     return switch (gone.kind()) {
-      case REMOVED, REMOVED_EMPTY, OTHER_CLUSTER -> config.bootstrap().pods().isPresent();
+      // The data of a forced member may be the last copy.
+      case REMOVED -> config.bootstrap().pods().isPresent() && !config.bootstrap().forceNew();
+      case REMOVED_EMPTY, OTHER_CLUSTER -> config.bootstrap().pods().isPresent();
       case BOOTSTRAPPED -> mayBeReplaced(config);
     };
   }

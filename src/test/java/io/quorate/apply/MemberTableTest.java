@@ -149,6 +149,18 @@ class MemberTableTest {
   }
 
   @Test
+  void aForcedStartTakesTheRemovalOfItsMemberBack() {
+    change(add(2, false));
+    change(MemberChange.step(Kind.REMOVE, 2));
+    ClusterMember self = add(2, false).member();
+    assertThat(machine.change(MemberChange.keepOnly(self), AFTER).error()).isNull();
+    machine.checkpoint();
+    machine.restore();
+    assertThat(machine.state().members()).containsExactly(self);
+    assertThat(machine.state().removedMembers()).containsExactly(1L);
+  }
+
+  @Test
   void oneLearnerAtATime() {
     change(add(2, true));
     assertRefused(EtcdError.TOO_MANY_LEARNERS, add(3, true));

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.apply.ClusterMember;
 import io.quorate.node.members.MemberGoneException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** A member continues its cluster alone, after the majority is lost. */
@@ -34,6 +35,29 @@ class ForceNewClusterTest extends InProcessCluster {
     for (Node each : former) {
       assertThat(join(each.failed())).hasMessageContaining("permanently removed");
     }
+  }
+
+  @Test
+  void survivesItsOwnRemovalThatNoMajorityHasCommitted() throws Exception {
+    bootstrap(3);
+    Node leader = leader();
+    long id = leader.memberId();
+    put(leader, "a", "1");
+    // The leader goes on for an election time-out, in which it appends its removal.
+    members.keySet().stream()
+        .filter(other -> other != id)
+        .map(other -> nodes.remove(other).kill().toCompletableFuture())
+        .toList()
+        .forEach(CompletableFuture::join);
+    var unused = leader.cluster().changes().remove(id);
+    await().until(() -> !leader.state().isLeader());
+    stop(id);
+
+    Node alone = restart(id, true);
+    await().until(() -> alone.state().isLeader());
+    put(alone, "b", "2");
+    assertThat(keys(alone)).containsExactly("a=1", "b=2");
+    assertThat(alone.state().summary().removed()).hasSize(2).doesNotContain(id);
   }
 
   @Test

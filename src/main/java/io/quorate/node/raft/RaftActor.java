@@ -312,11 +312,11 @@ public final class RaftActor extends AbstractBehavior<RaftCommand> {
 
   /**
    * Reports the removal of this member. A joining member, which has never been in the membership,
-   * is not reported.
+   * is not reported, nor one that is about to be the sole member.
    */
   private void noteMembership(Membership next) {
     boolean stays = next.contains(settings.config().id());
-    if (isMember && !stays) {
+    if (isMember && !stays && !isForcingNewCluster()) {
       dependencies.owner().onRemoved();
     }
     isMember = stays;

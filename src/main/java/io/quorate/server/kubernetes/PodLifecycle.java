@@ -144,11 +144,12 @@ public final class PodLifecycle {
   }
 
   /**
-   * Ends this leader if most pods belong to another cluster. It was bootstrapped or restored alone
-   * while they were down, and both clusters would serve behind one Service.
+   * Ends this leader if most pods belong to another cluster. One of the two was bootstrapped or
+   * restored while the other was down, and both clusters would serve behind one Service.
    */
   private void findLargerCluster(PodOrdinals wanted) {
-    if (state.members().size() > wanted.replicas() / 2) {
+    long own = 1 + state.members().stream().filter(m -> cluster.isReachable(m.id())).count();
+    if (own > wanted.replicas() / 2) {
       return;
     }
     List<String> urls =
