@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.apply.ClusterMember;
 import io.quorate.node.members.MemberGoneException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,7 @@ class ForceNewClusterTest extends InProcessCluster {
     Node leader = leader();
     long id = leader.memberId();
     put(leader, "a", "1");
+    publish(id);
     // The leader goes on for an election time-out, in which it appends its removal.
     members.keySet().stream()
         .filter(other -> other != id)
@@ -58,6 +60,14 @@ class ForceNewClusterTest extends InProcessCluster {
     put(alone, "b", "2");
     assertThat(keys(alone)).containsExactly("a=1", "b=2");
     assertThat(alone.state().summary().removed()).hasSize(2).doesNotContain(id);
+
+    // No checkpoint has these entries, so the next start replays the removal.
+    join(nodes.remove(id).kill());
+    Node again = restart(id, false);
+    assertThat(keys(again)).containsExactly("a=1", "b=2");
+    await()
+        .during(Duration.ofSeconds(2))
+        .until(() -> !again.failed().toCompletableFuture().isDone());
   }
 
   @Test

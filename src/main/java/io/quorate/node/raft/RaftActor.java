@@ -113,7 +113,7 @@ public final class RaftActor extends AbstractBehavior<RaftCommand> {
   private List<Message> afterPersist = List.of();
 
   private long handedToApply;
-  private boolean isMember;
+  private final RemovalDetector removal;
   private final StatusReporter status;
   private long applied;
 
@@ -132,6 +132,7 @@ public final class RaftActor extends AbstractBehavior<RaftCommand> {
     Executor pool = context.getSystem().dispatchers().lookup(Dispatchers.readers());
     this.snapshots = new SnapshotInstall(dependencies.apply(), pool);
     this.status = new StatusReporter(dependencies.owner());
+    this.removal = new RemovalDetector(dependencies.owner()::onRemoved);
     this.submitter = new RequestSubmitter(dependencies);
     this.applied = settings.store().meta().index();
     this.handedToApply = applied;
@@ -272,7 +273,7 @@ public final class RaftActor extends AbstractBehavior<RaftCommand> {
         RaftRecovery.newCore(
             settings.config(), log, settings.store(), source, settings.tailBytesMax(), random);
     core = raft;
-    isMember = raft.membership().contains(raft.id());
+    removal.started(raft.membership().contains(raft.id()), raft.log().commit());
     if (CoreQueries.mayBeWiped(raft)) {
       raft.suspend();
       dependencies.owner().onSuspended();
@@ -295,31 +296,20 @@ public final class RaftActor extends AbstractBehavior<RaftCommand> {
     for (ApplyActor.ConfChanged changed : message.changes()) {
       Membership next = raft.applyConfChange(changed.index(), changed.change());
       logWriter.noteMembership(changed.index(), next);
-      noteMembership(next);
+      removal.changed(next.contains(raft.id()));
     }
     boolean wasForcing = isForcingNewCluster();
     applied = message.index();
     snapshots.dropUpTo(applied);
     stalls.applied(applied >= handedToApply, message.paused(), System.nanoTime());
     raft.applied(applied);
+    removal.applied(applied);
     if (wasForcing && !isForcingNewCluster()) {
       // No other member is left that could lead.
       raft.campaign();
     }
     dependencies.reads().applied(applied, message.paused());
     return processReady(raft);
-  }
-
-  /**
-   * Reports the removal of this member. A joining member, which has never been in the membership,
-   * is not reported, nor one that is about to be the sole member.
-   */
-  private void noteMembership(Membership next) {
-    boolean stays = next.contains(settings.config().id());
-    if (isMember && !stays && !isForcingNewCluster()) {
-      dependencies.owner().onRemoved();
-    }
-    isMember = stays;
   }
 
   // ---- other members
@@ -426,7 +416,8 @@ public final class RaftActor extends AbstractBehavior<RaftCommand> {
     if (settings.store().origin() == RaftRecovery.Origin.QUARANTINED) {
       dependencies.owner().onRepaired();
     }
-    noteMembership(raft.membership());
+    removal.changed(raft.membership().contains(raft.id()));
+    removal.applied(applied);
     dependencies.reads().applied(applied, false);
     return processReady(raft);
   }
