@@ -35,6 +35,11 @@ final class BucketOrdinals {
 
   private BucketOrdinals() {}
 
+  /** A free ordinal before the first bucket, which has the positive {@code ordinal}. */
+  static long freeBeforeFirst(long ordinal) {
+    return ordinal - Math.min(STEP, (ordinal + 1) / 2);
+  }
+
   /** A free ordinal directly after the bucket that has {@code ordinal}, which may be moved. */
   static long freeAfter(Buckets buckets, long ordinal) {
     long gap = buckets.after(ordinal) - ordinal;

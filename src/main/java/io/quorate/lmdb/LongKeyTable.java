@@ -67,7 +67,18 @@ final class LongKeyTable {
       }
       List<List<LongKeyEntry>> parts = LongKeyBucket.split(entries);
       long ordinal = bucket.ordinal();
-      store(generation, txn, key, ordinal, parts.get(0));
+      // A key that stays alone in its bucket is not written again. It may be huge, and LMDB keeps
+      // what a checkpoint writes in memory.
+      boolean besideOne = index < 0 && entries.size() == 2 && parts.size() == 2;
+      boolean isFirst = index == -1;
+      if (besideOne && isFirst && ordinal > 0) {
+        // Only the first bucket of a prefix takes keys below its own.
+        store(generation, txn, key, BucketOrdinals.freeBeforeFirst(ordinal), parts.get(0));
+        return;
+      }
+      if (!besideOne || isFirst) {
+        store(generation, txn, key, ordinal, parts.get(0));
+      }
       for (List<LongKeyEntry> part : parts.subList(1, parts.size())) {
         ordinal = BucketOrdinals.freeAfter(bucketsOf(generation, txn, cursor, key), ordinal);
         store(generation, txn, key, ordinal, part);

@@ -184,6 +184,26 @@ class LongKeyTableTest {
   }
 
   @Test
+  void keysBesideAHugeOneDoNotWriteItAgain() {
+    LmdbGeneration generation = new LmdbGeneration(dir, LmdbDisk.MAP_BYTES);
+    Bytes huge = kilobyte(1).concat(Bytes.wrap(new byte[1 << 20]));
+    List<Long> pages = new ArrayList<>();
+    for (Bytes key : List.of(huge, kilobyte(2), kilobyte(0))) {
+      try (Txn<ByteBuffer> txn = generation.env().txnWrite()) {
+        LongKeyTable.put(generation, txn, rowOf(key, 2 + pages.size()));
+        txn.commit();
+      }
+      pages.add(generation.env().info().lastPageNumber);
+    }
+    // The huge key takes 256 pages.
+    assertThat(pages.get(2) - pages.get(0)).isLessThan(64);
+    try (Txn<ByteBuffer> txn = generation.env().txnWrite()) {
+      assertThat(walk(generation, txn)).containsExactly(kilobyte(0), huge, kilobyte(2));
+    }
+    generation.release();
+  }
+
+  @Test
   void holdsWhatASortedMapHoldsAfterPutsAndRemovals() {
     LmdbGeneration generation = new LmdbGeneration(dir, LmdbDisk.MAP_BYTES);
     SeededRandom random = new SeededRandom(5);
