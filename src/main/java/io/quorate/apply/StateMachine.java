@@ -447,6 +447,11 @@ public final class StateMachine {
     return store.activeMemtable();
   }
 
+  /** An estimate of the heap that both memtables take, in bytes. */
+  public long memtablesHeapBytes() {
+    return store.memtablesHeapBytes();
+  }
+
   /** Whether an immutable memtable waits for its checkpoint. */
   public boolean hasImmutableMemtable() {
     return store.hasImmutableMemtable();

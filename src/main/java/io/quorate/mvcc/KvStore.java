@@ -96,6 +96,12 @@ public final class KvStore {
     return activeMemtable;
   }
 
+  /** An estimate of the heap that both memtables take, in bytes. */
+  public long memtablesHeapBytes() {
+    Memtable below = immutable;
+    return activeMemtable.heapBytes() + (below == null ? 0 : below.heapBytes());
+  }
+
   /** Whether an immutable memtable waits for its checkpoint. */
   public boolean hasImmutableMemtable() {
     return immutable != null;

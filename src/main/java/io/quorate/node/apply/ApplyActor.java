@@ -44,10 +44,9 @@ import org.slf4j.spi.LoggingEventBuilder;
  * readers, completes proposals, and decides when the active memtable is written to disk. It runs
  * beside the RaftActor, so that applying delays no heartbeat.
  *
- * <p>If the active memtable is full while the immutable one is still being written, entries wait
- * here. The Raft core then stops handing out entries once {@code applyBytesMax} are unacknowledged,
- * and rejects proposals once its own limit is reached. So memory is bounded however slow the disk
- * is.
+ * <p>If the memtables are full while the immutable one is still being written, entries wait here.
+ * The Raft core then stops handing out entries once {@code applyBytesMax} are unacknowledged, and
+ * rejects proposals once its own limit is reached. So memory is bounded however slow the disk is.
  *
  * <p>A batch ends when it has taken one step's memory ({@link WriteLimits}), which may be in the
  * middle of a large entry. Memtables then go to disk as always, with rows that nobody sees yet.
@@ -235,7 +234,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
 
   private boolean isFull() {
     return machine.hasImmutableMemtable()
-        && machine.activeMemtable().heapBytes() >= MemoryLimits.MEMTABLE_BYTES_MAX;
+        && machine.memtablesHeapBytes() >= MemoryLimits.MEMTABLES_BYTES_MAX;
   }
 
   private void applyBatch() {

@@ -5,11 +5,11 @@ import io.quorate.raft.RaftConfig;
 
 /** The heap that the parts of a member may take, in bytes; see {@link Heap}. */
 public final class MemoryLimits {
-  /** The size at which applying waits until the immutable memtable is on disk. */
-  public static final long MEMTABLE_BYTES_MAX = Heap.scaled(NodeSettings.Space.MEMTABLE_BYTES_MAX);
+  /** The size of both memtables at which applying waits until the immutable one is on disk. */
+  public static final long MEMTABLES_BYTES_MAX = Heap.scaled(64L << 20);
 
   /** The size at which the active memtable is written to disk. */
-  public static final long MEMTABLE_BYTES = MEMTABLE_BYTES_MAX / 2;
+  public static final long MEMTABLE_BYTES = Heap.scaled(24L << 20);
 
   /** The events that may wait for the actor of the watches. */
   public static final long WATCH_BACKLOG_BYTES = Heap.scaled(16L << 20);
@@ -18,8 +18,8 @@ public final class MemoryLimits {
   public static final long CHUNK_BYTES = Heap.scaled(4L << 20);
 
   /**
-   * All watches. With {@link #LEASES_BYTES} and {@link #USERS_BYTES} they must leave room for two
-   * full memtables and a large entry.
+   * All watches. With {@link #LEASES_BYTES} and {@link #USERS_BYTES} they must leave room for the
+   * memtables and a large entry.
    */
   public static final long WATCHES_BYTES = Heap.residentShare(4);
 

@@ -145,17 +145,14 @@ public record NodeSettings(
       this(quotaBytes, freeBytesMin, compaction, CompactionPace.DEFAULT);
     }
 
-    /**
-     * The size at which the active memtable accepts no more entries while the immutable one is
-     * being written; in heap bytes.
-     */
-    public static final long MEMTABLE_BYTES_MAX = 48L << 20;
+    /** An upper estimate of the disk space that one checkpoint takes, in bytes. */
+    private static final long CHECKPOINT_BYTES = 48L << 20;
 
     /** The size of a segment of the journal, in bytes. */
     private static final long SEGMENT_BYTES = 64L << 20;
 
-    /** Room for two segments of the journal and two memtables, in bytes. */
-    public static final long FREE_BYTES_MIN = 2 * SEGMENT_BYTES + 2 * MEMTABLE_BYTES_MAX;
+    /** Room for two segments of the journal and two checkpoints, in bytes. */
+    public static final long FREE_BYTES_MIN = 2 * SEGMENT_BYTES + 2 * CHECKPOINT_BYTES;
   }
 
   /** The request time-out: five seconds and two election time-outs, as in etcd. */
