@@ -2,6 +2,7 @@ package io.quorate.apply;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
+import io.quorate.base.Incarnation;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.KvStore;
 import io.quorate.mvcc.SystemTable;
@@ -44,15 +45,7 @@ final class MemberTable {
           }
           return true;
         });
-    disk.scan(
-        SystemTable.META,
-        INCARNATION,
-        (key, value) -> {
-          if (key.equals(INCARNATION)) {
-            incarnation = value.longAt(0);
-          }
-          return false;
-        });
+    disk.get(SystemTable.META, INCARNATION).ifPresent(value -> incarnation = value.longAt(0));
   }
 
   /** Removes the incarnation of another cluster from {@code store}. */

@@ -7,6 +7,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.Check;
 import io.quorate.base.Digest;
 import io.quorate.base.EtcdException;
+import io.quorate.base.Incarnation;
 import io.quorate.base.Membership;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.Event;

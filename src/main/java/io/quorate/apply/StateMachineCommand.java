@@ -4,6 +4,7 @@ import io.quorate.auth.AuthChange;
 import io.quorate.base.Check;
 import io.quorate.base.CodedEnum;
 import io.quorate.base.FormatVersions;
+import io.quorate.base.Incarnation;
 import io.quorate.mvcc.KvOp;
 import java.util.List;
 import java.util.Optional;

@@ -16,15 +16,8 @@ final class VersionTable {
   /** Reads the versions from {@code disk}; changes go to {@code store}. */
   VersionTable(DiskView disk, KvStore store) {
     this.store = store;
-    disk.scan(
-        SystemTable.META,
-        KEY,
-        (key, value) -> {
-          if (key.equals(KEY)) {
-            versions = supported(ClusterVersions.decode(value));
-          }
-          return false;
-        });
+    disk.get(SystemTable.META, KEY)
+        .ifPresent(value -> versions = supported(ClusterVersions.decode(value)));
   }
 
   /** Removes the versions of another cluster from {@code store}. */

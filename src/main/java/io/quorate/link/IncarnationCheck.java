@@ -1,5 +1,6 @@
 package io.quorate.link;
 
+import io.quorate.base.Incarnation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,16 +13,14 @@ import java.util.function.LongSupplier;
  * with its own. Thread-safe.
  */
 final class IncarnationCheck {
-  /** The incarnation of a member that has applied nothing yet, or is of an earlier release. */
-  static final long UNKNOWN = 0;
-
   private final LongSupplier own;
 
   /** What peers have named while the incarnation of this member was unknown; one for each peer. */
   private final Map<Long, Long> undecided = new HashMap<>();
 
   /**
-   * @param own the incarnation of this member; it changes only once, from {@link #UNKNOWN}
+   * @param own the incarnation of this member; it changes only once, from {@link
+   *     Incarnation#UNKNOWN}
    */
   IncarnationCheck(LongSupplier own) {
     this.own = own;
@@ -30,9 +29,9 @@ final class IncarnationCheck {
   /** Throws {@link RefusedException} if {@code member} has named another incarnation. */
   synchronized void check(long member, long named) {
     long known = own.getAsLong();
-    if (known == UNKNOWN) {
+    if (known == Incarnation.UNKNOWN) {
       undecided.put(member, named);
-    } else if (differ(known, named)) {
+    } else if (Incarnation.differ(known, named)) {
       throw new RefusedException(
           Preface.Refusal.WRONG_CLUSTER,
           "cluster incarnation mismatch: member "
@@ -48,19 +47,15 @@ final class IncarnationCheck {
   /** The peers that have passed {@link #check} and would not pass it now; each is returned once. */
   synchronized List<Long> takeMismatches() {
     long known = own.getAsLong();
-    if (known == UNKNOWN || undecided.isEmpty()) {
+    if (known == Incarnation.UNKNOWN || undecided.isEmpty()) {
       return List.of();
     }
     List<Long> others =
         undecided.entrySet().stream()
-            .filter(peer -> differ(known, peer.getValue()))
+            .filter(peer -> Incarnation.differ(known, peer.getValue()))
             .map(Map.Entry::getKey)
             .toList();
     undecided.clear();
     return others;
-  }
-
-  private static boolean differ(long known, long named) {
-    return named != UNKNOWN && named != known;
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.link;
 import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
+import io.quorate.base.Incarnation;
 import io.quorate.base.LogSanitizer;
 import org.apache.pekko.util.ByteString;
 
@@ -131,7 +132,7 @@ record Preface(ConnectionType type, long cluster, long sender, long receiver) {
           if (code != 0) {
             throw new RefusedException(Refusal.of(code), LogSanitizer.sanitize(in.getText()));
           }
-          return in.isAtEnd() ? IncarnationCheck.UNKNOWN : in.getLong();
+          return in.isAtEnd() ? Incarnation.UNKNOWN : in.getLong();
         });
   }
 

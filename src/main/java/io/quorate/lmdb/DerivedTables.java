@@ -237,20 +237,8 @@ public final class DerivedTables {
 
   private static boolean lacksRow(DiskView view, RevisionRow row) {
     long lease = row.kv().lease();
-    return has(view, SystemTable.LEASE, Bytes.ofLong(lease))
-        && !has(view, SystemTable.LEASE_KEY, AttachedKeys.rowKey(lease, row.key()));
-  }
-
-  private static boolean has(DiskView view, SystemTable table, Bytes key) {
-    boolean[] found = {false};
-    view.scan(
-        table,
-        key,
-        (first, value) -> {
-          found[0] = first.equals(key);
-          return false;
-        });
-    return found[0];
+    return view.get(SystemTable.LEASE, Bytes.ofLong(lease)).isPresent()
+        && view.get(SystemTable.LEASE_KEY, AttachedKeys.rowKey(lease, row.key())).isEmpty();
   }
 
   private <T> void write(List<T> batch, BiConsumer<Txn<ByteBuffer>, T> change) {

@@ -1,6 +1,9 @@
 package io.quorate.mvcc;
 
 import io.quorate.base.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +66,21 @@ public interface DiskView extends AutoCloseable {
    * order, until it returns false.
    */
   void scanFrom(SystemTable table, Bytes from, BiPredicate<Bytes, Bytes> visitor);
+
+  /** The value of the row {@code key} of a system table. */
+  default Optional<Bytes> get(SystemTable table, Bytes key) {
+    List<Bytes> found = new ArrayList<>(1);
+    scan(
+        table,
+        key,
+        (first, value) -> {
+          if (first.equals(key)) {
+            found.add(value);
+          }
+          return false;
+        });
+    return found.stream().findFirst();
+  }
 
   @Override
   void close();

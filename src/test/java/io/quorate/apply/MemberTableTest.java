@@ -7,6 +7,7 @@ import io.quorate.apply.MemberChange.Kind;
 import io.quorate.apply.MemberChange.Step;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
+import io.quorate.base.Incarnation;
 import io.quorate.base.Membership;
 import java.nio.file.Path;
 import java.util.List;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.Incarnation;
 import io.quorate.link.Preface.Refusal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -65,7 +66,7 @@ class PrefaceTest {
     Bytes response = Preface.accepted(7);
     assertThat(Preface.readResponse(response)).isEqualTo(7);
     Bytes ofAnEarlierRelease = response.slice(0, response.size() - Long.BYTES);
-    assertThat(Preface.readResponse(ofAnEarlierRelease)).isEqualTo(IncarnationCheck.UNKNOWN);
+    assertThat(Preface.readResponse(ofAnEarlierRelease)).isEqualTo(Incarnation.UNKNOWN);
   }
 
   @Test

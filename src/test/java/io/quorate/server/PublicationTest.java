@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.apply.ClusterMember;
 import io.quorate.apply.CommandResponse;
-import io.quorate.apply.Incarnation;
+import io.quorate.base.Incarnation;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.request.PendingProposals;

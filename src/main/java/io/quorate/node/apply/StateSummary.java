@@ -3,7 +3,7 @@ package io.quorate.node.apply;
 import io.quorate.apply.Alarm;
 import io.quorate.apply.ClusterMember;
 import io.quorate.apply.ClusterVersions;
-import io.quorate.apply.Incarnation;
+import io.quorate.base.Incarnation;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package io.quorate.node.integrity;
 
 import io.quorate.apply.ClusterMember;
-import io.quorate.apply.Incarnation;
+import io.quorate.base.Incarnation;
 import io.quorate.base.Membership;
 import io.quorate.journal.LogFiles;
 import io.quorate.lmdb.CorruptStoreException;

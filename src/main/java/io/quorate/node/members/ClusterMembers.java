@@ -3,12 +3,12 @@ package io.quorate.node.members;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.apply.ClusterMember;
-import io.quorate.apply.Incarnation;
 import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
+import io.quorate.base.Incarnation;
 import io.quorate.link.PeerTransport;
 import io.quorate.node.apply.StateSummary;
 import io.quorate.node.raft.MemberState;
@@ -62,10 +62,7 @@ public record ClusterMembers(
    * Whether this may be the cluster {@code otherId} in its incarnation {@code otherIncarnation}.
    */
   public boolean mayBe(long otherId, long otherIncarnation) {
-    return id == otherId
-        && (incarnation == otherIncarnation
-            || incarnation == Incarnation.UNKNOWN
-            || otherIncarnation == Incarnation.UNKNOWN);
+    return id == otherId && !Incarnation.differ(incarnation, otherIncarnation);
   }
 
   /** The member with these {@code peerUrls}, in any order. */

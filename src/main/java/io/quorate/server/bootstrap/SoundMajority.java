@@ -1,8 +1,8 @@
 package io.quorate.server.bootstrap;
 
 import io.quorate.apply.ClusterMember;
-import io.quorate.apply.Incarnation;
 import io.quorate.base.EtcdException;
+import io.quorate.base.Incarnation;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.store.StoppedStore;
 import io.quorate.server.config.ConfigException;

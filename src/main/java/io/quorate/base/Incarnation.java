@@ -1,4 +1,4 @@
-package io.quorate.apply;
+package io.quorate.base;
 
 import java.util.random.RandomGenerator;
 
@@ -12,9 +12,14 @@ public final class Incarnation {
   public static final long UNKNOWN = 0;
 
   /** That of every cluster that an earlier release has bootstrapped. */
-  static final long UNNUMBERED = 1;
+  public static final long UNNUMBERED = 1;
 
   private Incarnation() {}
+
+  /** Whether both are known, and are not the same. */
+  public static boolean differ(long one, long other) {
+    return one != UNKNOWN && other != UNKNOWN && one != other;
+  }
 
   /** The number for a new cluster. */
   public static long draw(RandomGenerator random) {
