@@ -8,12 +8,14 @@ import io.quorate.apply.AccessCheck;
 import io.quorate.apply.CommandResponse;
 import io.quorate.apply.StateMachineCommand;
 import io.quorate.auth.AuthChange;
+import io.quorate.auth.AuthHeap;
 import io.quorate.auth.AuthInfo;
 import io.quorate.auth.Permission;
 import io.quorate.auth.User;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.node.MemberFacts;
+import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.proto.etcd.AuthEnableResponse;
 import io.quorate.proto.etcd.AuthRoleGetRequest;
@@ -49,7 +51,7 @@ final class AuthService {
   private final MemberFacts facts;
   private final PasswordHasher passwords;
   private final LoginHandler login;
-  private final HeapGuard heap = HeapGuard.ofHeap();
+  private final StateQuota heap;
 
   AuthService(
       Authenticator authenticator,
@@ -62,6 +64,8 @@ final class AuthService {
     this.facts = facts;
     this.passwords = passwords;
     this.login = login;
+    this.heap =
+        HeapGuard.users(MemoryLimits.USERS_BYTES, authenticator::state, requests::readIndex);
   }
 
   /** Adds the methods of the service. */
@@ -88,8 +92,7 @@ final class AuthService {
   private CompletionStage<CommandResponse> propose(RequestContext context, AuthChange change) {
     AuthInfo client = authenticator.client(context);
     return heap.withRoomFor(
-        change,
-        authenticator::state,
+        AuthHeap.addedBy(change),
         () -> requests.propose(client, new StateMachineCommand.ChangeAuth(change)));
   }
 

@@ -1,23 +1,23 @@
 package io.quorate.server.api;
 
-import io.quorate.apply.Alarm;
-import io.quorate.auth.AuthChange;
 import io.quorate.auth.AuthHeap;
 import io.quorate.auth.AuthState;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.mvcc.KvOp;
 import io.quorate.node.config.MemoryLimits;
+import io.quorate.node.lease.LeasePort;
+import io.quorate.node.raft.MemberState;
+import io.quorate.node.raft.RaftRequests;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
  * The limits of the replicated state that every member keeps in its heap: leases, users and roles,
  * alarms, the URLs of members, and one key at a time. An entry that exhausted the heap would end
  * all members, and again at each start. A committed entry cannot be refused, so requests are
- * checked before they are proposed, against the heap of the member that gets them. Thread-safe.
+ * checked before they are proposed, against the heap of the member that gets them.
  */
 final class HeapGuard {
   /** The most alarms; a client may raise them for any member id. */
@@ -29,41 +29,47 @@ final class HeapGuard {
   /** The heap that a lease takes, in bytes, rounded up. */
   private static final int LEASE_BYTES = 288;
 
-  private final long leasesBytes;
-  private final long usersBytes;
-  private final AtomicLong proposedAuthBytes = new AtomicLong();
+  private HeapGuard() {}
 
-  HeapGuard(long leasesBytes, long usersBytes) {
-    this.leasesBytes = leasesBytes;
-    this.usersBytes = usersBytes;
+  /** The quota for the number of leases. */
+  static StateQuota leases(LeasePort port) {
+    long max = MemoryLimits.LEASES_BYTES / LEASE_BYTES;
+    return new StateQuota(
+        max,
+        "too many leases: the heap holds " + max + "; revoke some, or raise QUORATE_HEAP",
+        port::count,
+        port::awaitApplied);
   }
 
-  /** The limits for the heap of this JVM. */
-  static HeapGuard ofHeap() {
-    return new HeapGuard(MemoryLimits.LEASES_BYTES, MemoryLimits.USERS_BYTES);
+  /** The quota for users and roles, in the bytes of {@link AuthHeap}. */
+  static StateQuota users(
+      long max, Supplier<AuthState> state, Supplier<CompletionStage<?>> catchUp) {
+    return new StateQuota(
+        max,
+        "too many users and roles: they may take "
+            + max
+            + " bytes of the heap; delete some, or raise QUORATE_HEAP",
+        () -> AuthHeap.of(state.get()),
+        catchUp);
   }
 
-  /** Refuses a further lease if there are too many {@code leases}. */
-  void checkLease(int leases) {
-    long max = leasesBytes / LEASE_BYTES;
-    if (leases >= max) {
-      throw refusal(
-          "too many leases: the heap holds " + max + "; revoke some, or raise QUORATE_HEAP");
-    }
-  }
-
-  /** Refuses to raise {@code alarm} if too many others are {@code raised}. */
-  static void checkAlarm(Alarm alarm, List<Alarm> raised) {
-    if (raised.size() >= ALARMS_MAX && !raised.contains(alarm)) {
-      throw refusal("too many alarms: at most " + ALARMS_MAX + " are raised; disarm some");
-    }
+  /** The quota for the number of raised alarms. */
+  static StateQuota alarms(MemberState state, RaftRequests requests) {
+    return new StateQuota(
+        ALARMS_MAX,
+        "too many alarms: at most " + ALARMS_MAX + " are raised; disarm some",
+        () -> state.summary().alarms().size(),
+        requests::readIndex);
   }
 
   /** Refuses {@code op} if it may put a key of more than {@code bytesMax}. */
   static void checkKeys(KvOp op, long bytesMax) {
     if (op instanceof KvOp.Put put && put.key().size() > bytesMax) {
-      throw refusal(
-          "key is too long: at most " + bytesMax + " bytes; shorten it, or raise QUORATE_HEAP");
+      throw new EtcdException(
+          EtcdError.Code.RESOURCE_EXHAUSTED,
+          "etcdserver: key is too long: at most "
+              + bytesMax
+              + " bytes; shorten it, or raise QUORATE_HEAP");
     }
     if (op instanceof KvOp.Txn txn) {
       txn.success().forEach(each -> checkKeys(each, bytesMax));
@@ -76,27 +82,5 @@ final class HeapGuard {
     if (urls.stream().mapToLong(String::length).sum() > PEER_URLS_CHARS_MAX) {
       throw EtcdError.MEMBER_BAD_URLS.exception();
     }
-  }
-
-  /**
-   * Calls {@code propose}, unless {@code change} and those under way make {@code state} too large.
-   */
-  <T> CompletionStage<T> withRoomFor(
-      AuthChange change, Supplier<AuthState> state, Supplier<CompletionStage<T>> propose) {
-    long added = AuthHeap.addedBy(change);
-    // In this order: a change leaves the proposed ones only after it has entered the state.
-    long proposed = proposedAuthBytes.addAndGet(added);
-    if (added > 0 && proposed + AuthHeap.of(state.get()) > usersBytes) {
-      proposedAuthBytes.addAndGet(-added);
-      throw refusal(
-          "too many users and roles: they may take "
-              + usersBytes
-              + " bytes of the heap; delete some, or raise QUORATE_HEAP");
-    }
-    return propose.get().whenComplete((done, failure) -> proposedAuthBytes.addAndGet(-added));
-  }
-
-  private static EtcdException refusal(String text) {
-    return new EtcdException(EtcdError.Code.RESOURCE_EXHAUSTED, "etcdserver: " + text);
   }
 }

@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.apply.AccessCheck;
 import io.quorate.apply.CommandResponse;
 import io.quorate.apply.StateMachineCommand;
+import io.quorate.auth.AuthInfo;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.lease.LeaseLimits;
@@ -51,6 +52,7 @@ public final class LeaseService {
   private final MemberFacts facts;
   private final Authenticator authenticator;
   private final Runnable quota;
+  private final StateQuota heap;
   private final LongSupplier random;
 
   /**
@@ -72,6 +74,7 @@ public final class LeaseService {
     this.facts = facts;
     this.authenticator = authenticator;
     this.quota = quota;
+    this.heap = HeapGuard.leases(port);
     this.random = random;
   }
 
@@ -103,15 +106,14 @@ public final class LeaseService {
       throws InvalidProtocolBufferException {
     LeaseGrantRequest request = LeaseGrantRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
     quota.run();
-    HeapGuard.ofHeap().checkLease(port.count());
     if (request.getTTL() > LeaseLimits.TTL_SECONDS_MAX) {
       throw EtcdError.LEASE_TTL_TOO_LARGE.exception();
     }
     long id = request.getID() != 0 ? request.getID() : Lessor.randomId(random);
+    AuthInfo client = authenticator.client(context);
+    StateMachineCommand command = new StateMachineCommand.LeaseGrant(id, request.getTTL());
     AsyncReply.send(
-        port.propose(
-            authenticator.client(context),
-            new StateMachineCommand.LeaseGrant(id, request.getTTL())),
+        heap.withRoomFor(1, () -> port.propose(client, command)),
         reply,
         response -> {
           CommandResponse.Granted granted = (CommandResponse.Granted) response;

@@ -3,6 +3,7 @@ package io.quorate.server.api;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.apply.Alarm;
 import io.quorate.apply.CommandResponse;
+import io.quorate.apply.Requester;
 import io.quorate.apply.StateMachineCommand;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
@@ -42,6 +43,7 @@ public final class MaintenanceService {
   public static final String NAME = "etcdserverpb.Maintenance";
 
   private final Node node;
+  private final StateQuota alarmQuota;
   private final Authenticator authenticator;
   private final String version;
   private final Downgrade downgrade;
@@ -53,6 +55,7 @@ public final class MaintenanceService {
    */
   MaintenanceService(Node node, Authenticator authenticator, String version) {
     this.node = node;
+    this.alarmQuota = HeapGuard.alarms(node.state(), node.requests());
     this.authenticator = authenticator;
     this.version = version;
     this.downgrade =
@@ -203,14 +206,12 @@ public final class MaintenanceService {
           case ACTIVATE, DEACTIVATE -> {
             boolean raise = request.getAction() == AlarmRequest.AlarmAction.ACTIVATE;
             Alarm alarm = new Alarm(request.getMemberID(), type);
-            if (raise) {
-              HeapGuard.checkAlarm(alarm, node.state().summary().alarms());
-            }
-            yield node.cluster()
-                .rootRequests()
-                .propose(
-                    authenticator.requester(context),
-                    StateMachineCommand.ChangeAlarm.of(raise, alarm))
+            boolean adds = raise && !node.state().summary().alarms().contains(alarm);
+            Requester requester = authenticator.requester(context);
+            StateMachineCommand command = StateMachineCommand.ChangeAlarm.of(raise, alarm);
+            yield alarmQuota
+                .withRoomFor(
+                    adds ? 1 : 0, () -> node.cluster().rootRequests().propose(requester, command))
                 .thenApply(response -> ((CommandResponse.Alarms) response).alarms());
           }
         };

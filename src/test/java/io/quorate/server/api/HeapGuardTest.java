@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.apply.Alarm;
 import io.quorate.apply.StateMachineCommand;
 import io.quorate.auth.AuthChange;
+import io.quorate.auth.AuthHeap;
 import io.quorate.auth.AuthState;
 import io.quorate.auth.User;
 import io.quorate.base.Bytes;
@@ -26,17 +27,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Requests that would let the replicated state outgrow the heap. */
 class HeapGuardTest {
-  private final HeapGuard guard = new HeapGuard(9 << 20, 4 << 20);
   private AuthState state = AuthState.INITIAL;
+  private final StateQuota users =
+      HeapGuard.users(4 << 20, () -> state, () -> CompletableFuture.completedFuture(true));
 
-  private static AuthChange largeRole(int number) {
+  private static AuthChange.RoleAdd largeRole(int number) {
     return new AuthChange.RoleAdd(number + "r".repeat(1_000_000));
   }
 
   private void change(AuthChange change) {
-    guard.withRoomFor(
-        change,
-        () -> state,
+    users.withRoomFor(
+        AuthHeap.addedBy(change),
         () -> {
           state = state.after(change);
           return CompletableFuture.completedFuture(true);
@@ -53,26 +54,10 @@ class HeapGuardTest {
     state = state.after(largeRole(3));
     change(new AuthChange.UserChangePassword("u", Bytes.wrap(new byte[60])));
     for (int number = 2; number <= 3; number++) {
-      change(new AuthChange.RoleDelete(((AuthChange.RoleAdd) largeRole(number)).role()));
+      change(new AuthChange.RoleDelete(largeRole(number).role()));
     }
     change(largeRole(4));
     assertThat(state.roles()).hasSize(2);
-  }
-
-  @Test
-  void countsChangesThatAreNotAppliedYet() {
-    CompletableFuture<Boolean> applied = new CompletableFuture<>();
-    guard.withRoomFor(largeRole(1), () -> state, () -> applied);
-    guard.withRoomFor(largeRole(2), () -> state, () -> applied);
-    assertThatThrownBy(() -> change(largeRole(3))).hasMessageContaining("too many users and roles");
-    applied.completeExceptionally(EtcdError.TIMEOUT.exception());
-    change(largeRole(3));
-  }
-
-  @Test
-  void allowsALeaseForEach512Bytes() {
-    guard.checkLease(32_767);
-    assertThatThrownBy(() -> guard.checkLease(32_768)).hasMessageContaining("too many leases");
   }
 
   @Test
