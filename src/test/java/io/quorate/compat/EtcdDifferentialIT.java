@@ -18,8 +18,9 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Sends the same generated requests to etcd and to the server under test. Each answer of each must
- * be that of the model, so they answer alike, and the model is right.
+ * Sends the same generated requests to etcd and to a member. Each answer of each must be that of
+ * the model, so they answer alike, and the model is right. The member runs in this JVM, since the
+ * warm-up of a new process would take longer than the requests.
  *
  * <p>{@code -Dcompat.seeds=200} sets the number of seeds, {@code -Dcompat.seed=7} the first one,
  * {@code -Dcompat.requests} the number of requests for each, {@code -Dcompat.restarts} the restarts
@@ -52,13 +53,29 @@ class EtcdDifferentialIT {
     int first = Servers.intProperty("compat.seed", 1);
     List<DynamicTest> tests = new ArrayList<>();
     for (int seed = first; seed < first + Servers.intProperty("compat.seeds", 4); seed++) {
-      tests.add(test("etcd", Servers.etcd().orElseThrow(), Answers.OF_ETCD, seed));
-      tests.add(test("tested", Servers.underTest(), Answers.EXACT, seed));
+      tests.add(test("etcd", seed, EtcdDifferentialIT::checkEtcd));
+      tests.add(test("member", seed, EtcdDifferentialIT::checkMember));
     }
     return tests;
   }
 
-  private DynamicTest test(String name, List<String> command, Answers answers, long seed) {
+  private interface Check {
+    void run(ModelCheck.Plan plan, Path dir) throws Exception;
+  }
+
+  private static void checkEtcd(ModelCheck.Plan plan, Path dir) throws Exception {
+    try (ServerProcess process = ServerProcess.start(Servers.etcd().orElseThrow(), dir, FLAGS)) {
+      ModelCheck.run(plan, new Process(process), Answers.OF_ETCD);
+    }
+  }
+
+  private static void checkMember(ModelCheck.Plan plan, Path dir) throws Exception {
+    try (InProcessServer member = new InProcessServer(dir, FLAGS)) {
+      ModelCheck.run(plan, member, Answers.EXACT);
+    }
+  }
+
+  private DynamicTest test(String name, long seed, Check check) {
     ModelCheck.Plan plan =
         new ModelCheck.Plan(
             seed,
@@ -69,8 +86,8 @@ class EtcdDifferentialIT {
         pool.submit(
             () -> {
               Path dir = Files.createDirectories(folder.resolve(name + "-" + seed));
-              try (ServerProcess process = ServerProcess.start(command, dir, FLAGS)) {
-                ModelCheck.run(plan, new Process(process), answers);
+              try {
+                check.run(plan, dir);
               } finally {
                 deleteTree(dir);
               }
