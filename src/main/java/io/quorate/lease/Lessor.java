@@ -52,11 +52,12 @@ public final class Lessor {
   private final Map<Long, TimedLease> leases = new LinkedHashMap<>();
   // A renewal does not update the heap: its timer is stale until it is due, and is then set again.
   private final TimerHeap expiries = new TimerHeap();
+  // The expiry timers of the leases that are being revoked, set to the time of the next attempt.
+  private final TimerHeap retries = new TimerHeap();
   private final TimerHeap checkpoints = new TimerHeap();
 
   private boolean primary;
   private long checkpointRounds;
-  private int revoking;
   private long refilledNanos;
   private double tokens;
 
@@ -113,11 +114,8 @@ public final class Lessor {
   public void revoked(long id) {
     TimedLease lease = leases.remove(id);
     if (lease != null) {
-      expiries.remove(lease.expiry);
+      (lease.revoking ? retries : expiries).remove(lease.expiry);
       checkpoints.remove(lease.checkpoint);
-      if (lease.revoking) {
-        revoking--;
-      }
     }
   }
 
@@ -153,9 +151,7 @@ public final class Lessor {
    */
   public void clear() {
     leases.clear();
-    expiries.clear();
-    checkpoints.clear();
-    revoking = 0;
+    clearTimers();
   }
 
   /**
@@ -216,10 +212,8 @@ public final class Lessor {
    *     an election time-out
    */
   public void promote(long nowNanos, long extendNanos) {
-    expiries.clear();
-    checkpoints.clear();
+    clearTimers();
     primary = true;
-    revoking = 0;
     refilledNanos = nowNanos;
     tokens = burst();
     for (TimedLease lease : leases.values()) {
@@ -233,14 +227,18 @@ public final class Lessor {
   /** This member no longer leads: this lessor neither renews leases nor lets them expire. */
   public void demote() {
     primary = false;
+    clearTimers();
+  }
+
+  private void clearTimers() {
     expiries.clear();
+    retries.clear();
     checkpoints.clear();
   }
 
   /** Whether a lease has expired, so that {@link #expire} may return it. */
   public boolean isExpiryDue(long nowNanos) {
-    LeaseTimer first = firstDue(nowNanos, STALE_TIMERS_MAX);
-    return first != null;
+    return nextToRevoke(nowNanos) != null;
   }
 
   /**
@@ -257,19 +255,16 @@ public final class Lessor {
     refilledNanos = nowNanos;
     long[] ids = new long[limits.revokesPendingMax()];
     int count = 0;
-    LeaseTimer timer = firstDue(nowNanos, STALE_TIMERS_MAX);
+    LeaseTimer timer = nextToRevoke(nowNanos);
     while (timer != null && tokens >= 1 && count < ids.length) {
       if (!timer.lease.revoking) {
-        if (revoking >= limits.revokesPendingMax()) {
-          break;
-        }
         timer.lease.revoking = true;
-        revoking++;
+        expiries.remove(timer);
       }
       ids[count++] = timer.lease.id;
       tokens--;
-      expiries.set(timer, nowNanos + limits.revokeRetryNanos());
-      timer = firstDue(nowNanos, STALE_TIMERS_MAX);
+      retries.set(timer, nowNanos + limits.revokeRetryNanos());
+      timer = nextToRevoke(nowNanos);
     }
     return Arrays.copyOf(ids, count);
   }
@@ -306,9 +301,18 @@ public final class Lessor {
     return limits.revokesPerSecondMax() / 2.0;
   }
 
-  /** The first timer that is due; updates stale ones on the way. */
-  private @Nullable LeaseTimer firstDue(long nowNanos, int staleMax) {
-    for (int i = 0; i < staleMax; i++) {
+  /** Retries come first: no further lease is revoked while too many revocations are pending. */
+  private @Nullable LeaseTimer nextToRevoke(long nowNanos) {
+    LeaseTimer retry = retries.first();
+    if (retry != null && retry.atNanos <= nowNanos) {
+      return retry;
+    }
+    return retries.size() < limits.revokesPendingMax() ? firstExpired(nowNanos) : null;
+  }
+
+  /** The first expiry timer that is due; updates stale ones on the way. */
+  private @Nullable LeaseTimer firstExpired(long nowNanos) {
+    for (int i = 0; i < STALE_TIMERS_MAX; i++) {
       LeaseTimer first = expiries.first();
       if (first == null || first.atNanos > nowNanos) {
         return null;

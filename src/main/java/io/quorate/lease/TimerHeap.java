@@ -15,6 +15,10 @@ final class TimerHeap {
     return heap.isEmpty() ? null : heap.get(0);
   }
 
+  int size() {
+    return heap.size();
+  }
+
   /** Sets {@code timer} to {@code atNanos}, whether it is in the heap or not. */
   void set(LeaseTimer timer, long atNanos) {
     timer.atNanos = atNanos;

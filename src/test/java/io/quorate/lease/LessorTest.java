@@ -83,6 +83,19 @@ class LessorTest {
   }
 
   @Test
+  void refusedRevocationsAreRepeatedWhileOthersWait() {
+    lessor.promote(0, 0);
+    for (int id = 1; id <= 9; id++) {
+      lessor.granted(id, 10, 0, 0);
+    }
+    assertThat(expire(10)).containsExactly(1, 2, 3, 4, 5);
+    assertThat(expire(11)).containsExactly(6, 7, 8);
+    assertThat(expire(17)).containsExactly(1, 2, 3, 4, 5);
+    lessor.revoked(2);
+    assertThat(expire(18)).containsExactly(6, 7, 8, 9);
+  }
+
+  @Test
   void checkpointsOnlyLeasesThatWereIdleForLong() {
     lessor.promote(0, 0);
     lessor.granted(1, 900, 0, 0);
