@@ -5,6 +5,7 @@ import static io.quorate.chaos.grammar.RequestChecks.require;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.quorate.base.EtcdError;
+import io.quorate.base.EtcdError.Code;
 import io.quorate.base.EtcdException;
 import io.quorate.chaos.grammar.WriteLog.Write;
 import io.quorate.proto.etcd.CompactionRequest;
@@ -52,6 +53,9 @@ public final class ReferenceStore {
   /** The longest time to live that etcd grants. */
   static final long TTL_SECONDS_MAX = 9_000_000_000L;
 
+  /** The largest message that a server with default flags receives. */
+  private static final int MESSAGE_BYTES_MAX = 2 << 20;
+
   /** How many compactions a server remembers the hash of. */
   private static final int COMPACTION_HASHES_MAX = 10;
 
@@ -97,6 +101,12 @@ public final class ReferenceStore {
    */
   public List<Answer> execute(Call call) {
     Message request = call.request();
+    if (request.getSerializedSize() > MESSAGE_BYTES_MAX) {
+      String text =
+          "grpc: received message larger than max (%d vs. %d)"
+              .formatted(request.getSerializedSize(), MESSAGE_BYTES_MAX);
+      return List.of(new Answer.Refusal(Code.RESOURCE_EXHAUSTED, text));
+    }
     return switch (call.method()) {
       case RANGE -> one(() -> range((RangeRequest) request));
       case RANGE_STREAM -> one(() -> rangeStream((RangeRequest) request));
