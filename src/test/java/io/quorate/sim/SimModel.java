@@ -26,7 +26,6 @@ import io.quorate.server.api.KvMessages;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,9 +61,7 @@ final class SimModel {
   private final EventHistory history = new EventHistory();
   private final Map<Long, SimRequest.Proposal> proposals = new HashMap<>();
   private final Map<Long, Effect> effects = new HashMap<>();
-  // The state after each index that has changed it; members read at any of them.
-  private final TreeMap<Long, ReferenceStore> states =
-      new TreeMap<>(Map.of(0L, new ReferenceStore()));
+  private final ModelStates states = new ModelStates();
 
   SimModel(SimStats stats, SwarmConfig swarm) {
     this.stats = stats;
@@ -86,12 +83,12 @@ final class SimModel {
 
   /** The newest revision that any member has applied. */
   long revision() {
-    return newest().revision();
+    return states.newest().revision();
   }
 
   /** The revision of the newest compaction, or -1. */
   long compacted() {
-    return newest().compacted();
+    return states.newest().compacted();
   }
 
   /** Whether the proposal {@code id}, which is applied, created {@code revision}. */
@@ -125,8 +122,7 @@ final class SimModel {
       return new Effect(proposal, null, List.of(), 0, List.of());
     }
     long before = revision();
-    states.put(index, new ReferenceStore(newest()));
-    List<Answer> answers = newest().execute(call);
+    List<Answer> answers = states.execute(index, call);
     history.compacted(compacted());
     if (revision() == before) {
       return new Effect(proposal, call, answers, 0, List.of());
@@ -179,11 +175,7 @@ final class SimModel {
   }
 
   private Message ask(Call call) {
-    return ((Answer.Response) newest().execute(call).get(0)).message();
-  }
-
-  private ReferenceStore newest() {
-    return states.lastEntry().getValue();
+    return ((Answer.Response) states.newest().execute(call).get(0)).message();
   }
 
   // --- checks ----------------------------------------------------------------------------------
@@ -229,7 +221,7 @@ final class SimModel {
 
   /** Checks a read of a member that has applied the log up to {@code index}. */
   void checkRead(long index, Call call, Answer actual) {
-    check(call, states.floorEntry(index).getValue().execute(call), actual);
+    check(call, states.at(index).execute(call), actual);
   }
 
   /** Checks a request that was refused before it met a store. */

@@ -124,7 +124,7 @@ class SimulationTest {
     Simulation simulation = new Simulation(seed, size, workload);
     try {
       return simulation.run(SECONDS);
-    } catch (AssertionError | RuntimeException e) {
+    } catch (AssertionError | RuntimeException | OutOfMemoryError e) {
       throw new AssertionError(
           "seed %d of %d members, workload %s: %s%n%s"
               .formatted(seed, size, workload, e.getMessage(), simulation),
