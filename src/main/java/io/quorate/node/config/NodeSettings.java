@@ -145,14 +145,14 @@ public record NodeSettings(
       this(quotaBytes, freeBytesMin, compaction, CompactionPace.DEFAULT);
     }
 
-    /** An upper estimate of the disk space that one checkpoint takes, in bytes. */
-    private static final long CHECKPOINT_BYTES = 48L << 20;
+    /** Disk space for the checkpoints of both memtables, with a margin, in bytes. */
+    private static final long CHECKPOINTS_BYTES = 96L << 20;
 
     /** The size of a segment of the journal, in bytes. */
     private static final long SEGMENT_BYTES = 64L << 20;
 
     /** Room for two segments of the journal and two checkpoints, in bytes. */
-    public static final long FREE_BYTES_MIN = 2 * SEGMENT_BYTES + 2 * CHECKPOINT_BYTES;
+    public static final long FREE_BYTES_MIN = 2 * SEGMENT_BYTES + CHECKPOINTS_BYTES;
   }
 
   /** The request time-out: five seconds and two election time-outs, as in etcd. */

@@ -3,14 +3,12 @@ package io.quorate.server.api;
 import io.quorate.auth.AuthHeap;
 import io.quorate.auth.AuthState;
 import io.quorate.base.EtcdError;
-import io.quorate.base.EtcdException;
 import io.quorate.mvcc.KvOp;
-import io.quorate.node.config.MemoryLimits;
-import io.quorate.node.lease.LeasePort;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -31,14 +29,14 @@ final class HeapGuard {
 
   private HeapGuard() {}
 
-  /** The quota for the number of leases. */
-  static StateQuota leases(LeasePort port) {
-    long max = MemoryLimits.LEASES_BYTES / LEASE_BYTES;
+  /** The quota for the number of leases that fit into {@code bytes}. */
+  static StateQuota leases(long bytes, LongSupplier count, Supplier<CompletionStage<?>> catchUp) {
+    long max = bytes / LEASE_BYTES;
     return new StateQuota(
         max,
         "too many leases: the heap holds " + max + "; revoke some, or raise QUORATE_HEAP",
-        port::count,
-        port::awaitApplied);
+        count,
+        catchUp);
   }
 
   /** The quota for users and roles, in the bytes of {@link AuthHeap}. */
@@ -65,11 +63,8 @@ final class HeapGuard {
   /** Refuses {@code op} if it may put a key of more than {@code bytesMax}. */
   static void checkKeys(KvOp op, long bytesMax) {
     if (op instanceof KvOp.Put put && put.key().size() > bytesMax) {
-      throw new EtcdException(
-          EtcdError.Code.RESOURCE_EXHAUSTED,
-          "etcdserver: key is too long: at most "
-              + bytesMax
-              + " bytes; shorten it, or raise QUORATE_HEAP");
+      throw StateQuota.exceeded(
+          "key is too long: at most " + bytesMax + " bytes; shorten it, or raise QUORATE_HEAP");
     }
     if (op instanceof KvOp.Txn txn) {
       txn.success().forEach(each -> checkKeys(each, bytesMax));

@@ -11,6 +11,7 @@ import io.quorate.base.EtcdError;
 import io.quorate.lease.LeaseLimits;
 import io.quorate.lease.Lessor;
 import io.quorate.node.MemberFacts;
+import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.lease.LeaseActor;
 import io.quorate.node.lease.LeasePort;
 import io.quorate.node.lease.LeaseTimeToLive;
@@ -74,7 +75,7 @@ public final class LeaseService {
     this.facts = facts;
     this.authenticator = authenticator;
     this.quota = quota;
-    this.heap = HeapGuard.leases(port);
+    this.heap = HeapGuard.leases(MemoryLimits.LEASES_BYTES, port::count, port::awaitApplied);
     this.random = random;
   }
 

@@ -60,13 +60,18 @@ final class StateQuota {
             });
   }
 
+  /** The error for a request beyond a limit of the replicated state. */
+  static EtcdException exceeded(String text) {
+    return new EtcdException(EtcdError.Code.RESOURCE_EXHAUSTED, "etcdserver: " + text);
+  }
+
   private <T> CompletionStage<T> admit(long added, Supplier<CompletionStage<T>> propose) {
     // In this order: a proposal is in flight until it has entered the state.
     long proposed = inFlight.addAndGet(added);
     CompletionStage<T> outcome;
     try {
       if (proposed + used.getAsLong() > limit) {
-        throw new EtcdException(EtcdError.Code.RESOURCE_EXHAUSTED, "etcdserver: " + refusal);
+        throw exceeded(refusal);
       }
       if (proposed > Math.max(added, limit / IN_FLIGHT_DIVISOR)) {
         throw EtcdError.REQUEST_TOO_MANY_REQUESTS.exception();

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,6 +59,17 @@ class HeapGuardTest {
     }
     change(largeRole(4));
     assertThat(state.roles()).hasSize(2);
+  }
+
+  private static CompletionStage<Boolean> grantBeside(long leases) {
+    CompletionStage<Boolean> done = CompletableFuture.completedFuture(true);
+    return HeapGuard.leases(9 << 20, () -> leases, () -> done).withRoomFor(1, () -> done);
+  }
+
+  @Test
+  void allowsALeaseForEach288Bytes() {
+    assertThat(grantBeside(32_767)).isCompletedWithValue(true);
+    assertThatThrownBy(() -> grantBeside(32_768)).hasMessageContaining("too many leases");
   }
 
   @Test
