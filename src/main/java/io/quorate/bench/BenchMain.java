@@ -5,6 +5,7 @@ import io.quorate.bench.BenchPlan.Server;
 import io.quorate.bench.Results.Fact;
 import io.quorate.chaos.cluster.MemberProgram;
 import io.quorate.chaos.cluster.MemberProgram.Kind;
+import io.quorate.cli.Tools;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -159,7 +160,7 @@ public final class BenchMain implements Callable<Integer> {
     line.setExecutionExceptionHandler(
         (e, command, parsed) ->
             refuse(err, e.getMessage(), e instanceof IllegalArgumentException ? USAGE : FAILED));
-    return line.execute(args);
+    return Tools.execute(line, args);
   }
 
   private static int refuse(PrintWriter err, @Nullable String why, int status) {

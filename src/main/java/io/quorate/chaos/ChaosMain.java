@@ -1,6 +1,7 @@
 package io.quorate.chaos;
 
 import ch.qos.logback.classic.Level;
+import io.quorate.cli.Tools;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -52,7 +53,7 @@ public final class ChaosMain {
           command.getErr().println("quorate chaos: " + e.getMessage());
           return e instanceof IllegalArgumentException ? USAGE : INCONCLUSIVE;
         });
-    return args.length == 0 ? usage(line) : line.execute(args);
+    return args.length == 0 ? usage(line) : Tools.execute(line, args);
   }
 
   private static int usage(CommandLine line) {

@@ -1,5 +1,6 @@
 package io.quorate.chaos;
 
+import io.quorate.base.GoDuration;
 import io.quorate.chaos.nemesis.Kind;
 import io.quorate.chaos.workload.GrammarClients;
 import io.quorate.chaos.workload.Workload;
@@ -7,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -189,8 +189,8 @@ final class RunCommand implements Callable<Integer> {
 
   private static Duration duration(String text) {
     try {
-      return Duration.parse("PT" + text.strip());
-    } catch (DateTimeParseException e) {
+      return GoDuration.parseExtended(text.strip());
+    } catch (NumberFormatException e) {
       throw new IllegalArgumentException("--time is a time as in 90s or 15m, not " + text, e);
     }
   }

@@ -1,9 +1,9 @@
 package io.quorate.ctl;
 
+import io.quorate.base.GoText;
 import io.quorate.ctl.session.CommandLine;
 import io.quorate.ctl.text.CtlException;
 import io.quorate.ctl.text.Exit;
-import io.quorate.ctl.text.GoText;
 import java.util.List;
 
 /** What somebody who mistyped a command may have meant. */

@@ -1,12 +1,13 @@
 package io.quorate.utl;
 
-import java.math.BigInteger;
+import io.quorate.base.GoDuration;
+import io.quorate.base.GoNumbers;
+import io.quorate.base.GoText;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.format.DateTimeParseException;
 import java.util.List;
-import java.util.Locale;
+import java.util.function.Supplier;
 
 /** Reads arguments with the messages of etcdutl. */
 final class Arguments {
@@ -26,32 +27,31 @@ final class Arguments {
     return path;
   }
 
-  /** The value of a flag that takes a duration, such as {@code 90s}. */
+  /** The value of a flag that takes a duration, such as {@code 500ms} or {@code 7d}. */
   static Duration duration(String flag, String text) throws UtlException {
-    try {
-      return Duration.parse("PT" + text.toUpperCase(Locale.ROOT));
-    } catch (DateTimeParseException e) {
-      throw new UtlException(
-          UtlException.Exit.ERROR,
-          "invalid argument \"%s\" for \"--%s\" flag: time: invalid duration \"%s\""
-              .formatted(text, flag, text),
-          e);
-    }
+    return parsed(flag, text, () -> GoDuration.parseExtended(text));
   }
 
   /** The value of a flag that takes a signed number. */
   static long signed(String flag, String text) throws UtlException {
-    String why = "invalid syntax";
-    if (text.matches("[+-]?[0-9]+")) {
-      BigInteger number = new BigInteger(text);
-      if (number.bitLength() < Long.SIZE) {
-        return number.longValueExact();
-      }
-      why = "value out of range";
+    return parsed(flag, text, () -> GoNumbers.parse(text, GoNumbers.BASE_BY_PREFIX));
+  }
+
+  /** The value of a flag that takes a number that is not negative, such as a size. */
+  static long unsigned(String flag, String text) throws UtlException {
+    return parsed(
+        flag, text, () -> GoNumbers.parseUnsigned(text, GoNumbers.BASE_BY_PREFIX, Long.SIZE - 1));
+  }
+
+  private static <T> T parsed(String flag, String text, Supplier<T> parser) throws UtlException {
+    try {
+      return parser.get();
+    } catch (NumberFormatException e) {
+      throw new UtlException(
+          UtlException.Exit.ERROR,
+          "invalid argument %s for \"--%s\" flag: %s"
+              .formatted(GoText.quote(text), flag, e.getMessage()),
+          e);
     }
-    throw new UtlException(
-        UtlException.Exit.ERROR,
-        "invalid argument \"%s\" for \"--%s\" flag: strconv.ParseInt: parsing \"%s\": %s"
-            .formatted(text, flag, text, why));
   }
 }

@@ -5,7 +5,6 @@ import io.quorate.server.datadir.MemberIdentity;
 import io.quorate.server.datadir.SnapshotRestore;
 import io.quorate.server.datadir.StoreSource;
 import java.io.PrintWriter;
-import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.function.BiFunction;
 import picocli.CommandLine.Option;
@@ -103,9 +102,9 @@ final class NewMember {
   void create(
       Path path, BiFunction<Path, Boolean, StoreSource> source, String what, PrintWriter err)
       throws UtlException {
-    long revisions = unsigned("bump-revision", bump);
+    long revisions = Arguments.unsigned("bump-revision", bump);
     if (!mapSize.isEmpty()) {
-      unsigned("initial-memory-map-size", mapSize);
+      Arguments.unsigned("initial-memory-map-size", mapSize);
     }
     if (revisions != 0 != markCompacted) {
       throw refused(UtlException.Exit.BAD_ARGS, "--mark-compacted required if --revision-bump > 0");
@@ -139,21 +138,6 @@ final class NewMember {
       bar.end();
       throw new UtlException(UtlException.Exit.ERROR, String.valueOf(e.getMessage()), e);
     }
-  }
-
-  private static long unsigned(String flag, String text) throws UtlException {
-    String why = "invalid syntax";
-    if (text.matches("[0-9]+")) {
-      BigInteger number = new BigInteger(text);
-      if (number.bitLength() < Long.SIZE) {
-        return number.longValueExact();
-      }
-      why = "value out of range";
-    }
-    throw refused(
-        UtlException.Exit.ERROR,
-        "invalid argument \"%s\" for \"--%s\" flag: strconv.ParseUint: parsing \"%s\": %s"
-            .formatted(text, flag, text, why));
   }
 
   private static UtlException refused(UtlException.Exit exit, String why) {

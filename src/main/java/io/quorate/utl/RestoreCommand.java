@@ -28,9 +28,11 @@ final class RestoreCommand implements Callable<Integer> {
   private List<String> files = new ArrayList<>();
 
   @Mixin private NewMember member = new NewMember();
+  @Mixin private ToolOptions options = new ToolOptions();
 
   @Override
   public Integer call() throws UtlException {
+    options.format();
     if (files.size() != 1) {
       throw new UtlException(
           UtlException.Exit.BAD_ARGS, "snapshot restore requires exactly one argument");

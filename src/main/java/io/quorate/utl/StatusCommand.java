@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -30,12 +30,7 @@ final class StatusCommand implements Callable<Integer> {
   @Parameters(arity = "0..*", paramLabel = "FILE", description = "the snapshot")
   private List<String> files = new ArrayList<>();
 
-  @Option(
-      names = {"-w", "--write-out"},
-      paramLabel = "FORMAT",
-      defaultValue = "simple",
-      description = "simple, json, table or fields; default ${DEFAULT-VALUE}")
-  private String format = "";
+  @Mixin private ToolOptions options = new ToolOptions();
 
   @Override
   public Integer call() throws UtlException {
@@ -48,6 +43,7 @@ final class StatusCommand implements Callable<Integer> {
       throw new UtlException(
           UtlException.Exit.ERROR, "stat " + path + ": no such file or directory");
     }
+    String format = options.format();
     StatusText.check(format);
     PrintWriter err = spec.commandLine().getErr();
     ProgressBar bar = ProgressBar.of(err, "reading");

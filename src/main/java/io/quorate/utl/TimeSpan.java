@@ -1,28 +1,20 @@
 package io.quorate.utl;
 
+import io.quorate.base.GoDuration;
 import java.time.Duration;
-import java.time.format.DateTimeParseException;
-import java.util.Locale;
 
-/** Reads a span of time such as {@code 90s}, {@code 1h30m} or {@code 7d}. */
+/** Refuses a duration that is not above 0, for the flags that etcdutl does not have. */
 final class TimeSpan {
   private TimeSpan() {}
 
   /** The value {@code text} of {@code flag}; above 0. */
   static Duration parse(String flag, String text) throws UtlException {
-    String upper = text.toUpperCase(Locale.ROOT);
-    int days = upper.indexOf('D') + 1;
     try {
-      Duration span =
-          Duration.parse(
-              "P"
-                  + upper.substring(0, days)
-                  + (days == upper.length() ? "" : "T")
-                  + upper.substring(days));
+      Duration span = GoDuration.parseExtended(text);
       if (!span.isNegative() && !span.isZero()) {
         return span;
       }
-    } catch (DateTimeParseException e) {
+    } catch (NumberFormatException e) {
       // It gets the same message as a span that is not above 0.
     }
     throw new UtlException(

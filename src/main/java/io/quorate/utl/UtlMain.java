@@ -1,6 +1,7 @@
 package io.quorate.utl;
 
 import ch.qos.logback.classic.Level;
+import io.quorate.cli.Tools;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -33,7 +34,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
       VerifyCommand.class,
       RepairCommand.class,
       DumpCommand.class,
-      DefragCommand.class
+      DefragCommand.class,
+      VersionCommand.class
     })
 public final class UtlMain implements Runnable {
   /**
@@ -71,7 +73,7 @@ public final class UtlMain implements Runnable {
             e instanceof UtlException refusal
                 ? refused(err, String.valueOf(e.getMessage()), refusal.exit())
                 : refused(err, e.toString(), UtlException.Exit.ERROR));
-    return line.execute(args);
+    return Tools.execute(line, args);
   }
 
   private static int refused(PrintWriter err, String why, UtlException.Exit exit) {

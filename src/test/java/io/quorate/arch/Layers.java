@@ -134,9 +134,11 @@ final class Layers {
           Map.entry("junit", Set.of("base", "client", "embedded")),
           // Runs in the build, on the jar of all others, and finds settings as a member does.
           Map.entry("pack", Set.of("node")),
+          Map.entry("cli", Set.of("base")),
           Map.entry("client", Set.of("base", "proto")),
           // Saves snapshots as utl does, and finds endpoints by DNS as members do.
-          Map.entry("ctl", Set.of("base", "ports", "proto", "client", "server.discovery", "utl")),
+          Map.entry(
+              "ctl", Set.of("base", "cli", "ports", "proto", "client", "server.discovery", "utl")),
           // Its core reads only names; the rest uses the packages that restore a snapshot.
           Map.entry(
               "backup",
@@ -149,7 +151,7 @@ final class Layers {
                   "node",
                   "server.config",
                   "server.datadir")),
-          Map.entry("chaos", Set.of("base", "ports", "proto", "client")),
+          Map.entry("chaos", Set.of("base", "cli", "ports", "proto", "client")),
           // The file format of etcd's store, and what etcd keeps in it.
           Map.entry("bbolt", Set.of("base")),
           Map.entry(
@@ -174,6 +176,7 @@ final class Layers {
               "utl",
               Set.of(
                   "base",
+                  "cli",
                   "files",
                   "client",
                   "mvcc",
@@ -185,7 +188,7 @@ final class Layers {
                   "server.datadir",
                   "backup")),
           // In the jar of the chaos harness, whose reports and programs it shares.
-          Map.entry("bench", Set.of("base", "ports", "proto", "client", "chaos")));
+          Map.entry("bench", Set.of("base", "cli", "ports", "proto", "client", "chaos")));
 
   private static final Map<String, Set<String>> IMPURE_CALLS =
       Map.of(

@@ -45,6 +45,7 @@ class StatusTextTest {
   void sizesBelowTenHaveOneDecimal() {
     assertThat(HumanBytes.of(0)).isEqualTo("0 B");
     assertThat(HumanBytes.of(999)).isEqualTo("999 B");
+    assertThat(HumanBytes.of(9_990_000)).isEqualTo("10 MB");
     assertThat(HumanBytes.of(1000)).isEqualTo("1.0 kB");
     assertThat(HumanBytes.of(9_949)).isEqualTo("9.9 kB");
     assertThat(HumanBytes.of(9_950)).isEqualTo("10 kB");

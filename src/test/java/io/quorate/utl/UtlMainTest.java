@@ -51,6 +51,47 @@ class UtlMainTest {
   }
 
   @Test
+  void takesFlagsInAnyPosition() throws Exception {
+    String file = snapshot().toString();
+    assertThat(run("--write-out=table", "snapshot", "--timeout", "500ms", "status", file)).isZero();
+    assertThat(out.toString()).contains("TOTAL KEYS");
+    assertThat(run("-w", "table", "snapshot", "status", "-wjson", file)).isZero();
+    assertThat(out.toString()).startsWith("{\"hash\":");
+    Path data = dir.resolve("data");
+    String[] restore = {
+      "--data-dir",
+      data.toString(),
+      "--mark-compacted",
+      "snapshot",
+      "--bump-revision",
+      "1_000",
+      "--skip-hash-check=0",
+      "-w",
+      "json",
+      "restore",
+      "--initial-cluster-token",
+      "status",
+      file
+    };
+    assertThat(run(restore)).as(err.toString()).isZero();
+    assertThat(data.resolve("member/identity")).exists();
+    refused(1, "unknown command \"bogus\" for \"quorate utl\"", "--data-dir", "d", "bogus");
+    refused(1, "unknown flag: --bogus", "--bogus", "snapshot", "status", file);
+  }
+
+  @Test
+  void takesAnArgumentWithAnAtSignAsItIs() throws Exception {
+    String name = "@" + Files.writeString(dir.resolve("words"), "one two");
+    refused(1, "stat " + name + ": no such file or directory", "snapshot", "status", name);
+  }
+
+  @Test
+  void printsTheVersionAsEtcdutl() {
+    assertThat(run("version")).isZero();
+    assertThat(out.toString()).isEqualTo("etcdutl version: 3.7.3\nAPI version: 3.7\n");
+  }
+
+  @Test
   void bumpsTheRevision() throws Exception {
     assertThat(
             run(

@@ -1,5 +1,6 @@
 package io.quorate.ctl.command;
 
+import io.quorate.base.GoText;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.ctl.flags.Flag;
 import io.quorate.ctl.flags.Flags;
@@ -10,7 +11,6 @@ import io.quorate.ctl.session.Interruption;
 import io.quorate.ctl.session.Session;
 import io.quorate.ctl.text.CtlException;
 import io.quorate.ctl.text.Exit;
-import io.quorate.ctl.text.GoText;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.DefragmentRequest;
 import io.quorate.proto.etcd.DeleteRangeRequest;

@@ -1,10 +1,10 @@
 package io.quorate.ctl.command;
 
 import com.google.protobuf.ByteString;
+import io.quorate.base.GoNumbers;
+import io.quorate.base.GoText;
 import io.quorate.ctl.text.CtlException;
 import io.quorate.ctl.text.Exit;
-import io.quorate.ctl.text.GoNumbers;
-import io.quorate.ctl.text.GoText;
 import io.quorate.proto.etcd.Compare;
 import io.quorate.proto.etcd.Compare.CompareResult;
 import io.quorate.proto.etcd.Compare.CompareTarget;

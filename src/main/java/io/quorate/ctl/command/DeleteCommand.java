@@ -1,5 +1,6 @@
 package io.quorate.ctl.command;
 
+import io.quorate.base.GoText;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.ctl.flags.Flag;
 import io.quorate.ctl.flags.Flags;
@@ -8,7 +9,6 @@ import io.quorate.ctl.output.Report;
 import io.quorate.ctl.session.Command;
 import io.quorate.ctl.session.Session;
 import io.quorate.ctl.text.CtlException;
-import io.quorate.ctl.text.GoText;
 import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.DeleteRangeResponse;
 import java.time.Duration;

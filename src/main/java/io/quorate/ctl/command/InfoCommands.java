@@ -1,5 +1,6 @@
 package io.quorate.ctl.command;
 
+import io.quorate.base.GoText;
 import io.quorate.ctl.flags.FlagUsage;
 import io.quorate.ctl.session.Command;
 import io.quorate.ctl.session.CommandLine;
@@ -7,7 +8,6 @@ import io.quorate.ctl.session.GlobalFlags;
 import io.quorate.ctl.session.Help;
 import io.quorate.ctl.text.CtlException;
 import io.quorate.ctl.text.Exit;
-import io.quorate.ctl.text.GoText;
 
 /**
  * Commands that need no cluster: {@code completion}, {@code help}, {@code options}, {@code

@@ -1,6 +1,7 @@
 package io.quorate.ctl.command;
 
 import com.google.protobuf.ByteString;
+import io.quorate.base.GoNumbers;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.ctl.flags.Flag;
 import io.quorate.ctl.output.Format;
@@ -11,7 +12,6 @@ import io.quorate.ctl.session.Session;
 import io.quorate.ctl.text.CtlException;
 import io.quorate.ctl.text.Exit;
 import io.quorate.ctl.text.GoJson;
-import io.quorate.ctl.text.GoNumbers;
 import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.LeaseGrantResponse;
 import io.quorate.proto.etcd.LeaseKeepAliveResponse;

@@ -1,5 +1,7 @@
 package io.quorate.ctl.command;
 
+import io.quorate.base.GoDuration;
+import io.quorate.base.GoNumbers;
 import io.quorate.client.wire.RpcMethod.Idempotency;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.ctl.flags.Flag;
@@ -9,8 +11,6 @@ import io.quorate.ctl.session.Connection;
 import io.quorate.ctl.session.Session;
 import io.quorate.ctl.text.CtlException;
 import io.quorate.ctl.text.Exit;
-import io.quorate.ctl.text.GoDuration;
-import io.quorate.ctl.text.GoNumbers;
 import io.quorate.proto.etcd.AlarmMember;
 import io.quorate.proto.etcd.AlarmRequest;
 import io.quorate.proto.etcd.AlarmRequest.AlarmAction;

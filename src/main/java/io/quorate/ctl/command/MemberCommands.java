@@ -1,6 +1,8 @@
 package io.quorate.ctl.command;
 
 import com.google.protobuf.Message;
+import io.quorate.base.GoNumbers;
+import io.quorate.base.GoText;
 import io.quorate.client.wire.RpcMethod.Idempotency;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.ctl.flags.Flag;
@@ -12,8 +14,6 @@ import io.quorate.ctl.session.Command;
 import io.quorate.ctl.session.Session;
 import io.quorate.ctl.text.CtlException;
 import io.quorate.ctl.text.Exit;
-import io.quorate.ctl.text.GoNumbers;
-import io.quorate.ctl.text.GoText;
 import io.quorate.proto.etcd.Member;
 import io.quorate.proto.etcd.MemberAddRequest;
 import io.quorate.proto.etcd.MemberAddResponse;

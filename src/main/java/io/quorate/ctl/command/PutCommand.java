@@ -1,6 +1,7 @@
 package io.quorate.ctl.command;
 
 import com.google.protobuf.ByteString;
+import io.quorate.base.GoNumbers;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.ctl.flags.Flag;
 import io.quorate.ctl.flags.Flags;
@@ -9,7 +10,6 @@ import io.quorate.ctl.output.Report;
 import io.quorate.ctl.session.Command;
 import io.quorate.ctl.session.Session;
 import io.quorate.ctl.text.CtlException;
-import io.quorate.ctl.text.GoNumbers;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.PutResponse;
 import java.util.List;

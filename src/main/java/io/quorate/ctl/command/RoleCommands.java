@@ -2,6 +2,7 @@ package io.quorate.ctl.command;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.quorate.base.GoText;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.ctl.flags.Flag;
 import io.quorate.ctl.flags.Flags;
@@ -11,7 +12,6 @@ import io.quorate.ctl.session.Command;
 import io.quorate.ctl.session.Connection;
 import io.quorate.ctl.session.Session;
 import io.quorate.ctl.text.CtlException;
-import io.quorate.ctl.text.GoText;
 import io.quorate.proto.etcd.AuthRoleAddRequest;
 import io.quorate.proto.etcd.AuthRoleAddResponse;
 import io.quorate.proto.etcd.AuthRoleDeleteRequest;

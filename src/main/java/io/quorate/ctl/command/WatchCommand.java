@@ -2,6 +2,7 @@ package io.quorate.ctl.command;
 
 import com.google.protobuf.ByteString;
 import io.quorate.base.EtcdError;
+import io.quorate.base.GoText;
 import io.quorate.ctl.flags.Flag;
 import io.quorate.ctl.flags.Flags;
 import io.quorate.ctl.output.Report;
@@ -11,7 +12,6 @@ import io.quorate.ctl.session.Session;
 import io.quorate.ctl.text.CtlException;
 import io.quorate.ctl.text.Exit;
 import io.quorate.ctl.text.GoJson;
-import io.quorate.ctl.text.GoText;
 import io.quorate.proto.etcd.Event;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchResponse;

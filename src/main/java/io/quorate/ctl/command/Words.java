@@ -1,8 +1,8 @@
 package io.quorate.ctl.command;
 
+import io.quorate.base.GoText;
 import io.quorate.ctl.text.CtlException;
 import io.quorate.ctl.text.Exit;
-import io.quorate.ctl.text.GoText;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Pattern;

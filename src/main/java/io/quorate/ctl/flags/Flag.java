@@ -1,7 +1,7 @@
 package io.quorate.ctl.flags;
 
-import io.quorate.ctl.text.GoDuration;
-import io.quorate.ctl.text.GoNumbers;
+import io.quorate.base.GoDuration;
+import io.quorate.base.GoNumbers;
 
 /**
  * The definition of a flag.

@@ -1,6 +1,6 @@
 package io.quorate.ctl.flags;
 
-import io.quorate.ctl.text.GoText;
+import io.quorate.base.GoText;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.quorate.ctl.flags;
 
+import io.quorate.base.GoDuration;
+import io.quorate.base.GoNumbers;
+import io.quorate.base.GoText;
 import io.quorate.ctl.text.CtlException;
 import io.quorate.ctl.text.Exit;
-import io.quorate.ctl.text.GoDuration;
-import io.quorate.ctl.text.GoNumbers;
-import io.quorate.ctl.text.GoText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

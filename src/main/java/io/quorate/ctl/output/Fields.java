@@ -1,8 +1,8 @@
 package io.quorate.ctl.output;
 
 import com.google.protobuf.ByteString;
-import io.quorate.ctl.text.GoNumbers;
-import io.quorate.ctl.text.GoText;
+import io.quorate.base.GoNumbers;
+import io.quorate.base.GoText;
 import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.ResponseHeader;
 

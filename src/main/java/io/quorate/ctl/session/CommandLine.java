@@ -1,5 +1,6 @@
 package io.quorate.ctl.session;
 
+import io.quorate.cli.CommandNames;
 import io.quorate.ctl.flags.Flag;
 import io.quorate.ctl.flags.Flags;
 import io.quorate.ctl.text.CtlException;
@@ -47,20 +48,8 @@ public record CommandLine(String path, Command command, Flags flags, List<String
     return new CommandLine(path + " " + below.name(), below, flags, rest);
   }
 
-  /** The index of the first argument that is neither a flag nor its value; -1 if there is none. */
   private int firstName() {
-    for (int at = 0; at < arguments.size(); at++) {
-      String argument = arguments.get(at);
-      if (argument.equals("--")) {
-        return -1;
-      }
-      if (argument.startsWith("-")) {
-        at += flags.takesNext(argument) ? 1 : 0;
-      } else if (!argument.isEmpty()) {
-        return at;
-      }
-    }
-    return -1;
+    return CommandNames.first(arguments, flags::takesNext);
   }
 
   /** What stands where the name of a command is missing; null if nothing does. */

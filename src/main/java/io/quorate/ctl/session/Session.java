@@ -1,5 +1,6 @@
 package io.quorate.ctl.session;
 
+import io.quorate.base.GoText;
 import io.quorate.client.ClientBuilder;
 import io.quorate.client.wire.ChannelSettings;
 import io.quorate.client.wire.ChannelSettings.Credentials;
@@ -14,7 +15,6 @@ import io.quorate.ctl.output.Output;
 import io.quorate.ctl.output.Report;
 import io.quorate.ctl.text.CtlException;
 import io.quorate.ctl.text.Exit;
-import io.quorate.ctl.text.GoText;
 import io.quorate.server.discovery.DiscoveryException;
 import io.quorate.server.discovery.SrvClients;
 import java.io.InputStream;

@@ -1,7 +1,4 @@
-/**
- * Notations of Go, which scripts find in the output of {@code etcdctl}: numbers, durations, quoted
- * strings and JSON; and the exit codes.
- */
+/** What scripts expect of {@code etcdctl}: Go's notation of JSON, and the exit codes. */
 @NullMarked
 package io.quorate.ctl.text;
 

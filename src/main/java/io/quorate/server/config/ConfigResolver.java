@@ -381,7 +381,7 @@ public final class ConfigResolver {
         long number = Long.parseLong(given);
         return mode == CompactionMode.REVISION ? number : Duration.ofHours(number).toNanos();
       }
-      long nanos = GoDuration.parse(given).toNanos();
+      long nanos = GoText.parseDuration(given).toNanos();
       if (nanos < 0) {
         throw ConfigException.start("--auto-compaction-retention is negative: " + given);
       }

@@ -80,7 +80,7 @@ public record Flag(String name, Kind kind, String defaultValue, Support support)
 
     private static void checkDuration(String value) throws GoText.BadValue {
       try {
-        GoDuration.parse(value);
+        GoText.parseDuration(value);
       } catch (GoText.BadValue e) {
         throw new GoText.BadValue("parse error");
       }
@@ -121,7 +121,7 @@ public record Flag(String name, Kind kind, String defaultValue, Support support)
       return switch (kind) {
         case BOOL -> GoText.parseBool(value) == GoText.parseBool(defaultValue);
         case UINT, UINT32, INT -> GoText.parseSigned(value) == GoText.parseSigned(defaultValue);
-        case DURATION -> GoDuration.parse(value).equals(GoDuration.parse(defaultValue));
+        case DURATION -> GoText.parseDuration(value).equals(GoText.parseDuration(defaultValue));
         case STRING, URLS, ORIGINS, STATE, GATES, STAGES, FALLBACK -> false;
       };
     } catch (GoText.BadValue e) {

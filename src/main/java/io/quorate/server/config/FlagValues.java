@@ -52,7 +52,7 @@ public final class FlagValues {
   /** The value as a duration, or the default. */
   Duration duration(String name) {
     try {
-      return GoDuration.parse(text(name));
+      return GoText.parseDuration(text(name));
     } catch (GoText.BadValue e) {
       throw unchecked(name, e);
     }

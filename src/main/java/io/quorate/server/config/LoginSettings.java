@@ -116,7 +116,7 @@ public record LoginSettings(Tokens tokens, int bcryptCost) {
           options.getOrDefault(METHOD, ""),
           file(options, PUBLIC_KEY, workingDir),
           file(options, PRIVATE_KEY, workingDir),
-          ttl.isEmpty() ? TTL_DEFAULT : GoDuration.parse(ttl));
+          ttl.isEmpty() ? TTL_DEFAULT : GoText.parseDuration(ttl));
     } catch (GoText.BadValue | InvalidPathException e) {
       throw invalid(String.valueOf(e.getMessage()));
     }

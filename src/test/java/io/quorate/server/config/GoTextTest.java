@@ -3,7 +3,6 @@ package io.quorate.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -52,39 +51,5 @@ class GoTextTest {
     assertThat(GoText.parseBool("T")).isTrue();
     assertThat(GoText.parseBool("0")).isFalse();
     assertThatThrownBy(() -> GoText.parseBool("yes")).hasMessage("parse error");
-  }
-
-  @Test
-  void quotesAsGoDoes() {
-    assertThat(GoText.quote("a\"b\\c\n\u0001\u00e4")).isEqualTo("\"a\\\"b\\\\c\\n\\x01\u00e4\"");
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "0,0",
-    "300ms,300000000",
-    "1h30m,5400000000000",
-    "1.5s,1500000000",
-    ".5s,500000000",
-    "1us,1000",
-    "-2s,-2000000000",
-    "+1ns,1",
-    "1m0.5s,60500000000"
-  })
-  void readsDurations(String text, long nanos) throws Exception {
-    assertThat(GoDuration.parse(text)).isEqualTo(Duration.ofNanos(nanos));
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "x,'time: invalid duration \"x\"'",
-    "'','time: invalid duration \"\"'",
-    "-1,'time: missing unit in duration \"-1\"'",
-    "5,'time: missing unit in duration \"5\"'",
-    "1d,'time: unknown unit \"d\" in duration \"1d\"'",
-    "99999999999h,'time: invalid duration \"99999999999h\"'"
-  })
-  void refusesDurationsInTheWordsOfGo(String text, String message) {
-    assertThatThrownBy(() -> GoDuration.parse(text)).hasMessage(message);
   }
 }

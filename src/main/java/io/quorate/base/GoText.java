@@ -1,4 +1,4 @@
-package io.quorate.ctl.text;
+package io.quorate.base;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
