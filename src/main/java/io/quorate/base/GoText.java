@@ -9,11 +9,10 @@ public final class GoText {
   private static final String ESCAPED = "abfnrtv\\\"";
 
   private static final String PLAIN = "\u0007\b\f\n\r\t\u000b\\\"";
-  private static final int REPLACEMENT = 0xfffd;
 
   private GoText() {}
 
-  /** Quotes a text. */
+  /** Quotes a text, which may be a {@link RawText}. */
   public static String quote(String text) {
     StringBuilder to = new StringBuilder(text.length() + 2).append('"');
     text.codePoints().forEach(c -> append(to, c));
@@ -22,31 +21,7 @@ public final class GoText {
 
   /** Quotes bytes. Those that are not UTF-8 become {@code \xff}. */
   public static String quote(byte[] utf8) {
-    StringBuilder to = new StringBuilder(utf8.length + 2).append('"');
-    for (int at = 0; at < utf8.length; ) {
-      int length = lengthAt(utf8, at);
-      if (length == 0) {
-        appendHex(to.append("\\x"), utf8[at] & 0xff, 2);
-        at++;
-      } else {
-        append(to, new String(utf8, at, length, StandardCharsets.UTF_8).codePointAt(0));
-        at += length;
-      }
-    }
-    return to.append('"').toString();
-  }
-
-  /** The length of the character at {@code at}; 0 if it is not UTF-8. */
-  private static int lengthAt(byte[] utf8, int at) {
-    int first = utf8[at] & 0xff;
-    int length = first < 0x80 ? 1 : first < 0xc2 ? 0 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
-    if (length <= 1 || at + length > utf8.length) {
-      return length <= 1 ? length : 0;
-    }
-    String decoded = new String(utf8, at, length, StandardCharsets.UTF_8);
-    boolean isOne = decoded.codePointCount(0, decoded.length()) == 1;
-    boolean isReplaced = decoded.codePointAt(0) == REPLACEMENT && first != 0xef;
-    return isOne && !isReplaced ? length : 0;
+    return quote(RawText.of(utf8));
   }
 
   private static void append(StringBuilder to, int c) {
@@ -55,8 +30,8 @@ public final class GoText {
       to.append('\\').append(ESCAPED.charAt(at));
     } else if (isPrintable(c)) {
       to.appendCodePoint(c);
-    } else if (c < 0x80) {
-      appendHex(to.append("\\x"), c, 2);
+    } else if (c < 0x80 || RawText.isEscape(c)) {
+      appendHex(to.append("\\x"), c & 0xff, 2);
     } else if (c < 0x10000) {
       appendHex(to.append("\\u"), c, 4);
     } else {
@@ -118,7 +93,7 @@ public final class GoText {
   public static byte[] unquote(String quoted) {
     String inner = quoted.substring(1, quoted.length() - 1);
     if (quoted.startsWith("`")) {
-      return inner.getBytes(StandardCharsets.UTF_8);
+      return RawText.bytes(inner);
     }
     ByteArrayOutputStream to = new ByteArrayOutputStream(inner.length());
     for (int i = 0; i < inner.length(); ) {
@@ -126,7 +101,7 @@ public final class GoText {
         i = unescape(inner, i + 1, to);
       } else {
         int c = inner.codePointAt(i);
-        to.writeBytes(Character.toString(c).getBytes(StandardCharsets.UTF_8));
+        to.writeBytes(RawText.bytes(Character.toString(c)));
         i += Character.charCount(c);
       }
     }

@@ -2,7 +2,9 @@ package io.quorate.ctl;
 
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.Slf4JLoggerFactory;
+import io.quorate.cli.ProcessInput;
 import io.quorate.ctl.command.Commands;
+import io.quorate.ctl.flags.Environment;
 import io.quorate.ctl.output.Output;
 import io.quorate.ctl.session.Command;
 import io.quorate.ctl.session.CommandLine;
@@ -11,12 +13,15 @@ import io.quorate.ctl.session.Session;
 import io.quorate.ctl.session.Session.Standard;
 import io.quorate.ctl.text.CtlException;
 import io.quorate.ctl.text.Exit;
+import io.quorate.ctl.text.Typed;
 import java.io.BufferedInputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** The command {@code quorate ctl}. */
@@ -33,19 +38,29 @@ public final class CtlMain {
 
   /** Executes the command, and exits the process. */
   public static void main(String... args) {
+    Locale.setDefault(Locale.ROOT);
+    Output err = new Output(new FileOutputStream(FileDescriptor.err));
+    List<String> arguments;
+    Map<String, String> variables;
+    try {
+      arguments = ProcessInput.arguments(List.of(args));
+      variables = ProcessInput.variables(Environment.PREFIX);
+    } catch (IllegalArgumentException e) {
+      err.line("Error: " + e.getMessage()).flush();
+      System.exit(Exit.BAD_ARGUMENTS);
+      return;
+    }
     Standard standard =
         new Standard(
             new BufferedInputStream(new FileInputStream(FileDescriptor.in)),
             new Output(new FileOutputStream(FileDescriptor.out)),
-            new Output(new FileOutputStream(FileDescriptor.err)),
-            System.getenv());
+            err,
+            variables);
     String training = System.getProperty("quorate.train");
     boolean isTraining = training != null && args.length == 0;
     // The end of the process closes connections, too, and is quicker.
     System.exit(
-        isTraining
-            ? Training.run(Path.of(training))
-            : execute(standard, session -> {}, List.of(args)));
+        isTraining ? Training.run(Path.of(training)) : execute(standard, session -> {}, arguments));
   }
 
   /** Executes the command within another program, and returns its exit code. */
@@ -95,6 +110,9 @@ public final class CtlMain {
     if (arguments == null || action == null) {
       standard.out().print(Help.of(line));
     } else {
+      if (!line.command().hasKeys()) {
+        arguments.forEach(argument -> Typed.text("an argument", argument));
+      }
       Session session = new Session(line, standard);
       try {
         action.run(session, arguments);

@@ -2,9 +2,12 @@ package io.quorate.server;
 
 import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.training.TrainingRun;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 
 /** The server's process. */
@@ -39,6 +42,7 @@ public final class Main {
         && System.getProperty(COMMON_POOL) == null) {
       System.setProperty(COMMON_POOL, "2");
     }
+    Locale.setDefault(Locale.ROOT);
     shortenDnsCache();
     Signals signals = Signals.install();
     MemberStarter starter = given;
@@ -53,9 +57,17 @@ public final class Main {
     }
     Serve.ProcessContext context =
         new Serve.ProcessContext(
-            System.getenv(), Path.of("").toAbsolutePath(), System.out, System.err, stop);
+            System.getenv(),
+            Path.of("").toAbsolutePath(),
+            utf8(System.out),
+            utf8(System.err),
+            stop);
     Serve.ExitStatus status = new Serve(starter, context).run(arguments);
     exitWith(status);
+  }
+
+  private static PrintStream utf8(PrintStream stream) {
+    return new PrintStream(stream, true, StandardCharsets.UTF_8);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.quorate.server;
 
 import com.typesafe.config.ConfigFactory;
+import io.quorate.cli.PlatformText;
 import io.quorate.journal.CorruptJournalException;
 import io.quorate.node.integrity.QuarantinedException;
 import io.quorate.node.integrity.RebuildException;
@@ -170,7 +171,7 @@ public final class Serve {
     }
     if (file.isEmpty()) {
       deferredLogs.addAll(Environment.apply(context.env(), flags));
-      return new ConfigResolver(flags, false, context.workingDir());
+      return new ConfigResolver(checked(flags), false, context.workingDir());
     }
     String path = file;
     deferredLogs.add(
@@ -178,8 +179,21 @@ public final class Serve {
             LOG.atInfo()
                 .addKeyValue("path", path)
                 .log("loaded server configuration; flags and variables are ignored"));
-    return new ConfigResolver(
-        YamlFile.read(context.workingDir().resolve(path).toString()), true, context.workingDir());
+    throwIfPresent(PlatformText.refusal(Map.of("--" + FlagTable.CONFIG_FILE, path)));
+    FlagValues values = YamlFile.read(context.workingDir().resolve(path).toString());
+    return new ConfigResolver(checked(values), true, context.workingDir());
+  }
+
+  /** Refuses paths and names that the encoding of the locale would change. */
+  private static FlagValues checked(FlagValues values) throws ConfigException {
+    throwIfPresent(PlatformText.refusal(values.given()));
+    return values;
+  }
+
+  private static void throwIfPresent(Optional<String> refusal) throws ConfigException {
+    if (refusal.isPresent()) {
+      throw ConfigException.verify(refusal.get());
+    }
   }
 
   private static void logStart(ServerConfig config, StartMode mode) {

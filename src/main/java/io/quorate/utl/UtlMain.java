@@ -1,10 +1,15 @@
 package io.quorate.utl;
 
 import ch.qos.logback.classic.Level;
+import io.quorate.cli.PlatformText;
 import io.quorate.cli.Tools;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -52,7 +57,27 @@ public final class UtlMain implements Runnable {
   public static void main(String... args) {
     PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
-    System.exit(execute(out, err, args));
+    Locale.setDefault(Locale.ROOT);
+    System.exit(
+        refusalOfInput(args)
+            .map(why -> refused(err, why, UtlException.Exit.BAD_ARGS))
+            .orElseGet(() -> execute(out, err, args)));
+  }
+
+  /** Most arguments and variables are paths or names, which must not be changed. */
+  private static Optional<String> refusalOfInput(String... args) {
+    Map<String, String> input = new LinkedHashMap<>();
+    for (int at = 0; at < args.length; at++) {
+      input.put("argument " + (at + 1), args[at]);
+    }
+    System.getenv()
+        .forEach(
+            (name, value) -> {
+              if (name.startsWith("ETCDCTL_") || name.startsWith("AWS_")) {
+                input.put(name, value);
+              }
+            });
+    return PlatformText.refusal(input);
   }
 
   /** Executes the command, and returns its exit code. */

@@ -119,7 +119,9 @@ final class Layers {
               Set.of("ports", "tls", "server.config", "server.datadir", "server.bootstrap")),
           Map.entry(
               "server",
-              with(with(BELOW_NODE, "node", "fleet"), SERVER_PACKAGES.toArray(String[]::new))),
+              with(
+                  with(BELOW_NODE, "cli", "node", "fleet"),
+                  SERVER_PACKAGES.toArray(String[]::new))),
           // Members within the JVM of another program, and in its tests.
           Map.entry(
               "embedded",

@@ -3,6 +3,7 @@ package io.quorate.ctl.command;
 import io.quorate.base.GoText;
 import io.quorate.ctl.text.CtlException;
 import io.quorate.ctl.text.Exit;
+import io.quorate.ctl.text.Typed;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -12,6 +13,9 @@ import java.util.Map;
 /** Runs a program of the user, with the standard output and error of this process. */
 final class ChildProcess {
   private static final File NOTHING = new File("/dev/null");
+
+  /** The launcher sets LC_ALL for the JVM, and passes its former value in this property. */
+  private static final String USER_LOCALE = "quorate.locale";
 
   private ChildProcess() {}
 
@@ -24,8 +28,10 @@ final class ChildProcess {
    * @throws CtlException if it cannot be started
    */
   static int run(List<String> command, Map<String, String> variables) {
+    command.forEach(word -> Typed.word("an argument of the program", word));
     ProcessBuilder builder = new ProcessBuilder(command);
-    builder.environment().putAll(variables);
+    variables.forEach((name, value) -> builder.environment().put(name, Typed.word(name, value)));
+    restoreLocale(builder.environment());
     builder.inheritIO().redirectInput(Redirect.from(NOTHING));
     try {
       return builder.start().waitFor();
@@ -34,6 +40,15 @@ final class ChildProcess {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CtlException(Exit.INTERRUPTED, "interrupted");
+    }
+  }
+
+  private static void restoreLocale(Map<String, String> environment) {
+    String locale = System.getProperty(USER_LOCALE);
+    if (locale != null && locale.isEmpty()) {
+      environment.remove("LC_ALL");
+    } else if (locale != null) {
+      environment.put("LC_ALL", locale);
     }
   }
 

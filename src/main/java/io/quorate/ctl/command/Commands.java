@@ -45,6 +45,7 @@ public final class Commands {
         "Reads, writes and looks after a cluster, with the commands of etcdctl.",
         GlobalFlags.ALL,
         null,
+        false,
         new Command.Group(NAMES, Commands::named));
   }
 
@@ -56,11 +57,11 @@ public final class Commands {
       case "compaction" -> MaintenanceCommands.compaction();
       case "completion" -> InfoCommands.completion();
       case "defrag" -> MaintenanceCommands.defrag();
-      case "del" -> DeleteCommand.command();
+      case "del" -> DeleteCommand.command().withKeys();
       case "downgrade" -> MaintenanceCommands.downgrade();
-      case "elect" -> ElectCommand.command();
+      case "elect" -> ElectCommand.command().withKeys();
       case "endpoint" -> EndpointCommands.command();
-      case "get" -> GetCommand.command();
+      case "get" -> GetCommand.command().withKeys();
       case "help" -> InfoCommands.help();
       case "lease" -> LeaseCommands.command();
       case "lock" -> LockCommand.command();
@@ -68,13 +69,13 @@ public final class Commands {
       case "member" -> MemberCommands.command();
       case "move-leader" -> MaintenanceCommands.moveLeader();
       case "options" -> InfoCommands.options();
-      case "put" -> PutCommand.command();
+      case "put" -> PutCommand.command().withKeys();
       case "role" -> RoleCommands.command();
       case "snapshot" -> SnapshotCommand.command();
       case "txn" -> TxnCommand.command();
       case "user" -> UserCommands.command();
       case "version" -> InfoCommands.version();
-      case "watch" -> WatchCommand.command();
+      case "watch" -> WatchCommand.command().withKeys();
       default -> throw new IllegalArgumentException("no command " + name);
     };
   }

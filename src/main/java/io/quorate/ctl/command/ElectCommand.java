@@ -1,6 +1,8 @@
 package io.quorate.ctl.command;
 
 import com.google.protobuf.ByteString;
+import io.quorate.base.Bytes;
+import io.quorate.base.RawText;
 import io.quorate.client.recipe.Election;
 import io.quorate.client.recipe.Election.Leader;
 import io.quorate.client.recipe.Election.Leadership;
@@ -12,6 +14,7 @@ import io.quorate.ctl.session.Interruption;
 import io.quorate.ctl.session.Session;
 import io.quorate.ctl.text.CtlException;
 import io.quorate.ctl.text.Exit;
+import io.quorate.ctl.text.Typed;
 import io.quorate.proto.etcd.RangeRequest;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +48,8 @@ final class ElectCommand {
       throw CtlException.badArguments("proposal given but -l is set");
     }
     Connection connection = session.connect();
-    Election election = Election.of(connection.client(), arguments.get(0), TTL);
+    Election election =
+        Election.of(connection.client(), Typed.text("the name", arguments.get(0)), TTL);
     if (isObserver) {
       observe(session, connection, election);
     } else {
@@ -55,7 +59,8 @@ final class ElectCommand {
 
   private static void campaign(
       Session session, Connection connection, Election election, String proposal) {
-    CompletableFuture<Leadership> campaign = election.campaign(proposal).toCompletableFuture();
+    CompletableFuture<Leadership> campaign =
+        election.campaign(Bytes.wrap(RawText.bytes(proposal))).toCompletableFuture();
     var unused =
         Interruption.during(
             () -> {

@@ -2,9 +2,11 @@ package io.quorate.ctl.command;
 
 import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
+import io.quorate.base.RawText;
 import io.quorate.client.Interval;
 import io.quorate.ctl.flags.Flags;
 import io.quorate.ctl.text.CtlException;
+import io.quorate.ctl.text.Typed;
 import java.util.List;
 
 /**
@@ -24,13 +26,13 @@ record KeyRange(ByteString key, ByteString end) {
       throw CtlException.badArguments(
           "`--prefix` and `--from-key` cannot be set at the same time, choose one");
     }
-    ByteString key = ByteString.copyFromUtf8(arguments.get(0));
+    ByteString key = Typed.bytes(arguments.get(0));
     if (arguments.size() > 1) {
       if (isPrefix || isFromKey) {
         throw CtlException.badArguments(
             "too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
       }
-      return new KeyRange(key, ByteString.copyFromUtf8(arguments.get(1)));
+      return new KeyRange(key, Typed.bytes(arguments.get(1)));
     }
     if (isPrefix) {
       return prefix(arguments.get(0));
@@ -42,7 +44,7 @@ record KeyRange(ByteString key, ByteString end) {
 
   /** All keys with a prefix; all keys if it is empty. */
   static KeyRange prefix(String prefix) {
-    Interval all = Interval.prefix(prefix);
+    Interval all = Interval.prefix(Bytes.wrap(RawText.bytes(prefix)));
     return new KeyRange(bytes(all.key()), bytes(all.end()));
   }
 

@@ -1,6 +1,5 @@
 package io.quorate.ctl.command;
 
-import com.google.protobuf.ByteString;
 import io.quorate.base.GoNumbers;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.ctl.flags.Flag;
@@ -12,6 +11,7 @@ import io.quorate.ctl.session.Session;
 import io.quorate.ctl.text.CtlException;
 import io.quorate.ctl.text.Exit;
 import io.quorate.ctl.text.GoJson;
+import io.quorate.ctl.text.Typed;
 import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.LeaseGrantResponse;
 import io.quorate.proto.etcd.LeaseKeepAliveResponse;
@@ -161,7 +161,7 @@ final class LeaseCommands {
     String left =
         " granted with TTL(%ds), remaining(%ds)"
             .formatted(response.getGrantedTTL(), response.getTTL());
-    List<String> keys = response.getKeysList().stream().map(ByteString::toStringUtf8).toList();
+    List<String> keys = response.getKeysList().stream().map(Typed::of).toList();
     return lease + left + (withKeys ? ", attached keys([" + String.join(" ", keys) + "])" : "");
   }
 

@@ -41,11 +41,10 @@ final class MirrorCommand {
   private final AtomicLong copied = new AtomicLong();
 
   private MirrorCommand(Flags flags, Connection destination) {
-    String from = flags.text("prefix");
-    String to = flags.text("dest-prefix");
+    Bytes to = flags.bytes("dest-prefix");
     this.destination = destination;
-    this.prefix = Bytes.utf8(from);
-    this.newPrefix = Bytes.utf8(to.isEmpty() && !flags.isSet("no-dest-prefix") ? from : to);
+    this.prefix = flags.bytes("prefix");
+    this.newPrefix = to.isEmpty() && !flags.isSet("no-dest-prefix") ? prefix : to;
     this.opsMax = (int) Math.max(1, Math.min(Integer.MAX_VALUE, flags.number("max-txn-ops")));
   }
 
@@ -77,7 +76,7 @@ final class MirrorCommand {
       throw CtlException.badArguments("make-mirror takes one destination argument");
     }
     Flags flags = session.flags();
-    if (flags.isSet("no-dest-prefix") && !flags.text("dest-prefix").isEmpty()) {
+    if (flags.isSet("no-dest-prefix") && !flags.bytes("dest-prefix").isEmpty()) {
       throw CtlException.badArguments(
           "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one");
     }

@@ -2,6 +2,7 @@ package io.quorate.ctl.command;
 
 import com.google.protobuf.ByteString;
 import io.quorate.ctl.output.Output;
+import io.quorate.ctl.text.Typed;
 import io.quorate.proto.etcd.Permission;
 import java.util.List;
 
@@ -30,7 +31,7 @@ final class PermissionText {
   private static void print(List<Permission> permissions, Permission.Type left, Output to) {
     for (Permission permission : permissions) {
       if (permission.getPermType() != left) {
-        String key = permission.getKey().toStringUtf8();
+        String key = Typed.of(permission.getKey());
         ByteString end = permission.getRangeEnd();
         boolean isPrefix = !key.isEmpty() && KeyRange.prefix(key).end().equals(end);
         String text = end.isEmpty() ? key : range(key, end);
@@ -41,6 +42,6 @@ final class PermissionText {
 
   /** A range such as {@code [a, b)}. */
   static String range(String key, ByteString end) {
-    return "[" + key + ", " + (end.equals(NO_END) ? "<open ended>" : end.toStringUtf8() + ")");
+    return "[" + key + ", " + (end.equals(NO_END) ? "<open ended>" : Typed.of(end) + ")");
   }
 }

@@ -10,6 +10,7 @@ import io.quorate.ctl.output.Report;
 import io.quorate.ctl.session.Command;
 import io.quorate.ctl.session.Session;
 import io.quorate.ctl.text.CtlException;
+import io.quorate.ctl.text.Typed;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.PutResponse;
 import java.util.List;
@@ -65,7 +66,7 @@ final class PutCommand {
     }
     ByteString value = ByteString.EMPTY;
     if (arguments.size() > 1) {
-      value = ByteString.copyFromUtf8(arguments.get(1));
+      value = Typed.bytes(arguments.get(1));
     } else if (!keepsValue) {
       value = ByteString.copyFrom(input.get());
       if (value.isEmpty()) {
@@ -73,7 +74,7 @@ final class PutCommand {
       }
     }
     return PutRequest.newBuilder()
-        .setKey(ByteString.copyFromUtf8(arguments.get(0)))
+        .setKey(Typed.bytes(arguments.get(0)))
         .setValue(value)
         .setLease(lease(flags.text("lease")))
         .setPrevKv(flags.isSet("prev-kv"))

@@ -12,6 +12,7 @@ import io.quorate.ctl.session.Command;
 import io.quorate.ctl.session.Connection;
 import io.quorate.ctl.session.Session;
 import io.quorate.ctl.text.CtlException;
+import io.quorate.ctl.text.Typed;
 import io.quorate.proto.etcd.AuthRoleAddRequest;
 import io.quorate.proto.etcd.AuthRoleAddResponse;
 import io.quorate.proto.etcd.AuthRoleDeleteRequest;
@@ -52,19 +53,21 @@ final class RoleCommands {
           Command.of("get <role name>", "Prints the permissions of a role", RoleCommands::get);
       case "grant-permission" ->
           Command.of(
-              "grant-permission [options] <role name> <permission type> <key> [endkey]",
-              "Grants read, write or readwrite on keys",
-              RoleCommands::grant,
-              PREFIX,
-              FROM_KEY);
+                  "grant-permission [options] <role name> <permission type> <key> [endkey]",
+                  "Grants read, write or readwrite on keys",
+                  RoleCommands::grant,
+                  PREFIX,
+                  FROM_KEY)
+              .withKeys();
       case "list" -> Command.of("list", "Lists all roles", RoleCommands::list);
       default ->
           Command.of(
-              "revoke-permission <role name> <key> [endkey]",
-              "Revokes the permission on keys",
-              RoleCommands::revoke,
-              PREFIX,
-              FROM_KEY);
+                  "revoke-permission <role name> <key> [endkey]",
+                  "Revokes the permission on keys",
+                  RoleCommands::revoke,
+                  PREFIX,
+                  FROM_KEY)
+              .withKeys();
     };
   }
 
@@ -154,7 +157,7 @@ final class RoleCommands {
             .setKey(range.key())
             .setRangeEnd(range.end())
             .build();
-    String role = arguments.get(0);
+    String role = Typed.text("the role", arguments.get(0));
     AuthRoleGrantPermissionRequest request =
         AuthRoleGrantPermissionRequest.newBuilder().setName(role).setPerm(permission).build();
     AuthRoleGrantPermissionResponse response =
@@ -176,7 +179,7 @@ final class RoleCommands {
       throw CtlException.badArguments(
           "role revoke-permission command requires role name and key [endkey] as its argument");
     }
-    String role = arguments.get(0);
+    String role = Typed.text("the role", arguments.get(0));
     KeyRange range = range(session.flags(), arguments.subList(1, arguments.size()));
     AuthRoleRevokePermissionRequest request =
         AuthRoleRevokePermissionRequest.newBuilder()
@@ -211,7 +214,7 @@ final class RoleCommands {
           "unexpected endkey argument with --" + (isPrefix ? "prefix" : "from-key") + " flag");
     }
     if (keys.size() > 1) {
-      return new KeyRange(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(keys.get(1)));
+      return new KeyRange(Typed.bytes(key), Typed.bytes(keys.get(1)));
     }
     return KeyRange.of(flags, keys);
   }

@@ -7,6 +7,7 @@ import io.quorate.ctl.session.Connection;
 import io.quorate.ctl.session.Session;
 import io.quorate.ctl.text.CtlException;
 import io.quorate.ctl.text.Exit;
+import io.quorate.ctl.text.Typed;
 import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.etcd.StatusResponse;
 import io.quorate.utl.ProgressBar;
@@ -46,7 +47,7 @@ final class SnapshotCommand {
     // The time-out of short commands counts only if somebody has set it.
     Duration limit =
         session.flags().isGiven("command-timeout") ? session.timeout() : ClientBuilder.TIMEOUT_MAX;
-    Path file = Path.of(arguments.get(0));
+    Path file = Typed.path("the name of the file", arguments.get(0));
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     ProgressBar bar = ProgressBar.of(err, "saving");
     StatusResponse status;

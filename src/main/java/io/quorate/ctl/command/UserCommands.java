@@ -9,6 +9,7 @@ import io.quorate.ctl.session.Command;
 import io.quorate.ctl.session.Connection;
 import io.quorate.ctl.session.Session;
 import io.quorate.ctl.text.CtlException;
+import io.quorate.ctl.text.Typed;
 import io.quorate.proto.etcd.AuthUserAddRequest;
 import io.quorate.proto.etcd.AuthUserAddResponse;
 import io.quorate.proto.etcd.AuthUserChangePasswordRequest;
@@ -119,7 +120,7 @@ final class UserCommands {
       return session.in().newPassword(user);
     }
     String line = session.in().line();
-    return line == null ? "" : line.strip();
+    return line == null ? "" : Typed.text("the password", line.strip());
   }
 
   private static void delete(Session session, List<String> arguments) {

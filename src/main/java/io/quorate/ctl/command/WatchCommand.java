@@ -12,6 +12,7 @@ import io.quorate.ctl.session.Session;
 import io.quorate.ctl.text.CtlException;
 import io.quorate.ctl.text.Exit;
 import io.quorate.ctl.text.GoJson;
+import io.quorate.ctl.text.Typed;
 import io.quorate.proto.etcd.Event;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchResponse;
@@ -92,11 +93,9 @@ final class WatchCommand {
     if (keys.size() == 2 && isPrefix) {
       throw CtlException.badArguments("`range_end` and `--prefix` are mutually exclusive");
     }
-    ByteString end = keys.size() == 2 ? ByteString.copyFromUtf8(keys.get(1)) : ByteString.EMPTY;
+    ByteString end = keys.size() == 2 ? Typed.bytes(keys.get(1)) : ByteString.EMPTY;
     KeyRange range =
-        isPrefix
-            ? KeyRange.prefix(keys.get(0))
-            : new KeyRange(ByteString.copyFromUtf8(keys.get(0)), end);
+        isPrefix ? KeyRange.prefix(keys.get(0)) : new KeyRange(Typed.bytes(keys.get(0)), end);
     return new Target(
         WatchCreateRequest.newBuilder()
             .setKey(range.key())

@@ -1,9 +1,9 @@
 package io.quorate.ctl.command;
 
 import io.quorate.base.GoText;
+import io.quorate.base.RawText;
 import io.quorate.ctl.text.CtlException;
 import io.quorate.ctl.text.Exit;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -26,9 +26,7 @@ final class Words {
       return word.substring(1, word.length() - 1);
     }
     try {
-      return word.startsWith("\"")
-          ? new String(GoText.unquote(word), StandardCharsets.UTF_8)
-          : word;
+      return word.startsWith("\"") ? RawText.of(GoText.unquote(word)) : word;
     } catch (IllegalArgumentException e) {
       throw new CtlException(Exit.INVALID_INPUT, "invalid escape in " + word);
     }

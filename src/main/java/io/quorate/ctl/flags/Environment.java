@@ -15,7 +15,8 @@ import java.util.function.BiConsumer;
  * etcd a flag and its variable must not both be given, and unknown variables are reported.
  */
 public final class Environment {
-  private static final String PREFIX = "ETCDCTL_";
+  /** How the names of all variables begin. */
+  public static final String PREFIX = "ETCDCTL_";
 
   private Environment() {}
 

@@ -1,10 +1,13 @@
 package io.quorate.ctl.flags;
 
+import io.quorate.base.Bytes;
 import io.quorate.base.GoDuration;
 import io.quorate.base.GoNumbers;
 import io.quorate.base.GoText;
+import io.quorate.base.RawText;
 import io.quorate.ctl.text.CtlException;
 import io.quorate.ctl.text.Exit;
+import io.quorate.ctl.text.Typed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -170,8 +173,22 @@ public final class Flags {
     return given.containsKey(name);
   }
 
-  /** The value of a text, or of any other flag as it was given. */
+  /** The value of a text, or of any other flag as it was given; refused unless it is UTF-8. */
   public String text(String name) {
+    return Typed.text("--" + name, typed(name));
+  }
+
+  /** The value of a text that is a key. */
+  public Bytes bytes(String name) {
+    return Bytes.wrap(RawText.bytes(typed(name)));
+  }
+
+  /** The value of a text that is a path; refused if it would name another file. */
+  public String file(String name) {
+    return Typed.path("--" + name, typed(name)).toString();
+  }
+
+  private String typed(String name) {
     String value = given.get(name);
     return value != null ? value : flag(name).initial();
   }

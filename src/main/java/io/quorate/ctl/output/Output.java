@@ -2,12 +2,15 @@ package io.quorate.ctl.output;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.quorate.base.RawText;
 import io.quorate.ctl.text.CtlException;
 import io.quorate.ctl.text.Exit;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
+import java.nio.channels.Pipe;
+import java.util.Objects;
 
 /**
  * Standard output or standard error: texts in UTF-8, and keys and values byte for byte. Buffered
@@ -30,9 +33,9 @@ public final class Output {
     this.to = new BufferedOutputStream(to, BUFFER_BYTES);
   }
 
-  /** Prints a text. */
+  /** Prints a text, which may be a {@link RawText}. */
   public Output print(String text) {
-    return write(text.getBytes(StandardCharsets.UTF_8));
+    return write(RawText.bytes(text));
   }
 
   /** Prints a text and a line feed. */
@@ -92,9 +95,26 @@ public final class Output {
   /** After a failure nothing more is written. The end of {@code head} behind a pipe is none. */
   private CtlException broken(IOException e) {
     isBroken = true;
-    if (String.valueOf(e.getMessage()).contains("Broken pipe")) {
+    if (isBrokenPipe(e)) {
       return new CtlException(BROKEN_PIPE, "");
     }
     return new CtlException(Exit.ERROR, "cannot write the output: " + e.getMessage());
+  }
+
+  /**
+   * Java reports EPIPE only by the message of the C library, which may be translated. So this
+   * breaks a pipe of its own, and compares the messages.
+   */
+  private static boolean isBrokenPipe(IOException failure) {
+    try {
+      Pipe pipe = Pipe.open();
+      try (Pipe.SinkChannel sink = pipe.sink()) {
+        pipe.source().close();
+        sink.write(ByteBuffer.allocate(1));
+      }
+      return false;
+    } catch (IOException broken) {
+      return Objects.equals(broken.getMessage(), failure.getMessage());
+    }
   }
 }

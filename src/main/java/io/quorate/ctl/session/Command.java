@@ -14,10 +14,16 @@ import org.jspecify.annotations.Nullable;
  * @param summary one line for the help
  * @param flags the flags; those of a group belong to all of its commands
  * @param action what it does; null for a group
+ * @param hasKeys whether its arguments may be any bytes, and not only UTF-8
  * @param group the commands of a group
  */
 public record Command(
-    String usage, String summary, List<Flag> flags, @Nullable Action action, Group group) {
+    String usage,
+    String summary,
+    List<Flag> flags,
+    @Nullable Action action,
+    boolean hasKeys,
+    Group group) {
   /** What a command does. */
   public interface Action {
     /**
@@ -65,7 +71,7 @@ public record Command(
 
   /** A command. */
   public static Command of(String usage, String summary, Action action, Flag... flags) {
-    return new Command(usage, summary, List.of(flags), action, Group.NONE);
+    return new Command(usage, summary, List.of(flags), action, false, Group.NONE);
   }
 
   /** A group of commands. */
@@ -75,7 +81,12 @@ public record Command(
       List<String> names,
       Function<String, Command> named,
       Flag... flags) {
-    return new Command(usage, summary, List.of(flags), null, new Group(names, named));
+    return new Command(usage, summary, List.of(flags), null, false, new Group(names, named));
+  }
+
+  /** Returns a copy whose arguments may be any bytes. */
+  public Command withKeys() {
+    return new Command(usage, summary, flags, action, true, group);
   }
 
   /** The name. */

@@ -67,7 +67,7 @@ public final class Endpoints {
   }
 
   private static String file(Flags flags, String name) {
-    String file = flags.text(name);
+    String file = flags.file(name);
     if (file.isEmpty() && flags.isGiven(name)) {
       throw CtlException.badArguments("empty string is passed to --" + name + " option");
     }

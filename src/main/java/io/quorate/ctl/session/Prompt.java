@@ -1,13 +1,14 @@
 package io.quorate.ctl.session;
 
+import io.quorate.base.RawText;
 import io.quorate.ctl.output.Output;
 import io.quorate.ctl.text.CtlException;
 import io.quorate.ctl.text.Exit;
+import io.quorate.ctl.text.Typed;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,13 +24,16 @@ public final class Prompt {
     this.out = out;
   }
 
-  /** Reads a line without its line feed; null at the end, even behind a line that is not whole. */
+  /**
+   * Reads a {@link RawText} without its line feed; null at the end, even behind a line that is not
+   * whole.
+   */
   public @Nullable String line() {
     try {
       ByteArrayOutputStream line = new ByteArrayOutputStream();
       for (int b = in.read(); b >= 0; b = in.read()) {
         if (b == '\n') {
-          return line.toString(StandardCharsets.UTF_8);
+          return RawText.of(line.toByteArray());
         }
         line.write(b);
       }
@@ -65,7 +69,7 @@ public final class Prompt {
     if (line == null) {
       throw CtlException.badArguments("failed to ask password: no input");
     }
-    return line.strip();
+    return Typed.text("the password", line.strip());
   }
 
   /** Asks twice for the new password of a user. */

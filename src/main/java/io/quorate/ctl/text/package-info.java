@@ -1,4 +1,4 @@
-/** What scripts expect of {@code etcdctl}: Go's notation of JSON, and the exit codes. */
+/** What scripts expect of {@code etcdctl}: bytes as they were typed, Go's JSON, and exit codes. */
 @NullMarked
 package io.quorate.ctl.text;
 

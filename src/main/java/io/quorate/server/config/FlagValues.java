@@ -22,6 +22,13 @@ public final class FlagValues {
     return set.containsKey(name);
   }
 
+  /** The values that were set, by the name of the flag with its dashes. */
+  public Map<String, String> given() {
+    Map<String, String> given = new LinkedHashMap<>();
+    set.forEach((name, value) -> given.put("--" + name, value));
+    return given;
+  }
+
   /** The value, or the default. As in etcd, an empty list of URLs means the default. */
   public String text(String name) {
     Flag flag = FlagTable.get(name);
