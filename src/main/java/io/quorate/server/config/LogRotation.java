@@ -47,10 +47,11 @@ public record LogRotation(
         value(values, "compress", false));
   }
 
-  /** JSON is a part of YAML. */
+  /** JSON is a part of YAML, but SnakeYAML takes no tabs. */
   private static Map<?, ?> object(String json) throws ConfigException {
     try {
-      Object parsed = new Yaml(new SafeConstructor(new LoaderOptions())).load(json);
+      Object parsed =
+          new Yaml(new SafeConstructor(new LoaderOptions())).load(json.replace('\t', ' '));
       if (parsed instanceof Map<?, ?> map) {
         return map;
       }

@@ -1,21 +1,17 @@
 package io.quorate.server.config;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Collection;
-import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
-import org.yaml.snakeyaml.error.YAMLException;
+import java.util.Set;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
  * The file of {@code --config-file}: a YAML mapping with the names of flags as keys. It replaces
@@ -36,6 +32,20 @@ public final class YamlFile {
   /** The prefix of the keys of these mappings whose values are lists. */
   private static final String ALLOWED = "allowed-";
 
+  /** The other flags whose values may be lists. */
+  private static final Set<String> LISTS =
+      Set.of(
+          "cipher-suites",
+          "log-outputs",
+          "discovery-endpoints",
+          "host-whitelist",
+          "admission-exempt-keys");
+
+  /** An alias can make a mapping contain itself. */
+  private static final int DISCOVERY_DEPTH_MAX = 3;
+
+  private static final int FILE_BYTES_MAX = 3 * 1024 * 1024;
+
   private final String path;
   private final FlagValues values = new FlagValues();
 
@@ -45,21 +55,30 @@ public final class YamlFile {
 
   /** Parses the file at {@code path}. */
   public static FlagValues read(String path) throws ConfigException {
+    Node root;
+    try {
+      root = YamlDocument.parse(bytes(path)).orElse(null);
+    } catch (GoText.BadValue e) {
+      throw ConfigException.verify("config file " + path + " is no YAML: " + e.getMessage());
+    }
     YamlFile file = new YamlFile(path);
-    Object root = parse(path, text(path));
-    if (root instanceof Map<?, ?> map) {
-      for (Map.Entry<?, ?> entry : map.entrySet()) {
-        file.put(String.valueOf(entry.getKey()).toLowerCase(Locale.ROOT), entry.getValue());
+    if (root instanceof MappingNode) {
+      for (Map.Entry<String, Node> entry : file.section("the document", root).entrySet()) {
+        file.put(entry.getKey(), entry.getValue());
       }
-    } else if (root != null) {
+    } else if (root != null && !YamlValues.isNull(root)) {
       throw ConfigException.verify("config file " + path + " holds no mapping");
     }
     return file.values;
   }
 
-  private static String text(String path) throws ConfigException {
-    try {
-      return Files.readString(Path.of(path));
+  private static byte[] bytes(String path) throws ConfigException {
+    try (InputStream in = Files.newInputStream(Path.of(path))) {
+      byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
+      if (bytes.length > FILE_BYTES_MAX) {
+        throw ConfigException.verify("read " + path + ": more than " + FILE_BYTES_MAX + " bytes");
+      }
+      return bytes;
     } catch (NoSuchFileException e) {
       throw ConfigException.verify("open " + path + ": no such file or directory");
     } catch (AccessDeniedException e) {
@@ -69,54 +88,29 @@ public final class YamlFile {
     }
   }
 
-  private static @Nullable Object parse(String path, String text) throws ConfigException {
-    LoaderOptions options = new LoaderOptions();
-    options.setAllowDuplicateKeys(true);
-    try {
-      return new Yaml(new SafeConstructor(options)).load(text);
-    } catch (MarkedYAMLException e) {
-      int line = e.getProblemMark() == null ? 0 : e.getProblemMark().getLine() + 1;
-      throw ConfigException.verify(
-          "config file " + path + " is no YAML: line " + line + ": " + e.getProblem());
-    } catch (YAMLException e) {
-      throw ConfigException.verify("config file " + path + " is no YAML: " + e.getMessage());
+  private void put(String key, Node value) throws ConfigException {
+    if (YamlValues.isNull(value)) {
+      return;
+    }
+    switch (key) {
+      case DISCOVERY_CONFIG -> putDiscovery(value, 1);
+      case PEER_SECURITY, CLIENT_SECURITY -> putSecurity(key, value);
+      case SOCKET_OPTIONS -> {
+        for (Map.Entry<String, Node> entry : section(key, value).entrySet()) {
+          putFlag("socket-" + entry.getKey(), entry.getValue());
+        }
+      }
+      default -> putFlag(key, value);
     }
   }
 
-  private void put(String key, @Nullable Object value) throws ConfigException {
-    if (value == null) {
-      return;
-    }
-    if (key.equals(DISCOVERY_CONFIG) && value instanceof Map<?, ?> map) {
-      putDiscovery(map);
-      return;
-    }
-    if (key.equals(SOCKET_OPTIONS) && value instanceof Map<?, ?> map) {
-      for (Map.Entry<?, ?> entry : map.entrySet()) {
-        put("socket-" + String.valueOf(entry.getKey()).toLowerCase(Locale.ROOT), entry.getValue());
-      }
-      return;
-    }
-    boolean isOfPeers = key.equals(PEER_SECURITY);
-    if ((isOfPeers || key.equals(CLIENT_SECURITY)) && value instanceof Map<?, ?> map) {
-      for (Map.Entry<?, ?> entry : map.entrySet()) {
-        String inner = String.valueOf(entry.getKey()).toLowerCase(Locale.ROOT);
-        if (inner.startsWith(ALLOWED) && entry.getValue() instanceof String text) {
-          throw ConfigException.verify(
-              String.format(
-                  "config file %s: %s: %s: expected a list of strings, got %s",
-                  path, key, inner, GoText.quote(text)));
-        }
-        put(isOfPeers ? peerFlag(inner) : clientFlag(inner), entry.getValue());
-      }
-      return;
-    }
+  private void putFlag(String key, Node value) throws ConfigException {
     Flag flag = FlagTable.find(key);
-    if (flag == null || isIgnored(flag)) {
+    if (flag == null || isIgnored(flag) || YamlValues.isNull(value)) {
       return;
     }
     try {
-      String text = scalar(flag, value);
+      String text = text(flag, value);
       if (flag.kind() == Flag.Kind.STATE) {
         checkState(text);
       }
@@ -124,22 +118,47 @@ public final class YamlFile {
         values.put(flag, text);
       }
     } catch (GoText.BadValue e) {
-      throw ConfigException.verify(
-          flag.kind() == Flag.Kind.URLS
-              ? "unexpected error setting up " + key + ": " + e.getMessage()
-              : "config file " + path + ": " + key + ": " + e.getMessage());
+      throw flag.kind() == Flag.Kind.URLS
+          ? ConfigException.verify("unexpected error setting up " + key + ": " + e.getMessage())
+          : refused(key, e);
     }
   }
 
-  private void putDiscovery(Map<?, ?> settings) throws ConfigException {
-    for (Map.Entry<?, ?> entry : settings.entrySet()) {
-      String key = String.valueOf(entry.getKey()).toLowerCase(Locale.ROOT);
-      if (entry.getValue() instanceof Map<?, ?> inner) {
-        putDiscovery(inner);
+  private void putSecurity(String key, Node settings) throws ConfigException {
+    for (Map.Entry<String, Node> entry : section(key, settings).entrySet()) {
+      String inner = entry.getKey();
+      try {
+        if (inner.startsWith(ALLOWED) && !YamlValues.isNull(entry.getValue())) {
+          YamlValues.strings(entry.getValue());
+        }
+      } catch (GoText.BadValue e) {
+        throw refused(key + ": " + inner, e);
+      }
+      putFlag(key.equals(PEER_SECURITY) ? peerFlag(inner) : clientFlag(inner), entry.getValue());
+    }
+  }
+
+  private void putDiscovery(Node settings, int depth) throws ConfigException {
+    for (Map.Entry<String, Node> entry : section(DISCOVERY_CONFIG, settings).entrySet()) {
+      String key = entry.getKey();
+      if (entry.getValue() instanceof MappingNode && depth < DISCOVERY_DEPTH_MAX) {
+        putDiscovery(entry.getValue(), depth + 1);
       } else {
-        put(DISCOVERY_PREFIX + (key.equals("username") ? "user" : key), entry.getValue());
+        putFlag(DISCOVERY_PREFIX + (key.equals("username") ? "user" : key), entry.getValue());
       }
     }
+  }
+
+  private Map<String, Node> section(String key, Node value) throws ConfigException {
+    try {
+      return YamlValues.mapping(value);
+    } catch (GoText.BadValue e) {
+      throw refused(key, e);
+    }
+  }
+
+  private ConfigException refused(String key, GoText.BadValue why) {
+    return ConfigException.verify("config file " + path + ": " + key + ": " + why.getMessage());
   }
 
   /** The flag for {@code key} of {@code peer-transport-security}. */
@@ -166,43 +185,17 @@ public final class YamlFile {
     }
   }
 
-  private static String scalar(Flag flag, Object value) throws GoText.BadValue {
+  /** The value as the command line would have it. */
+  private static String text(Flag flag, Node value) throws GoText.BadValue {
+    boolean mayBeList = LISTS.contains(flag.name()) || flag.name().contains(ALLOWED);
     return switch (flag.kind()) {
-      case BOOL -> {
-        if (value instanceof Boolean) {
-          yield value.toString();
-        }
-        throw expected("true or false", value);
-      }
-      case UINT, UINT32, INT -> {
-        if (value instanceof Integer || value instanceof Long || isBig(value)) {
-          yield value.toString();
-        }
-        throw expected("a whole number", value);
-      }
-      case DURATION -> {
-        if (value instanceof Integer || value instanceof Long) {
-          yield value + "ns";
-        }
-        throw expected("a whole number of nanoseconds", value);
-      }
-      case STRING, URLS, ORIGINS, STATE, GATES, STAGES, FALLBACK -> {
-        if (value instanceof String text) {
-          yield text;
-        }
-        if (value instanceof Collection<?> list && flag.kind() == Flag.Kind.STRING) {
-          yield list.stream().map(String::valueOf).collect(Collectors.joining(","));
-        }
-        throw expected("a string", value);
-      }
+      case BOOL -> Boolean.toString(YamlValues.bool(value));
+      case UINT, UINT32, INT -> YamlValues.whole(value, "a whole number");
+      case DURATION -> YamlValues.whole(value, "a whole number of nanoseconds") + "ns";
+      case STRING, URLS, ORIGINS, STATE, GATES, STAGES, FALLBACK ->
+          mayBeList && value instanceof SequenceNode
+              ? String.join(",", YamlValues.strings(value))
+              : YamlValues.string(value);
     };
-  }
-
-  private static boolean isBig(Object value) {
-    return value instanceof java.math.BigInteger;
-  }
-
-  private static GoText.BadValue expected(String what, Object value) {
-    return new GoText.BadValue("expected " + what + ", got " + GoText.quote(value.toString()));
   }
 }

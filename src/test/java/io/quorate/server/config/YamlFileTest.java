@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class YamlFileTest {
   @TempDir Path dir;
@@ -159,6 +160,53 @@ class YamlFileTest {
     assertThat(registry.toString()).doesNotContain("password");
   }
 
+  /** The expected values are those that etcd 3.7.3 logs at its start. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "'quota-backend-bytes: 8.589934592e+09' | quota-backend-bytes | 8589934592",
+        "'quota-backend-bytes: 8e9' | quota-backend-bytes | 8000000000",
+        "'quota-backend-bytes: 1000.0' | quota-backend-bytes | 1000",
+        "'quota-backend-bytes: 0o17' | quota-backend-bytes | 15",
+        "'initial-cluster-token: 2026-12-26' | initial-cluster-token | 2026-12-26",
+        "'initial-cluster-token: 12:30' | initial-cluster-token | 12:30",
+        "'initial-cluster-token: 123e4567' | initial-cluster-token | 123e4567",
+        "'pre-vote: n' | pre-vote | false",
+        "'name:\ta\t# comment' | name | a",
+        "'# \ud83d\ude00\nname:\t\"a\tb\"\t' | name | 'a\tb'",
+        "'name: a\n---\n' | name | a",
+        "'---\nname: a\n---\nname: b' | name | a",
+        "'{\n\t\"x\": 1,\n\t\"name\":\t\"a\"\n}' | name | a",
+        "'x: &x {name: a}\n<<: *x' | name | a"
+      })
+  void readsWhatEtcdReads(String text, String flag, String value) throws Exception {
+    Path file = Files.writeString(dir.resolve("c.yaml"), text);
+    assertThat(YamlFile.read(file.toString()).text(flag)).isEqualTo(value);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void byteOrderMarkSelectsTheEncoding(String charset) throws Exception {
+    String text = "\ufeffname: \u00e4\r\npre-vote: false\r\n";
+    Path file = Files.write(dir.resolve("c.yaml"), text.getBytes(charset));
+    assertThat(YamlFile.read(file.toString()).text("name")).isEqualTo("\u00e4");
+  }
+
+  @Test
+  void namesTheLineThatIsNotUtf8() throws Exception {
+    Path file = Files.write(dir.resolve("c.yaml"), "a: b\nname: \u00e4".getBytes("ISO-8859-1"));
+    assertThatThrownBy(() -> YamlFile.read(file.toString()))
+        .hasMessageEndingWith("line 2: not valid UTF-8; save the file with this encoding");
+  }
+
+  @Test
+  void takesSomeFilesThatEtcdRefuses() throws Exception {
+    String text =
+        "name: n\npeer-transport-security:\nlog-outputs: stderr\ndiscovery-config: &a {x: *a}";
+    assertThat(resolve(text).name()).isEqualTo("n");
+  }
+
   @Test
   void emptyFileMeansDefaults() throws Exception {
     assertThat(resolve("").name()).isEqualTo("default");
@@ -174,6 +222,12 @@ class YamlFileTest {
         "watch-progress-notify-interval: 5s | watch-progress-notify-interval:"
             + " expected a whole number of nanoseconds, got \"5s\"",
         "name: 5 | name: expected a string, got \"5\"",
+        "'data-dir: [a, b]' | data-dir: expected a string, got a list",
+        "peer-transport-security: \"\" | peer-transport-security: expected a mapping, got \"\"",
+        "socket-options: x | socket-options: expected a mapping",
+        "pre-vote: \"n\" | pre-vote: expected true or false",
+        "snapshot-count: 1e999 | snapshot-count: expected a whole number",
+        "'client-transport-security:\n\tauto-tls: true' | is no YAML: line 2",
         "name: [ | is no YAML: line ",
         "- a | holds no mapping",
         "listen-client-urls: foo | unexpected error setting up listen-client-urls:"
