@@ -27,7 +27,11 @@ public final class NativeLibraries {
   static final String PREFIX = "quorate-native-";
 
   private static final String LMDB_DIR = "lmdbjava.extract.dir";
+  private static final String LMDB_FILE = "lmdbjava.native.lib";
   private static final String JFFI_DIR = "jffi.extract.dir";
+
+  /** What Java calls the processors for which lmdbjava has a library. */
+  private static final List<String> PROCESSORS = List.of("amd64", "x86_64", "aarch64");
 
   /** More than both libraries need, on each platform. */
   private static final int UNPACKED_BYTES_MAX = 1 << 20;
@@ -53,7 +57,7 @@ public final class NativeLibraries {
    * Loads the libraries unless this process has done so.
    *
    * @param store a folder where the caller may write, in case that there is no better one
-   * @throws UncheckedIOException if they can be unpacked nowhere
+   * @throws UncheckedIOException if they can be unpacked nowhere, or are for other processors
    */
   public static synchronized void load(Path store) {
     if (loaded) {
@@ -61,6 +65,9 @@ public final class NativeLibraries {
     }
     Path temporary = Path.of(System.getProperty(LMDB_DIR, System.getProperty("java.io.tmpdir")));
     try {
+      if (System.getProperty(LMDB_FILE) == null) {
+        checkProcessor(System.getProperty("os.arch"));
+      }
       Path folder = createFolder(List.of(temporary, store));
       try {
         loadFrom(folder);
@@ -71,6 +78,12 @@ public final class NativeLibraries {
       throw new UncheckedIOException(e);
     }
     loaded = true;
+  }
+
+  static void checkProcessor(String name) throws IOException {
+    if (!PROCESSORS.contains(name)) {
+      throw new IOException("LMDB is bundled for amd64 and aarch64, but the processor is " + name);
+    }
   }
 
   /**

@@ -19,6 +19,12 @@ class NativeLibrariesTest {
   }
 
   @Test
+  void namesAProcessorWithoutALibrary() {
+    assertThatThrownBy(() -> NativeLibraries.checkProcessor("s390x"))
+        .hasMessage("LMDB is bundled for amd64 and aarch64, but the processor is s390x");
+  }
+
+  @Test
   void killedProcessLeavesNoLibrary() throws Exception {
     Path temporary = Files.createDirectory(dir.resolve("tmp"));
     Path store = Files.createDirectory(dir.resolve("store"));
