@@ -4,44 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.WaitLimit;
-import java.io.File;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Runs the launcher in a copy of the source tree whose path contains a space, with fakes of java
- * and mvn that record their arguments.
- */
-class LauncherTest {
-  private static final String PATH = "/usr/bin:/bin";
-
-  /** Prints its arguments, one per line, and creates the requested archive. */
-  private static final String FAKE_JAVA =
-      """
-      #!/bin/sh
-      echo "pid=$$"
-      for arg in "$@"; do
-        echo "$arg"
-        case $arg in
-          -XX:ArchiveClassesAtExit=* | -XX:AOTCacheOutput=*) echo classes > "${arg#*=}" ;;
-        esac
-      done
-      """;
-
+/** How the launcher finds Java, builds the jar, and chooses the program. */
+class LauncherTest extends LauncherTree {
   /** Records the call, and creates a jar in the given directory. */
   private static final String FAKE_MAVEN =
       """
@@ -56,76 +31,6 @@ class LauncherTest {
       mkdir -p "$folder/dist"
       echo jar > "$folder/dist/quorate.jar"
       """;
-
-  @TempDir Path temp;
-  private Path home;
-  private Path launcher;
-  private Path tools;
-
-  private record Run(int exitCode, String out, String err) {}
-
-  @BeforeEach
-  void copyTree() throws IOException {
-    home = temp.resolve("a tree");
-    tools = Files.createDirectories(temp.resolve("tools"));
-    Files.createDirectories(home.resolve("bin"));
-    Files.createDirectories(home.resolve("conf"));
-    launcher = home.resolve("bin/quorate");
-    Files.copy(Path.of("bin/quorate"), launcher, StandardCopyOption.COPY_ATTRIBUTES);
-    Files.copy(Path.of("conf/version.txt"), home.resolve("conf/version.txt"));
-  }
-
-  private void makeJar() throws IOException {
-    Files.createDirectories(home.resolve("target/dist"));
-    Files.writeString(home.resolve("target/dist/quorate.jar"), "jar");
-  }
-
-  private static void script(Path path, String text) throws IOException {
-    Files.createDirectories(path.getParent());
-    Files.writeString(path, text);
-    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
-  }
-
-  private Path jdk(String name, String version) throws IOException {
-    Path jdk = temp.resolve(name);
-    script(jdk.resolve("bin/java"), FAKE_JAVA);
-    Files.writeString(
-        jdk.resolve("release"),
-        "IMPLEMENTOR=\"x\"\nJAVA_RUNTIME_VERSION=\""
-            + version
-            + "+1\"\nJAVA_VERSION=\""
-            + version
-            + "\"\n");
-    return jdk;
-  }
-
-  private Process start(Map<String, String> env, List<String> command) throws IOException {
-    ProcessBuilder builder = new ProcessBuilder(command).directory(temp.toFile());
-    builder.environment().clear();
-    builder.environment().put("PATH", PATH);
-    builder.environment().putAll(env);
-    builder.redirectOutput(Files.createTempFile(temp, "out", "").toFile());
-    builder.redirectError(Files.createTempFile(temp, "err", "").toFile());
-    builder.redirectInput(new File("/dev/null"));
-    Process process = builder.start();
-    outputs.add(builder);
-    return process;
-  }
-
-  private final List<ProcessBuilder> outputs = new ArrayList<>();
-
-  private Run run(Map<String, String> env, String... command) throws Exception {
-    Process process = start(env, Arrays.asList(command));
-    assertThat(process.waitFor(WaitLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
-    return result(process, outputs.get(outputs.size() - 1));
-  }
-
-  private static Run result(Process process, ProcessBuilder builder) throws IOException {
-    return new Run(
-        process.exitValue(),
-        Files.readString(builder.redirectOutput().file().toPath()),
-        Files.readString(builder.redirectError().file().toPath()));
-  }
 
   @Test
   void answersVersionFromAFileWithoutJavaOrJar() throws Exception {
@@ -189,6 +94,26 @@ class LauncherTest {
       assertThat(run(env, command.toArray(String[]::new)).out())
           .contains(own + ":" + dist + "quorate.jar\nio.quorate.ctl.CtlMain\n");
     }
+  }
+
+  @Test
+  void linkCalledEtcdutlRunsUtlWithTheFlagsForJava() throws Exception {
+    makeJar();
+    Path etcdutl = Files.createSymbolicLink(tools.resolve("etcdutl"), launcher);
+    Map<String, String> env =
+        Map.of("QUORATE_JAVA", jdk("jdk", "17").toString(), "QUORATE_JAVA_OPTS", "-Da=b -Dc=d");
+    assertThat(run(env, etcdutl.toString(), "--data-dir", "a b", "snapshot").out())
+        .contains("\n-Da=b\n-Dc=d\n-cp\n")
+        .endsWith("io.quorate.utl.UtlMain\n--data-dir\na b\nsnapshot\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"quorate, grpc-proxy", "quorate, gateway", "etcd, grpc-proxy", "etcd, gateway"})
+  void proxiesOfEtcdAreRefusedInOneLine(String name, String verb) throws Exception {
+    Path link = Files.createSymbolicLink(tools.resolve(name), launcher);
+    String why = "%s is not part of Quorate; etcd's own \"etcd %s\" works in front of its members";
+    assertThat(run(Map.of(), link.toString(), verb, "start"))
+        .isEqualTo(new Run(1, "", "quorate: " + why.formatted(verb, verb) + "\n"));
   }
 
   @Test
@@ -330,39 +255,6 @@ class LauncherTest {
                 + "\n"
                 + main
                 + "\n--x\n");
-  }
-
-  @Test
-  void heapAndFurtherFlagsCanBeSet() throws Exception {
-    makeJar();
-    Map<String, String> env =
-        Map.of(
-            "QUORATE_JAVA", jdk("jdk", "17").toString(),
-            "QUORATE_HEAP", "1g",
-            "QUORATE_GC", "SerialGC",
-            "QUORATE_JAVA_OPTS", "-Da=b -Dc=d");
-    assertThat(run(env, launcher.toString(), "serve").out().lines())
-        .contains("-Xmx1g", "-XX:+UseSerialGC", "-Da=b", "-Dc=d");
-    assertThat(
-            run(Map.of("QUORATE_JAVA", temp + "/jdk"), launcher.toString(), "serve")
-                .out()
-                .lines()
-                .filter(line -> line.matches("-Xmx[0-9]+m")))
-        .hasSize(1);
-  }
-
-  @Test
-  void initialHeapIsAtMostTheMaximumHeap() throws Exception {
-    makeJar();
-    String java = jdk("jdk", "17").toString();
-    Map<String, String> starts =
-        Map.of(
-            "8M", "8M", "48m", "48m", "64m", "64m", "100m", "64m", "1g", "64m", "9000k", "9000k");
-    for (Map.Entry<String, String> start : starts.entrySet()) {
-      Map<String, String> env = Map.of("QUORATE_JAVA", java, "QUORATE_HEAP", start.getKey());
-      assertThat(run(env, launcher.toString(), "serve").out().lines())
-          .contains("-Xms" + start.getValue(), "-Xmx" + start.getKey());
-    }
   }
 
   @Test

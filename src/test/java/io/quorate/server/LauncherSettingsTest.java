@@ -1,0 +1,115 @@
+package io.quorate.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The heap and the locale that the launcher gives to Java. */
+class LauncherSettingsTest extends LauncherTree {
+  @Test
+  void heapAndFurtherFlagsCanBeSet() throws Exception {
+    makeJar();
+    Map<String, String> env =
+        Map.of(
+            "QUORATE_JAVA", jdk("jdk", "17").toString(),
+            "QUORATE_HEAP", "1g",
+            "QUORATE_GC", "SerialGC",
+            "QUORATE_JAVA_OPTS", "-Da=b -Dc=d");
+    assertThat(run(env, launcher.toString(), "serve").out().lines())
+        .contains("-Xmx1g", "-XX:+UseSerialGC", "-Da=b", "-Dc=d");
+    assertThat(
+            run(Map.of("QUORATE_JAVA", temp + "/jdk"), launcher.toString(), "serve")
+                .out()
+                .lines()
+                .filter(line -> line.matches("-Xmx[0-9]+m")))
+        .hasSize(1);
+  }
+
+  @Test
+  void initialHeapIsAtMostTheMaximumHeap() throws Exception {
+    makeJar();
+    String java = jdk("jdk", "17").toString();
+    Map<String, String> starts =
+        Map.of(
+            "8M", "8M", "48m", "48m", "64m", "64m", "100m", "64m", "1g", "64m", "9000k", "9000k");
+    for (Map.Entry<String, String> start : starts.entrySet()) {
+      Map<String, String> env = Map.of("QUORATE_JAVA", java, "QUORATE_HEAP", start.getKey());
+      assertThat(run(env, launcher.toString(), "serve").out().lines())
+          .contains("-Xms" + start.getValue(), "-Xmx" + start.getKey());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"LANG, C", "LC_ALL, POSIX", "LC_CTYPE, de_DE.ISO-8859-1"})
+  void javaRunsInALocaleOfUtf8(String variable, String locale) throws Exception {
+    makeJar();
+    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "17").toString(), variable, locale);
+    for (String verb : List.of("serve", "ctl", "utl")) {
+      assertThat(run(env, launcher.toString(), verb).out().lines()).contains("LC_ALL=C.UTF-8");
+    }
+    assertThat(run(env, launcher.toString(), "ctl").out().lines())
+        .contains("-Dquorate.locale=" + env.getOrDefault("LC_ALL", ""));
+  }
+
+  @Test
+  void utf8LocaleOfTheUserStaysOnlyWhereTheSystemHasNoOther() throws Exception {
+    makeJar();
+    Files.writeString(launcher, Files.readString(launcher).replace("/usr/lib/locale", "locales"));
+    Map<String, String> env =
+        Map.of("QUORATE_JAVA", jdk("jdk", "17").toString(), "LANG", "xx_XX.UTF-8");
+    assertThat(run(env, launcher.toString(), "utl").out().lines()).contains("LC_ALL=");
+    Files.createDirectories(temp.resolve("locales/C.utf8"));
+    assertThat(run(env, launcher.toString(), "utl").out().lines()).contains("LC_ALL=C.UTF-8");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1Gi, 1G", "512MiB, 512M", "2gb, 2g", "536870912, 536870912"})
+  void heapTakesTheUnitsOfKubernetes(String given, String flag) throws Exception {
+    makeJar();
+    Map<String, String> env =
+        Map.of("QUORATE_JAVA", jdk("jdk", "17").toString(), "QUORATE_HEAP", given);
+    for (String verb : List.of("serve", "ctl", "utl")) {
+      assertThat(run(env, launcher.toString(), verb).out().lines()).contains("-Xmx" + flag);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1.5g", "512", "g", "1 g", "1x", "-1g", "*"})
+  void wrongHeapIsOneLineThatNamesTheVariable(String given) throws Exception {
+    makeJar();
+    Map<String, String> env =
+        Map.of("QUORATE_JAVA", jdk("jdk", "17").toString(), "QUORATE_HEAP", given);
+    String why = ", but must be a whole number with a unit, such as 512m or 2Gi\n";
+    assertThat(run(env, launcher.toString(), "serve"))
+        .isEqualTo(new Run(1, "", "quorate: QUORATE_HEAP is " + given + why));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0::/a.slice/q.service, a.slice/q.service/memory.max",
+    "0::/a.slice/q.service, a.slice/memory.max",
+    "0::/, memory.max",
+    "'4:cpu,memory:/a.slice/q.service', memory/a.slice/q.service/memory.limit_in_bytes",
+    "4:memory:/docker/unseen, memory/memory.limit_in_bytes"
+  })
+  void heapFitsTheLimitOfItsOwnCgroup(String membership, String file) throws Exception {
+    makeJar();
+    // A copy of the launcher that reads the files of the test.
+    Files.writeString(
+        launcher,
+        Files.readString(launcher)
+            .replace("/proc/self/cgroup", "membership")
+            .replace("/sys/fs/cgroup", "cgroup"));
+    Files.writeString(temp.resolve("membership"), "5:pids:/other\n" + membership + "\n");
+    script(temp.resolve("cgroup/a.slice/q.service/memory.max"), "max\n");
+    script(temp.resolve("cgroup").resolve(file), (400 << 20) + "\n");
+    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "17").toString());
+    assertThat(run(env, launcher.toString(), "serve").out().lines()).contains("-Xmx100m");
+  }
+}
