@@ -9,6 +9,8 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
 import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.JwtClaims;
@@ -31,6 +33,9 @@ final class JwtTokens implements TokenProvider {
 
   private static final String USERNAME = "username";
   private static final String REVISION = "revision";
+
+  /** Three parts in Base64 for URLs, without padding (RFC 7515, section 2). */
+  private static final Pattern COMPACT = Pattern.compile("[\\w-]++\\.[\\w-]++\\.[\\w-]++");
 
   private record Verified(AuthInfo user, long endMillis) {}
 
@@ -114,26 +119,34 @@ final class JwtTokens implements TokenProvider {
   }
 
   private @Nullable Verified read(String token, long now) {
+    if (!COMPACT.matcher(token).matches()) {
+      return null;
+    }
     try {
       JwtClaims claims =
           new JwtConsumerBuilder()
               .setVerificationKey(keys.verifying())
               .setJwsCustomizer((signature, outer) -> signature.setDoKeyValidation(keys.isCurve()))
               .setJwsAlgorithmConstraints(ConstraintType.PERMIT, keys.method())
-              .setSkipDefaultAudienceValidation()
-              .setEvaluationTime(NumericDate.fromMilliseconds(now))
+              // As in etcd, no claims but these four have a prescribed type or meaning.
+              .setSkipAllDefaultValidators()
               .build()
               .processToClaims(token);
       String username = claims.getClaimValue(USERNAME, String.class);
       Number revision = claims.getClaimValue(REVISION, Number.class);
-      NumericDate end = claims.getExpirationTime();
-      return username == null || revision == null
+      long begin = millis(claims, "nbf", Long.MIN_VALUE);
+      long end = millis(claims, "exp", Long.MAX_VALUE);
+      return username == null || revision == null || now < begin || now >= end
           ? null
-          : new Verified(
-              new AuthInfo(username, revision.longValue()),
-              end == null ? Long.MAX_VALUE : end.getValueInMillis());
+          : new Verified(new AuthInfo(username, revision.longValue()), end);
     } catch (InvalidJwtException | MalformedClaimException e) {
       return null;
     }
+  }
+
+  private static long millis(JwtClaims claims, String name, long absent)
+      throws MalformedClaimException {
+    Number seconds = claims.getClaimValue(name, Number.class);
+    return seconds == null ? absent : TimeUnit.SECONDS.toMillis((long) seconds.doubleValue());
   }
 }

@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 
@@ -33,6 +35,9 @@ public final class PasswordHasher implements AutoCloseable {
 
   /** Whoever may set passwords is no stranger. */
   private static final String NO_HOST = "";
+
+  /** What etcd reads of a hash that a client has made: not the variant, nor what follows it. */
+  private static final Pattern HASH = Pattern.compile("\\$2[^$]?\\$([0-9]{2}\\$.{53})");
 
   private final int cost;
 
@@ -119,8 +124,9 @@ public final class PasswordHasher implements AutoCloseable {
   }
 
   private boolean matches(String password, String hash) {
+    Matcher parts = HASH.matcher(hash);
     try {
-      return BCrypt.checkpw(password, hash);
+      return BCrypt.checkpw(password, parts.lookingAt() ? "$2a$" + parts.group(1) : "");
     } catch (IllegalArgumentException e) {
       // An empty password was set, which leaves no hash: nobody can log in, as in etcd.
       return BCrypt.checkpw(password, nobody);

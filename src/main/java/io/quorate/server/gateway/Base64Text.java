@@ -4,6 +4,7 @@ import java.util.Base64;
 
 /**
  * Byte strings as protobuf's JSON writes them: both alphabets of Base64, with or without padding.
+ * Line breaks, which the program {@code base64} inserts, are skipped.
  */
 final class Base64Text {
   private Base64Text() {}
@@ -14,7 +15,8 @@ final class Base64Text {
    * @throws IllegalArgumentException if it is malformed
    */
   static byte[] decode(String text) {
+    String joined = text.replace("\r", "").replace("\n", "");
     boolean isUrl = text.indexOf('-') >= 0 || text.indexOf('_') >= 0;
-    return (isUrl ? Base64.getUrlDecoder() : Base64.getDecoder()).decode(text);
+    return (isUrl ? Base64.getUrlDecoder() : Base64.getDecoder()).decode(joined);
   }
 }

@@ -30,7 +30,7 @@ final class IntegerText {
       throw new IllegalArgumentException("no integer");
     }
     BigDecimal value = new BigDecimal(text);
-    if (value.precision() - value.scale() > DIGITS_MAX) {
+    if (value.signum() != 0 && value.precision() - value.scale() > DIGITS_MAX) {
       throw new IllegalArgumentException("too many digits");
     }
     return value.toBigIntegerExact();

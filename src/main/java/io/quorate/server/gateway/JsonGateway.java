@@ -1,6 +1,7 @@
 package io.quorate.server.gateway;
 
 import io.quorate.base.EtcdError.Code;
+import io.quorate.base.EtcdException;
 import io.quorate.server.grpc.Gateway;
 import io.quorate.server.grpc.GrpcLimits;
 import io.quorate.server.grpc.GrpcStatus;
@@ -41,7 +42,7 @@ public final class JsonGateway implements Gateway {
 
   @Override
   public RequestReader handle(RequestHead head, Responder out, HttpHandler calls) {
-    String path = head.path();
+    String path = head.decodedPath();
     GatewayRoutes.Route route =
         GatewayRoutes.find(
             path.startsWith(BETA_ROOT) ? ROOT + path.substring(BETA_ROOT.length()) : path);
@@ -51,13 +52,17 @@ public final class JsonGateway implements Gateway {
     if (!head.method().equals("POST") && !CallHead.isWebSocket(head)) {
       return refuse(out, Code.UNIMPLEMENTED, "Method Not Allowed");
     }
+    RequestHead call;
+    try {
+      call = CallHead.of(head, route.call());
+    } catch (EtcdException e) {
+      return refuse(out, e.code(), e.text());
+    }
     return new JsonRequest(
         route,
         limits.httpBodyBytesMax(),
         () ->
-            calls.handle(
-                CallHead.of(head, route.call()),
-                new JsonResponder(out, route.response(), route.streamsResponses())),
+            calls.handle(call, new JsonResponder(out, route.response(), route.streamsResponses())),
         out);
   }
 

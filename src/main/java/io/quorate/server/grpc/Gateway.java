@@ -10,7 +10,7 @@ public interface Gateway {
   /** The methods that it calls. */
   MethodTable methods();
 
-  /** Whether it serves {@code path}, without the query. */
+  /** Whether it serves {@code path}, decoded and without the query. */
   boolean serves(String path);
 
   /**

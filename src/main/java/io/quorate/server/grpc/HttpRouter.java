@@ -203,7 +203,10 @@ final class HttpRouter {
   /** The gateway if it serves a request. */
   private @Nullable HttpHandler gatewayOf(RequestHead head) {
     Gateway calls = routes.gateway();
-    return calls != null && calls.serves(head.path()) && !head.method().equals("OPTIONS")
+    return calls != null
+            && calls.serves(head.decodedPath())
+            && !head.method().equals("OPTIONS")
+            && CleanPath.of(head.path()).equals(head.path())
         ? gateway
         : null;
   }
@@ -238,6 +241,12 @@ final class HttpRouter {
   private void handle(RequestHead head, RoutedReply reply) {
     if (head.method().equals("OPTIONS")) {
       reply.send(200, "", new byte[0]);
+      return;
+    }
+    String clean = CleanPath.of(head.path());
+    if (!clean.equals(head.path())) {
+      String query = head.target().substring(head.path().length());
+      reply.send(307, "", Map.of("location", clean + query), new byte[0]);
       return;
     }
     QueryStringDecoder target = new QueryStringDecoder(head.target(), StandardCharsets.UTF_8);

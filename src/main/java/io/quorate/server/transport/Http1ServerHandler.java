@@ -5,9 +5,12 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -111,7 +114,11 @@ final class Http1ServerHandler extends SimpleChannelInboundHandler<HttpObject>
             context.tls().get());
     if (WebSocketHandler.isAskedFor(request) && context.handler().acceptsWebSocket(head)) {
       if (!WebSocketHandler.open(ctx, request, head, context)) {
-        refuse(HttpResponseStatus.BAD_REQUEST, ": incomplete handshake of a web socket");
+        refuse(
+            HttpResponseStatus.BAD_REQUEST,
+            ": incomplete handshake of a web socket",
+            new DefaultHttpHeaders()
+                .set(HttpHeaderNames.SEC_WEBSOCKET_VERSION, WebSocketHandler.VERSION));
       }
       return;
     }
@@ -133,6 +140,10 @@ final class Http1ServerHandler extends SimpleChannelInboundHandler<HttpObject>
 
   /** Answers a request that cannot be understood, and closes the connection. */
   private void refuse(HttpResponseStatus status, String why) {
+    refuse(status, why, EmptyHttpHeaders.INSTANCE);
+  }
+
+  private void refuse(HttpResponseStatus status, String why, HttpHeaders more) {
     isLast = true;
     String text = status + why;
     DefaultFullHttpResponse response =
@@ -142,6 +153,7 @@ final class Http1ServerHandler extends SimpleChannelInboundHandler<HttpObject>
             Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.US_ASCII)));
     response
         .headers()
+        .add(more)
         .set(HttpHeaderNames.CONTENT_TYPE, "text/plain; charset=utf-8")
         .set(HttpHeaderNames.CONTENT_LENGTH, text.length())
         .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);

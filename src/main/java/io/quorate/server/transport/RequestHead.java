@@ -1,5 +1,7 @@
 package io.quorate.server.transport;
 
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.nio.charset.StandardCharsets;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,15 @@ public record RequestHead(
   public String path() {
     int query = target.indexOf('?');
     return query < 0 ? target : target.substring(0, query);
+  }
+
+  /** The path without percent-encoding; empty if that is malformed. */
+  public String decodedPath() {
+    try {
+      return new QueryStringDecoder(target, StandardCharsets.UTF_8).path();
+    } catch (IllegalArgumentException e) {
+      return "";
+    }
   }
 
   /** The host that the request names, with its port if it has one; may be empty. */

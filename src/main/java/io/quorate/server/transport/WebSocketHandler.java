@@ -23,6 +23,9 @@ import io.netty.util.ReferenceCountUtil;
  * ends: each message of the client is a line of it, and each line of the response a message.
  */
 final class WebSocketHandler extends ChannelInboundHandlerAdapter implements HttpConnection {
+  /** The only version of the protocol. */
+  static final String VERSION = "13";
+
   /** The largest frame of a client; a message may have many. */
   private static final int FRAME_BYTES_MAX = 4 << 20;
 
@@ -60,7 +63,7 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter implements Htt
     boolean isComplete =
         request.method().equals(HttpMethod.GET)
             && request.headers().contains(HttpHeaderNames.SEC_WEBSOCKET_KEY)
-            && "13".equals(request.headers().get(HttpHeaderNames.SEC_WEBSOCKET_VERSION));
+            && VERSION.equals(request.headers().get(HttpHeaderNames.SEC_WEBSOCKET_VERSION));
     if (!isComplete) {
       return false;
     }

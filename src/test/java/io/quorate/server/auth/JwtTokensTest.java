@@ -25,6 +25,8 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Base64;
 import java.util.Optional;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,6 +132,31 @@ class JwtTokensTest {
     for (String wrong : new String[] {foreign, unsigned, "", ".", "..", "a.b.c", "abc.42"}) {
       assertThat(tokens.verify(wrong, 9)).as(wrong).isNull();
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          "sub":1,"jti":2,"iss":3,"aud":4,"iat":"x" | true
+          "nbf":1798044901,"exp":1798044902.5       | true
+          "exp":1e30                                | true
+          "nbf":1798044902                          | false
+          "exp":1798044901                          | false
+          "exp":"1798044999"                        | false
+          """)
+  void judgesOnlyTheClaimsThatEtcdJudges(String claims, boolean isValid) throws Exception {
+    Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
+    String payload = "{\"username\":\"a\",\"revision\":1," + claims + "}";
+    String signed = "eyJhbGciOiJIUzI1NiJ9." + base64.encodeToString(payload.getBytes(UTF_8));
+    Mac mac = Mac.getInstance("HmacSHA256");
+    mac.init(new SecretKeySpec("secret".getBytes(UTF_8), "HmacSHA256"));
+    String token = signed + "." + base64.encodeToString(mac.doFinal(signed.getBytes(UTF_8)));
+    Optional<Path> secret = Optional.of(Files.writeString(dir.resolve("secret"), "secret"));
+    JwtTokens tokens = open("HS256", Optional.empty(), secret, Duration.ZERO);
+    assertThat(tokens.verify(token, 9)).isEqualTo(isValid ? new AuthInfo("a", 1) : null);
+    assertThat(tokens.verify(token + "=", 9)).isNull();
   }
 
   @Test

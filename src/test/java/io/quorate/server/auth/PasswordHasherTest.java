@@ -41,6 +41,16 @@ class PasswordHasherTest {
   }
 
   @Test
+  void ignoresTheVariantOfAHashAndWhatFollowsIt() {
+    String hash = result(hasher.hash("pässword")).utf8();
+    for (String variant :
+        List.of(hash + "\n", "$2x" + hash.substring(3), "$2y" + hash.substring(3))) {
+      assertThat(result(logIn("pässword", Bytes.utf8(variant)))).as(variant).isTrue();
+      assertThat(result(logIn("password", Bytes.utf8(variant)))).as(variant).isFalse();
+    }
+  }
+
+  @Test
   void hashesAsEtcd() {
     Bytes hash = result(hasher.hash("pässword"));
     assertThat(hash.utf8()).matches("\\$2a\\$04\\$[./A-Za-z0-9]{53}");

@@ -29,6 +29,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -36,6 +37,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The gateway over HTTP, with services that say how they were called. */
 class JsonGatewayTest {
@@ -192,6 +196,41 @@ class JsonGatewayTest {
   }
 
   @Test
+  void takesTheTokenAsMetadataButNoEncoding() throws IOException {
+    String metadata = "Grpc-Metadata-Authorization: t0ken\r\nGrpc-Metadata-Grpc-Encoding: x\r\n";
+    assertThat(send("/v3/kv/range", rangeBody("a"), metadata)).endsWith(rangeAnswer("a", "t0ken"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "x, 400", "5, 400", "5s, 400", "1.5S, 400", "99999999999999999999S, 400",
+    "999999999m, 200", "60000000000n, 200", "+60S, 200", "0S, 200", "-1S, 504"
+  })
+  void readsTheTimeOutAsEtcd(String timeout, int status) throws IOException {
+    assertThat(send("/v3/kv/range", rangeBody("a"), "Grpc-Timeout: " + timeout + "\r\n"))
+        .startsWith("HTTP/1.1 " + status)
+        .contains(status == 400 ? "\"invalid grpc-timeout: " + timeout + "\"" : "");
+  }
+
+  @Test
+  void skipsLineBreaksInBase64AndTakesZeroWithAnExponent() throws IOException {
+    assertThat(send("/v3/kv/range", "{\"key\":\"Zm\\r\\n9v\\n\",\"limit\":0e30}"))
+        .endsWith(rangeAnswer("foo", "null"));
+  }
+
+  @Test
+  void decodesPathsAndRedirectsToCleanOnes() throws IOException {
+    assertThat(send("/%763/kv/%72ange", rangeBody("a"))).startsWith("HTTP/1.1 200");
+    assertThat(send("/v3/kv/%7", rangeBody("a"))).startsWith("HTTP/1.1 400");
+    for (String path : List.of("//v3/kv/range", "/v3//kv/range", "/v3/./a/../kv/range")) {
+      assertThat(send(path + "?a=//", rangeBody("a")))
+          .startsWith("HTTP/1.1 307")
+          .contains("Location: /v3/kv/range?a=//\r\n");
+    }
+    assertThat(send("//\\host/", "")).contains("Location: /%5Chost/\r\n");
+  }
+
+  @Test
   void printsAMessageThatArrivesInParts() throws IOException {
     String response = send("/v3/kv/range", rangeBody(IN_PARTS));
     assertThat(unchunked(response)).isEqualTo(rangeAnswer(IN_PARTS, "null"));
@@ -267,10 +306,15 @@ class JsonGatewayTest {
   /** Collects the messages of a web socket. */
   private static final class Messages implements WebSocket.Listener {
     private final BlockingQueue<String> texts = new LinkedBlockingQueue<>();
+    private final StringBuilder begun = new StringBuilder();
 
     @Override
     public CompletionStage<?> onText(WebSocket socket, CharSequence data, boolean last) {
-      texts.add(data + (last ? "" : "..."));
+      begun.append(data);
+      if (last) {
+        texts.add(begun.toString());
+        begun.setLength(0);
+      }
       socket.request(1);
       return null;
     }
@@ -313,5 +357,33 @@ class JsonGatewayTest {
     socket.sendText("{\"create_request\":{\"watch_id\":5}}", true).join();
     assertThat(messages.next()).contains("\"code\":16");
     assertThat(messages.next()).isEqualTo("closed 1000");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"whole", IN_PARTS})
+  void webSocketCarriesALargeResponseInOneMessage(String key) throws Exception {
+    Messages messages = new Messages();
+    HttpClient.newHttpClient()
+        .newWebSocketBuilder()
+        .buildAsync(URI.create("ws://127.0.0.1:" + server.port() + "/v3/kv/range"), messages)
+        .get(WaitLimit.SECONDS, TimeUnit.SECONDS)
+        .sendText(rangeBody(key), true)
+        .join();
+    assertThat(messages.next()).isEqualTo(rangeAnswer(key, "null"));
+    assertThat(messages.next()).isEqualTo("closed 1000");
+  }
+
+  @Test
+  void namesItsVersionToAWebSocketOfAnother() throws IOException {
+    String request =
+        "GET /v3/watch HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
+            + "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\nSec-WebSocket-Version: 8\r\n\r\n";
+    try (Socket socket = new Socket("127.0.0.1", server.port())) {
+      socket.setSoTimeout((int) WaitLimit.MAX.toMillis());
+      socket.getOutputStream().write(utf8(request));
+      assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
+          .startsWith("HTTP/1.1 400")
+          .containsIgnoringCase("Sec-WebSocket-Version: 13\r\n");
+    }
   }
 }
