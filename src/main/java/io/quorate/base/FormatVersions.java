@@ -67,6 +67,8 @@ public final class FormatVersions {
    */
   public static final String READER = "0.1.0";
 
+  private static final String ONLY_KNOWS = ", but this version only knows formats up to ";
+
   private FormatVersions() {}
 
   /**
@@ -78,8 +80,13 @@ public final class FormatVersions {
   public static String refusal(int version, int known, String reader) {
     return "format "
         + version
-        + ", but this version only knows formats up to "
+        + ONLY_KNOWS
         + known
         + (reader.isEmpty() ? "" : "; Quorate " + LogSanitizer.sanitize(reader) + " reads it");
+  }
+
+  /** Whether {@code message} contains a {@link #refusal}. */
+  public static boolean isRefusal(String message) {
+    return message.contains(ONLY_KNOWS);
   }
 }

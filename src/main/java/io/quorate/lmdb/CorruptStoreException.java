@@ -1,8 +1,11 @@
 package io.quorate.lmdb;
 
 import org.jspecify.annotations.Nullable;
+import org.lmdbjava.Cursor;
+import org.lmdbjava.Dbi;
 import org.lmdbjava.Env;
 import org.lmdbjava.LmdbNativeException;
+import org.lmdbjava.Txn;
 
 /** The store is corrupt: a checksum is wrong, or LMDB found a damaged page. */
 public final class CorruptStoreException extends IllegalStateException {
@@ -24,5 +27,16 @@ public final class CorruptStoreException extends IllegalStateException {
       }
     }
     return null;
+  }
+
+  /**
+   * Whether LMDB has refused to read its own tables, as it does if the flags or the depth in their
+   * records are damaged. Errors of the operating system and exhausted limits are not such refusals.
+   */
+  public static boolean isOfStructure(Throwable failure) {
+    return failure instanceof Dbi.IncompatibleException
+        || failure instanceof Dbi.BadValueSizeException
+        || failure instanceof Cursor.FullException
+        || failure instanceof Txn.BadException;
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.node.integrity;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.FormatVersions;
 import io.quorate.lmdb.ChecksumVerifier;
 import io.quorate.lmdb.CorruptStoreException;
 import io.quorate.lmdb.LmdbStore;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.nio.BufferUnderflowException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -156,10 +158,23 @@ public final class StoreVerifier {
       return UNKNOWN;
     } catch (RuntimeException e) {
       String corruption = CorruptStoreException.reason(e);
-      // Any other failure while a row is read has its cause in that row.
       out.println(corruption == null ? e.toString() : corruption);
-      return CORRUPT;
+      return provesDamage(e) ? CORRUPT : UNKNOWN;
     }
+  }
+
+  /**
+   * Whether the content of the store has caused {@code failure}. An error of the operating system,
+   * a later format or a bug here says nothing about it, and must not lead to a repair.
+   */
+  static boolean provesDamage(RuntimeException failure) {
+    return CorruptStoreException.reason(failure) != null
+        || CorruptStoreException.isOfStructure(failure)
+        || failure instanceof IndexOutOfBoundsException
+        || failure instanceof BufferUnderflowException
+        || failure instanceof NegativeArraySizeException
+        || (failure instanceof IllegalArgumentException
+            && !FormatVersions.isRefusal(String.valueOf(failure.getMessage())));
   }
 
   /** The first finding of a whole pass of the scrub. */

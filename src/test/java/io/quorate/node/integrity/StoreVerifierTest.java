@@ -2,11 +2,21 @@ package io.quorate.node.integrity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchRuntimeException;
 
+import io.quorate.apply.StoreMeta;
+import io.quorate.base.Bytes;
+import io.quorate.base.FormatVersions;
+import io.quorate.lmdb.LmdbStore;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class StoreVerifierTest {
+  private static final long MAP_BYTES = 1L << 30;
+
   @Test
   void namesACrashAsTheReason() throws IOException {
     StoreVerifier.Damage damage = StoreVerifier.damage(1, "verifying\n").orElseThrow();
@@ -20,5 +30,27 @@ class StoreVerifierTest {
         .hasMessage("the store cannot be verified: Could not reserve enough space");
     assertThatThrownBy(() -> StoreVerifier.damage(137, "verifying\n"))
         .hasMessageEndingWith("ended with status 137");
+  }
+
+  @Test
+  void aStoreThatCannotBeOpenedProvesNoDamage(@TempDir Path dir) throws IOException {
+    new LmdbStore(dir, MAP_BYTES).close();
+    Path lock = LmdbStore.file(dir).resolveSibling("lock.mdb");
+    Files.delete(lock);
+    Files.createDirectory(lock);
+    assertThatThrownBy(() -> StoreVerifier.verify(dir, MAP_BYTES))
+        .hasMessageStartingWith("the store cannot be verified: ");
+  }
+
+  @Test
+  void aBugOrALaterFormatProvesNoDamage() {
+    assertThat(StoreVerifier.provesDamage(new NullPointerException())).isFalse();
+    RuntimeException later =
+        catchRuntimeException(() -> StoreMeta.decode(Bytes.wrap(new byte[] {99, 0})));
+    assertThat(StoreVerifier.provesDamage(later)).isFalse();
+    RuntimeException cut =
+        catchRuntimeException(
+            () -> StoreMeta.decode(Bytes.wrap(new byte[] {FormatVersions.STORE})));
+    assertThat(StoreVerifier.provesDamage(cut)).isTrue();
   }
 }
