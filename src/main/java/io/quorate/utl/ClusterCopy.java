@@ -1,59 +1,41 @@
 package io.quorate.utl;
 
+import static io.quorate.utl.Calls.result;
+
 import io.quorate.base.EtcdError;
 import io.quorate.client.Change;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.Delete;
 import io.quorate.client.Interval;
-import io.quorate.client.Leases;
 import io.quorate.client.Maintenance.Hash;
 import io.quorate.client.Op;
 import io.quorate.client.Put;
 import io.quorate.client.Range;
 import io.quorate.client.Txn;
-import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
+import java.util.Optional;
 
 /**
- * The cluster that a migration writes to. Each revision of the source becomes one transaction, so
- * it gets the same revision here, as long as nobody else writes. One thread; blocks.
- *
- * <p>The leases of the source are granted with their ids, and kept alive: only their end in the
- * source may delete keys.
+ * The keys of the cluster that a migration writes to. Each revision of the source becomes one
+ * transaction, so it gets the same revision here, as long as nobody else writes. One thread;
+ * blocks.
  */
 final class ClusterCopy {
   /** How often a transaction is tried whose outcome is unknown. */
   private static final int ATTEMPTS_MAX = 10;
 
-  /**
-   * The TTL of a lease that ended in the source before it was copied; its keys are deleted soon.
-   */
-  private static final Duration ENDED_TTL = Duration.ofHours(1);
+  /** How often a hash is asked for if members lag; each attempt goes to the next one. */
+  private static final int HASH_ATTEMPTS_MAX = 100;
 
   private final Client from;
   private final Client to;
-  private final Set<Long> leases = new HashSet<>();
+  private final LeaseCopy leases;
 
-  ClusterCopy(Client from, Client to) {
+  ClusterCopy(Client from, Client to, LeaseCopy leases) {
     this.from = from;
     this.to = to;
-  }
-
-  /** Waits for the result of a call. */
-  static <T> T result(CompletionStage<T> call) {
-    try {
-      return call.toCompletableFuture().join();
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof ClientException known) {
-        throw known;
-      }
-      throw e;
-    }
+    this.leases = leases;
   }
 
   /** The newest revision of {@code cluster}; linearizable. */
@@ -71,14 +53,14 @@ final class ClusterCopy {
   Hash compare(long revision) throws UtlException {
     Hash source;
     try {
-      source = result(from.maintenance().hashKv(revision));
+      source = hash(from, revision);
     } catch (ClientException.Compacted e) {
       throw failed("the source has compacted revision " + revision + ": begin with a new snapshot");
     }
-    Hash copy = result(to.maintenance().hashKv(revision));
+    Hash copy = hash(to, revision);
     if (copy.compactRevision() < source.compactRevision()) {
       result(to.compact(source.compactRevision(), true));
-      copy = result(to.maintenance().hashKv(revision));
+      copy = hash(to, revision);
     }
     if (copy.compactRevision() != source.compactRevision()) {
       throw failed(
@@ -93,31 +75,26 @@ final class ClusterCopy {
     return source;
   }
 
-  /** Makes the leases here those of the source. */
-  void copyLeases() {
-    List<Long> present = result(from.leases().list());
-    present.forEach(this::copyLease);
-    for (long id : result(to.leases().list())) {
-      if (!present.contains(id) && result(to.leases().timeToLive(id, true)).keys().isEmpty()) {
-        result(to.leases().revoke(id));
-        leases.remove(id);
+  private static Hash hash(Client cluster, long revision) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return result(cluster.maintenance().hashKv(revision));
+      } catch (ClientException.Refused e) {
+        if (attempt == HASH_ATTEMPTS_MAX || !e.error().equals(Optional.of(EtcdError.FUTURE_REV))) {
+          throw e;
+        }
       }
     }
   }
 
-  private void copyLease(long id) {
-    if (!leases.add(id)) {
-      return;
+  /** Checks that the copy is still at {@code copied}, the last revision that was applied here. */
+  void checkAt(long copied) throws UtlException {
+    long now = revision(to);
+    if (now != copied) {
+      throw failed(
+          "the copy is at revision %d instead of %d: somebody else writes to the copy; begin again"
+              .formatted(now, copied));
     }
-    Leases.Info lease = result(from.leases().timeToLive(id, false));
-    try {
-      result(to.leases().grant(id, lease.exists() ? lease.granted() : ENDED_TTL));
-    } catch (ClientException.Refused e) {
-      if (e.error().filter(EtcdError.LEASE_EXIST::equals).isEmpty()) {
-        throw e;
-      }
-    }
-    result(to.leases().keep(id));
   }
 
   /**
@@ -128,7 +105,7 @@ final class ClusterCopy {
   void apply(long revision, List<Change> changes) throws UtlException {
     for (Change change : changes) {
       if (change.kv().lease() != 0) {
-        copyLease(change.kv().lease());
+        leases.require(change.kv().lease());
       }
     }
     Txn txn = Txn.when().then(changes.stream().map(ClusterCopy::op).toArray(Op[]::new));

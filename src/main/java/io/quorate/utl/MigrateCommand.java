@@ -23,15 +23,17 @@ import picocli.CommandLine.Spec;
     description = {
       "Follows a running cluster with a copy of it, until clients can change over.",
       "The copy begins with a snapshot of the source: imported from etcd, or exported to it. Each",
-      "revision of the source gets the same revision in the copy, which nobody else may write to."
-          + " The",
-      "command says when both are equal. Then stop the clients that write to the source, and press",
-      "Enter. Changes of users, roles and alarms after the snapshot are not copied.",
+      "revision of the source gets the same revision in the copy, which nobody else may write to.",
+      "Once the copy has caught up, stop the clients that write to the source, and press Enter.",
+      "The command succeeds only if keys, leases, users and roles are equal then. Changes of",
+      "users, roles and alarms after the snapshot are not copied.",
       ""
     })
 final class MigrateCommand implements Callable<Integer> {
   /** The time-out of a call: hashing a large store takes long, and the copy may still start. */
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(10);
+
+  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -108,6 +110,7 @@ final class MigrateCommand implements Callable<Integer> {
           new Migration(
               sourceClient,
               copyClient,
+              REPORT_INTERVAL,
               line -> {
                 out.println(line);
                 out.flush();

@@ -6,7 +6,9 @@ import io.quorate.client.Interval;
 import io.quorate.client.Maintenance.Hash;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchSignal;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Flow.Subscriber;
@@ -17,8 +19,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies what clients write to one cluster to another one, which began with its snapshot. It first
- * compares both at the newest revision of the copy, and again before it says that they are equal.
+ * Copies what clients write to one cluster to another one, which began with its snapshot.
+ *
+ * <p>It says "equal" only if keys, leases, users and roles are, and if both clusters are still at
+ * the compared revision afterwards.
  */
 final class Migration {
   /** The most signals of the watch that wait to be copied. */
@@ -27,29 +31,37 @@ final class Migration {
   /** How long to wait for a change before the source is asked for its revision. */
   private static final long QUIET_MILLIS = 200;
 
-  /** How often the progress is told. */
-  private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
-
   /** A signal of the watch, or its end. */
   private record Received(@Nullable WatchSignal signal, @Nullable Throwable failure) {}
 
+  /**
+   * The outcome of a comparison in which the keys were equal.
+   *
+   * @param behind how many revisions the source was ahead afterwards
+   * @param difference how leases, users or roles differ
+   */
+  private record Comparison(Hash keys, long behind, Optional<String> difference) {}
+
   private final Client from;
   private final Client to;
+  private final LeaseCopy leases;
   private final ClusterCopy copy;
+  private final Duration reportInterval;
   private final Consumer<String> report;
   private final BlockingQueue<Received> received = new ArrayBlockingQueue<>(SIGNALS_MAX + 1);
   private long copied;
-  private long aim;
   private long reportedNanos = System.nanoTime();
-  private boolean caughtUp;
 
   /**
+   * @param reportInterval how often the progress is told
    * @param report receives lines for the user
    */
-  Migration(Client from, Client to, Consumer<String> report) {
+  Migration(Client from, Client to, Duration reportInterval, Consumer<String> report) {
     this.from = from;
     this.to = to;
-    this.copy = new ClusterCopy(from, to);
+    this.leases = new LeaseCopy(from, to);
+    this.copy = new ClusterCopy(from, to, leases);
+    this.reportInterval = reportInterval;
     this.report = report;
   }
 
@@ -93,34 +105,90 @@ final class Migration {
    * @return the hash of both clusters at their last revision
    */
   Hash run(BooleanSupplier isLast) throws UtlException, InterruptedException {
-    copied = ClusterCopy.revision(to);
-    aim = ClusterCopy.revision(from);
-    if (copied > aim) {
-      throw ClusterCopy.failed(
-          "the copy is at revision %d, ahead of the source at %d".formatted(copied, aim));
-    }
-    copy.compare(copied);
-    copy.copyLeases();
-    report.accept("copying from revision " + copied + ", " + (aim - copied) + " behind");
+    long aim = begin();
+    boolean caughtUp = false;
     Receiver receiver = new Receiver();
     from.watch(Watch.of(Interval.all()).at(copied + 1)).subscribe(receiver);
     while (true) {
       Received next = received.poll(QUIET_MILLIS, TimeUnit.MILLISECONDS);
-      if (next != null) {
+      if (next == null) {
+        copy.checkAt(copied);
+      } else {
         receiver.taken();
         take(next);
       }
+      if (copied < aim) {
+        continue;
+      }
       // Asked before the revision is read, so that the last write is not missed.
       boolean last = isLast.getAsBoolean();
-      if (copied >= aim) {
-        aim = ClusterCopy.revision(from);
-        if (copied == aim && last) {
-          copy.copyLeases();
-          return copy.compare(copied);
+      aim = copied + behind();
+      if (!caughtUp || (last && copied == aim)) {
+        caughtUp = true;
+        Comparison found = compare();
+        if (last && found.behind() == 0) {
+          return conclude(found);
         }
-        catchUp();
+        tell(found);
       }
     }
+  }
+
+  /** Checks that the copy began with a snapshot of the source; returns the source's revision. */
+  private long begin() throws UtlException {
+    copied = ClusterCopy.revision(to);
+    // Before the hashes, which may take longer than a lease lives.
+    leases.keepPresent();
+    // Clusters with equal flags have equal ids.
+    if (Calls.result(from.cluster().id()).equals(Calls.result(to.cluster().id()))
+        && leases.isShared()) {
+      throw ClusterCopy.failed("--from and --to name the same cluster");
+    }
+    behind();
+    copy.compare(copied);
+    long behind = behind();
+    report.accept("copying from revision " + copied + ", " + behind + " behind");
+    return copied + behind;
+  }
+
+  /** How many revisions the source is ahead now. */
+  private long behind() throws UtlException {
+    long source = ClusterCopy.revision(from);
+    if (copied > source) {
+      throw ClusterCopy.failed(
+          "the copy is at revision %d, ahead of the source at %d".formatted(copied, source));
+    }
+    return source - copied;
+  }
+
+  private Comparison compare() throws UtlException {
+    Hash keys = copy.compare(copied);
+    Optional<String> ofLeases = leases.synchronize();
+    Optional<String> ofAccounts =
+        Accounts.of(from.auth())
+            .differenceOf(Accounts.of(to.auth()))
+            .map(
+                what -> what + ": make the same changes in the copy, or begin with a new snapshot");
+    copy.checkAt(copied);
+    long behind = behind();
+    // A lease that has ended in the source stays until the deletion of its keys is copied.
+    return new Comparison(keys, behind, behind > 0 ? ofAccounts : ofAccounts.or(() -> ofLeases));
+  }
+
+  private static Hash conclude(Comparison found) throws UtlException {
+    if (found.difference().isPresent()) {
+      throw ClusterCopy.failed("the clusters differ: " + found.difference().get());
+    }
+    return found.keys();
+  }
+
+  private void tell(Comparison found) {
+    String at = "revision %d, hash %08x".formatted(copied, found.keys().hash());
+    report.accept(
+        found.behind() == 0 && found.difference().isEmpty()
+            ? "equal at " + at
+            : "keys verified up to " + at + ", " + found.behind() + " behind");
+    found.difference().ifPresent(what -> report.accept("Warning: " + what));
   }
 
   private void take(Received next) throws UtlException {
@@ -142,19 +210,11 @@ final class Migration {
     }
   }
 
-  private void catchUp() throws UtlException {
-    if (!caughtUp) {
-      caughtUp = true;
-      Hash hash = copy.compare(copied);
-      report.accept("equal at revision %d, hash %08x".formatted(copied, hash.hash()));
-    }
-  }
-
-  private void tellProgress() {
-    if (System.nanoTime() - reportedNanos >= REPORT_NANOS) {
+  private void tellProgress() throws UtlException {
+    if (System.nanoTime() - reportedNanos >= reportInterval.toNanos()) {
+      leases.dropEnded();
+      report.accept("copied up to revision " + copied + ", " + behind() + " behind");
       reportedNanos = System.nanoTime();
-      report.accept(
-          "copied up to revision " + copied + ", " + Math.max(0, aim - copied) + " behind");
     }
   }
 }
