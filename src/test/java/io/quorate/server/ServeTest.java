@@ -235,9 +235,11 @@ class ServeTest {
   }
 
   @Test
-  void refusesTheDirectoryOfAnotherMember() {
+  void refusesTheDirectoryOfAnotherMember() throws Exception {
     stop.complete(Signal.TERM);
     run(ANY_PORT, ADVERTISED, "--data-dir=d");
+    // A real member would have begun its log.
+    Files.createFile(Files.createDirectories(dir.resolve("d/member/journal")).resolve("1.log"));
     ExitStatus outcome =
         run(
             ANY_PORT,

@@ -25,7 +25,7 @@ public sealed interface StartMode {
     Optional<DataDir.Owner> owner = dataDir.owner();
     if (owner.isPresent()) {
       MemberIdentity stored = owner.get().identity();
-      DataDir.checkOwner(dataDir.root(), stored, fromFlags);
+      OwnerCheck.check(config, dataDir, owner.get());
       MemberIdentity identity =
           new MemberIdentity(stored.clusterId(), stored.memberId(), fromFlags.name());
       return config.bootstrap().forceNew()

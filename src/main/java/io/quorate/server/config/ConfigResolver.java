@@ -93,8 +93,8 @@ public final class ConfigResolver {
             values.text(FlagTable.INITIAL_CLUSTER_STATE).equals("existing"),
             values.isTrue(FlagTable.FORCE_NEW_CLUSTER),
             learnersMax(),
-            cluster.pods(name, detected.advertisePeer()),
-            registry),
+            new ServerConfig.Discovery(
+                cluster.discovers(), cluster.pods(name, detected.advertisePeer()), registry)),
         consensus,
         clients,
         storage(mode));

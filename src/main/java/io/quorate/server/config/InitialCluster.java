@@ -106,18 +106,26 @@ public final class InitialCluster {
    */
   SortedMap<String, List<EtcdUrl>> resolve(String name, List<EtcdUrl> advertised, Path dataDir)
       throws ConfigException {
-    // These members are found later, so that a signal can end the search.
-    boolean later = isGiven(FlagTable.STATEFUL_SET) || isGiven(FlagTable.DISCOVERY_ENDPOINTS);
-    boolean searched = isGiven(FlagTable.DISCOVERY_SRV) || isGiven(FlagTable.DISCOVERY_METHOD);
     String text = values.text(FlagTable.INITIAL_CLUSTER);
     boolean preset = text.equals(FlagTable.get(FlagTable.INITIAL_CLUSTER).defaultValue());
-    if (searched && !DataDirLayout.isInitialized(dataDir)) {
+    if (isSearched() && !DataDirLayout.isInitialized(dataDir)) {
       return parsed(discover(name, advertised));
     }
-    if (later || searched || (preset && !name.equals(DEFAULT_NAME))) {
+    if (discovers() || (preset && !name.equals(DEFAULT_NAME))) {
       return new TreeMap<>(Map.of(name.isEmpty() ? DEFAULT_NAME : name, advertised));
     }
     return parsed(text);
+  }
+
+  /** Whether the members are found in any way, instead of being listed. */
+  boolean discovers() {
+    // These members are found later, so that a signal can end the search.
+    boolean later = isGiven(FlagTable.STATEFUL_SET) || isGiven(FlagTable.DISCOVERY_ENDPOINTS);
+    return later || isSearched();
+  }
+
+  private boolean isSearched() {
+    return isGiven(FlagTable.DISCOVERY_SRV) || isGiven(FlagTable.DISCOVERY_METHOD);
   }
 
   private String discover(String name, List<EtcdUrl> advertised) throws ConfigException {

@@ -93,9 +93,7 @@ public record ServerConfig(
    * @param existing whether the member joins a running cluster instead
    * @param forceNew whether a member with data continues its cluster alone
    * @param learnersMax the most learners that the cluster may have when one is added
-   * @param pods the StatefulSet whose replicas are the members, if any; {@code initialCluster}
-   *     contains only this member then
-   * @param registry where the founders find each other, if they do; the same holds
+   * @param discovery how the members are found, if they are not listed
    */
   public record Bootstrap(
       SortedMap<String, List<EtcdUrl>> initialCluster,
@@ -103,8 +101,28 @@ public record ServerConfig(
       boolean existing,
       boolean forceNew,
       int learnersMax,
-      Optional<StatefulSetPods> pods,
-      Optional<RegistrySettings> registry) {}
+      Discovery discovery) {
+    /** {@link Discovery#pods}. */
+    public Optional<StatefulSetPods> pods() {
+      return discovery.pods();
+    }
+
+    /** {@link Discovery#registry}. */
+    public Optional<RegistrySettings> registry() {
+      return discovery.registry();
+    }
+  }
+
+  /**
+   * How the members of the initial cluster are found.
+   *
+   * @param isUsed whether they are found in any way, also by DNS, instead of being listed
+   * @param pods the StatefulSet whose replicas are the members, if any; the initial cluster
+   *     contains only this member then
+   * @param registry where the founders find each other, if they do; the same holds
+   */
+  public record Discovery(
+      boolean isUsed, Optional<StatefulSetPods> pods, Optional<RegistrySettings> registry) {}
 
   /**
    * Settings of Raft and of the membership.

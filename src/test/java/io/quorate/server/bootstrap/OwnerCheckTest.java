@@ -1,0 +1,102 @@
+package io.quorate.server.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.base.WaitLimit;
+import io.quorate.client.Client;
+import io.quorate.client.Cluster;
+import io.quorate.lmdb.SnapshotFixtures;
+import io.quorate.ports.FreePorts;
+import io.quorate.server.EmbeddedMember;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.datadir.DataDir;
+import io.quorate.utl.UtlMain;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which flags may start a data directory. */
+class OwnerCheckTest {
+  private static final String A = "http://127.0.0.1:1";
+  private static final String B = "http://127.0.0.1:2";
+  private static final String BOTH = "--initial-cluster=a=" + A + ",b=" + B;
+
+  @TempDir Path dir;
+
+  private void restore(String... flags) throws Exception {
+    Path snapshot = SnapshotFixtures.save(dir.resolve("store"), dir.resolve("f.db"));
+    List<String> args = new ArrayList<>(List.of("snapshot", "restore", snapshot.toString()));
+    args.add("--data-dir=" + dir.resolve("d"));
+    args.addAll(List.of(flags));
+    PrintWriter output = new PrintWriter(new StringWriter());
+    assertThat(UtlMain.execute(output, output, args.toArray(String[]::new))).isZero();
+  }
+
+  private ServerConfig config(String name, String peerUrl, String... flags) throws Exception {
+    List<String> own =
+        List.of("--data-dir=d", "--name=" + name, "--initial-advertise-peer-urls=" + peerUrl);
+    return EmbeddedMember.config(
+        List.of(), Stream.concat(own.stream(), Stream.of(flags)).toList(), dir);
+  }
+
+  private void check(String name, String peerUrl, String... flags) throws Exception {
+    ServerConfig config = config(name, peerUrl, flags);
+    try (DataDir dataDir = DataDir.open(config.dataDir())) {
+      assertThat(StartMode.of(config, dataDir).identity().orElseThrow().name()).isEqualTo(name);
+    }
+  }
+
+  @Test
+  void aRestoreWithoutFlagsStartsUnderTheNameOfThePodAndKeepsIt() throws Exception {
+    restore();
+    List<String> urls = FreePorts.find(2).stream().map(p -> "http://127.0.0.1:" + p).toList();
+    String[] flags = {
+      "--initial-cluster=controlplane=" + urls.get(0),
+      "--listen-peer-urls=" + urls.get(0),
+      "--listen-client-urls=" + urls.get(1),
+      "--advertise-client-urls=" + urls.get(1)
+    };
+    ServerConfig config = config("controlplane", urls.get(0), flags);
+    EmbeddedMember member = EmbeddedMember.start(config, DataDir.open(config.dataDir()), false);
+    try (Client client = Client.at(urls.get(1)).callTimeout(WaitLimit.MAX).open()) {
+      member.ready().toCompletableFuture().get(WaitLimit.SECONDS, TimeUnit.SECONDS);
+      assertThat(client.get("a").toCompletableFuture().join()).isPresent();
+      assertThat(client.cluster().members().toCompletableFuture().join())
+          .extracting(Cluster.Member::name)
+          .containsExactly("controlplane");
+    } finally {
+      member.kill().toCompletableFuture().get(WaitLimit.SECONDS, TimeUnit.SECONDS);
+    }
+    check("controlplane", urls.get(0), flags);
+    assertThatThrownBy(() -> check("b", B))
+        .hasMessageContaining("belongs to member \"controlplane\"");
+  }
+
+  @Test
+  void aClusterOfOneDoesNotStartWhereOtherMembersAreExpected() throws Exception {
+    restore();
+    String why = "it was restored as a cluster of one";
+    assertThatThrownBy(() -> check("a", A, BOTH)).hasMessageContaining(why);
+    assertThatThrownBy(() -> check("a", A, "--discovery-srv=example.invalid"))
+        .hasMessageContaining(why);
+    check("a", A, BOTH, "--force-new-cluster");
+  }
+
+  @Test
+  void aMemberOfSeveralIsRefusedOnlyIfNameAndIdBothDiffer() throws Exception {
+    restore("--name=a", "--initial-advertise-peer-urls=" + A, BOTH);
+    check("renamed", A);
+    check("a", B);
+    assertThatThrownBy(() -> check("b", B))
+        .hasMessageMatching(
+            "data directory .* belongs to member \"a\" \\(\\w+ of cluster \\w+\\),"
+                + " not to \"b\" \\(\\w+ of cluster \\w+\\)");
+  }
+}
