@@ -95,16 +95,35 @@ public final class BoltFile implements AutoCloseable {
     return usable ? found : null;
   }
 
+  /**
+   * Checks that no transaction was committed since the file was opened. Java cannot take bbolt's
+   * lock (flock), and a writer reuses pages.
+   */
+  public void checkUnchanged() throws IOException {
+    if (!newestMeta().equals(meta)) {
+      throw new BoltException(path + " was written while it was read: stop etcd first");
+    }
+  }
+
+  /** Whether there is a bucket {@code name}. */
+  public boolean hasBucket(String name) throws IOException {
+    return find(new BoltCursor(this, page(meta.root())), name);
+  }
+
   /** The content of bucket {@code name}; nothing if there is no such bucket. */
   public BoltCursor bucket(String name) throws IOException {
-    Bytes wanted = Bytes.utf8(name);
     BoltCursor buckets = new BoltCursor(this, page(meta.root()));
+    return find(buckets, name) ? new BoltCursor(this, rootOf(buckets.value())) : buckets;
+  }
+
+  private static boolean find(BoltCursor buckets, String name) throws IOException {
+    Bytes wanted = Bytes.utf8(name);
     while (buckets.next()) {
       if (buckets.key().equals(wanted) && buckets.isBucket()) {
-        return new BoltCursor(this, rootOf(buckets.value()));
+        return true;
       }
     }
-    return buckets;
+    return false;
   }
 
   private BoltPage rootOf(Bytes bucket) throws IOException {

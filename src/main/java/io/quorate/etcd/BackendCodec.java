@@ -94,9 +94,9 @@ final class BackendCodec {
     Fields fields = new Fields(value);
     while (fields.next()) {
       switch (fields.number()) {
-        case 1 -> name = fields.bytes().utf8();
+        case 1 -> name = name(fields.bytes());
         case 2 -> hash = fields.bytes();
-        case 3 -> roles.add(fields.bytes().utf8());
+        case 3 -> roles.add(name(fields.bytes()));
         case 4 -> noPassword = noPassword(fields.bytes());
         default -> fields.skip();
       }
@@ -110,7 +110,8 @@ final class BackendCodec {
     if (!user.password().hash().isEmpty()) {
       out.put(0x12).putBytes(user.password().hash());
     }
-    user.roles().forEach(role -> out.put(0x1a).putText(role));
+    // etcd finds a role by a binary search of the bytes.
+    user.roles().stream().map(Bytes::utf8).sorted().forEach(role -> out.put(0x1a).putBytes(role));
     UserAddOptions options =
         UserAddOptions.newBuilder().setNoPassword(user.password().disabled()).build();
     return out.put(0x22).putBytes(bytes(options.toByteString())).toBytes();
@@ -127,7 +128,7 @@ final class BackendCodec {
     Fields fields = new Fields(value);
     while (fields.next()) {
       switch (fields.number()) {
-        case 1 -> name = fields.bytes().utf8();
+        case 1 -> name = name(fields.bytes());
         case 2 -> permissions.add(permission(fields.bytes()));
         default -> fields.skip();
       }
@@ -159,6 +160,15 @@ final class BackendCodec {
         CodedEnum.ofCode(Permission.Type.values(), permission.getPermTypeValue()),
         bytes(permission.getKey()),
         bytes(permission.getRangeEnd()));
+  }
+
+  /** Up to 3.6 etcd stores any bytes as a name. Decoding would rename such users, or merge them. */
+  private static String name(Bytes name) {
+    String text = name.utf8();
+    if (!Bytes.utf8(text).equals(name)) {
+      throw new IllegalArgumentException("the name of user or role " + name + " is not UTF-8");
+    }
+    return text;
   }
 
   private static Bytes bytes(ByteString string) {

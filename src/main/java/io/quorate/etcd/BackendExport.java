@@ -1,12 +1,8 @@
 package io.quorate.etcd;
 
-import io.quorate.apply.Alarm;
-import io.quorate.apply.ReplicatedLease;
 import io.quorate.apply.StateMachine;
 import io.quorate.apply.StoreMeta;
 import io.quorate.auth.AuthState;
-import io.quorate.auth.Role;
-import io.quorate.auth.User;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.bbolt.BoltWriter;
@@ -18,6 +14,10 @@ import io.quorate.mvcc.RevisionRow;
 import io.quorate.mvcc.WriteLimits;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
@@ -50,17 +50,15 @@ final class BackendExport {
     if (state == null) {
       throw new BadSnapshotException("the snapshot is not one of Quorate: it has no state");
     }
+    if (state.unfinished()) {
+      throw new BadSnapshotException(
+          "the store ends in the middle of a large write: export the member's data directory");
+    }
     StateMachine machine = new StateMachine(state.meta(), disk, 0, 0, WriteLimits.DEFAULT);
     writeRevisions();
     writeMeta(state.meta(), state.compactionFinished());
-    out.begin("lease");
-    for (ReplicatedLease lease : machine.leases()) {
-      out.put(Bytes.ofLong(lease.id()), BackendCodec.encode(lease));
-    }
-    out.begin("alarm");
-    for (Alarm alarm : machine.alarms()) {
-      out.put(BackendCodec.encode(alarm), Bytes.EMPTY);
-    }
+    writeBucket("lease", machine.leases(), lease -> Bytes.ofLong(lease.id()), BackendCodec::encode);
+    writeBucket("alarm", machine.alarms(), BackendCodec::encode, alarm -> Bytes.EMPTY);
     writeUsers(machine.auth());
     for (String bucket : EMPTY_BUCKETS) {
       out.begin(bucket);
@@ -100,13 +98,19 @@ final class BackendExport {
     out.begin("auth");
     out.put(Bytes.utf8("authEnabled"), Bytes.wrap(new byte[] {(byte) (auth.isEnabled() ? 1 : 0)}));
     out.put(Bytes.utf8("authRevision"), Bytes.ofLong(auth.revision()));
-    out.begin("authUsers");
-    for (User user : auth.users()) {
-      out.put(Bytes.utf8(user.name()), BackendCodec.encode(user));
-    }
-    out.begin("authRoles");
-    for (Role role : auth.roles()) {
-      out.put(Bytes.utf8(role.name()), BackendCodec.encode(role));
+    writeBucket("authUsers", auth.users(), user -> Bytes.utf8(user.name()), BackendCodec::encode);
+    writeBucket("authRoles", auth.roles(), role -> Bytes.utf8(role.name()), BackendCodec::encode);
+  }
+
+  /** Sorts by the bytes of the keys, which is not the order of signed ids, varints or UTF-16. */
+  private <T> void writeBucket(
+      String name, Iterable<T> rows, Function<T, Bytes> key, Function<T, Bytes> value)
+      throws IOException {
+    SortedMap<Bytes, T> sorted = new TreeMap<>();
+    rows.forEach(row -> sorted.put(key.apply(row), row));
+    out.begin(name);
+    for (Map.Entry<Bytes, T> row : sorted.entrySet()) {
+      out.put(row.getKey(), value.apply(row.getValue()));
     }
   }
 }

@@ -62,9 +62,12 @@ final class BackendImport {
   /**
    * Copies everything, and ends the store.
    *
-   * @throws BoltException if the file is damaged, or of a newer version
+   * @throws BoltException if the file is damaged, of a newer version, or written meanwhile
    */
   void run() throws IOException {
+    if (!file.hasBucket("key") || !file.hasBucket("meta")) {
+      throw new BoltException("it is a file of bbolt, but lacks the buckets of etcd");
+    }
     Map<String, Bytes> meta = readAll(file, "meta");
     checkVersion(meta.get("storageVersion"));
     long finished = compactRevision(meta.get("finishedCompactRev"));
@@ -72,6 +75,7 @@ final class BackendImport {
     long revision = Math.max(copyRevisions(), Math.max(KvStore.FIRST_REVISION, compacted));
     copyLeases();
     copyAlarmsAndUsers();
+    file.checkUnchanged();
     Position applied = positionOf(meta);
     store.finish(
         new StoreMeta(
@@ -183,16 +187,18 @@ final class BackendImport {
     }
     Map<String, Bytes> auth = readAll(file, "auth");
     Bytes revision = auth.get("authRevision");
-    long authRevision = revision == null ? 0 : revision.longAt(0);
+    long first = AuthState.INITIAL.revision();
+    long authRevision = Math.max(first, revision == null ? 0 : revision.longAt(0));
+    boolean enabled = ENABLED.equals(auth.get("authEnabled"));
     // A store without users has no row of them, so that all versions of Quorate can read it.
-    if (authRevision > AuthState.INITIAL.revision()) {
-      boolean enabled = ENABLED.equals(auth.get("authEnabled"));
+    if (authRevision > first || enabled || !users.isEmpty() || !roles.isEmpty()) {
       state.set(AuthState.restore(enabled, authRevision, users, roles));
     }
     store.add(state.toMemtable());
   }
 
-  private static Map<String, Bytes> readAll(BoltFile file, String bucket) throws IOException {
+  /** The content of a small bucket whose keys are text. */
+  static Map<String, Bytes> readAll(BoltFile file, String bucket) throws IOException {
     Map<String, Bytes> values = new TreeMap<>();
     BoltCursor rows = file.bucket(bucket);
     while (rows.next()) {

@@ -5,7 +5,6 @@ import io.quorate.apply.CommandCodec.DecodedCommand;
 import io.quorate.apply.StateMachine;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
-import io.quorate.bbolt.BoltCursor;
 import io.quorate.bbolt.BoltException;
 import io.quorate.bbolt.BoltFile;
 import io.quorate.lmdb.BadSnapshotException;
@@ -13,52 +12,73 @@ import io.quorate.lmdb.SnapshotFile;
 import io.quorate.lmdb.StoreBuilder;
 import io.quorate.node.store.InitialStore;
 import io.quorate.node.store.StoppedStore;
+import io.quorate.server.datadir.DataDir;
+import io.quorate.server.datadir.MemberIdentity;
 import io.quorate.server.datadir.StoreSource;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The data directory of a stopped member of etcd 3.5, 3.6 or 3.7, as the source of a member's
  * store: its store, and the committed entries of its log that the store does not contain.
  *
  * @param path the data directory
+ * @param walDir the directory of the log, if etcd ran with {@code --wal-dir}
+ * @param warnings receives lines for the user
  */
-public record EtcdDataDir(Path path) implements StoreSource {
+public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> warnings)
+    implements StoreSource {
 
   @Override
   public Opened open(Progress progress) throws IOException {
-    Path member = path.resolve("member");
-    Path db = member.resolve("snap").resolve("db");
-    if (!Files.isRegularFile(db)) {
+    Path db = path.resolve("member").resolve("snap").resolve("db");
+    if (Files.notExists(db)) {
       throw new BadSnapshotException(path + " is not a data directory of etcd: it has no " + db);
     }
-    BoltFile store = openStore(db);
     try {
-      BackendImport.Position position = BackendImport.positionIn(store);
-      EtcdLog log = EtcdLog.open(member.resolve("wal"), position.index());
-      return new OpenDir(path, db, store, log, log.committed(countVoters(store) == 1));
-    } catch (IOException e) {
-      store.close();
-      throw e;
-    }
-  }
-
-  private static BoltFile openStore(Path db) throws IOException {
-    try {
-      return BoltFile.open(db, Files.size(db));
+      BoltFile store = BoltFile.open(db, Files.size(db));
+      try {
+        return openLog(db, store);
+      } catch (IOException e) {
+        store.close();
+        throw e;
+      }
     } catch (BoltException e) {
       throw new BadSnapshotException(String.valueOf(e.getMessage()));
+    } catch (FileSystemException e) {
+      throw new BadSnapshotException("cannot read " + e.getFile() + ": " + DataDir.reason(e));
     }
   }
 
-  private static int countVoters(BoltFile store) throws IOException {
-    int voters = 0;
-    BoltCursor members = store.bucket("members");
-    while (members.next()) {
-      voters += members.value().utf8().contains("\"isLearner\":true") ? 0 : 1;
+  private Opened openLog(Path db, BoltFile store) throws IOException {
+    long applied = BackendImport.positionIn(store).index();
+    Map<String, Bytes> members = BackendImport.readAll(store, "members");
+    Set<String> removed = BackendImport.readAll(store, "members_removed").keySet();
+    Path dir = walDir.orElse(path.resolve("member").resolve("wal"));
+    EtcdLog log = EtcdLog.open(dir, applied);
+    String self = MemberIdentity.hex(log.member());
+    if (!members.isEmpty() && !members.containsKey(self) && !removed.contains(self)) {
+      log.close();
+      throw new BadSnapshotException(
+          "the log in %s is that of member %s, but the store in %s has the members %s"
+              .formatted(dir, self, path, String.join(", ", members.keySet())));
     }
-    return voters;
+    members.values().removeIf(member -> member.utf8().contains("\"isLearner\":true"));
+    long committed = log.committed(members.keySet().equals(Set.of(self)));
+    long imported = Math.max(applied, committed);
+    if (log.lastIndex() > imported) {
+      warnings.accept(
+          "entries %d to %d are left out, since member %s does not know whether they are committed"
+                  .formatted(imported + 1, log.lastIndex(), self)
+              + "; they may be acknowledged writes, so prefer a snapshot of the cluster");
+    }
+    return new OpenDir(path, db, store, log, committed);
   }
 
   private record OpenDir(Path path, Path db, BoltFile store, EtcdLog log, long committed)

@@ -81,8 +81,7 @@ public final class EtcdExport {
 
   private void exportSnapshot() throws IOException {
     try (SnapshotFile snapshot = SnapshotFile.open(source)) {
-      snapshot.checkHasDigest(skipHashCheck);
-      snapshot.checkFormat();
+      snapshot.checkRestorable(skipHashCheck);
       long bytes = snapshot.storeBytes();
       snapshot.digest(!skipHashCheck, read -> progress.copied(read, 2 * bytes));
       try (DiskView disk = snapshot.openView()) {

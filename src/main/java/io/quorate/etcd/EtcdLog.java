@@ -69,9 +69,13 @@ final class EtcdLog implements AutoCloseable {
   private final FileChannel last;
   private final long applied;
   private final List<Run> runs = new ArrayList<>();
+  private long member;
   private long lastIndex;
   private long committed;
   private boolean membersChange;
+
+  /** The first snapshot that the log names and the store does not contain. */
+  private long missingSnapshot = Long.MAX_VALUE;
 
   private EtcdLog(List<Path> files, FileChannel last, long applied) {
     this.files = files;
@@ -83,7 +87,8 @@ final class EtcdLog implements AutoCloseable {
    * Opens the log in {@code dir}.
    *
    * @param applied the last entry that the store contains
-   * @throws BadSnapshotException if it is damaged, or a process of etcd uses it
+   * @throws BadSnapshotException if it is damaged, does not continue the store, or a process of
+   *     etcd uses it
    */
   static EtcdLog open(Path dir, long applied) throws IOException {
     List<Path> files = filesAfter(dir, applied);
@@ -97,6 +102,7 @@ final class EtcdLog implements AutoCloseable {
         throw new BadSnapshotException("a running etcd uses " + dir);
       }
       log.scan();
+      log.checkContinuesStore();
       return log;
     } catch (IOException e) {
       channel.close();
@@ -106,7 +112,7 @@ final class EtcdLog implements AutoCloseable {
 
   private static List<Path> filesAfter(Path dir, long applied) throws IOException {
     List<Path> files = new ArrayList<>();
-    try (Stream<Path> all = Files.list(dir)) {
+    try (Stream<Path> all = Files.notExists(dir) ? Stream.empty() : Files.list(dir)) {
       for (Path file : all.sorted().toList()) {
         Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
         if (name.matches()) {
@@ -118,36 +124,57 @@ final class EtcdLog implements AutoCloseable {
       }
     }
     if (files.isEmpty()) {
-      throw new BadSnapshotException("there is no log of etcd in " + dir);
+      throw new BadSnapshotException(
+          "there is no log of etcd in " + dir + ": pass the --wal-dir that etcd ran with");
     }
     return files;
   }
 
   private void scan() throws IOException {
     long ordinal = 0;
-    try (WalReader records = new WalReader(files)) {
+    try (WalReader records = new WalReader(files, last)) {
       while (records.next()) {
-        if (records.type() == WalReader.STATE) {
-          committed = commitIn(records.data());
-        } else if (records.type() == WalReader.ENTRY) {
-          add(Entry.decode(records.data()), ordinal);
-          ordinal++;
+        switch (records.type()) {
+          case WalReader.METADATA -> member = number(records.data(), 1);
+          case WalReader.STATE -> committed = number(records.data(), 3);
+          case WalReader.ENTRY -> add(Entry.decode(records.data()), ordinal++);
+          case WalReader.SNAPSHOT -> addSnapshot(number(records.data(), 1));
+          default -> {}
         }
       }
     }
   }
 
-  private static long commitIn(Bytes state) throws IOException {
-    long commit = 0;
-    Fields fields = new Fields(state);
+  private static long number(Bytes message, int field) throws IOException {
+    long number = 0;
+    Fields fields = new Fields(message);
     while (fields.next()) {
-      if (fields.number() == 3) {
-        commit = fields.varint();
+      if (fields.number() == field) {
+        number = fields.varint();
       } else {
         fields.skip();
       }
     }
-    return commit;
+    return number;
+  }
+
+  private void addSnapshot(long index) {
+    if (index > applied) {
+      missingSnapshot = Math.min(missingSnapshot, index);
+    }
+  }
+
+  /**
+   * A member that ends while it installs the snapshot of a leader still has its former store, and
+   * entries that the snapshot replaces. As in etcd, a snapshot counts once it is committed.
+   */
+  private void checkContinuesStore() throws BadSnapshotException {
+    boolean hasGap = lastIndex > applied && runs.get(0).firstIndex() > applied + 1;
+    if (hasGap || missingSnapshot <= committed || committed > Math.max(applied, lastIndex)) {
+      throw new BadSnapshotException(
+          "the store of etcd ends at entry %d, and its log does not continue there: %s"
+              .formatted(applied, "start and stop etcd once"));
+    }
   }
 
   private void add(Entry entry, long ordinal) {
@@ -173,20 +200,21 @@ final class EtcdLog implements AutoCloseable {
     return alone && !membersChange ? lastIndex : Math.min(committed, lastIndex);
   }
 
-  /**
-   * Passes the entries up to {@code to} that are not applied yet to {@code sink}.
-   *
-   * @throws BadSnapshotException if the log does not begin there
-   */
+  /** The last entry, committed or not; 0 if there is none. */
+  long lastIndex() {
+    return lastIndex;
+  }
+
+  /** The id of the member that wrote the log. */
+  long member() {
+    return member;
+  }
+
+  /** Passes the entries up to {@code to} that are not applied yet to {@code sink}. */
   void replay(long to, Sink sink) throws IOException {
-    if (to > applied && runs.get(0).firstIndex() > applied + 1) {
-      throw new BadSnapshotException(
-          "the store of etcd ends at entry %d, but its log begins at %d: start and stop etcd once"
-              .formatted(applied, runs.get(0).firstIndex()));
-    }
     long ordinal = 0;
     long next = applied + 1;
-    try (WalReader records = new WalReader(files)) {
+    try (WalReader records = new WalReader(files, last)) {
       while (next <= to && records.next()) {
         if (records.type() == WalReader.ENTRY) {
           Entry entry = Entry.decode(records.data());

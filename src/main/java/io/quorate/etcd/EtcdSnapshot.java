@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.Bytes;
 import io.quorate.bbolt.BoltException;
 import io.quorate.bbolt.BoltFile;
+import io.quorate.files.Compression;
 import io.quorate.lmdb.BadSnapshotException;
 import io.quorate.lmdb.SnapshotFile;
 import io.quorate.lmdb.StoreBuilder;
@@ -15,12 +16,20 @@ import java.nio.file.Path;
 /**
  * A snapshot file of etcd 3.5, 3.6 or 3.7, as the source of a member's store.
  *
- * @param path the file
+ * @param path the file, which may be compressed with gzip or zip
  * @param skipHashCheck whether to accept a file with a missing or wrong hash
  */
 public record EtcdSnapshot(Path path, boolean skipHashCheck) implements StoreSource {
   @Override
   public Opened open(Progress progress) throws IOException {
+    Compression compression = Compression.of(path).orElse(null);
+    return compression == Compression.GZIP || compression == Compression.ZIP
+        ? new CompressedSnapshot(this, compression)
+        : openPlain();
+  }
+
+  /** Opens a file that is not compressed. */
+  Opened openPlain() throws IOException {
     SnapshotFile file = SnapshotFile.open(path);
     try {
       file.checkHasDigest(skipHashCheck);

@@ -10,8 +10,8 @@ import io.quorate.auth.AuthInfo;
 import io.quorate.auth.User;
 import io.quorate.base.Bytes;
 import io.quorate.base.CodedEnum;
+import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
-import io.quorate.mvcc.KvOp;
 import io.quorate.proto.etcd.AlarmRequest;
 import io.quorate.proto.etcd.AuthUserAddRequest;
 import io.quorate.proto.etcd.AuthUserChangePasswordRequest;
@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,19 +60,26 @@ final class RaftRequestCodec {
           Map.entry(1203, "RoleGrantPermission"),
           Map.entry(1204, "RoleRevokePermission"));
 
+  /** The errors of requests that etcd writes to its log, and refuses when it applies them. */
+  private static final Set<String> REFUSED_BY_ETCD =
+      Set.of(EtcdError.PERMISSION_NOT_GIVEN.text(), AuthRequests.noPassword().text());
+
   private RaftRequestCodec() {}
 
   /**
    * The command of an entry; null if it has none.
    *
-   * @throws IllegalArgumentException if it is no request of etcd 3.5 to 3.7
+   * @throws IllegalArgumentException if it is no request of etcd 3.5 to 3.7, or would have another
+   *     effect here
    */
   static @Nullable DecodedCommand decode(Bytes entry) {
     try {
       return decodeRequest(entry);
     } catch (EtcdException refused) {
-      // No client could send it; etcd refuses it again, too.
-      return null;
+      if (REFUSED_BY_ETCD.contains(refused.text())) {
+        return null;
+      }
+      throw unsupported("a request that only etcd accepts (" + refused.text() + ")");
     } catch (InvalidProtocolBufferException e) {
       // etcd 3.5 and older had another store for the cluster version and the attributes of members.
       // etcd skips its requests since 3.7.4.
@@ -123,8 +131,11 @@ final class RaftRequestCodec {
       case 5 ->
           new StateMachineCommand.Write(KvRequests.delete(DeleteRangeRequest.parseFrom(bytes)));
       case 6 -> {
-        KvOp txn = KvRequests.txn(TxnRequest.parseFrom(bytes), Long.MAX_VALUE);
-        yield new StateMachineCommand.Write(txn);
+        TxnRequest txn = TxnRequest.parseFrom(bytes);
+        if (readsNegativeRevision(txn)) {
+          throw unsupported("a transaction that reads at a negative revision");
+        }
+        yield new StateMachineCommand.Write(KvRequests.txn(txn, Long.MAX_VALUE));
       }
       case 7 -> new StateMachineCommand.Compact(CompactionRequest.parseFrom(bytes).getRevision());
       case 8 -> {
@@ -136,6 +147,15 @@ final class RaftRequestCodec {
       case 11 -> checkpoints(request);
       default -> otherCommand(field, bytes);
     };
+  }
+
+  /** etcd mostly refuses such a transaction as compacted; Quorate would apply its writes. */
+  private static boolean readsNegativeRevision(TxnRequest txn) {
+    return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+        .anyMatch(
+            op ->
+                op.getRequestRange().getRevision() < 0
+                    || (op.hasRequestTxn() && readsNegativeRevision(op.getRequestTxn())));
   }
 
   private static @Nullable StateMachineCommand alarm(AlarmRequest request) {
@@ -182,14 +202,14 @@ final class RaftRequestCodec {
         User.Password password =
             add.getOptions().getNoPassword()
                 ? User.Password.DISABLED
-                : User.Password.ofHash(AuthRequests.hash(add.getHashedPassword()));
+                : User.Password.ofHash(hash(add.getPassword(), add.getHashedPassword()));
         yield new StateMachineCommand.ChangeAuth(new AuthChange.UserAdd(add.getName(), password));
       }
       case 1103 -> {
         AuthUserChangePasswordRequest change = AuthUserChangePasswordRequest.parseFrom(request);
         yield new StateMachineCommand.ChangeAuth(
             new AuthChange.UserChangePassword(
-                change.getName(), AuthRequests.hash(change.getHashedPassword())));
+                change.getName(), hash(change.getPassword(), change.getHashedPassword())));
       }
       default -> {
         if (!WITHOUT_EFFECT.contains(field)) {
@@ -198,5 +218,17 @@ final class RaftRequestCodec {
         yield null;
       }
     };
+  }
+
+  /** Hashing a password here would give each imported member another salt. */
+  private static Bytes hash(String password, String hashed) {
+    if (hashed.isEmpty() && !password.isEmpty()) {
+      throw unsupported("a password that is not hashed, as etcd 3.4 and older write it");
+    }
+    return AuthRequests.hash(hashed);
+  }
+
+  private static IllegalArgumentException unsupported(String what) {
+    return new IllegalArgumentException("its log has " + what + ": import a snapshot instead");
   }
 }

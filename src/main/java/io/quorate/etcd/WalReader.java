@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -28,8 +30,10 @@ import java.util.List;
  * Numbers are little-endian; the message is one of protobuf.
  */
 final class WalReader implements AutoCloseable {
+  static final int METADATA = 1;
   static final int ENTRY = 2;
   static final int STATE = 3;
+  static final int SNAPSHOT = 5;
 
   /** Begins a file, with the checksum of all files before it. */
   private static final int CHECKSUM = 4;
@@ -41,6 +45,7 @@ final class WalReader implements AutoCloseable {
   private static final int PADDING_MASK = 7;
 
   private final Deque<Path> files;
+  private final FileChannel last;
   private Path file;
   private InputStream in;
   private long size;
@@ -49,12 +54,24 @@ final class WalReader implements AutoCloseable {
   private int type;
   private Bytes data = Bytes.EMPTY;
 
-  /** A reader of {@code files}, of which there is at least one. */
-  WalReader(List<Path> files) throws IOException {
+  /**
+   * A reader of {@code files}, of which there is at least one.
+   *
+   * @param last the last of them, which stays open: a process loses its lock of a file as soon as
+   *     it closes any descriptor of that file
+   */
+  WalReader(List<Path> files, FileChannel last) throws IOException {
     this.files = new ArrayDeque<>(files);
+    this.last = last;
     this.file = this.files.remove();
     this.size = Files.size(file);
-    this.in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES);
+    this.in = open(file);
+  }
+
+  private InputStream open(Path next) throws IOException {
+    return new BufferedInputStream(
+        files.isEmpty() ? Channels.newInputStream(last.position(0)) : Files.newInputStream(next),
+        BUFFER_BYTES);
   }
 
   /**
@@ -97,7 +114,7 @@ final class WalReader implements AutoCloseable {
     file = files.remove();
     size = Files.size(file);
     position = 0;
-    in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES);
+    in = open(file);
   }
 
   private long readLength() throws IOException {
@@ -167,6 +184,8 @@ final class WalReader implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    in.close();
+    if (!files.isEmpty()) {
+      in.close();
+    }
   }
 }

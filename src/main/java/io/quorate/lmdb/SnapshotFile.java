@@ -3,6 +3,7 @@ package io.quorate.lmdb;
 import io.quorate.apply.StoreMeta;
 import io.quorate.base.Bytes;
 import io.quorate.base.Sha256;
+import io.quorate.files.Compression;
 import io.quorate.files.SteadyOutput;
 import io.quorate.mvcc.DiskView;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
@@ -70,11 +72,19 @@ public final class SnapshotFile implements AutoCloseable {
   /**
    * Opens {@code path} without validating its content.
    *
-   * @throws BadSnapshotException when there is no such file, or it is too small for any digest
+   * @throws BadSnapshotException when there is no such file, or it is compressed or too small for
+   *     any digest
    */
   public static SnapshotFile open(Path path) throws IOException {
     if (Files.isDirectory(path)) {
       throw new BadSnapshotException("read " + path + ": is a directory");
+    }
+    Optional<Compression> compression = Compression.of(path);
+    if (compression.isPresent()) {
+      throw new BadSnapshotException(
+          "snapshot %s is compressed with %s: unpack it first; \"quorate utl import\" takes a"
+                  .formatted(path, compression.get())
+              + " snapshot of etcd, also with gzip or zip");
     }
     try {
       SnapshotFile file = new SnapshotFile(path, FileChannel.open(path, StandardOpenOption.READ));
@@ -118,11 +128,8 @@ public final class SnapshotFile implements AutoCloseable {
    * @throws BadSnapshotException when it is not
    */
   public void checkFormat() throws IOException {
+    checkNotOfEtcd();
     MetaPage first = readMetaPage(0);
-    if (first.magic() == BBOLT_MAGIC) {
-      throw new BadSnapshotException(
-          "snapshot " + path + " is one of etcd (bbolt), not of Quorate");
-    }
     int pageBytes = first.pageBytes();
     if (first.magic() != MetaPage.MAGIC
         || pageBytes < PAD_BYTES
@@ -155,6 +162,22 @@ public final class SnapshotFile implements AutoCloseable {
               + Long.toUnsignedString(pages)
               + " pages of "
               + pageBytes);
+    }
+  }
+
+  /** Does {@link #checkHasDigest} and {@link #checkFormat}, but names a file of etcd first. */
+  public void checkRestorable(boolean skipHashCheck) throws IOException {
+    checkNotOfEtcd();
+    checkHasDigest(skipHashCheck);
+    checkFormat();
+  }
+
+  private void checkNotOfEtcd() throws IOException {
+    if (readMetaPage(0).magic() == BBOLT_MAGIC) {
+      throw new BadSnapshotException(
+          "snapshot "
+              + path
+              + " is one of etcd (bbolt), not of Quorate: convert it with \"quorate utl import\"");
     }
   }
 

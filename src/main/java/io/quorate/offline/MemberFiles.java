@@ -30,6 +30,7 @@ public final class MemberFiles implements AutoCloseable {
    */
   public static MemberFiles open(Path root) throws ConfigException {
     if (!DataDirLayout.isInitialized(root)) {
+      DataDir.refuseEtcd(root);
       throw ConfigException.start(
           "stat "
               + root.resolve(DataDirLayout.MEMBER).resolve(DataDirLayout.IDENTITY)

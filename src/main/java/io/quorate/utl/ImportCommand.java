@@ -2,7 +2,7 @@ package io.quorate.utl;
 
 import io.quorate.etcd.EtcdDataDir;
 import io.quorate.etcd.EtcdSnapshot;
-import io.quorate.server.datadir.StoreSource;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,11 +21,10 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = {
       "Makes the data directory of a member from the store of etcd.",
-      "FILE is a snapshot of etcd 3.5, 3.6 or 3.7. The new cluster has all of its revisions,"
-          + " leases,",
-      "alarms, users and roles. Run it for each member with the same file, and with the flags that"
-          + " you",
-      "start the member with.",
+      "SOURCE is a snapshot of etcd 3.5, 3.6 or 3.7, which may be compressed with gzip or zip, or",
+      "the data directory of a stopped member. The new cluster has all of its revisions, leases,",
+      "alarms, users and roles. Run it for each member with the same source, and with the flags",
+      "that you start the member with.",
       ""
     })
 final class ImportCommand implements Callable<Integer> {
@@ -41,12 +40,16 @@ final class ImportCommand implements Callable<Integer> {
     if (sources.size() != 1) {
       throw new UtlException(UtlException.Exit.BAD_ARGS, "import requires exactly one argument");
     }
-    member.create(
-        Path.of(sources.get(0)), ImportCommand::source, "importing", spec.commandLine().getErr());
+    Path path = Path.of(sources.get(0));
+    PrintWriter err = spec.commandLine().getErr();
+    if (Files.isDirectory(path)) {
+      member.create(
+          new EtcdDataDir(path, member.walDir(), line -> err.println("Warning: " + line)),
+          "importing",
+          err);
+    } else {
+      member.create(path, EtcdSnapshot::new, "importing", err);
+    }
     return 0;
-  }
-
-  private static StoreSource source(Path path, boolean skipHashCheck) {
-    return Files.isDirectory(path) ? new EtcdDataDir(path) : new EtcdSnapshot(path, skipHashCheck);
   }
 }

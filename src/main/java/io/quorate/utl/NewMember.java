@@ -6,6 +6,7 @@ import io.quorate.server.datadir.SnapshotRestore;
 import io.quorate.server.datadir.StoreSource;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import picocli.CommandLine.Option;
 
@@ -84,7 +85,7 @@ final class NewMember {
   @Option(
       names = "--wal-dir",
       paramLabel = "DIR",
-      description = "must be empty: the log is always in the data directory")
+      description = "for the import of a data directory: where etcd has its log")
   private String walDir = "";
 
   @Option(
@@ -92,6 +93,11 @@ final class NewMember {
       paramLabel = "BYTES",
       description = "accepted without effect")
   private String mapSize = "";
+
+  /** The value of {@code --wal-dir}. */
+  Optional<Path> walDir() {
+    return walDir.isEmpty() ? Optional.empty() : Optional.of(Path.of(walDir));
+  }
 
   /**
    * Creates the data directory.
@@ -102,6 +108,16 @@ final class NewMember {
   void create(
       Path path, BiFunction<Path, Boolean, StoreSource> source, String what, PrintWriter err)
       throws UtlException {
+    if (!walDir.isEmpty()) {
+      throw refused(
+          UtlException.Exit.ERROR,
+          "--wal-dir is " + walDir + ", but the log always lies in the data directory");
+    }
+    create(source.apply(path, skipHashCheck), what, err);
+  }
+
+  /** The same for a source that has taken {@link #walDir} into account. */
+  void create(StoreSource source, String what, PrintWriter err) throws UtlException {
     long revisions = Arguments.unsigned("bump-revision", bump);
     if (!mapSize.isEmpty()) {
       Arguments.unsigned("initial-memory-map-size", mapSize);
@@ -109,18 +125,13 @@ final class NewMember {
     if (revisions != 0 != markCompacted) {
       throw refused(UtlException.Exit.BAD_ARGS, "--mark-compacted required if --revision-bump > 0");
     }
-    if (!walDir.isEmpty()) {
-      throw refused(
-          UtlException.Exit.ERROR,
-          "--wal-dir is " + walDir + ", but the log always lies in the data directory");
-    }
     ProgressBar bar = ProgressBar.of(err, what);
     Path dir = Path.of(dataDir.isEmpty() ? name + ".quorate" : dataDir);
     try {
       MemberIdentity identity =
           SnapshotRestore.restore(
               new SnapshotRestore.Request(
-                  source.apply(path, skipHashCheck),
+                  source,
                   dir,
                   new SnapshotRestore.ClusterFlags(name, initialCluster, token, advertised),
                   revisions),

@@ -160,6 +160,7 @@ final class Layers {
               "etcd",
               Set.of(
                   "base",
+                  "files",
                   "mvcc",
                   "auth",
                   "apply",

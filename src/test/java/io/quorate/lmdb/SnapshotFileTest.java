@@ -168,7 +168,7 @@ class SnapshotFileTest {
     // The magic number of bbolt is at the same offset as that of LMDB.
     Path etcd = SnapshotFixtures.withDigest(dir.resolve("e"), withInt(16, 0xED0CDAED));
     assertThatThrownBy(() -> read(etcd))
-        .hasMessage("snapshot " + etcd + " is one of etcd (bbolt), not of Quorate");
+        .hasMessageStartingWith("snapshot " + etcd + " is one of etcd (bbolt), not of Quorate");
     Path later = SnapshotFixtures.withDigest(dir.resolve("l"), withInt(20, 2));
     assertThatThrownBy(() -> read(later))
         .hasMessage(

@@ -2,18 +2,35 @@ package io.quorate.utl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.apply.Alarm;
+import io.quorate.apply.ForeignState;
+import io.quorate.apply.ReplicatedLease;
+import io.quorate.apply.StoreMeta;
+import io.quorate.auth.AuthState;
+import io.quorate.auth.Role;
+import io.quorate.auth.User;
 import io.quorate.base.Bytes;
+import io.quorate.base.Membership;
 import io.quorate.bbolt.BoltCursor;
 import io.quorate.bbolt.BoltFile;
 import io.quorate.bbolt.EtcdFiles;
 import io.quorate.lmdb.SnapshotFixtures;
+import io.quorate.lmdb.StoreBuilder;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,7 +103,7 @@ class ExportCommandTest {
     refused(1, "stat " + dir + "/member/identity: no such file or directory", "export", dir, file);
     refused(
         1,
-        "snapshot .* is one of etcd \\(bbolt\\), not of Quorate",
+        "snapshot .* is one of etcd \\(bbolt\\), not of Quorate: .*",
         "export",
         EtcdFiles.unpack(dir, "3.7.db"),
         file);
@@ -100,5 +117,125 @@ class ExportCommandTest {
     assertThat(file).doesNotExist();
     assertThat(dir.resolve("data")).doesNotExist();
     assertThat(dir.resolve("new.db.part")).doesNotExist();
+  }
+
+  @Test
+  void exportsAlarmsLeasesAndNamesInTheOrderOfBytes() throws Exception {
+    List<String> names = List.of("\uff46", "\ud83d\ude00");
+    ForeignState state = new ForeignState();
+    for (String id : List.of("10276657743932975437", "10501334649042878790")) {
+      state.add(new Alarm(Long.parseUnsignedLong(id), Alarm.Type.NOSPACE));
+    }
+    state.add(new ReplicatedLease(-5, 60, 0));
+    state.add(new ReplicatedLease(5, 60, 0));
+    List<String> sorted = names.stream().sorted().toList();
+    state.set(
+        AuthState.restore(
+            false,
+            9,
+            names.stream().map(name -> new User(name, User.Password.DISABLED, sorted)).toList(),
+            names.stream().map(name -> new Role(name, List.of())).toList()));
+    Path store = Files.createDirectory(dir.resolve("store"));
+    try (StoreBuilder builder = new StoreBuilder(store, 1L << 30)) {
+      builder.add(state.toMemtable());
+      builder.finish(new StoreMeta(1, 1, 1, -1, 0, Membership.of(Set.of(1L))), -1);
+    }
+    Path exported = dir.resolve("exported.db");
+    int exit = run("export", store.resolve("gen-1/data.mdb"), exported, "--skip-hash-check");
+    assertThat(exit).as(err.toString()).isZero();
+    for (String name : List.of("alarm", "lease", "authUsers", "authRoles")) {
+      assertThat(bucket(exported, name)).as(name).hasSize(2);
+    }
+    String user = bucket(exported, "authUsers").firstEntry().getValue().utf8();
+    assertThat(user.lastIndexOf(names.get(0))).isLessThan(user.lastIndexOf(names.get(1)));
+  }
+
+  private Path gzip(Path file) throws IOException {
+    Path packed = dir.resolve("s.gz");
+    try (OutputStream to = new GZIPOutputStream(Files.newOutputStream(packed))) {
+      Files.copy(file, to);
+    }
+    return packed;
+  }
+
+  private Path zip(Path file, int copies) throws IOException {
+    Path packed = dir.resolve("s.zip");
+    try (ZipOutputStream to = new ZipOutputStream(Files.newOutputStream(packed))) {
+      for (int i = 0; i < copies; i++) {
+        to.putNextEntry(new ZipEntry("snapshot-" + i));
+        Files.copy(file, to);
+      }
+    }
+    return packed;
+  }
+
+  @Test
+  void importsACompressedSnapshotAsThePlainOne() throws Exception {
+    Path snapshot = EtcdFiles.unpack(dir, "3.7.db");
+    Set<String> clusters = new TreeSet<>();
+    for (Path file : List.of(snapshot, gzip(snapshot), zip(snapshot, 1))) {
+      Path data = Files.createTempDirectory(dir, "data");
+      assertThat(run("import", file, "--data-dir", data)).as(err.toString()).isZero();
+      clusters.add(err.toString().replace(data.toString(), ""));
+      assertThat(data.resolve("member/store")).isDirectoryNotContaining("glob:**.db");
+    }
+    assertThat(clusters).hasSize(1);
+  }
+
+  @Test
+  void refusesArchivesWithoutOneWholeSnapshot() throws Exception {
+    Path snapshot = EtcdFiles.unpack(dir, "3.7.db");
+    String data = "--data-dir=" + dir.resolve("data");
+    refused(1, "cannot unpack .*: it holds 2 files, .*", "import", zip(snapshot, 2), data);
+    Path gzip = gzip(snapshot);
+    Files.write(gzip, Arrays.copyOf(Files.readAllBytes(gzip), 500));
+    refused(1, "cannot unpack " + gzip + ": .*", "import", gzip, data);
+    Path other = Files.write(dir.resolve("other"), new byte[4096 + EtcdFiles.DIGEST_BYTES]);
+    refused(
+        1, "the content of " + gzip + " is not a store of etcd .*", "import", gzip(other), data);
+    Files.write(other, HexFormat.of().parseHex("28b52ffd0000"));
+    refused(1, ".* is compressed with zstd: unpack it first.*", "import", other, data);
+    assertThat(dir.resolve("data")).doesNotExist();
+  }
+
+  private Path etcdDir(String walDir) throws IOException {
+    Path root = dir.resolve("etcd");
+    Path snap = Files.createDirectories(root.resolve("member/snap"));
+    Path wal = Files.createDirectories(dir.resolve(walDir));
+    Files.move(EtcdFiles.unpack(dir, "3.7-killed.db"), snap.resolve("db"));
+    Files.move(
+        EtcdFiles.unpack(dir, "3.7-killed.wal"),
+        wal.resolve("0000000000000000-0000000000000000.wal"));
+    return root;
+  }
+
+  @Test
+  void importsADirectoryWhoseLogIsElsewhere() throws Exception {
+    Path etcd = etcdDir("wal");
+    Path data = dir.resolve("data");
+    refused(1, "there is no log .*: pass the --wal-dir .*", "import", etcd, "--data-dir", data);
+    assertThat(run("import", etcd, "--data-dir", data, "--wal-dir", dir.resolve("wal"))).isZero();
+    assertThat(run("hashkv", data, "-w", "json")).isZero();
+    assertThat(out.toString()).contains("1688869433");
+  }
+
+  @Test
+  void everyRefusalOfFilesOfEtcdNamesImport() throws Exception {
+    Path etcd = etcdDir("etcd/member/wal");
+    Path snapshot = EtcdFiles.unpack(dir, "3.7.db");
+    String named = ".*\"quorate utl import\".*";
+    for (Path path : List.of(etcd, etcd.resolve("member/snap/db"), snapshot, gzip(snapshot))) {
+      refused(1, named, "verify", path);
+      refused(1, named, "hashkv", path);
+      refused(1, named, "dump", "store", path);
+      refused(1, named, "export", path, dir.resolve("new.db"));
+      if (path != etcd) {
+        refused(1, named, "snapshot", "status", path);
+        refused(1, named, "snapshot", "restore", path, "--data-dir", dir.resolve("data"));
+      }
+    }
+    refused(1, named, "repair", etcd);
+    refused(1, named, "dump", "log", etcd);
+    refused(1, named, "defrag", "--data-dir", etcd);
   }
 }

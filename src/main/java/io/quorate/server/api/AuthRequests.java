@@ -50,7 +50,7 @@ public final class AuthRequests {
   private AuthRequests() {}
 
   /** What etcd says when a user without a password gets one or logs in with one. */
-  static EtcdException noPassword() {
+  public static EtcdException noPassword() {
     return new EtcdException(
         EtcdError.Code.UNKNOWN,
         "auth: authentication failed, password was given for no password user");

@@ -5,7 +5,6 @@ import io.quorate.node.integrity.SuspectMark;
 import io.quorate.node.store.DurableFile;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.DataDirLayout;
-import io.quorate.server.config.GoText;
 import io.quorate.server.config.TlsFlags;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -59,6 +59,7 @@ public final class DataDir implements AutoCloseable {
   private static final String DAMAGED = "damaged";
   private static final String UNUSED = "unused";
   private static final String SNAP = "snap";
+  private static final String WAL = "wal";
   private static final int LOCK_LINES = 2;
   private static final int LOCK_BYTES_MAX = 8 * 1024;
 
@@ -70,7 +71,7 @@ public final class DataDir implements AutoCloseable {
       Set.of(LOCK, DataDirLayout.IDENTITY + DurableFile.PART, DAMAGED);
 
   /** Directories of etcd below {@code member}. Without an identity file the data is etcd's. */
-  private static final List<String> ETCD = List.of("wal", SNAP);
+  private static final List<String> ETCD = List.of(SNAP, WAL);
 
   /** Entries that file systems create in the root of a new volume. */
   static final Set<String> VOLUME_ROOT = Set.of("lost+found");
@@ -152,32 +153,14 @@ public final class DataDir implements AutoCloseable {
     }
   }
 
-  /**
-   * Refuses the directory of another member, which differs from the flags in both name and id. One
-   * of them may differ: names may change, and flags about the initial cluster, which determine the
-   * id, are ignored after the first start. The id of a member that joined does not follow from
-   * flags, so its name must stay the same.
-   */
-  public static void checkOwner(Path root, MemberIdentity stored, MemberIdentity fromFlags)
-      throws ConfigException {
-    if (stored.memberId() != fromFlags.memberId() && !stored.name().equals(fromFlags.name())) {
-      throw ConfigException.start(
-          "data directory "
-              + root
-              + " belongs to member "
-              + shown(stored)
-              + ", not to "
-              + shown(fromFlags));
+  /** Whether the member has never had a log, as after a restore. */
+  public boolean isUnused() throws ConfigException {
+    Path journal = member().resolve(JOURNAL);
+    try {
+      return !Files.exists(journal, LinkOption.NOFOLLOW_LINKS) || list(journal).isEmpty();
+    } catch (IOException e) {
+      throw ConfigException.start("cannot read " + journal + ": " + reason(e));
     }
-  }
-
-  private static String shown(MemberIdentity identity) {
-    return GoText.quote(identity.name())
-        + " ("
-        + MemberIdentity.hex(identity.memberId())
-        + " of cluster "
-        + MemberIdentity.hex(identity.clusterId())
-        + ")";
   }
 
   /** The data directory. */
@@ -306,20 +289,33 @@ public final class DataDir implements AutoCloseable {
     List<String> names = list(member);
     if (names.contains(DataDirLayout.IDENTITY)) {
       IdentityFile.read(member.resolve(DataDirLayout.IDENTITY));
+      if (names.contains(WAL)) {
+        LOG.atWarn()
+            .addKeyValue("data-dir", root)
+            .log("etcd has run in this directory; what it stored in member/wal is not served");
+      }
       return;
     }
     if (unfinishedAside(member).isPresent()) {
       return;
     }
+    refuseEtcd(root);
     for (String name : names) {
-      if (ETCD.contains(name)) {
-        throw ConfigException.start(
-            "data directory " + root + " belongs to etcd: it holds member/" + name);
-      }
       // A process that crashed before it had an identity leaves only a lock file.
       if (!UNINITIALIZED_FILES.contains(name)) {
         throw ConfigException.start(
             "data directory " + root + " is not ours: it holds member/" + name);
+      }
+    }
+  }
+
+  /** Refuses {@code root}, which has no identity, if it is a data directory of etcd. */
+  public static void refuseEtcd(Path root) throws ConfigException {
+    for (String name : ETCD) {
+      if (Files.exists(root.resolve(DataDirLayout.MEMBER).resolve(name))) {
+        throw ConfigException.start(
+            "data directory %s belongs to etcd: it holds member/%s; convert it with \"%s\""
+                .formatted(root, name, "quorate utl import"));
       }
     }
   }

@@ -17,8 +17,7 @@ public record SnapshotSource(Path path, boolean skipHashCheck) implements StoreS
   public Opened open(Progress progress) throws IOException {
     SnapshotFile file = SnapshotFile.open(path);
     try {
-      file.checkHasDigest(skipHashCheck);
-      file.checkFormat();
+      file.checkRestorable(skipHashCheck);
       if (skipHashCheck) {
         file.status(bytes -> progress.copied(bytes, file.storeBytes()));
       }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.FormatVersions;
+import io.quorate.link.LogCapture;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.DataDirLayout;
 import io.quorate.server.datadir.MemberIdentity.InitialMember;
@@ -179,7 +180,8 @@ class DataDirTest {
   void refusesTheDirectoryOfEtcdUntouched() throws Exception {
     Files.createDirectories(dir.resolve("member/snap"));
     assertThatThrownBy(() -> DataDir.open(dir))
-        .hasMessage("data directory " + dir + " belongs to etcd: it holds member/snap");
+        .hasMessageStartingWith("data directory " + dir + " belongs to etcd: it holds member/snap")
+        .hasMessageEndingWith("convert it with \"quorate utl import\"");
     assertThat(dir.resolve("member/lock")).doesNotExist();
   }
 
@@ -259,14 +261,12 @@ class DataDirTest {
   }
 
   @Test
-  void refusesAnotherMemberOnlyWhenNameAndIdBothDiffer() throws Exception {
-    DataDir.checkOwner(dir, A, new MemberIdentity(-1, 2, "renamed"));
-    DataDir.checkOwner(dir, A, new MemberIdentity(-7, 8, "a"));
-    assertThatThrownBy(() -> DataDir.checkOwner(dir, A, new MemberIdentity(-7, 8, "b")))
-        .hasMessage(
-            "data directory "
-                + dir
-                + " belongs to member \"a\" (2 of cluster ffffffffffffffff),"
-                + " not to \"b\" (8 of cluster fffffffffffffff9)");
+  void warnsIfEtcdHasRunInTheDirectory() throws Exception {
+    initialize(dir, A);
+    Files.createDirectory(dir.resolve("member/wal"));
+    try (LogCapture log = LogCapture.of(DataDir.class.getName())) {
+      DataDir.open(dir).close();
+      assertThat(log.lines()).anyMatch(line -> line.startsWith("etcd has run in this directory"));
+    }
   }
 }
