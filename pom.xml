@@ -594,6 +594,7 @@
                     <include>io/quorate/base/**</include>
                     <include>io/quorate/client/**</include>
                     <include>io/quorate/proto/**</include>
+                    <include>io/quorate/x509/**</include>
                   </includes>
                 </filter>
                 <filter>

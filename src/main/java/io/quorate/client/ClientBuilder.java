@@ -53,7 +53,7 @@ public final class ClientBuilder {
    * Presents a client certificate to members that request one.
    *
    * @param certificate the certificate chain, PEM
-   * @param key the private key, PEM, PKCS #8, not encrypted
+   * @param key the private key, PEM in PKCS #8, PKCS #1 or SEC 1, not encrypted
    */
   public ClientBuilder showing(Path certificate, Path key) {
     TlsSettings tls = settings.tls();

@@ -1,5 +1,6 @@
 package io.quorate.fleet;
 
+import io.quorate.tls.PeerAddressCheck;
 import io.quorate.tls.TlsContext;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
@@ -25,13 +26,15 @@ import scala.Option;
  *
  * <p>With TLS they use the certificates of the peer connections, which are read again for each
  * connection. Both sides must present a certificate, whatever the flags say, since every member has
- * one.
+ * one. Pekko does not tell from which address a connection comes, so its certificate needs a name
+ * that has passed the check of addresses at the peer port.
  */
 final class FleetEngines implements SSLEngineProvider {
   /** The most accepted connections; each member opens two, and each holds up to 200 KiB. */
   static final int CONNECTIONS_MAX = 64;
 
   private final Optional<TlsContext> tls;
+  private final RefusedCertificates refusals = new RefusedCertificates();
 
   /** Weak, since Pekko does not close the engine of a connection that breaks. */
   private final Set<SSLEngine> accepted =
@@ -79,7 +82,9 @@ final class FleetEngines implements SSLEngineProvider {
       throw new IllegalStateException("the fleet has " + CONNECTIONS_MAX + " connections already");
     }
     SSLEngine engine =
-        new Inbound(tls.map(TlsContext::serverEngine).orElseGet(FleetEngines::plain));
+        new Inbound(
+            tls.map(context -> refusals.watch(context.serverEngine()))
+                .orElseGet(FleetEngines::plain));
     engine.setNeedClientAuth(true);
     accepted.add(engine);
     return engine;
@@ -89,7 +94,8 @@ final class FleetEngines implements SSLEngineProvider {
   public SSLEngine createClientSSLEngine(String hostname, int port) {
     boolean bracketed = hostname.startsWith("[") && hostname.endsWith("]");
     String host = bracketed ? hostname.substring(1, hostname.length() - 1) : hostname;
-    return tls.map(context -> context.clientEngine(host, port)).orElseGet(FleetEngines::plain);
+    return tls.map(context -> refusals.watch(context.clientEngine(host, port)))
+        .orElseGet(FleetEngines::plain);
   }
 
   // The handshake has verified the certificates.
@@ -101,7 +107,16 @@ final class FleetEngines implements SSLEngineProvider {
 
   @Override
   public Option<Throwable> verifyServerSession(String hostname, SSLSession session) {
-    return Option.empty();
+    Optional<PeerAddressCheck> address = tls.flatMap(TlsContext::addressCheck);
+    try {
+      if (address.isPresent()) {
+        address.get().checkPassedBefore(session);
+      }
+      return Option.empty();
+    } catch (SSLException e) {
+      refusals.log(e);
+      return Option.apply(e);
+    }
   }
 
   private static SSLEngine plain() {

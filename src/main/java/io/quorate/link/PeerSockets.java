@@ -1,13 +1,16 @@
 package io.quorate.link;
 
 import io.quorate.sockets.Sockets;
+import io.quorate.tls.PeerAddressCheck;
 import io.quorate.tls.TlsContext;
 import io.quorate.tls.TlsStage;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.javadsl.BidiFlow;
@@ -59,10 +62,27 @@ final class PeerSockets {
         new Sockets.Options(BACKLOG, true, endpoint.reusePort()),
         accepted ->
             onAccept.accept(
-                accepted.host(),
-                endpoint.tls()
-                    ? accepted.bytes().join(tlsLayer(tls::serverEngine).reversed())
-                    : accepted.bytes()));
+                accepted.host(), endpoint.tls() ? acceptTls(accepted) : accepted.bytes()));
+  }
+
+  /** The plaintext of an inbound connection, which waits until its address has been checked. */
+  private Flow<ByteString, ByteString, NotUsed> acceptTls(Sockets.Accepted accepted) {
+    CompletableFuture<SSLSession> handshake = new CompletableFuture<>();
+    TlsStage stage =
+        new TlsStage(tls::serverEngine, system.dispatcher(), handshake::complete, false);
+    Flow<ByteString, ByteString, NotUsed> plain =
+        accepted.bytes().join(BidiFlow.fromGraph(stage).reversed());
+    boolean isUnix = accepted.port() == 0;
+    if (isUnix || tls.addressCheck().isEmpty()) {
+      return plain;
+    }
+    PeerAddressCheck address = tls.addressCheck().get();
+    return plain.via(
+        Flow.lazyCompletionStageFlow(
+            () ->
+                handshake
+                    .thenCompose(session -> address.check(session, accepted.host()))
+                    .thenApply(passed -> Flow.of(ByteString.class))));
   }
 
   private BidiFlow<ByteString, ByteString, ByteString, ByteString, NotUsed> tlsLayer(

@@ -43,7 +43,17 @@ public final class JarSplitter {
   static final String CTL = "quorate-ctl.jar";
 
   private static final List<String> CTL_PACKAGES =
-      List.of("base", "cli", "client", "ctl", "files", "ports", "proto", "server/discovery", "utl");
+      List.of(
+          "base",
+          "cli",
+          "client",
+          "ctl",
+          "files",
+          "ports",
+          "proto",
+          "server/discovery",
+          "utl",
+          "x509");
 
   private static final Pattern CTL_LIBRARIES =
       Pattern.compile("lib/(netty-(?!.*-native-epoll)|protobuf-java|slf4j-api).*");

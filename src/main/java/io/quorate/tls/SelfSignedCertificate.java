@@ -1,5 +1,7 @@
 package io.quorate.tls;
 
+import io.quorate.x509.CertificateNames;
+import io.quorate.x509.Pem;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;

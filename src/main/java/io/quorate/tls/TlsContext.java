@@ -1,28 +1,25 @@
 package io.quorate.tls;
 
 import io.quorate.base.LogSanitizer;
+import io.quorate.x509.Identity;
+import io.quorate.x509.Pem;
+import io.quorate.x509.ReloadingFiles;
+import io.quorate.x509.TrustedCas;
+import io.quorate.x509.Verifier;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.PrivateKey;
-import java.security.Signature;
-import java.security.SignatureException;
-import java.security.cert.X509Certificate;
-import java.security.interfaces.RSAKey;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A factory of TLS 1.2 and 1.3 engines with the certificates and CAs of this member. Each
@@ -31,9 +28,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>As in etcd, a server with a CA file requires client certificates, and a client checks that the
  * server's certificate is valid for the host. Allowed common names and hostnames apply to the
- * certificates of both sides.
+ * certificates of both sides. {@link Verifier} has the rules.
  */
 public final class TlsContext {
+  private static final Logger LOG = LoggerFactory.getLogger(TlsContext.class);
+
   /** Newer updates of the JDK prefix their messages with the name of the alert. */
   private static final Pattern ALERT = Pattern.compile("^\\([a-z_]+\\) ");
 
@@ -64,10 +63,10 @@ public final class TlsContext {
 
     /** A client without a certificate that trusts the CAs in the PEM file {@code authorities}. */
     public static Settings trustingCa(Path authorities) {
-      TrustPolicy belief =
+      TrustPolicy trust =
           new TrustPolicy(
               Optional.of(authorities), Optional.empty(), false, List.of(), List.of(), false);
-      return new Settings(Optional.empty(), Optional.empty(), belief, Protocol.DEFAULT);
+      return new Settings(Optional.empty(), Optional.empty(), trust, Protocol.DEFAULT);
     }
 
     /** A member with a {@link SelfSignedCertificate}, which trusts all certificates. */
@@ -87,6 +86,7 @@ public final class TlsContext {
    * @param allowedHostnames the allowed hostnames, one of which the certificate must be valid for;
    *     empty allows all
    * @param insecureSkipVerify whether to trust every certificate, as peers with self-signed ones do
+   * @param skipsAddressCheck whether members go without the {@link PeerAddressCheck}
    */
   public record TrustPolicy(
       Optional<Path> caFile,
@@ -94,7 +94,8 @@ public final class TlsContext {
       boolean clientCertAuth,
       List<String> allowedCommonNames,
       List<String> allowedHostnames,
-      boolean insecureSkipVerify) {
+      boolean insecureSkipVerify,
+      boolean skipsAddressCheck) {
     /** Trusts the CAs of the JDK, and requires no client certificates. */
     public static final TrustPolicy JDK_CAS =
         new TrustPolicy(Optional.empty(), Optional.empty(), false, List.of(), List.of(), false);
@@ -107,6 +108,28 @@ public final class TlsContext {
     public TrustPolicy {
       allowedCommonNames = List.copyOf(allowedCommonNames);
       allowedHostnames = List.copyOf(allowedHostnames);
+    }
+
+    /** A policy that does not skip the check of addresses. */
+    public TrustPolicy(
+        Optional<Path> caFile,
+        Optional<Path> crlFile,
+        boolean clientCertAuth,
+        List<String> allowedCommonNames,
+        List<String> allowedHostnames,
+        boolean insecureSkipVerify) {
+      this(
+          caFile,
+          crlFile,
+          clientCertAuth,
+          allowedCommonNames,
+          allowedHostnames,
+          insecureSkipVerify,
+          false);
+    }
+
+    private boolean requiresCertificate() {
+      return clientCertAuth || caFile.isPresent();
     }
   }
 
@@ -143,16 +166,12 @@ public final class TlsContext {
     }
   }
 
-  /** A private key and its certificate chain. */
-  record Identity(PrivateKey key, List<X509Certificate> chain) {}
-
   private final Settings settings;
   private final @Nullable ReloadingFiles<Identity> serverIdentity;
   private final @Nullable ReloadingFiles<Identity> clientIdentity;
-  private final @Nullable ReloadingFiles<X509TrustManager> authorities;
+  private final Supplier<TrustedCas> authorities;
   private final @Nullable ReloadingFiles<Set<BigInteger>> revoked;
-  // Loaded on first use, since the JDK has many CAs.
-  private @Nullable X509TrustManager jdkCas;
+  private final Optional<PeerAddressCheck> addressCheck;
 
   private TlsContext(Settings settings) throws IOException {
     this.settings = settings;
@@ -161,15 +180,19 @@ public final class TlsContext {
         settings.clientKeyFiles().isPresent()
             ? open(settings.clientKeyFiles().get())
             : serverIdentity;
-    TrustPolicy belief = settings.trust();
-    this.authorities =
-        belief.caFile().isPresent()
-            ? ReloadingFiles.open(List.of(belief.caFile().get()), pem -> authorities(pem.get(0)))
-            : null;
+    TrustPolicy trust = settings.trust();
+    this.authorities = TrustedCas.open(trust.caFile(), TlsContext::logChange);
     this.revoked =
-        belief.crlFile().isPresent()
-            ? ReloadingFiles.open(List.of(belief.crlFile().get()), list -> Pem.revoked(list.get(0)))
+        trust.crlFile().isPresent()
+            ? ReloadingFiles.open(
+                List.of(trust.crlFile().get()),
+                list -> Pem.revoked(list.get(0)),
+                TlsContext::logChange)
             : null;
+    this.addressCheck =
+        trust.requiresCertificate() && !trust.skipsAddressCheck()
+            ? Optional.of(new PeerAddressCheck(SystemResolver.DEFAULT, PeerAddressCheck.WAIT_MAX))
+            : Optional.empty();
   }
 
   /**
@@ -192,77 +215,15 @@ public final class TlsContext {
   }
 
   private static ReloadingFiles<Identity> open(KeyFiles files) throws IOException {
-    return ReloadingFiles.open(
-        List.of(files.certificate(), files.key()), pem -> identity(pem.get(0), pem.get(1)));
+    return Identity.open(files.certificate(), files.key(), TlsContext::logChange);
   }
 
-  private static Identity identity(String certificates, String key)
-      throws GeneralSecurityException {
-    List<X509Certificate> chain = Pem.chain(certificates);
-    Identity identity = new Identity(Pem.key(key), chain);
-    if (!isPair(identity.key(), chain.get(0))) {
-      throw new GeneralSecurityException("tls: private key does not match public key");
+  private static void logChange(List<Path> files, String failure) {
+    if (failure.isEmpty()) {
+      LOG.info("reloaded {}", files);
+    } else {
+      LOG.warn("cannot use {}, what it held before stays in use: {}", files, failure);
     }
-    return identity;
-  }
-
-  private static boolean isPair(PrivateKey key, X509Certificate certificate)
-      throws GeneralSecurityException {
-    String algorithm = key.getAlgorithm();
-    if (!algorithm.equals(certificate.getPublicKey().getAlgorithm())) {
-      return false;
-    }
-    if (key instanceof RSAKey rsa && certificate.getPublicKey() instanceof RSAKey other) {
-      return rsa.getModulus().equals(other.getModulus());
-    }
-    Signature signature =
-        Signature.getInstance(algorithm.equals("EC") ? "SHA256withECDSA" : algorithm);
-    byte[] any = {1, 2, 3};
-    signature.initSign(key);
-    signature.update(any);
-    byte[] signed = signature.sign();
-    signature.initVerify(certificate.getPublicKey());
-    signature.update(any);
-    try {
-      return signature.verify(signed);
-    } catch (SignatureException e) {
-      return false; // of another curve
-    }
-  }
-
-  private static X509TrustManager authorities(String pem) throws GeneralSecurityException {
-    List<X509Certificate> certificates = Pem.certificates(pem);
-    if (certificates.isEmpty()) {
-      throw new GeneralSecurityException("tls: failed to find a certificate of an authority");
-    }
-    KeyStore store = emptyStore();
-    for (int i = 0; i < certificates.size(); i++) {
-      store.setCertificateEntry("authority-" + i, certificates.get(i));
-    }
-    return trustManager(store);
-  }
-
-  private static KeyStore emptyStore() throws GeneralSecurityException {
-    KeyStore store = KeyStore.getInstance("PKCS12");
-    try {
-      store.load(null, null);
-    } catch (IOException e) {
-      throw new GeneralSecurityException(e);
-    }
-    return store;
-  }
-
-  /** A trust manager for the CAs in {@code store}, or for those of the JDK if it is null. */
-  private static X509TrustManager trustManager(@Nullable KeyStore store)
-      throws GeneralSecurityException {
-    TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-    factory.init(store);
-    for (TrustManager manager : factory.getTrustManagers()) {
-      if (manager instanceof X509TrustManager found) {
-        return found;
-      }
-    }
-    throw new GeneralSecurityException("the JDK has no trust manager");
   }
 
   /** Whether there is a certificate for accepting connections. */
@@ -275,9 +236,13 @@ public final class TlsContext {
     SSLEngine engine = context(serverIdentity, "").createSSLEngine();
     engine.setUseClientMode(false);
     settings.protocol().apply(engine);
-    TrustPolicy belief = settings.trust();
-    engine.setNeedClientAuth(belief.clientCertAuth() || belief.caFile().isPresent());
+    engine.setNeedClientAuth(settings.trust().requiresCertificate());
     return engine;
+  }
+
+  /** What a member checks after the handshake with another that has dialled it, if anything. */
+  public Optional<PeerAddressCheck> addressCheck() {
+    return addressCheck;
   }
 
   /** An engine for an outgoing connection to {@code host}. */
@@ -297,36 +262,14 @@ public final class TlsContext {
   }
 
   private SSLContext context(@Nullable ReloadingFiles<Identity> identity, String dialledHost) {
-    try {
-      KeyManager[] keys = {};
-      if (identity != null) {
-        keys = new KeyManager[] {new SingleKeyManager(identity.get())};
-      }
-      SSLContext context = SSLContext.getInstance("TLS");
-      Set<BigInteger> serials = revoked == null ? Set.of() : revoked.get();
-      PeerTrustManager trust =
-          new PeerTrustManager(settings.trust(), trustedCas(), serials, dialledHost);
-      context.init(keys, new TrustManager[] {trust}, null);
-      return context;
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the JDK cannot do TLS", e);
-    }
-  }
-
-  private Optional<X509TrustManager> trustedCas() throws GeneralSecurityException {
-    if (settings.trust().insecureSkipVerify()) {
-      return Optional.empty();
-    }
-    return Optional.of(authorities == null ? jdkCas() : authorities.get());
-  }
-
-  private synchronized X509TrustManager jdkCas() throws GeneralSecurityException {
-    X509TrustManager known = jdkCas;
-    if (known == null) {
-      known = trustManager(null);
-      jdkCas = known;
-    }
-    return known;
+    TrustPolicy trust = settings.trust();
+    Verifier verifier =
+        new Verifier(
+            trust.insecureSkipVerify() ? Optional.empty() : Optional.of(authorities.get()),
+            revoked == null ? Set.of() : revoked.get(),
+            trust.allowedCommonNames(),
+            trust.allowedHostnames());
+    return verifier.context(Optional.ofNullable(identity).map(ReloadingFiles::get), dialledHost);
   }
 
   /** The reason of a failed handshake, in one line that is safe to log. */

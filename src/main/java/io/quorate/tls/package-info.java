@@ -1,7 +1,6 @@
 /**
- * TLS for peers and clients: certificates and trusted CAs, which are reloaded for new connections,
- * and the stream stage that encrypts and decrypts. Independent of the other packages except {@code
- * base}.
+ * TLS for the ports of a member: engines from the current files, the stream stage that encrypts and
+ * decrypts, and the check of a peer's address. {@code x509} verifies the certificates.
  */
 @NullMarked
 package io.quorate.tls;

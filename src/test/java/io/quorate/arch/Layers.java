@@ -70,7 +70,9 @@ final class Layers {
           Map.entry("lmdb", Set.of("base", "files", "mvcc", "lease", "watch", "auth", "apply")),
           Map.entry("files", Set.of()),
           Map.entry("journal", Set.of("base", "files", "raft")),
-          Map.entry("tls", Set.of("base")),
+          // Shared with the client, so it uses nothing but the JDK.
+          Map.entry("x509", Set.of("base")),
+          Map.entry("tls", Set.of("base", "x509")),
           Map.entry("sockets", Set.of()),
           Map.entry("link", Set.of("base", "raft", "tls", "sockets", "metrics")),
           Map.entry("node", BELOW_NODE),
@@ -82,7 +84,7 @@ final class Layers {
           Map.entry(
               "server.admission",
               Set.of("base", "admission", "metrics", "proto", "server.config", "server.grpc")),
-          Map.entry("server.auth", Set.of("base", "auth", "tls", "server.config")),
+          Map.entry("server.auth", Set.of("base", "auth", "x509", "server.config")),
           Map.entry("server.api", with(BELOW_NODE, "node", "proto", "server.grpc", "server.auth")),
           // JSON for the services of the gRPC port.
           Map.entry("server.gateway", Set.of("base", "proto", "server.transport", "server.grpc")),
@@ -137,7 +139,7 @@ final class Layers {
           // Runs in the build, on the jar of all others, and finds settings as a member does.
           Map.entry("pack", Set.of("node")),
           Map.entry("cli", Set.of("base")),
-          Map.entry("client", Set.of("base", "proto")),
+          Map.entry("client", Set.of("base", "proto", "x509")),
           // Saves snapshots as utl does, and finds endpoints by DNS as members do.
           Map.entry(
               "ctl", Set.of("base", "cli", "ports", "proto", "client", "server.discovery", "utl")),
@@ -290,6 +292,14 @@ final class Layers {
             .that(inPurePackages())
             .should(neverIterateHashTables())
             .as("pure packages iterate in a defined order"));
+    rules.put(
+        "jdk",
+        classes()
+            .that(new PackagePredicate("in x509", "x509"::equals))
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage("java..", "javax..", "org.jspecify..", root + "..", "")
+            .as("x509 needs no library, since the client's artifact has it"));
     rules.put("lmdbjava", importedOnlyBy("lmdb", "org.lmdbjava.."));
     rules.put("opentelemetry", importedOnlyBy("server.tracing", "io.opentelemetry.."));
     rules.put(

@@ -63,6 +63,7 @@ class LayersTest {
     "calls,raft.CreatesUnseededRandom",
     "calls,watch.UsesSetOf",
     "order,watch.IteratesHash",
+    "jdk,x509.UsesLibrary",
     "lmdbjava,node.OpensTable",
     "opentelemetry,server.MakesSpan",
     "node,node.store.StoreImportsRaft",

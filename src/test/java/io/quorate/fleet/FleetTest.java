@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.apply.ClusterMember;
 import io.quorate.base.WaitLimit;
 import io.quorate.fleet.FleetView.Reach;
+import io.quorate.link.LogCapture;
 import io.quorate.ports.FreePorts;
 import io.quorate.tls.TestAuthority;
+import io.quorate.tls.TestHandshake;
 import io.quorate.tls.TlsContext;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
+import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,6 +42,7 @@ class FleetTest {
 
   @TempDir Path dir;
 
+  private final TestAuthority ours = new TestAuthority("ours");
   private final FakeRaftGroup group = new FakeRaftGroup();
   private final Map<Long, Fleet> fleets = new TreeMap<>();
 
@@ -204,7 +208,6 @@ class FleetTest {
 
   @Test
   void requiresACertificateOfTheAuthority() throws IOException {
-    TestAuthority ours = new TestAuthority("ours");
     Path trusted = ours.writeTo(dir.resolve("ca.pem"));
     for (long id = 1; id <= 3; id++) {
       group.add(id);
@@ -225,13 +228,36 @@ class FleetTest {
         .during(FOR_LONG)
         .until(() -> reach(1, 3) == Reach.ABSENT && reach(3, 1) == Reach.ABSENT);
     fleets.remove(3L).stop().toCompletableFuture().join();
+    // Its certificate is valid, but nobody has seen it at the peer port.
+    TlsContext.KeyFiles client = ours.issue(dir.resolve("client"), "client", "10.0.0.1");
+    TlsContext.Settings own = TestAuthority.mutual(ours.issue(dir, "m3", HERE), trusted);
+    TlsContext stranger =
+        TlsContext.open(
+            new TlsContext.Settings(
+                own.keyFiles(), Optional.of(client), own.trust(), own.protocol()));
+    try (LogCapture log = LogCapture.of(RefusedCertificates.class.getName())) {
+      start(3, Optional.of(seenAtThePeerPort(stranger, TlsContext.open(own))));
+      await().until(() -> !log.lines().isEmpty());
+      await().during(FOR_LONG).until(() -> reach(1, 3) == Reach.ABSENT);
+    }
+    fleets.remove(3L).stop().toCompletableFuture().join();
     start(3, Optional.of(mutual(ours, 3, trusted)));
     awaitTogether(1, 2, 3);
   }
 
   private TlsContext mutual(TestAuthority authority, long id, Path trusted) throws IOException {
     Path own = dir.resolve("tls" + id + "-" + System.nanoTime());
-    return TlsContext.open(TestAuthority.mutual(authority.issue(own, "m" + id, HERE), trusted));
+    TlsContext tls =
+        TlsContext.open(TestAuthority.mutual(authority.issue(own, "m" + id, HERE), trusted));
+    return authority == ours ? seenAtThePeerPort(tls, tls) : tls;
+  }
+
+  /** {@code tls} after {@code dialling} has connected to its peer port. */
+  private static TlsContext seenAtThePeerPort(TlsContext tls, TlsContext dialling)
+      throws IOException {
+    SSLSession session = TestHandshake.serverSession(dialling, tls);
+    tls.addressCheck().orElseThrow().check(session, HERE).toCompletableFuture().join();
+    return tls;
   }
 
   private void bootstrap(int count) throws IOException {

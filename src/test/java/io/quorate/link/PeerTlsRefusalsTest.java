@@ -196,6 +196,19 @@ class PeerTlsRefusalsTest {
   }
 
   @Test
+  void aCertificateForAnotherAddressThanThatOfTheConnection() throws Exception {
+    TlsContext.KeyFiles files = authority.issue(dir.resolve("w"), "m3", "10.0.0.1");
+    try (TestPeer elsewhere = tls(3, TestAuthority.mutual(files, trusted))) {
+      refused(
+          elsewhere,
+          member,
+          "its address does not match its certificate (--peer-skip-client-san-verification turns"
+              + " this check off): it is valid for 10.0.0.1",
+          CLOSED);
+    }
+  }
+
+  @Test
   void aPlaintextConnectionToATlsPort() throws Exception {
     try (TestPeer plain = new TestPeer(system, TestPeer.CLUSTER, 3, 0, TestPeer.PATIENT)) {
       try (LogCapture log = new LogCapture()) {

@@ -35,7 +35,6 @@ class IneffectiveFlagsTest {
           Map.entry("raft-read-timeout", "10s"),
           Map.entry("raft-write-timeout", "10s"),
           Map.entry("socket-reuse-address", "true"),
-          Map.entry("peer-skip-client-san-verification", "true"),
           Map.entry("discovery-keepalive-time", "1s"),
           Map.entry("discovery-keepalive-timeout", "1s"),
           Map.entry("corrupt-check-time", "4h"),

@@ -18,7 +18,15 @@ import java.util.concurrent.TimeUnit;
 public record TestMember(int clients, int peers, EmbeddedMember member) implements AutoCloseable {
   /** Starts a cluster of one in {@code dir}. */
   public static TestMember start(Path dir, String... flags) throws Exception {
-    TestMember started = startUnready(dir, flags);
+    return ready(launch("http", dir, flags));
+  }
+
+  /** The same with {@code https} URLs; the flags name the certificates. */
+  public static TestMember startWithTls(Path dir, String... flags) throws Exception {
+    return ready(launch("https", dir, flags));
+  }
+
+  private static TestMember ready(TestMember started) throws Exception {
     try {
       started.member().ready().toCompletableFuture().get(WaitLimit.SECONDS, TimeUnit.SECONDS);
     } catch (Exception e) {
@@ -30,9 +38,13 @@ public record TestMember(int clients, int peers, EmbeddedMember member) implemen
 
   /** Starts the member in {@code dir}, and does not wait until it is ready. */
   static TestMember startUnready(Path dir, String... flags) throws Exception {
+    return launch("http", dir, flags);
+  }
+
+  private static TestMember launch(String scheme, Path dir, String... flags) throws Exception {
     List<Integer> ports = FreePorts.find(2);
-    String clientUrl = "http://127.0.0.1:" + ports.get(0);
-    String peerUrl = "http://127.0.0.1:" + ports.get(1);
+    String clientUrl = scheme + "://127.0.0.1:" + ports.get(0);
+    String peerUrl = scheme + "://127.0.0.1:" + ports.get(1);
     List<String> args = new ArrayList<>(List.of(flags));
     args.add("--listen-client-urls=" + clientUrl);
     args.add("--advertise-client-urls=" + clientUrl);

@@ -3,6 +3,7 @@ package io.quorate.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.x509.Pem;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.sec.ECPrivateKey;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,6 +92,38 @@ class PemTest {
   void readsKeysInAllFormats(String certificate, String key, String algorithm) throws Exception {
     assertThat(open(keys.resolve(certificate), keys.resolve(key)).canListen()).isTrue();
     assertThat(Pem.key(Files.readString(keys.resolve(key))).getAlgorithm()).isEqualTo(algorithm);
+  }
+
+  /** Talos, for one, labels PKCS#8 with the name of the algorithm. */
+  @ParameterizedTest
+  @ValueSource(strings = {"rsa-pkcs8", "rsa-pkcs1", "ec-pkcs8", "ec-sec1", "ed-pkcs8"})
+  void readsAPrivateKeyByItsContentUnderEveryLabel(String name) throws Exception {
+    String text = Files.readString(keys.resolve(name + ".key"));
+    for (String label : List.of("", "RSA ", "EC ", "ED25519 ")) {
+      Path key = dir.resolve("relabelled.key");
+      Files.writeString(key, text.replaceAll("(BEGIN|END) .*PRIVATE", "$1 " + label + "PRIVATE"));
+      assertThat(open(keys.resolve(name.split("-")[0] + ".pem"), key).canListen()).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PUBLIC KEY", "RSA PUBLIC KEY", "CERTIFICATE"})
+  void readsAPublicKeyByItsContentUnderEveryLabel(String label) throws Exception {
+    X509Certificate certificate = Pem.chain(Files.readString(keys.resolve("rsa.pem"))).get(0);
+    byte[] x509 = certificate.getPublicKey().getEncoded();
+    byte[] pkcs1 = SubjectPublicKeyInfo.getInstance(x509).getPublicKeyData().getBytes();
+    for (byte[] der : List.of(x509, pkcs1, certificate.getEncoded())) {
+      assertThat(Pem.publicKey(Pem.encode(label, der))).isEqualTo(certificate.getPublicKey());
+    }
+  }
+
+  @Test
+  void skipsBlocksThatAreCutOffOrCommentedOut() throws Exception {
+    String ec = Files.readString(keys.resolve("ec.pem"));
+    String rsa = Files.readString(keys.resolve("rsa.pem")).replace("\n", " \r\n");
+    assertThat(Pem.certificates("#" + ec + ec.substring(0, 100) + "\n" + rsa))
+        .extracting(c -> c.getSubjectX500Principal().getName())
+        .containsExactly("CN=rsa");
   }
 
   @Test

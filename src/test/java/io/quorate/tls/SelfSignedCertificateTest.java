@@ -2,6 +2,8 @@ package io.quorate.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.x509.CertificateNames;
+import io.quorate.x509.Pem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -49,7 +51,7 @@ class SelfSignedCertificateTest {
     assertThat(made.getExtendedKeyUsage()).hasSize(2);
     assertThat(made.getKeyUsage()).startsWith(true, false, false, false, false, true);
     for (String host : List.of("127.0.0.1", "::1", "some.host")) {
-      assertThat(CertificateNames.isFor(made, host)).as(host).isTrue();
+      assertThat(CertificateNames.of(made).isFor(host)).as(host).isTrue();
     }
     PKIXParameters parameters = new PKIXParameters(Set.of(new TrustAnchor(made, null)));
     parameters.setRevocationEnabled(false);
@@ -85,7 +87,7 @@ class SelfSignedCertificateTest {
     X509Certificate made =
         certificate(now, now.plusSeconds(60), "*.x.org", "b.*.com", "Y.org", "10.0.0.1", "fe80::1");
     for (String host : List.of("a.x.org", "A.X.ORG.", "y.org", "10.0.0.1", "fe80:0:0::1")) {
-      assertThat(CertificateNames.isFor(made, host)).as(host).isTrue();
+      assertThat(CertificateNames.of(made).isFor(host)).as(host).isTrue();
     }
     for (String host :
         List.of(
@@ -98,7 +100,7 @@ class SelfSignedCertificateTest {
             "::2",
             "quorate",
             "")) {
-      assertThat(CertificateNames.isFor(made, host)).as(host).isFalse();
+      assertThat(CertificateNames.of(made).isFor(host)).as(host).isFalse();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.tls;
 
+import io.quorate.x509.Pem;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;

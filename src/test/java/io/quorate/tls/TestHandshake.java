@@ -19,8 +19,11 @@ public final class TestHandshake {
   /** The server's session after a handshake. */
   public static SSLSession serverSession(TlsContext dialling, TlsContext accepting)
       throws SSLException {
-    SSLEngine client = dialling.clientEngine(HOST, 1);
-    SSLEngine server = accepting.serverEngine();
+    return serverSession(dialling.clientEngine(HOST, 1), accepting.serverEngine());
+  }
+
+  /** The same for two engines. */
+  public static SSLSession serverSession(SSLEngine client, SSLEngine server) throws SSLException {
     ByteBuffer toClient = ByteBuffer.allocate(BUFFER_BYTES);
     ByteBuffer toServer = ByteBuffer.allocate(BUFFER_BYTES);
     client.beginHandshake();

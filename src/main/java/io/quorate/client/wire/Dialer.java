@@ -7,18 +7,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.handler.codec.http2.Http2SecurityUtil;
-import io.netty.handler.ssl.ApplicationProtocolConfig;
-import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
-import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
-import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.handler.ssl.SslProvider;
-import io.netty.handler.ssl.SupportedCipherSuiteFilter;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,8 +16,6 @@ import java.net.UnknownHostException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /** Opens connections: TCP, TLS for {@code https} endpoints, then HTTP/2. */
@@ -35,12 +23,9 @@ final class Dialer {
   /** The longest time from dialling to the SETTINGS frame of the server. */
   static final int DIAL_MILLIS_MAX = 2_000;
 
-  private static final String HTTP2 = "h2";
-
   private final IoThreads threads;
-  private final TlsSettings tls;
+  private final ClientTls tls;
   private final Supplier<@Nullable String> token;
-  private @Nullable SslContext context;
 
   /**
    * Creates a dialer.
@@ -50,35 +35,8 @@ final class Dialer {
    */
   Dialer(IoThreads threads, TlsSettings tls, Supplier<@Nullable String> token) {
     this.threads = threads;
-    this.tls = tls;
+    this.tls = new ClientTls(tls);
     this.token = token;
-    // Files are checked at once. Without any, a client with only http endpoints needs no TLS, whose
-    // start takes a tenth of a second.
-    this.context = tls.isDefault() ? null : context(tls);
-  }
-
-  private static SslContext context(TlsSettings tls) {
-    try {
-      SslContextBuilder builder =
-          SslContextBuilder.forClient()
-              .sslProvider(SslProvider.JDK)
-              .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
-              .applicationProtocolConfig(
-                  new ApplicationProtocolConfig(
-                      Protocol.ALPN,
-                      SelectorFailureBehavior.NO_ADVERTISE,
-                      SelectedListenerFailureBehavior.ACCEPT,
-                      HTTP2));
-      tls.trusted().ifPresent(path -> builder.trustManager(path.toFile()));
-      if (!tls.verifies()) {
-        builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
-      }
-      tls.identity()
-          .ifPresent(who -> builder.keyManager(who.certificate().toFile(), who.key().toFile()));
-      return builder.build();
-    } catch (SSLException | IllegalArgumentException e) {
-      throw new IllegalArgumentException("cannot use the files of " + tls + ": " + e, e);
-    }
   }
 
   /**
@@ -134,9 +92,7 @@ final class Dialer {
               @Override
               protected void initChannel(Channel channel) {
                 if (endpoint.isTls()) {
-                  channel
-                      .pipeline()
-                      .addLast(tls(channel, endpoint), new HandshakeHandler(connection));
+                  channel.pipeline().addLast(tls(endpoint), new HandshakeHandler(connection));
                 }
                 connection.install(channel);
               }
@@ -150,21 +106,8 @@ final class Dialer {
             });
   }
 
-  private synchronized SslContext context() {
-    SslContext known = context;
-    if (known == null) {
-      known = context(tls);
-      context = known;
-    }
-    return known;
-  }
-
-  private SslHandler tls(Channel channel, Endpoint endpoint) {
-    String name = tls.serverName().orElse(endpoint.host());
-    SslHandler handler = context().newHandler(channel.alloc(), name, endpoint.port());
-    SSLParameters parameters = handler.engine().getSSLParameters();
-    parameters.setEndpointIdentificationAlgorithm(tls.verifies() ? "HTTPS" : null);
-    handler.engine().setSSLParameters(parameters);
+  private SslHandler tls(Endpoint endpoint) {
+    SslHandler handler = new SslHandler(tls.engine(endpoint.host(), endpoint.port()));
     handler.setHandshakeTimeoutMillis(DIAL_MILLIS_MAX);
     return handler;
   }
@@ -183,7 +126,7 @@ final class Dialer {
         SslHandler handler = ctx.pipeline().get(SslHandler.class);
         if (!end.isSuccess()) {
           connection.close("the TLS handshake failed: " + end.cause().getMessage());
-        } else if (!HTTP2.equals(handler.applicationProtocol())) {
+        } else if (!ClientTls.HTTP2.equals(handler.engine().getApplicationProtocol())) {
           connection.close("the server does not speak HTTP/2");
         }
       }

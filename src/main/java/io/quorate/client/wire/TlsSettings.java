@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /**
  * The TLS settings for {@code https} endpoints. The files are PEM and are read when the client is
- * opened.
+ * opened, and again for each connection.
  *
  * @param trusted the trusted certificate authorities; by default those of the JVM
  * @param identity the client certificate, for members that request one
@@ -31,7 +31,7 @@ public record TlsSettings(
    * A client certificate.
    *
    * @param certificate the certificate chain
-   * @param key the private key, PKCS #8, not encrypted
+   * @param key the private key, not encrypted
    */
   public record Identity(Path certificate, Path key) {}
 }

@@ -213,7 +213,7 @@ final class CheckCommands {
   /** The resident memory of the first endpoint in bytes. */
   private static double memory(Session session, String when) {
     try {
-      return MemoryMetric.read(session.flags(), session.endpoints().get(0));
+      return MemoryMetric.read(session.tls(), session.endpoints().get(0));
     } catch (CtlException e) {
       throw new CtlException(
           Exit.ERROR,

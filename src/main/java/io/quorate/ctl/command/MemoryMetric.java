@@ -1,22 +1,15 @@
 package io.quorate.ctl.command;
 
-import io.netty.handler.ssl.JdkSslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import io.quorate.ctl.flags.Flags;
+import io.quorate.client.wire.ClientTls;
+import io.quorate.client.wire.TlsSettings;
 import io.quorate.ctl.text.CtlException;
 import io.quorate.ctl.text.Exit;
-import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
-import java.util.Optional;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
 
 /** Reads the resident memory of a member from its metrics. */
 final class MemoryMetric {
@@ -30,12 +23,12 @@ final class MemoryMetric {
    *
    * @throws CtlException if the member does not answer, or has no such metric
    */
-  static double read(Flags flags, String endpoint) {
+  static double read(TlsSettings tls, String endpoint) {
     URI url = URI.create((endpoint.contains("://") ? "" : "http://") + endpoint + "/metrics");
     try {
       HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(WITHIN);
       if ("https".equals(url.getScheme())) {
-        client.sslContext(tls(flags));
+        client.sslContext(new ClientTls(tls).context(url.getHost()));
       }
       return client
           .build()
@@ -51,20 +44,5 @@ final class MemoryMetric {
       Thread.currentThread().interrupt();
       throw new CtlException(Exit.INTERRUPTED, "interrupted");
     }
-  }
-
-  /** TLS with the files of the flags, as for requests. */
-  private static SSLContext tls(Flags flags) throws SSLException {
-    SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
-    file(flags, "cacert").ifPresent(builder::trustManager);
-    if (flags.isSet("insecure-skip-tls-verify")) {
-      builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
-    }
-    file(flags, "cert").ifPresent(own -> builder.keyManager(own, new File(flags.text("key"))));
-    return ((JdkSslContext) builder.build()).context();
-  }
-
-  private static Optional<File> file(Flags flags, String name) {
-    return Optional.of(flags.text(name)).filter(text -> !text.isEmpty()).map(File::new);
   }
 }

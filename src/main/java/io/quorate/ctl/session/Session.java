@@ -192,14 +192,18 @@ public final class Session {
    */
   public Connection connect(List<String> endpoints, Duration timeout) {
     format();
-    Optional<String> domain =
-        Optional.of(flags().text("discovery-srv"))
-            .filter(name -> !name.isEmpty() && !flags().isSet("insecure-discovery"));
-    boolean trustsAll = flags().isSet("insecure-skip-tls-verify");
-    TlsSettings tls = Endpoints.tls(flags(), "", !trustsAll, domain);
+    TlsSettings tls = tls();
     boolean isTls = !flags().isSet("insecure-transport") || !tls.isDefault();
     String token = flags().text("auth-jwt-token");
     return connect(endpoints, new Access(tls, isTls, credentials(token), token), timeout);
+  }
+
+  /** The TLS settings that the flags give. */
+  public TlsSettings tls() {
+    Optional<String> domain =
+        Optional.of(flags().text("discovery-srv"))
+            .filter(name -> !name.isEmpty() && !flags().isSet("insecure-discovery"));
+    return Endpoints.tls(flags(), "", !flags().isSet("insecure-skip-tls-verify"), domain);
   }
 
   private synchronized Optional<Credentials> credentials(String token) {

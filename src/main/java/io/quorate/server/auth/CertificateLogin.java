@@ -1,7 +1,7 @@
 package io.quorate.server.auth;
 
 import io.quorate.auth.AuthInfo;
-import io.quorate.tls.CertificateNames;
+import io.quorate.x509.CertificateNames;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLPeerUnverifiedException;

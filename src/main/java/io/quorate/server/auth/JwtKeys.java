@@ -2,7 +2,7 @@ package io.quorate.server.auth;
 
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.LoginSettings.Tokens;
-import io.quorate.tls.Pem;
+import io.quorate.x509.Pem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

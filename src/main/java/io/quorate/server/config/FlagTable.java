@@ -53,6 +53,7 @@ public final class FlagTable {
   static final String PEER_CERT_ALLOWED_CN = "peer-cert-allowed-cn";
   static final String PEER_CERT_ALLOWED_HOSTNAME = "peer-cert-allowed-hostname";
   static final String PEER_CRL_FILE = "peer-crl-file";
+  static final String PEER_SKIP_SAN_VERIFICATION = "peer-skip-client-san-verification";
   static final String TRUSTED_CA_FILE = "trusted-ca-file";
   static final String CLIENT_CERT_AUTH = "client-cert-auth";
   static final String CLIENT_CRL_FILE = "client-crl-file";
@@ -155,6 +156,7 @@ public final class FlagTable {
       string peer-trusted-ca-file
       bool peer-client-cert-auth false
       string peer-crl-file
+      bool peer-skip-client-san-verification false
       string peer-cert-allowed-cn
       string peer-cert-allowed-hostname
       bool peer-auto-tls false
@@ -246,7 +248,6 @@ public final class FlagTable {
       duration corrupt-check-time 0s
       duration compact-hash-check-time 1m
       bool socket-reuse-address false
-      bool peer-skip-client-san-verification false
       string logger zap
       gates feature-gates
       stages v2-deprecation write-only

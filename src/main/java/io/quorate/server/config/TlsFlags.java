@@ -61,7 +61,8 @@ public final class TlsFlags {
             values.isTrue(FlagTable.PEER_CLIENT_CERT_AUTH),
             list(FlagTable.PEER_CERT_ALLOWED_CN),
             list(FlagTable.PEER_CERT_ALLOWED_HOSTNAME),
-            false);
+            false,
+            values.isTrue(FlagTable.PEER_SKIP_SAN_VERIFICATION));
     ServerConfig.Security security = resolve(PEERS, trust, protocol);
     if (!security.isSecure()) {
       refuseTls(listen);

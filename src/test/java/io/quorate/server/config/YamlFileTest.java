@@ -96,7 +96,8 @@ class YamlFileTest {
                     true,
                     List.of("a", "b"),
                     List.of(),
-                    false),
+                    false,
+                    true),
                 TlsContext.Protocol.DEFAULT));
     assertThat(
             resolve(

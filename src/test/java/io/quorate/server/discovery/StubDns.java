@@ -18,6 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** A DNS server on a free UDP port of the loopback interface (RFC 1035, 2782). */
 public final class StubDns implements AutoCloseable {
   private static final int A = 1;
+  private static final int PTR = 12;
   private static final int SRV = 33;
   private static final int FOUND = 0x8580;
   private static final int NAME_ERROR = 0x8583;
@@ -55,6 +56,13 @@ public final class StubDns implements AutoCloseable {
   /** Adds an address record for {@code name}. */
   public StubDns a(String name, String address) throws IOException {
     return add(name, new ResourceRecord(A, InetAddress.getByName(address).getAddress()));
+  }
+
+  /** Adds a pointer record for {@code name}. */
+  public StubDns ptr(String name, String target) throws IOException {
+    ByteArrayOutputStream data = new ByteArrayOutputStream();
+    writeName(new DataOutputStream(data), target);
+    return add(name, new ResourceRecord(PTR, data.toByteArray()));
   }
 
   private StubDns add(String name, ResourceRecord record) {

@@ -1,4 +1,4 @@
-package io.quorate.tls;
+package io.quorate.x509;
 
 import java.net.Socket;
 import java.security.Principal;
@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class SingleKeyManager extends X509ExtendedKeyManager {
   private static final String ALIAS = "peer";
 
-  private final TlsContext.Identity identity;
+  private final Identity identity;
 
-  SingleKeyManager(TlsContext.Identity identity) {
+  SingleKeyManager(Identity identity) {
     this.identity = identity;
   }
 

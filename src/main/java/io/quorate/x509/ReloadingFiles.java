@@ -1,4 +1,4 @@
-package io.quorate.tls;
+package io.quorate.x509;
 
 import io.quorate.base.LogSanitizer;
 import java.io.IOException;
@@ -10,24 +10,27 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The parsed content of files, which are read again at each use, since certificates are renewed
- * while members run. If the new content is invalid, it is logged once and the last valid content
+ * while members run. If the new content is invalid, it is reported once and the last valid content
  * stays in use. So the files of a pair can be replaced one after the other. Thread-safe; blocks for
- * small reads from local disks.
+ * small reads from local disks. A pipe is read only once.
  */
-final class ReloadingFiles<T> {
+public final class ReloadingFiles<T> {
   /** The largest file, in bytes. */
   static final int FILE_BYTES_MAX = 1024 * 1024;
 
-  private static final Logger LOG = LoggerFactory.getLogger(ReloadingFiles.class);
-
   /** Parses the contents of the files, in their order. */
-  interface Parser<T> {
+  public interface Parser<T> {
+    /** Throws if the contents are invalid. */
     T parse(List<String> contents) throws GeneralSecurityException;
+  }
+
+  /** Is told when the files have changed. */
+  public interface Listener {
+    /** {@code failure} says why the new content is not used; it is empty if it is used. */
+    void changed(List<Path> files, String failure);
   }
 
   /** The contents of the files, or the reason why they cannot be read. */
@@ -35,12 +38,17 @@ final class ReloadingFiles<T> {
 
   private final List<Path> files;
   private final Parser<T> parser;
+  private final Listener listener;
+  private final boolean canReread;
   private FileContents lastRead;
   private T lastValid;
 
-  private ReloadingFiles(List<Path> files, Parser<T> parser, FileContents seen, T good) {
+  private ReloadingFiles(
+      List<Path> files, Parser<T> parser, Listener listener, FileContents seen, T good) {
     this.files = files;
     this.parser = parser;
+    this.listener = listener;
+    this.canReread = files.stream().allMatch(Files::isRegularFile);
     this.lastRead = seen;
     this.lastValid = good;
   }
@@ -49,35 +57,33 @@ final class ReloadingFiles<T> {
    * Reads {@code files} for the first time; invalid content is an error, since there is no earlier
    * one.
    */
-  static <T> ReloadingFiles<T> open(List<Path> files, Parser<T> parser) throws IOException {
+  public static <T> ReloadingFiles<T> open(List<Path> files, Parser<T> parser, Listener listener)
+      throws IOException {
     FileContents seen = read(files);
     if (!seen.failure().isEmpty()) {
       throw new IOException(seen.failure());
     }
     try {
-      return new ReloadingFiles<>(files, parser, seen, parser.parse(seen.contents()));
+      return new ReloadingFiles<>(files, parser, listener, seen, parser.parse(seen.contents()));
     } catch (GeneralSecurityException e) {
       throw new IOException(e.getMessage(), e);
     }
   }
 
   /** The current content, or the last valid one. */
-  synchronized T get() {
-    FileContents now = read(files);
+  public synchronized T get() {
+    FileContents now = canReread ? read(files) : lastRead;
     if (!now.equals(lastRead)) {
       lastRead = now;
       String failure = now.failure();
       if (failure.isEmpty()) {
         try {
           lastValid = parser.parse(now.contents());
-          LOG.info("reloaded {}", files);
         } catch (GeneralSecurityException e) {
           failure = LogSanitizer.sanitize(String.valueOf(e.getMessage()));
         }
       }
-      if (!failure.isEmpty()) {
-        LOG.warn("cannot use {}, what it held before stays in use: {}", files, failure);
-      }
+      listener.changed(files, failure);
     }
     return lastValid;
   }
