@@ -58,6 +58,15 @@ public final class FormatVersions {
   /** The versions of the cluster in the store. */
   public static final int CLUSTER_VERSIONS = 1;
 
+  /** A part of a backup. */
+  public static final int BACKUP = 1;
+
+  /** A part of a backup that begins with fingerprints, users and roles. */
+  public static final int BACKUP_WITH_HEAD = 2;
+
+  /** The users and roles in a backup. */
+  public static final int AUTH_STATE = 1;
+
   /** The record of a quarantine. */
   public static final int QUARANTINE = 1;
 

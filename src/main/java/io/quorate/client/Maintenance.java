@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
 import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.RpcMethod.Idempotency;
@@ -14,6 +15,8 @@ import io.quorate.proto.etcd.HashKVResponse;
 import io.quorate.proto.etcd.MoveLeaderRequest;
 import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.etcd.StatusResponse;
+import io.quorate.proto.own.ProofRequest;
+import io.quorate.proto.own.ProofResponse;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow.Publisher;
@@ -93,6 +96,33 @@ public final class Maintenance {
   public record Hash(long hash, long hashRevision, long compactRevision, long revision) {}
 
   /**
+   * The history of a cluster between two revisions, as {@code quorate utl backup} checks it. Not in
+   * etcd. Source: {@code quoratepb.ProofResponse}.
+   *
+   * @param revision the revision at which the history ends
+   * @param appliedIndex an index that the member had applied after the call began
+   * @param start the fingerprint of the keys where the history begins
+   * @param end the fingerprint of the keys where it ends
+   * @param changes the fingerprint of the writes between both
+   * @param largestRevisionBytes an estimate of the heap that the largest of these revisions takes
+   * @param auth the present users and roles, with the hashes of passwords
+   */
+  public record Proof(
+      long revision,
+      long appliedIndex,
+      Bytes start,
+      Bytes end,
+      Bytes changes,
+      long largestRevisionBytes,
+      Bytes auth) {
+    /** Keeps the hashes out of logs. */
+    @Override
+    public String toString() {
+      return "Proof[revision=" + revision + "]";
+    }
+  }
+
+  /**
    * A raised alarm.
    *
    * @param memberId the member that the alarm is about, unsigned
@@ -157,6 +187,38 @@ public final class Maintenance {
         response.getHashRevision(),
         response.getCompactRevision(),
         response.getHeader().getRevision());
+  }
+
+  /**
+   * Describes the history after a revision; linearizable. Not in etcd. The member may have to read
+   * all keys, so raise {@link ClientBuilder#attemptTimeout} for a large store.
+   *
+   * @param after the revision at which the history begins; 0 for no fingerprints and no users
+   * @param expected the fingerprint that the caller has for that revision
+   * @param to the revision at which the history ends; 0 for the latest one
+   * @return fails with {@link ClientException.Compacted}, or with {@link ClientException.Refused}
+   *     if the cluster has not reached a revision, or does not know this method
+   */
+  public CompletionStage<Proof> proof(long after, Bytes expected, long to) {
+    return channel.call(
+        RpcMethods.PROOF,
+        ProofRequest.newBuilder()
+            .setAfter(after)
+            .setExpected(ByteString.copyFrom(expected.unsafeArray()))
+            .setTo(to)
+            .build(),
+        Maintenance::toProof);
+  }
+
+  private static Proof toProof(ProofResponse response) {
+    return new Proof(
+        response.getRevision(),
+        response.getAppliedIndex(),
+        Bytes.wrap(response.getStart().toByteArray()),
+        Bytes.wrap(response.getEnd().toByteArray()),
+        Bytes.wrap(response.getChanges().toByteArray()),
+        response.getLargestRevisionBytes(),
+        Bytes.wrap(response.getAuth().toByteArray()));
   }
 
   /** Lists the raised alarms; linearizable. */

@@ -86,6 +86,8 @@ import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.proto.health.HealthCheckRequest;
 import io.quorate.proto.health.HealthCheckResponse;
+import io.quorate.proto.own.ProofRequest;
+import io.quorate.proto.own.ProofResponse;
 
 /** The methods of the API that the client calls. */
 public final class RpcMethods {
@@ -180,6 +182,8 @@ public final class RpcMethods {
       RpcMethods.<SnapshotRequest, SnapshotResponse>read(
               "Maintenance/Snapshot", SnapshotResponse.parser())
           .with(Idempotency.ANY_ENDPOINT);
+  public static final RpcMethod<ProofRequest, ProofResponse> PROOF =
+      RpcMethod.of("quoratepb.Backup/Proof", Idempotency.IDEMPOTENT, ProofResponse.parser());
   public static final RpcMethod<HealthCheckRequest, HealthCheckResponse> HEALTH =
       RpcMethod.of(
           "grpc.health.v1.Health/Watch", Idempotency.IDEMPOTENT, HealthCheckResponse.parser());

@@ -41,7 +41,8 @@ final class AccessInterceptor implements MethodTable.Interceptor {
           Map.entry("/etcdserverpb.Maintenance/HashKV", Need.ROOT),
           Map.entry("/etcdserverpb.Maintenance/Snapshot", Need.ROOT),
           Map.entry("/etcdserverpb.Maintenance/MoveLeader", Need.ROOT),
-          Map.entry("/etcdserverpb.Maintenance/Downgrade", Need.ROOT));
+          Map.entry("/etcdserverpb.Maintenance/Downgrade", Need.ROOT),
+          Map.entry("/" + BackupService.NAME + "/Proof", Need.ROOT));
 
   private final Authenticator authenticator;
 

@@ -52,6 +52,7 @@ public final class EtcdServices {
     MethodTable.Builder table = MethodTable.builder(metrics);
     new KvService(node, authenticator, txnOpsMax, requestBytesMax).addTo(table);
     new MaintenanceService(node, authenticator, version).addTo(table);
+    new BackupService(node, authenticator).addTo(table);
     new ClusterService(node, node.state(), node.cluster().changes(), node.requests(), authenticator)
         .addTo(table);
     auth(node, logins, authenticator).addTo(table);

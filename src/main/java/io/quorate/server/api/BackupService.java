@@ -1,0 +1,95 @@
+package io.quorate.server.api;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import io.quorate.auth.AuthCodec;
+import io.quorate.auth.AuthState;
+import io.quorate.base.Bytes;
+import io.quorate.base.EtcdError;
+import io.quorate.base.EtcdException;
+import io.quorate.mvcc.Fingerprint;
+import io.quorate.mvcc.HistoryProof;
+import io.quorate.mvcc.StoreView;
+import io.quorate.node.Node;
+import io.quorate.node.ReadAccess;
+import io.quorate.node.store.HistoryProver;
+import io.quorate.proto.own.ProofRequest;
+import io.quorate.proto.own.ProofResponse;
+import io.quorate.server.grpc.FramedMessage;
+import io.quorate.server.grpc.MethodTable;
+import io.quorate.server.grpc.RequestContext;
+import io.quorate.server.grpc.UnaryReply;
+import java.nio.ByteBuffer;
+
+/** Quorate's own service for incremental backups: it proves which history the cluster has. */
+final class BackupService {
+  /** The full name of the service. */
+  static final String NAME = "quoratepb.Backup";
+
+  private final Node node;
+  private final Authenticator authenticator;
+  private final HistoryProver prover = new HistoryProver();
+
+  BackupService(Node node, Authenticator authenticator) {
+    this.node = node;
+    this.authenticator = authenticator;
+  }
+
+  /** Adds the methods of the service. */
+  void addTo(MethodTable.Builder table) {
+    table.waitingUnary(NAME, "Proof", this::proof);
+  }
+
+  private void proof(RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
+      throws InvalidProtocolBufferException {
+    ProofRequest request = ProofRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
+    Fingerprint expected = expected(request);
+    ReadAccess reads = node.readAccess();
+    AsyncReply.send(
+        node.requests()
+            .readIndex()
+            .thenApplyAsync(
+                confirmed -> reads.read(view -> respond(context, request, expected, view)),
+                reads.readerPool()),
+        reply,
+        FramedMessage::of);
+  }
+
+  private static Fingerprint expected(ProofRequest request) {
+    try {
+      return request.getAfter() <= 0
+          ? Fingerprint.EMPTY
+          : Fingerprint.decode(Bytes.wrap(request.getExpected().toByteArray()));
+    } catch (IllegalArgumentException e) {
+      throw new EtcdException(EtcdError.Code.INVALID_ARGUMENT, "quorate: " + e.getMessage());
+    }
+  }
+
+  private ProofResponse respond(
+      RequestContext context, ProofRequest request, Fingerprint expected, StoreView view) {
+    // Read after the view was opened, so these users are at least as new as its keys.
+    AuthState auth = node.state().auth();
+    authenticator.requester(context).checkRoot(auth);
+    ProofResponse.Builder response =
+        ProofResponse.newBuilder()
+            .setHeader(ResponseHeaderCodec.message(node, view.revision()))
+            .setAppliedIndex(node.state().summary().appliedIndex());
+    if (request.getAfter() <= 0) {
+      return response.setRevision(view.revision()).build();
+    }
+    HistoryProof proof = prover.prove(view, request.getAfter(), expected, request.getTo());
+    return response
+        .setRevision(proof.revision())
+        .setStart(wrap(proof.start().encode()))
+        .setEnd(wrap(proof.end().encode()))
+        .setChanges(wrap(proof.changes().encode()))
+        .setLargestRevisionBytes(proof.largestRevisionBytes())
+        .setAuth(wrap(AuthCodec.encode(auth)))
+        .build();
+  }
+
+  private static ByteString wrap(Bytes bytes) {
+    return UnsafeByteOperations.unsafeWrap(bytes.unsafeArray());
+  }
+}
