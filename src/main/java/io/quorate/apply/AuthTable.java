@@ -99,11 +99,16 @@ final class AuthTable {
     if (next == state) {
       return false;
     }
+    replace(next);
+    return true;
+  }
+
+  /** Replaces all users and roles. */
+  void replace(AuthState next) {
     write(USER, state.users(), next.users(), User::name, User::encode);
     write(ROLE, state.roles(), next.roles(), Role::name, Role::encode);
     writeState(store, next);
     state = next;
-    return true;
   }
 
   private <T> void write(

@@ -1,10 +1,13 @@
 package io.quorate.apply;
 
+import io.quorate.auth.AuthCodec;
+import io.quorate.auth.AuthState;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.KvOp;
 import io.quorate.mvcc.KvStore;
 import io.quorate.mvcc.Memtable;
 import io.quorate.mvcc.MvccKeyValue;
+import io.quorate.mvcc.StoreView;
 import io.quorate.mvcc.WriteLimits;
 import io.quorate.mvcc.WriteTxn;
 import java.util.ArrayList;
@@ -24,6 +27,7 @@ public final class HistoryReplay {
   private final StoreMeta from;
   private final KvStore store;
   private final LeaseTable leases;
+  private final AuthTable auth;
 
   /**
    * Continues a checkpoint.
@@ -36,6 +40,7 @@ public final class HistoryReplay {
     this.from = from;
     this.store = new KvStore(from.revision(), from.compacted(), diskBytes);
     this.leases = new LeaseTable(disk, store, 0);
+    this.auth = new AuthTable(disk, store);
   }
 
   /** Begins a batch, which reads from {@code disk} until {@link #endBatch}. */
@@ -80,6 +85,23 @@ public final class HistoryReplay {
       throw new IllegalArgumentException(
           "the changes do not belong to this snapshot, which has revision " + last);
     }
+  }
+
+  /** The users and roles. */
+  public AuthState auth() {
+    return auth.state();
+  }
+
+  /** Replaces the users and roles, unless they are the same. */
+  public void set(AuthState users) {
+    if (!AuthCodec.encode(users).equals(AuthCodec.encode(auth.state()))) {
+      auth.replace(users);
+    }
+  }
+
+  /** The keys as they are now; within a batch only. */
+  public StoreView view() {
+    return store.view();
   }
 
   /** The heap that the changes since the last checkpoint take, in bytes. */

@@ -1,54 +1,67 @@
 package io.quorate.backup;
 
-import io.quorate.lmdb.SnapshotFile;
+import io.quorate.auth.AuthCodec;
+import io.quorate.auth.AuthState;
+import io.quorate.client.Maintenance;
+import io.quorate.mvcc.Fingerprint;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
- * Makes backups of one cluster. Each {@link #run} adds one part: the changes since the last one, or
- * a new base if there is none, if it is old, or if some of the changes are compacted. The part is
- * read back before the run counts as a success. For one thread.
+ * Makes backups of one cluster. Each {@link #run} adds the changes since the last part, or a new
+ * base, and reads the part back. For one thread.
+ *
+ * <p>A cluster that was restored, or forced to go on without its majority, may have other writes
+ * under the same revisions. So changes follow a part only if the cluster proves that it had the
+ * same keys at its end, and that these are the writes since then.
  */
 public final class Backup {
-  /** Saves snapshots. */
-  public interface SnapshotSaver {
-    /** Saves a snapshot of a member to {@code file}, which does not exist. Blocks. */
-    void save(Path file) throws IOException;
-  }
+  /**
+   * The most heap that the writes of one revision may take, in bytes. A backup and a restore hold
+   * them several times. Beyond that, such as after a large deletion, a new base begins.
+   */
+  private static final long REVISION_BYTES_MAX = 24L << 20;
+
+  /** How far the clock of another job may be ahead without a note. */
+  private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
 
   private final BackupFiles files;
   private final ClusterHistory cluster;
-  private final SnapshotSaver snapshots;
-  private final Path workDir;
+  private final BaseSaver bases;
   private final Duration baseEvery;
   private final Clock clock;
+  private final Consumer<String> notes;
   private final Moments moments = new Moments();
+
+  /** A base that was added. */
+  private record Base(BackupPart part, PartHead head) {}
 
   /**
    * Makes backups of {@code cluster} in {@code files}.
    *
-   * @param workDir an existing folder with room for a snapshot
    * @param baseEvery the age of a base after which a new one is made
+   * @param notes gets a line for each chain that ends early, and other warnings
    */
   public Backup(
       BackupFiles files,
       ClusterHistory cluster,
-      SnapshotSaver snapshots,
-      Path workDir,
+      BaseSaver bases,
       Duration baseEvery,
-      Clock clock) {
+      Clock clock,
+      Consumer<String> notes) {
     this.files = files;
     this.cluster = cluster;
-    this.snapshots = snapshots;
-    this.workDir = workDir;
+    this.bases = bases;
     this.baseEvery = baseEvery;
     this.clock = clock;
+    this.notes = notes;
   }
 
   /** Notes the present revision, so that this moment can be restored. Blocks; any thread. */
@@ -66,73 +79,110 @@ public final class Backup {
   /** Makes a backup; returns the part that it has added. Blocks. */
   public BackupPart run() throws IOException {
     long id = cluster.clusterId();
-    long revision = cluster.revision();
-    Instant reached = clock.instant();
-    Optional<BackupPart> last = lastOfHistory(id, revision);
-    if (last.isPresent() && last.get().baseTime().isAfter(reached.minus(baseEvery))) {
-      BackupPart changes = last.get().next(revision, reached);
-      if (addChanges(changes)) {
-        moments.drop(revision);
-        return changes;
+    List<BackupPart> parts = files.list();
+    Instant latest =
+        parts.stream().map(BackupPart::time).max(Comparator.naturalOrder()).orElse(Instant.EPOCH);
+    if (latest.isAfter(clock.instant().plus(CLOCK_SKEW_MAX))) {
+      notes.accept("the last backup is of " + latest + ", in the future; check the clocks");
+    }
+    Optional<Chain> chain = Chain.newest(Chain.of(parts), id);
+    BackupPart added = chain.isPresent() ? follow(chain.get(), latest) : addBase(id, latest).part();
+    moments.drop(added.revision());
+    return added;
+  }
+
+  private BackupPart follow(Chain chain, Instant latest) throws IOException {
+    files.checkEncryption(chain.last());
+    long id = chain.base().cluster();
+    if (chain.base().time().isAfter(clock.instant().minus(baseEvery))) {
+      try {
+        return addChanges(chain, Optional.empty(), latest);
+      } catch (BackupException.Discontinued e) {
+        notes.accept("a new base begins: " + e.getMessage());
+        return addBase(id, latest).part();
       }
     }
-    BackupPart base = addBase(id);
-    if (last.isPresent() && last.get().revision() <= base.revision()) {
+    Base base = addBase(id, latest);
+    try {
       // So that the revisions between the last backup and the new base can be restored, too.
-      addChanges(last.get().next(base.revision(), base.time()));
+      addChanges(chain, Optional.of(base), latest);
+    } catch (BackupException.Discontinued e) {
+      notes.accept("the new base does not continue the last backup: " + e.getMessage());
     }
-    moments.drop(base.revision());
-    return base;
+    return base.part();
   }
 
   /**
-   * The last part, if changes can follow it. A cluster that lost its majority, and was forced to go
-   * on, may have written other revisions under the same numbers. Changes of these must not follow
-   * the lost ones.
+   * The time of a new part. Names order the parts, so it follows all others, whatever the clock.
    */
-  private Optional<BackupPart> lastOfHistory(long id, long revision) throws IOException {
-    Optional<BackupPart> last =
-        Chain.toContinue(Chain.of(files.list()), id, revision).map(Chain::last);
-    try {
-      return last.isPresent() && cluster.hasWritten(files.lastRevision(last.get()))
-          ? last
-          : Optional.empty();
-    } catch (BackupException.Damaged e) {
-      // Nothing that follows it could be restored.
-      return Optional.empty();
-    }
+  private Instant now(Instant latest) {
+    Instant now = clock.instant();
+    return now.toEpochMilli() > latest.toEpochMilli() ? now : latest.plusMillis(1);
   }
 
-  /** Whether the changes were still there. */
-  private boolean addChanges(BackupPart part) throws IOException {
-    try {
-      files.write(
-          part,
-          out -> {
-            cluster.writeChanges(part.after(), part.revision(), out);
-            for (HistoryRecord.Moment moment : moments.upTo(part.revision())) {
-              HistoryReader.write(moment, out);
-            }
-          });
-    } catch (BackupException.Compacted e) {
-      return false;
-    }
+  /** Adds the changes up to {@code base}, or else up to the present. */
+  private BackupPart addChanges(Chain chain, Optional<Base> base, Instant latest)
+      throws IOException {
+    BackupPart last = chain.last();
+    Fingerprint start = endOf(chain);
+    Maintenance.Proof proof = prove(last, start, base.map(to -> to.part().revision()).orElse(0L));
+    BackupPart part =
+        last.next(proof.revision(), base.map(to -> to.part().time()).orElseGet(() -> now(latest)));
+    AuthState auth =
+        base.map(to -> to.head().auth()).orElseGet(() -> AuthCodec.decode(proof.auth()));
+    files.write(
+        part,
+        new PartHead(start, Fingerprint.decode(proof.end()), auth),
+        out -> {
+          Fingerprint written = cluster.writeChanges(part.after(), part.revision(), out);
+          if (!written.encode().equals(proof.changes())) {
+            throw new BackupException.Discontinued("the history has changed while it was read");
+          }
+          for (HistoryRecord.Moment moment : moments.upTo(part.revision())) {
+            PartReader.write(moment.encode(), out);
+          }
+        });
     verify(part);
-    return true;
+    return part;
   }
 
-  private BackupPart addBase(long id) throws IOException {
-    try (ScratchFolder scratch = new ScratchFolder(workDir)) {
-      snapshots.save(scratch.snapshot());
-      Instant reached = clock.instant();
-      BackupPart part;
-      try (SnapshotFile file = SnapshotFile.open(scratch.snapshot())) {
-        file.checkFormat();
-        part = BackupPart.base(id, file.verifyRows(), reached);
-      }
-      files.write(part, out -> Files.copy(scratch.snapshot(), out));
+  /** The fingerprint at the end of {@code chain}, if a restore would get there. */
+  private Fingerprint endOf(Chain chain) throws IOException {
+    if (chain.gap().isPresent()) {
+      throw new BackupException.Discontinued(chain.gap().get());
+    }
+    BackupPart last = chain.last();
+    try {
+      return (last.isBase() ? files.head(last) : files.verify(last))
+          .orElseThrow(() -> new BackupException.Discontinued(last.name() + " has no fingerprint"))
+          .end();
+    } catch (BackupException.Damaged e) {
+      throw new BackupException.Discontinued(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private Maintenance.Proof prove(BackupPart last, Fingerprint start, long to)
+      throws BackupException {
+    Optional<Maintenance.Proof> proof = cluster.continuation(last.revision(), start, to);
+    if (proof.isEmpty()) {
+      throw new BackupException.Discontinued(
+          "the cluster does not have the keys of revision %d in %s; it was restored, or lost writes"
+              .formatted(last.revision(), last.name()));
+    }
+    if (proof.get().largestRevisionBytes() > REVISION_BYTES_MAX) {
+      throw new BackupException.Discontinued(
+          "one revision has more than %d MiB of changes".formatted(REVISION_BYTES_MAX >> 20));
+    }
+    return proof.get();
+  }
+
+  private Base addBase(long id, Instant latest) throws IOException {
+    try (ScratchFolder scratch = bases.scratch()) {
+      BaseSaver.Saved saved = bases.save(scratch.snapshot());
+      BackupPart part = BackupPart.base(id, saved.revision(), now(latest));
+      files.write(part, saved.head(), out -> Files.copy(scratch.snapshot(), out));
       verify(part);
-      return part;
+      return new Base(part, saved.head());
     }
   }
 

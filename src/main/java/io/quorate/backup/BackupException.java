@@ -29,12 +29,16 @@ public class BackupException extends IOException {
     }
   }
 
-  /** Some changes are compacted, so that only a new base can contain them. */
-  static final class Compacted extends BackupException {
+  /** No changes can follow the last part, so that only a new base can contain them. */
+  static final class Discontinued extends BackupException {
     private static final long serialVersionUID = 1;
 
-    Compacted(Throwable cause) {
-      super("some changes are compacted", cause);
+    Discontinued(String message) {
+      super(message);
+    }
+
+    Discontinued(String message, Throwable cause) {
+      super(message, cause);
     }
   }
 }

@@ -1,11 +1,15 @@
 package io.quorate.backup;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -21,6 +25,10 @@ public final class BackupKey {
   private static final int FILE_BYTES_MAX = 1 << 10;
   private static final String MAC = "HmacSHA256";
 
+  /** The bytes of a file with a key, without the zeros of UTF-16. */
+  private static final Pattern TEXT =
+      Pattern.compile("(?:\\xef\\xbb\\xbf|\\xff\\xfe|\\xfe\\xff)?\\s*([A-Za-z0-9+/]{43}=?)\\s*");
+
   private final SecretKeySpec secret;
   private final SecureRandom random = new SecureRandom();
 
@@ -30,23 +38,25 @@ public final class BackupKey {
 
   /**
    * Reads the key in {@code file}: 32 bytes in Base64, as {@code openssl rand -base64 32} prints
-   * them.
+   * them. A byte order mark, UTF-16 and white space do not matter.
    */
   public static BackupKey read(Path file) throws BackupException {
-    try {
-      if (Files.size(file) <= FILE_BYTES_MAX) {
-        byte[] secret = Base64.getDecoder().decode(Files.readString(file).strip());
-        if (secret.length == KEY_BYTES) {
-          return new BackupKey(secret);
-        }
-      }
+    byte[] content;
+    try (InputStream in = Files.newInputStream(file)) {
+      content = in.readNBytes(FILE_BYTES_MAX);
     } catch (IOException e) {
       throw new BackupException("cannot read the key in " + file + ": " + Reason.of(e), e);
-    } catch (IllegalArgumentException e) {
-      // It gets the same message as a key of another length.
+    }
+    Matcher text = TEXT.matcher(new String(content, StandardCharsets.ISO_8859_1).replace("\0", ""));
+    if (content.length < FILE_BYTES_MAX && text.matches()) {
+      return new BackupKey(Base64.getDecoder().decode(text.group(1)));
     }
     throw new BackupException(
-        file + " does not hold a key: 32 bytes in Base64, as openssl rand -base64 32 prints them");
+        content.length == KEY_BYTES
+            ? file + " has 32 bytes, but the key must be in Base64; encode the file with base64"
+            : file
+                + " does not hold a key: 32 bytes in Base64, as openssl rand -base64 32 prints"
+                + " them");
   }
 
   /** A new salt. */

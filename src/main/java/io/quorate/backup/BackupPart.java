@@ -91,6 +91,11 @@ public record BackupPart(long cluster, Instant baseTime, long after, long revisi
     return after == 0;
   }
 
+  /** Whether these are changes without a write, which have only the users and a time. */
+  boolean isIdle() {
+    return after == revision;
+  }
+
   /** The id of the cluster, as tools print it. */
   public String clusterText() {
     return Long.toHexString(cluster);

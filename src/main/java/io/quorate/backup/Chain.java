@@ -1,86 +1,111 @@
 package io.quorate.backup;
 
-import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
 
 /**
- * A base, and the changes after it without a gap. Changes may overlap, since two processes may have
- * made backups at the same time: a base at revision 10 with changes 10 to 20, 10 to 22 and 20 to 30
- * is a chain up to revision 30.
+ * A base, and changes of which each begins where the one before ends. Two jobs may have made
+ * backups at the same time; then the chain takes the way that leads furthest. A base at revision 10
+ * with the changes 10 to 20, 10 to 22 and 20 to 30 is a chain of 10 to 20 and 20 to 30.
  *
  * @param base the base
- * @param changes the fewest changes that cover all revisions, in order
+ * @param changes the changes, in order
+ * @param beyond a later part that cannot be restored, because one before it is missing
  */
-public record Chain(BackupPart base, List<BackupPart> changes) {
+public record Chain(BackupPart base, List<BackupPart> changes, Optional<BackupPart> beyond) {
   /** Copies the list. */
   public Chain {
     changes = List.copyOf(changes);
   }
 
-  /**
-   * The chains of {@code parts}, by the time of their bases. Changes without a base are left out.
-   */
+  /** The chains of {@code parts}, by the time of their bases. */
   public static List<Chain> of(Collection<BackupPart> parts) {
-    Map<Instant, List<BackupPart>> byBase = new TreeMap<>();
-    parts.stream()
-        .sorted(BackupPart.IN_ORDER)
-        .forEach(part -> byBase.computeIfAbsent(part.baseTime(), k -> new ArrayList<>()).add(part));
-    List<Chain> chains = new ArrayList<>();
-    for (List<BackupPart> group : byBase.values()) {
-      // Another cluster may have made a base in the same millisecond.
-      for (BackupPart base : group) {
-        if (base.isBase()) {
-          chains.add(
-              new Chain(
-                  base,
-                  cover(
-                      base,
-                      group.stream()
-                          .filter(part -> !part.isBase() && part.cluster() == base.cluster())
-                          .toList())));
-        }
-      }
-    }
-    return List.copyOf(chains);
+    List<BackupPart> sorted = parts.stream().sorted(BackupPart.IN_ORDER).toList();
+    return sorted.stream().filter(BackupPart::isBase).map(base -> from(base, sorted)).toList();
   }
 
-  /** Takes the part that leads furthest, again and again; {@code changes} are in order. */
-  private static List<BackupPart> cover(BackupPart base, List<BackupPart> changes) {
-    BinaryOperator<BackupPart> further =
-        BinaryOperator.maxBy(
-            Comparator.comparing(BackupPart::revision).thenComparing(BackupPart::time));
-    List<BackupPart> chosen = new ArrayList<>();
-    BackupPart last = base;
-    int next = 0;
-    while (true) {
-      BackupPart furthest = last;
-      for (; next < changes.size() && changes.get(next).after() <= last.revision(); next++) {
-        furthest = further.apply(furthest, changes.get(next));
-      }
-      if (furthest.equals(last)) {
-        return chosen;
-      }
-      chosen.add(furthest);
-      last = furthest;
-    }
+  /** The chain that ends with {@code last}; empty if that, or a part before it, is missing. */
+  public static Optional<Chain> endingWith(BackupPart last, Collection<BackupPart> parts) {
+    return of(parts.stream().filter(part -> part.equals(last) || precedes(part, last)).toList())
+        .stream()
+        .filter(chain -> chain.last().equals(last))
+        .findAny();
   }
 
-  /**
-   * The chain that changes up to {@code revision} of {@code cluster} can continue: the newest one.
-   * A chain beyond that revision belongs to a history that the cluster has lost.
-   */
-  static Optional<Chain> toContinue(List<Chain> chains, long cluster, long revision) {
+  private static boolean precedes(BackupPart part, BackupPart last) {
+    return part.cluster() == last.cluster()
+        && part.baseTime().equals(last.baseTime())
+        && part.revision() <= last.after()
+        && !(last.isIdle() && part.isIdle() && part.time().isAfter(last.time()));
+  }
+
+  private static Chain from(BackupPart base, List<BackupPart> sorted) {
+    List<BackupPart> later =
+        sorted.stream()
+            .filter(part -> part.cluster() == base.cluster())
+            .filter(part -> !part.baseTime().isBefore(base.baseTime()))
+            .toList();
+    List<BackupPart> own =
+        later.stream()
+            .filter(part -> !part.isBase() && part.baseTime().equals(base.baseTime()))
+            .toList();
+    List<BackupPart> path = path(base, own);
+    long end = path.isEmpty() ? base.revision() : path.get(path.size() - 1).revision();
+    // Changes whose base is missing concern the chain that would be restored in their place.
+    boolean isNewest = later.stream().noneMatch(part -> part.isBase() && isAfter(part, base));
+    return new Chain(
+        base,
+        path,
+        (isNewest ? later : own)
+            .stream()
+                .filter(part -> !part.isBase() && (part.revision() > end || isAfter(part, base)))
+                .findFirst());
+  }
+
+  private static boolean isAfter(BackupPart part, BackupPart base) {
+    return part.baseTime().isAfter(base.baseTime());
+  }
+
+  /** The way from {@code base} to the last revision that {@code changes}, in order, reach. */
+  private static List<BackupPart> path(BackupPart base, List<BackupPart> changes) {
+    TreeMap<Long, BackupPart> reachedBy = new TreeMap<>(Map.of(base.revision(), base));
+    for (BackupPart part : changes) {
+      if (part.revision() > part.after() && reachedBy.containsKey(part.after())) {
+        reachedBy.merge(
+            part.revision(), part, BinaryOperator.maxBy(Comparator.comparing(BackupPart::time)));
+      }
+    }
+    Deque<BackupPart> steps = new ArrayDeque<>(List.of(reachedBy.lastEntry().getValue()));
+    while (!steps.getFirst().isBase()) {
+      steps.addFirst(Objects.requireNonNull(reachedBy.get(steps.getFirst().after())));
+    }
+    Map<Long, List<BackupPart>> idle =
+        changes.stream()
+            .filter(BackupPart::isIdle)
+            .collect(Collectors.groupingBy(BackupPart::revision));
+    List<BackupPart> path = new ArrayList<>();
+    for (BackupPart step : steps) {
+      path.add(step);
+      path.addAll(idle.getOrDefault(step.revision(), List.of()));
+    }
+    return path.subList(1, path.size());
+  }
+
+  /** The newest chain of {@code cluster}. */
+  static Optional<Chain> newest(List<Chain> chains, long cluster) {
     return chains.stream()
         .filter(chain -> chain.base().cluster() == cluster)
-        .reduce((older, newer) -> newer)
-        .filter(chain -> chain.revision() <= revision);
+        .reduce((older, newer) -> newer);
   }
 
   /** The last part. */
@@ -98,8 +123,8 @@ public record Chain(BackupPart base, List<BackupPart> changes) {
     return base.revision() <= at && at <= revision();
   }
 
-  /** The changes that lead from the base to {@code to}. */
-  public List<BackupPart> changesTo(long to) {
-    return changes.stream().filter(part -> part.after() < to).toList();
+  /** What is missing, in one line; empty if the last part is the last one that was made. */
+  public Optional<String> gap() {
+    return beyond.map(part -> "a part before " + part.name() + " is missing");
   }
 }

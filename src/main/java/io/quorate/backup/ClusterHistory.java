@@ -1,26 +1,29 @@
 package io.quorate.backup;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.EtcdError;
 import io.quorate.client.Change;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Leases;
+import io.quorate.client.Maintenance;
 import io.quorate.client.Range;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchSignal;
+import io.quorate.mvcc.Fingerprint;
 import io.quorate.mvcc.MvccKeyValue;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 
 /** Reads what a running cluster has written. All methods block. */
 public final class ClusterHistory {
@@ -42,11 +45,16 @@ public final class ClusterHistory {
   private static final Bytes ANY_KEY = Bytes.wrap(new byte[1]);
 
   private final Client client;
-  private final Set<Long> leases = new HashSet<>();
+  private final Client patient;
 
-  /** The history of the cluster that {@code client} calls. */
-  public ClusterHistory(Client client) {
+  /**
+   * The history of the cluster that both clients call.
+   *
+   * @param patient a client whose calls may take as long as a read of all keys
+   */
+  public ClusterHistory(Client client, Client patient) {
     this.client = client;
+    this.patient = patient;
   }
 
   /** The id of the cluster, unsigned. */
@@ -59,91 +67,111 @@ public final class ClusterHistory {
     return await(client.range(Range.of(ANY_KEY))).revision();
   }
 
+  /** An index that includes all acknowledged changes; 0 if the member cannot tell. */
+  long appliedIndex() throws BackupException {
+    try {
+      return proof(0, Fingerprint.EMPTY, 0).appliedIndex();
+    } catch (BackupException.Discontinued e) {
+      return 0;
+    }
+  }
+
+  /**
+   * The history after revision {@code after}, up to {@code to}, which is 0 for the newest one.
+   *
+   * @return empty if the cluster has other keys than {@code expected} at that revision, or has not
+   *     reached one of both
+   * @throws BackupException.Discontinued if the cluster cannot tell
+   */
+  Optional<Maintenance.Proof> continuation(long after, Fingerprint expected, long to)
+      throws BackupException {
+    try {
+      return Optional.of(proof(after, expected, to))
+          .filter(proof -> proof.start().equals(expected.encode()));
+    } catch (BackupException e) {
+      if (e.getCause() instanceof ClientException.Refused refusal
+          && refusal.error().equals(Optional.of(EtcdError.FUTURE_REV))) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private Maintenance.Proof proof(long after, Fingerprint expected, long to)
+      throws BackupException {
+    try {
+      return await(patient.maintenance().proof(after, expected.encode(), to));
+    } catch (BackupException e) {
+      if (e.getCause() instanceof ClientException.Compacted) {
+        throw compacted(after, e);
+      }
+      if (e.getCause() instanceof ClientException.Refused refusal
+          && refusal.code() == EtcdError.Code.UNIMPLEMENTED) {
+        throw new BackupException.Discontinued(
+            "a member cannot prove its history; upgrade all members", e);
+      }
+      throw e;
+    }
+  }
+
+  private static BackupException compacted(long after, Throwable cause) {
+    return new BackupException.Discontinued("revision " + after + " is compacted", cause);
+  }
+
   /**
    * Writes the changes after revision {@code after}, up to and including {@code to}.
    *
-   * <p>For one thread, unlike the other methods.
-   *
-   * @throws BackupException.Compacted if some of them are compacted
+   * @return the fingerprint of these writes
+   * @throws BackupException.Discontinued if some of them are compacted
    */
-  void writeChanges(long after, long to, OutputStream out) throws IOException {
-    leases.clear();
-    read(after + 1, to, changes -> write(changes, out));
-  }
-
-  /**
-   * Whether the cluster has written {@code pairs}, which are those of one revision, or has
-   * compacted them.
-   */
-  boolean hasWritten(List<MvccKeyValue> pairs) throws IOException {
-    if (pairs.isEmpty()) {
-      return true;
+  Fingerprint writeChanges(long after, long to, OutputStream out) throws IOException {
+    Fingerprint written = Fingerprint.EMPTY;
+    if (after == to) {
+      return written;
     }
-    long revision = pairs.get(0).modRevision();
-    List<MvccKeyValue> found = new ArrayList<>();
-    try {
-      read(revision, revision, changes -> changes.forEach(change -> found.add(pair(change))));
-    } catch (BackupException.Compacted e) {
-      return true;
-    }
-    return pairs.containsAll(found);
-  }
-
-  /** Receives changes in order. */
-  private interface Sink {
-    void take(List<Change> changes) throws IOException;
-  }
-
-  /** Reads the changes from revision {@code from} to {@code to}, both included. */
-  private void read(long from, long to, Sink sink) throws IOException {
-    if (from > to) {
-      return;
-    }
+    Set<Long> leases = new HashSet<>();
     try (SignalQueue signals = new SignalQueue()) {
-      client.watch(Watch.of(Interval.all()).at(from)).subscribe(signals);
-      for (long reached = from - 1; reached < to; ) {
+      client.watch(Watch.of(Interval.all()).at(after + 1)).subscribe(signals);
+      for (long reached = after; reached < to; ) {
         WatchSignal signal = signals.take(SILENCE_MAX);
         if (signal instanceof WatchSignal.Changes changes) {
-          sink.take(changes.changes().stream().filter(one -> one.revision() <= to).toList());
+          List<MvccKeyValue> pairs =
+              changes.changes().stream()
+                  .filter(change -> change.revision() <= to)
+                  .map(ClusterHistory::pair)
+                  .toList();
+          writeLeases(pairs, leases, out);
+          for (MvccKeyValue pair : pairs) {
+            PartReader.write(new HistoryRecord.Write(pair).encode(), out);
+            written = written.then(Fingerprint.of(pair));
+          }
         }
         reached = signal.revision();
       }
+      return written;
     } catch (CompletionException e) {
-      if (e.getCause() instanceof ClientException.Compacted) {
-        throw new BackupException.Compacted(e);
+      throw e.getCause() instanceof ClientException.Compacted ? compacted(after, e) : failed(e);
+    }
+  }
+
+  /** Writes the leases of {@code pairs} that are not {@code known}, and adds them to these. */
+  private void writeLeases(List<MvccKeyValue> pairs, Set<Long> known, OutputStream out)
+      throws IOException {
+    if (known.size() > LEASES_MAX) {
+      known.clear();
+    }
+    List<Long> ids =
+        pairs.stream().map(MvccKeyValue::lease).filter(id -> id != 0 && known.add(id)).toList();
+    for (int at = 0; at < ids.size(); at += QUERIES_MAX) {
+      List<CompletionStage<Leases.Info>> queries =
+          ids.subList(at, Math.min(at + QUERIES_MAX, ids.size())).stream()
+              .map(id -> client.leases().timeToLive(id, false))
+              .toList();
+      for (CompletionStage<Leases.Info> query : queries) {
+        Leases.Info lease = await(query);
+        long ttl = lease.exists() ? lease.granted().toSeconds() : ENDED_TTL_SECONDS;
+        PartReader.write(new HistoryRecord.Lease(lease.id(), ttl).encode(), out);
       }
-      throw failed(e);
-    }
-  }
-
-  private void write(List<Change> changes, OutputStream out) throws IOException {
-    List<Long> unknown =
-        changes.stream()
-            .map(change -> change.kv().lease())
-            .filter(lease -> lease != 0 && !leases.contains(lease))
-            .distinct()
-            .toList();
-    for (int at = 0; at < unknown.size(); at += QUERIES_MAX) {
-      writeLeases(unknown.subList(at, Math.min(at + QUERIES_MAX, unknown.size())), out);
-    }
-    for (Change change : changes) {
-      HistoryReader.write(new HistoryRecord.Write(pair(change)), out);
-    }
-  }
-
-  private void writeLeases(List<Long> ids, OutputStream out) throws IOException {
-    List<CompletableFuture<Leases.Info>> queries = new ArrayList<>();
-    for (long id : ids) {
-      queries.add(client.leases().timeToLive(id, false).toCompletableFuture());
-    }
-    if (leases.size() + ids.size() > LEASES_MAX) {
-      leases.clear();
-    }
-    for (CompletableFuture<Leases.Info> query : queries) {
-      Leases.Info lease = query.join();
-      long ttl = lease.exists() ? lease.granted().toSeconds() : ENDED_TTL_SECONDS;
-      HistoryReader.write(new HistoryRecord.Lease(lease.id(), ttl), out);
-      leases.add(lease.id());
     }
   }
 
@@ -157,13 +185,16 @@ public final class ClusterHistory {
 
   private static <T> T await(CompletionStage<T> stage) throws BackupException {
     try {
-      return stage.toCompletableFuture().join();
-    } catch (CompletionException e) {
+      return stage.toCompletableFuture().get();
+    } catch (ExecutionException e) {
       throw failed(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new BackupException("interrupted", e);
     }
   }
 
-  private static BackupException failed(CompletionException e) {
+  private static BackupException failed(Exception e) {
     Throwable cause = e.getCause() == null ? e : e.getCause();
     return new BackupException(String.valueOf(cause.getMessage()), cause);
   }

@@ -5,22 +5,31 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A folder, with one file for each part that only its owner can read. A file is written with the
- * suffix {@code .part}, synced and renamed, so that no reader sees half of it.
+ * A folder, with one file for each part that only its owner can read. A file is written under a
+ * name of its own with the suffix {@code .part}, synced and renamed, so that no reader sees half of
+ * it.
  */
 public final class FolderTarget implements BackupTarget {
   private static final String PARTIAL = ".part";
 
+  /** The name of an unfinished part; earlier releases have no random number in it. */
+  private static final Pattern UNFINISHED = Pattern.compile("(.+?)(\\.[0-9a-f]{16})?\\.part");
+
+  private final SecureRandom random = new SecureRandom();
   private final Path folder;
 
   /** Uses {@code folder}, which exists. */
@@ -44,7 +53,8 @@ public final class FolderTarget implements BackupTarget {
 
   @Override
   public void write(String name, Content content) throws IOException {
-    Path partial = folder.resolve(name + PARTIAL);
+    // Two jobs may make a part with the same name.
+    Path partial = folder.resolve("%s.%016x%s".formatted(name, random.nextLong(), PARTIAL));
     try {
       try (FileChannel file =
           FileChannel.open(
@@ -88,13 +98,23 @@ public final class FolderTarget implements BackupTarget {
   @Override
   public void deleteUnfinished(Instant since) throws IOException {
     for (String name : names()) {
-      boolean isPartial =
-          name.endsWith(PARTIAL)
-              && BackupPart.parse(name.substring(0, name.length() - PARTIAL.length())).isPresent();
-      Path file = folder.resolve(name);
-      if (isPartial && Files.getLastModifiedTime(file).toInstant().isBefore(since)) {
+      Matcher unfinished = UNFINISHED.matcher(name);
+      if (unfinished.matches()
+          && BackupPart.parse(unfinished.group(1)).isPresent()
+          && isOlder(folder.resolve(name), since)) {
         delete(name);
       }
+    }
+  }
+
+  private static boolean isOlder(Path file, Instant time) throws BackupException {
+    try {
+      return Files.getLastModifiedTime(file).toInstant().isBefore(time);
+    } catch (NoSuchFileException e) {
+      // Another job has finished it.
+      return false;
+    } catch (IOException e) {
+      throw failed("cannot read " + file, e);
     }
   }
 

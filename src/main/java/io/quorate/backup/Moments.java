@@ -11,8 +11,14 @@ final class Moments {
 
   private final Deque<HistoryRecord.Moment> moments = new ArrayDeque<>();
 
-  /** Adds a moment, unless the revision is the last one. */
+  /**
+   * Adds a moment, unless the revision is the last one. Moments with a higher revision belong to a
+   * history that the cluster has lost.
+   */
   synchronized void add(HistoryRecord.Moment moment) {
+    while (!moments.isEmpty() && moments.getLast().revision() > moment.revision()) {
+      moments.removeLast();
+    }
     HistoryRecord.Moment last = moments.peekLast();
     if (last == null || last.revision() < moment.revision()) {
       moments.addLast(moment);

@@ -5,69 +5,77 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A revision that can be restored.
+ * A state that can be restored.
  *
  * @param chain a chain that contains it
  * @param revision the revision
+ * @param before the last part of the chain that was made at this point or before it
  */
-public record RestorePoint(Chain chain, long revision) {
+public record RestorePoint(Chain chain, long revision, BackupPart before) {
   /**
-   * The last revision of {@code chains}.
+   * The end of {@code chain}.
    *
-   * @throws BackupException if there are no chains
+   * @throws BackupException if later backups were made, but cannot be restored
    */
-  public static RestorePoint last(List<Chain> chains) throws BackupException {
-    if (chains.isEmpty()) {
-      throw new BackupException("there is no backup");
+  public static RestorePoint endOf(Chain chain) throws BackupException {
+    checkComplete(chain);
+    return new RestorePoint(chain, chain.revision(), chain.last());
+  }
+
+  private static void checkComplete(Chain chain) throws BackupException {
+    if (chain.gap().isPresent()) {
+      throw new BackupException(
+          "%s; --backup %s restores the last backup before it"
+              .formatted(chain.gap().get(), chain.last().name()));
     }
-    return ofRevision(chains, chains.get(chains.size() - 1).revision());
   }
 
   /**
-   * A revision, in the newest chain that contains it. If its base is just that revision, an older
-   * chain comes first: each member must be restored from the same one, and a new base may have come
-   * since the first member was.
+   * A revision, in the newest chain that contains it.
    *
    * @throws BackupException if none does
    */
   public static RestorePoint ofRevision(List<Chain> chains, long revision) throws BackupException {
-    return chains.stream()
-        .filter(chain -> chain.contains(revision))
-        .reduce((older, newer) -> newer.base().revision() < revision ? newer : older)
-        .map(chain -> new RestorePoint(chain, revision))
-        .orElseThrow(() -> new BackupException("no backup contains revision " + revision));
+    Chain chain =
+        chains.stream()
+            .filter(one -> one.contains(revision))
+            .reduce((older, newer) -> newer)
+            .orElseThrow(() -> new BackupException("no backup contains revision " + revision));
+    return new RestorePoint(
+        chain,
+        revision,
+        chain.changes().stream()
+            .filter(part -> part.revision() <= revision)
+            .reduce(chain.base(), (older, newer) -> newer));
   }
 
   /**
    * The last revision that the cluster is known to have reached at {@code moment}.
    *
-   * @throws BackupException if the moment is before the first backup or after the last one
+   * @param chains at least one
+   * @throws BackupException if the moment is before the first backup, or its part is missing
    */
   public static RestorePoint ofMoment(BackupFiles files, List<Chain> chains, Instant moment)
       throws IOException {
-    Instant end = end(chains);
-    if (moment.isAfter(end)) {
-      throw new BackupException("the last backup is of " + end + ", before " + moment);
-    }
+    Instant first = chains.get(0).base().time();
     Chain chain =
         chains.stream()
             .filter(one -> !one.base().time().isAfter(moment))
             .reduce((older, newer) -> newer)
             .orElseThrow(
-                () ->
-                    new BackupException(
-                        "the first backup is of "
-                            + chains.get(0).base().time()
-                            + ", after "
-                            + moment));
-    long revision = chain.base().revision();
+                () -> new BackupException("the first backup is of " + first + ", after " + moment));
+    BackupPart before = chain.base();
     for (BackupPart part : chain.changes()) {
       if (part.time().isAfter(moment)) {
-        return new RestorePoint(chain, Math.max(revision, reached(files, part, moment)));
+        return new RestorePoint(
+            chain, Math.max(before.revision(), reached(files, part, moment)), before);
       }
-      revision = part.revision();
+      before = part;
     }
-    return new RestorePoint(chain, revision);
+    if (moment.isAfter(before.time())) {
+      checkComplete(chain);
+    }
+    return new RestorePoint(chain, before.revision(), before);
   }
 
   /**
@@ -86,7 +94,7 @@ public record RestorePoint(Chain chain, long revision) {
   private static long reached(BackupFiles files, BackupPart part, Instant moment)
       throws IOException {
     long revision = 0;
-    try (HistoryReader changes = new HistoryReader(files, part)) {
+    try (PartReader changes = files.read(part)) {
       for (var next = changes.next(); next.isPresent(); next = changes.next()) {
         if (next.get() instanceof HistoryRecord.Moment noted
             && noted.millis() <= moment.toEpochMilli()) {
@@ -95,5 +103,12 @@ public record RestorePoint(Chain chain, long revision) {
       }
     }
     return revision;
+  }
+
+  /** The changes that a restore reads, in order: those with writes, and that with the users. */
+  List<BackupPart> changes() {
+    return chain.changes().stream()
+        .filter(part -> part.equals(before) || (!part.isIdle() && part.after() < revision))
+        .toList();
   }
 }

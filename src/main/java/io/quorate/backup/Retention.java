@@ -47,6 +47,8 @@ public record Retention(int chains, Duration age) {
     Set<Instant> keeps = kept.stream().collect(Collectors.toUnmodifiableSet());
     return own.stream()
         .filter(part -> !keeps.contains(part.baseTime()))
+        // The list may lack a base that another job has added while it was read.
+        .filter(part -> bases.stream().anyMatch(base -> base.isAfter(part.baseTime())))
         .sorted(BackupPart.IN_ORDER)
         .toList();
   }

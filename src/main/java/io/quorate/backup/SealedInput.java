@@ -41,6 +41,9 @@ final class SealedInput extends InputStream {
   }
 
   private void readChunk() throws IOException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new BackupException("interrupted");
+    }
     int length = ByteBuffer.wrap(readFully(Integer.BYTES)).getInt();
     isLast = length < 0;
     int sealed = Math.abs(length);

@@ -4,6 +4,7 @@ import io.quorate.backup.Backup;
 import io.quorate.backup.BackupException;
 import io.quorate.backup.BackupPart;
 import io.quorate.backup.BackupTarget;
+import io.quorate.backup.BaseSaver;
 import io.quorate.backup.ClusterHistory;
 import io.quorate.backup.MetricsFile;
 import io.quorate.backup.Retention;
@@ -13,6 +14,8 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -34,8 +37,13 @@ import picocli.CommandLine.Spec;
       ""
     })
 final class BackupCommand implements Callable<Integer> {
-  /** The time-out of a call, except that of a snapshot. */
+  /** The time-out of a short call, and how many members it may try in this time. */
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final int CALL_ATTEMPTS = 5;
+
+  /** The time-out of a call that reads all keys, and of a pause in a snapshot. */
+  private static final Duration SCAN_TIMEOUT = Duration.ofMinutes(10);
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -77,27 +85,37 @@ final class BackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws UtlException {
+    return StopSignal.interrupts(this::run);
+  }
+
+  private void run() throws IOException, UtlException {
     Duration baseAge = TimeSpan.parse("--base-every", baseEvery);
     Retention kept = retention();
     try (BackupTarget open = target.open();
-        Client client = member.open(CALL_TIMEOUT)) {
+        Client client = member.open(CALL_TIMEOUT, CALL_ATTEMPTS);
+        Client patient = member.open(SCAN_TIMEOUT, 1)) {
+      ClusterHistory cluster = new ClusterHistory(client, patient);
       Backup backup =
           new Backup(
               target.files(open),
-              new ClusterHistory(client),
-              this::save,
-              target.workDir(),
+              cluster,
+              new BaseSaver(cluster, file -> save(patient, file), target.workDir()),
               baseAge,
-              Clock.systemUTC());
+              Clock.systemUTC(),
+              note -> print(spec.commandLine().getErr(), note));
       if (every.isPresent()) {
         repeat(backup, kept, TimeSpan.parse("--every", every.get()));
       } else {
         backUp(backup, kept);
       }
-      return 0;
-    } catch (IOException e) {
-      throw new UtlException(UtlException.Exit.ERROR, String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /** The lines of repeated backups are a log, so they begin with their time. */
+  private void print(PrintWriter to, String line) {
+    to.println(
+        every.isPresent() ? Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + line : line);
+    to.flush();
   }
 
   private Retention retention() throws UtlException {
@@ -116,11 +134,7 @@ final class BackupCommand implements Callable<Integer> {
             pause,
             () -> backUp(backup, kept),
             backup::noteMoment,
-            failure -> {
-              err.println("Error: " + failure);
-              err.flush();
-            })) {
-      Runtime.getRuntime().addShutdownHook(new Thread(schedule::close, "backup-stop"));
+            failure -> print(err, "Error: " + failure))) {
       schedule.await();
     } catch (ExecutionException e) {
       throw new BackupException("the backups have ended: " + e.getCause(), e);
@@ -132,16 +146,15 @@ final class BackupCommand implements Callable<Integer> {
     if (metrics.isPresent()) {
       MetricsFile.write(metrics.get(), part);
     }
-    PrintWriter out = spec.commandLine().getOut();
-    out.println(
+    print(
+        spec.commandLine().getOut(),
         "backed up revision %d of cluster %s as %s"
             .formatted(part.revision(), part.clusterText(), part.name()));
-    out.flush();
     backup.deleteObsolete(kept);
   }
 
-  private void save(Path file) throws BackupException {
-    try (Client client = member.open(member.timeout())) {
+  private void save(Client client, Path file) throws BackupException {
+    try {
       SnapshotSave.save(client.maintenance().snapshot(), file, member.timeout(), bytes -> {});
     } catch (UtlException e) {
       throw new BackupException(String.valueOf(e.getMessage()), e);

@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = {"Lists which revisions and moments can be restored, a line for each base.", ""})
 final class BackupListCommand implements Callable<Integer> {
-  private static final String ROW = "%-16s  %-24s  %-24s  %12s  %12s  %5s%n";
+  private static final String ROW = "%-16s  %-24s  %-24s  %12s  %12s  %5s  %s%n";
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -42,7 +42,7 @@ final class BackupListCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     try (BackupTarget open = target.open()) {
       List<Chain> chains = Chain.of(target.files(open).list());
-      out.printf(ROW, "CLUSTER", "FROM", "TO", "FIRST", "LAST", "PARTS");
+      out.printf(ROW, "CLUSTER", "FROM", "TO", "FIRST", "LAST", "PARTS", "BACKUP");
       for (Chain chain : chains) {
         out.printf(
             ROW,
@@ -51,7 +51,8 @@ final class BackupListCommand implements Callable<Integer> {
             chain.last().time(),
             chain.base().revision(),
             chain.revision(),
-            1 + chain.changes().size());
+            1 + chain.changes().size(),
+            chain.last().name());
       }
       out.flush();
       if (ageMax.isPresent()) {
@@ -65,6 +66,9 @@ final class BackupListCommand implements Callable<Integer> {
 
   private static void checkAge(List<Chain> chains, Duration most) throws BackupException {
     Instant last = RestorePoint.end(chains);
+    if (last.isAfter(Instant.now().plus(most))) {
+      throw new BackupException("the last backup is of " + last + ", in the future");
+    }
     if (last.isBefore(Instant.now().minus(most))) {
       throw new BackupException(
           "the last backup is of %s, more than %s ago"

@@ -7,13 +7,16 @@ import io.quorate.backup.BackupTarget;
 import io.quorate.backup.Chain;
 import io.quorate.backup.RestorePoint;
 import io.quorate.backup.ScratchFolder;
+import io.quorate.server.datadir.SnapshotSource;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -27,8 +30,8 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = {
       "Restores a revision or a moment into a data directory.",
-      "Run it for each member of the new cluster, with the same revision, and with the flags that",
-      "you start the member with.",
+      "Run it for each new member, with the flags that you start the member with.",
+      "The first run prints the --backup with which the others get the same state.",
       ""
     })
 final class BackupRestoreCommand implements Callable<Integer> {
@@ -54,20 +57,33 @@ final class BackupRestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws UtlException {
+    return StopSignal.interrupts(this::run);
+  }
+
+  private void run() throws IOException, UtlException {
+    PrintWriter err = spec.commandLine().getErr();
     try (BackupTarget open = target.open();
         ScratchFolder scratch = new ScratchFolder(target.workDir())) {
       BackupFiles files = target.files(open);
       RestorePoint point = point(files, cluster.chains(files));
+      err.println("restoring from the base " + point.chain().base().name());
+      err.flush();
+      Consumer<String> notes =
+          note -> {
+            err.println(note);
+            err.flush();
+          };
       member.create(
           scratch.snapshot(),
-          (snapshot, skipHashCheck) -> new BackupSource(files, point, snapshot, skipHashCheck),
+          (snapshot, skipHashCheck) ->
+              new BackupSource(files, point, new SnapshotSource(snapshot, skipHashCheck), notes),
           "restoring",
-          spec.commandLine().getErr());
+          err);
+      if (!cluster.isNamed()) {
+        notes.accept("for the other members, add --backup " + point.chain().last().name());
+      }
       spec.commandLine().getOut().println("restored revision " + point.revision());
       spec.commandLine().getOut().flush();
-      return 0;
-    } catch (IOException e) {
-      throw new UtlException(UtlException.Exit.ERROR, String.valueOf(e.getMessage()), e);
     }
   }
 
@@ -78,9 +94,16 @@ final class BackupRestoreCommand implements Callable<Integer> {
     if (revision.isPresent()) {
       return RestorePoint.ofRevision(chains, revision.get());
     }
-    return time.isPresent()
-        ? RestorePoint.ofMoment(files, chains, moment(time.get()))
-        : RestorePoint.last(chains);
+    if (time.isEmpty()) {
+      return RestorePoint.endOf(chains.get(chains.size() - 1));
+    }
+    Instant moment = moment(time.get());
+    Instant end = RestorePoint.end(chains);
+    // A named backup may be the last one before the next base, and so before the moment.
+    if (moment.isAfter(end) && !cluster.isNamed()) {
+      throw new BackupException("the last backup is of " + end + ", before " + moment);
+    }
+    return RestorePoint.ofMoment(files, chains, moment);
   }
 
   private static Instant moment(String text) throws BackupException {

@@ -16,7 +16,6 @@ import java.util.function.Consumer;
  */
 final class BackupSchedule implements AutoCloseable {
   private static final long MOMENT_SECONDS = 1;
-  private static final long STOP_SECONDS_MAX = 10;
 
   /** Something that may fail. */
   interface Task {
@@ -69,7 +68,7 @@ final class BackupSchedule implements AutoCloseable {
     // The interrupt that led here must not end the wait.
     boolean isInterrupted = Thread.interrupted();
     try {
-      threads.awaitTermination(STOP_SECONDS_MAX, TimeUnit.SECONDS);
+      threads.awaitTermination(StopSignal.STOP_SECONDS_MAX, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       isInterrupted = true;
     }

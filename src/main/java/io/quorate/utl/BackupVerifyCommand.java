@@ -21,7 +21,8 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = {
       "Restores all backups aside, to see whether they work.",
-      "Each base gets all changes that follow it. Nothing in the target changes.",
+      "Each base gets all changes that follow it, and the keys are compared with the fingerprints",
+      "that the cluster has given. Nothing in the target changes.",
       ""
     })
 final class BackupVerifyCommand implements Callable<Integer> {
@@ -33,16 +34,26 @@ final class BackupVerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws UtlException {
+    return StopSignal.interrupts(this::run);
+  }
+
+  private void run() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
     try (BackupTarget open = target.open()) {
       BackupFiles files = target.files(open);
       int bad = 0;
       List<Chain> chains = cluster.chains(files);
       for (Chain chain : chains) {
-        String result = "good";
+        String result;
         try {
-          BackupTrial.restore(files, chain, target.workDir());
+          result =
+              BackupTrial.restore(files, chain, target.workDir())
+                  ? "good"
+                  : "readable, but have no fingerprints to compare with";
         } catch (BackupException e) {
+          if (Thread.currentThread().isInterrupted()) {
+            throw e;
+          }
           bad++;
           result = "not good: " + e.getMessage();
         }
@@ -54,9 +65,6 @@ final class BackupVerifyCommand implements Callable<Integer> {
       if (bad > 0) {
         throw new BackupException(bad + " of " + chains.size() + " backups cannot be restored");
       }
-      return 0;
-    } catch (IOException e) {
-      throw new UtlException(UtlException.Exit.ERROR, String.valueOf(e.getMessage()), e);
     }
   }
 }

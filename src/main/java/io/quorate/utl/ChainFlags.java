@@ -2,13 +2,16 @@ package io.quorate.utl;
 
 import io.quorate.backup.BackupException;
 import io.quorate.backup.BackupFiles;
+import io.quorate.backup.BackupPart;
 import io.quorate.backup.Chain;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** Chooses the backups of one cluster. */
+/** Chooses the backups of one cluster, or one backup. */
 final class ChainFlags {
   private static final int RADIX = 16;
 
@@ -18,13 +21,42 @@ final class ChainFlags {
       description = "id of the cluster, as list shows it; default that of the last base")
   private Optional<String> clusterId = Optional.empty();
 
-  /** The chains of the cluster, at least one. */
+  @Option(
+      names = "--backup",
+      paramLabel = "NAME",
+      description = "uses only this backup, its base, and the changes between them")
+  private Optional<String> backup = Optional.empty();
+
+  /** Whether the user has named a backup. */
+  boolean isNamed() {
+    return backup.isPresent();
+  }
+
+  /** The chosen chains, at least one. */
   List<Chain> chains(BackupFiles files) throws IOException {
-    List<Chain> all = Chain.of(files.list());
+    List<BackupPart> parts = files.list();
+    return backup.isPresent() ? List.of(named(backup.get(), parts)) : ofCluster(parts);
+  }
+
+  private Chain named(String name, List<BackupPart> parts) throws BackupException {
+    if (clusterId.isPresent()) {
+      throw new BackupException("--backup and --cluster-id exclude each other");
+    }
+    BackupPart last =
+        BackupPart.parse(name)
+            .filter(parts::contains)
+            .orElseThrow(() -> new BackupException("there is no backup with the name " + name));
+    return Chain.endingWith(last, parts)
+        .orElseThrow(() -> new BackupException("a part before " + name + " is missing"));
+  }
+
+  private List<Chain> ofCluster(List<BackupPart> parts) throws BackupException {
+    List<Chain> all = Chain.of(parts);
     if (all.isEmpty()) {
       throw new BackupException("there is no backup");
     }
-    long id = all.get(all.size() - 1).base().cluster();
+    // Its base may be missing; then the backups of an older cluster must not stand in for it.
+    long id = Collections.max(parts, Comparator.comparing(BackupPart::baseTime)).cluster();
     if (clusterId.isPresent()) {
       try {
         id = Long.parseUnsignedLong(clusterId.get(), RADIX);
@@ -35,7 +67,7 @@ final class ChainFlags {
     long chosen = id;
     List<Chain> chains = all.stream().filter(chain -> chain.base().cluster() == chosen).toList();
     if (chains.isEmpty()) {
-      throw new BackupException("there is no backup of cluster " + Long.toHexString(chosen));
+      throw new BackupException("there is no base of cluster " + Long.toHexString(chosen));
     }
     return chains;
   }

@@ -4,6 +4,7 @@ import io.quorate.client.Client;
 import io.quorate.client.ClientBuilder;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Option;
 
 /** The flags and variables of {@code etcdctl} that say how to call a member. */
@@ -75,8 +76,22 @@ final class MemberFlags {
   /** Opens a client whose calls take at most {@code most}, and at most {@link #timeout}. */
   Client open(Duration most) throws UtlException {
     Duration limit = min(timeout(), most);
+    return open(builder -> builder.callTimeout(limit));
+  }
+
+  /**
+   * Opens a client whose calls take at most {@code --command-timeout}, or else {@code byDefault}.
+   *
+   * @param attempts how many members a read may try in this time
+   */
+  Client open(Duration byDefault, int attempts) throws UtlException {
+    Duration limit = timeout.isEmpty() ? byDefault : timeout();
+    return open(builder -> builder.callTimeout(limit).attemptTimeout(limit.dividedBy(attempts)));
+  }
+
+  private Client open(UnaryOperator<ClientBuilder> timeouts) throws UtlException {
     try {
-      return builder().callTimeout(limit).open();
+      return timeouts.apply(builder()).open();
     } catch (IllegalArgumentException e) {
       throw refused(UtlException.Exit.BAD_ARGS, String.valueOf(e.getMessage()));
     }

@@ -151,6 +151,8 @@ final class Layers {
                   "files",
                   "client",
                   "mvcc",
+                  "auth",
+                  "apply",
                   "lmdb",
                   "node",
                   "server.config",

@@ -3,15 +3,19 @@ package io.quorate.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.auth.AuthState;
+import io.quorate.mvcc.Fingerprint;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,6 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BackupFilesTest {
   private static final BackupPart PART = BackupPart.base(1, 2, Instant.EPOCH);
   private static final BackupPart OTHER = BackupPart.base(1, 3, Instant.EPOCH);
+
+  private static final PartHead HEAD =
+      new PartHead(new Fingerprint(1, 2), new Fingerprint(3, 4), AuthState.INITIAL);
 
   /** Three chunks, of which the last one is short. */
   private static final int CONTENT_BYTES = 2 * SealedOutput.CHUNK_BYTES + 1000;
@@ -53,8 +60,11 @@ class BackupFilesTest {
   }
 
   private static byte[] read(BackupFiles files, BackupPart part) throws IOException {
-    try (InputStream in = files.read(part)) {
-      return in.readAllBytes();
+    try (PartReader reader = files.read(part)) {
+      assertThat(reader.head().orElseThrow().encode()).isEqualTo(HEAD.encode());
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      reader.copyTo(out);
+      return out.toByteArray();
     }
   }
 
@@ -62,8 +72,8 @@ class BackupFilesTest {
   @ValueSource(booleans = {false, true})
   void readsWhatItWrote(boolean encrypted) throws Exception {
     BackupFiles files = files(encrypted);
-    files.write(PART, out -> out.write(content));
-    files.write(OTHER, out -> {});
+    files.write(PART, HEAD, out -> out.write(content));
+    files.write(OTHER, HEAD, out -> {});
     assertThat(files.list()).containsExactlyInAnyOrder(PART, OTHER);
     assertThat(read(files, PART)).isEqualTo(content);
     assertThat(read(files, OTHER)).isEmpty();
@@ -77,7 +87,7 @@ class BackupFilesTest {
   @ValueSource(booleans = {false, true})
   void noticesEveryChange(boolean encrypted) throws Exception {
     BackupFiles files = files(encrypted);
-    files.write(PART, out -> out.write(content));
+    files.write(PART, HEAD, out -> out.write(content));
     Path file = folder.resolve(PART.name());
     byte[] good = Files.readAllBytes(file);
     int begin = FORMAT_BYTES + (encrypted ? BackupKey.SALT_BYTES : 0);
@@ -118,8 +128,8 @@ class BackupFilesTest {
   void needsTheKeyOfTheBackup() throws Exception {
     BackupFiles plain = files(false);
     BackupFiles encrypted = files(true);
-    encrypted.write(PART, out -> out.write("secret".getBytes(StandardCharsets.UTF_8)));
-    plain.write(OTHER, out -> out.write(content));
+    encrypted.write(PART, HEAD, out -> out.write("secret".getBytes(StandardCharsets.UTF_8)));
+    plain.write(OTHER, HEAD, out -> out.write(content));
     assertThat(Files.readString(folder.resolve(PART.name()), StandardCharsets.ISO_8859_1))
         .doesNotContain("secret");
     assertThatThrownBy(() -> read(plain, PART)).hasMessageContaining("but there is no key");
@@ -130,6 +140,61 @@ class BackupFilesTest {
     assertThatThrownBy(() -> BackupKey.read(notKey)).hasMessageContaining("does not hold a key");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void readsAKeyAsEditorsSaveIt(String charset) throws Exception {
+    files(true).write(PART, HEAD, out -> {});
+    String text = "\uFEFF" + Files.readString(folder.resolve("key1")) + "\r\n";
+    Path saved = Files.write(folder.resolve("saved"), text.getBytes(charset));
+    BackupFiles files =
+        new BackupFiles(new FolderTarget(folder), Optional.of(BackupKey.read(saved)));
+    assertThat(read(files, PART)).isEmpty();
+  }
+
+  @Test
+  void saysThatARawKeyMustBeEncoded() throws Exception {
+    Path raw = Files.write(folder.resolve("raw"), Arrays.copyOf(content, 32));
+    assertThatThrownBy(() -> BackupKey.read(raw)).hasMessageContaining("must be in Base64");
+  }
+
+  @Test
+  void twoJobsMayWriteTheSamePart() throws Exception {
+    BackupFiles files = files(false);
+    files.write(
+        PART,
+        HEAD,
+        out -> {
+          files.write(PART, HEAD, other -> other.write(content));
+          files.delete(List.of(), Instant.now());
+          out.write(content);
+        });
+    assertThat(read(files, PART)).isEqualTo(content);
+    assertThat(new FolderTarget(folder).names()).containsExactly(PART.name());
+  }
+
+  @Test
+  void deletesUnfinishedPartsAfterADay() throws Exception {
+    Files.createFile(folder.resolve(PART.name() + ".part"));
+    Files.createFile(folder.resolve(PART.name() + ".0123456789abcdef.part"));
+    Files.createFile(folder.resolve("notes.part"));
+    files(false).delete(List.of(), Instant.now().plus(Duration.ofHours(25)));
+    assertThat(new FolderTarget(folder).names()).containsExactly("notes.part");
+  }
+
+  @Test
+  void deletesTheScratchFolderOfAKilledProcess() throws Exception {
+    Path killed = Files.createDirectory(folder.resolve("quorate-backup-1"));
+    Files.write(killed.resolve("lock"), new byte[1]);
+    Files.write(killed.resolve("snapshot.db"), content);
+    Path foreign = Files.createDirectory(folder.resolve("quorate-backup-2"));
+    try (ScratchFolder running = new ScratchFolder(folder)) {
+      Files.write(running.snapshot(), content);
+      new ScratchFolder(folder).close();
+      assertThat(running.snapshot()).exists();
+    }
+    assertThat(new FolderTarget(folder).names()).containsExactly(foreign.getFileName().toString());
+  }
+
   @Test
   void failureLeavesNothing() throws Exception {
     BackupFiles files = files(false);
@@ -137,6 +202,7 @@ class BackupFilesTest {
             () ->
                 files.write(
                     PART,
+                    HEAD,
                     out -> {
                       out.write(content);
                       throw new BackupException("the member has gone");

@@ -15,13 +15,9 @@ import io.quorate.junit.QuorateTest;
 import io.quorate.lmdb.LmdbStore;
 import io.quorate.lmdb.SnapshotFile;
 import io.quorate.mvcc.DiskView;
-import io.quorate.mvcc.MvccKeyValue;
 import io.quorate.mvcc.RevisionRow;
 import io.quorate.mvcc.SystemTable;
-import io.quorate.utl.UtlMain;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -31,43 +27,14 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 @QuorateTest
-class BackupTest {
+class BackupTest extends BackupFixture {
   private static final long MAP_BYTES = 1L << 30;
 
-  @TempDir Path temp;
-  private final StringWriter text = new StringWriter();
-  private final Client client;
-  private final String endpoint;
-  private Path backups;
-
   BackupTest(Quorate quorate, Client client) {
-    this.client = client;
-    this.endpoint = quorate.endpoints().get(0).toString();
-  }
-
-  @BeforeEach
-  void createFolder() throws IOException {
-    backups = Files.createDirectory(temp.resolve("backups"));
-  }
-
-  private int run(String... args) {
-    text.getBuffer().setLength(0);
-    PrintWriter both = new PrintWriter(text);
-    return UtlMain.execute(both, both, args);
-  }
-
-  private void backUp(String... more) {
-    List<String> args = new ArrayList<>(List.of("backup", "--target=" + backups));
-    args.add("--endpoints=" + endpoint);
-    args.addAll(List.of(more));
-    assertThat(run(args.toArray(String[]::new))).as("%s", text).isZero();
+    super(quorate, client);
   }
 
   private Path restore(long revision) {
@@ -82,16 +49,6 @@ class BackupTest {
         .as("%s", text)
         .isZero();
     return dir.resolve("member/store");
-  }
-
-  private long put(String key, String value) {
-    return client.put(key, value).toCompletableFuture().join().revision();
-  }
-
-  private List<String> names() throws IOException {
-    try (Stream<Path> files = Files.list(backups)) {
-      return files.map(file -> file.getFileName().toString()).sorted().toList();
-    }
   }
 
   private static List<RevisionRow> rows(Path store, long last) throws IOException {
@@ -176,26 +133,6 @@ class BackupTest {
     assertThat(rows(restore(between), Long.MAX_VALUE)).isEqualTo(rows(source(), between));
   }
 
-  /** As after {@code --force-new-cluster}, when the last writes were on the lost members. */
-  @Test
-  void makesANewBaseIfTheClusterHasLostItsHistory() throws Exception {
-    put("a", "1");
-    backUp();
-    BackupFiles files = new BackupFiles(new FolderTarget(backups), Optional.empty());
-    BackupPart lost = Chain.of(files.list()).get(0).last();
-    lost = lost.next(lost.revision() + 1, Instant.now());
-    MvccKeyValue pair =
-        new MvccKeyValue(Bytes.utf8("b"), lost.revision(), lost.revision(), 1, Bytes.EMPTY, 0);
-    files.write(lost, out -> HistoryReader.write(new HistoryRecord.Write(pair), out));
-    put("a", "2");
-    put("a", "3");
-    backUp();
-    assertThat(names()).filteredOn(name -> name.endsWith(".base")).hasSize(2);
-    put("a", "4");
-    backUp();
-    assertThat(names()).filteredOn(name -> name.endsWith(".base")).hasSize(2);
-  }
-
   /** Time passes only when the test says so. */
   private static final class ManualClock extends Clock {
     private Instant now = Instant.parse("2026-12-24T12:00:00Z");
@@ -223,15 +160,8 @@ class BackupTest {
   @Test
   void findsTheRevisionOfAMoment() throws Exception {
     ManualClock clock = new ManualClock();
-    BackupFiles files = new BackupFiles(new FolderTarget(backups), Optional.empty());
-    Backup backup =
-        new Backup(
-            files,
-            new ClusterHistory(client),
-            file -> save(file),
-            temp,
-            Duration.ofHours(1),
-            clock);
+    BackupFiles files = files();
+    Backup backup = backup(this::save, clock);
     final long base = put("a", "1");
     final Instant begin = clock.instant();
     backup.run();
@@ -253,14 +183,14 @@ class BackupTest {
         .isEqualTo(second);
     assertThat(RestorePoint.ofMoment(files, chains, begin.plusSeconds(30)).revision())
         .isEqualTo(third);
-    assertThatThrownBy(() -> RestorePoint.ofMoment(files, chains, begin.plusSeconds(31)))
-        .hasMessage("the last backup is of 2026-12-24T12:00:30Z, before 2026-12-24T12:00:31Z");
+    refused(
+        "the last backup is of 2026-12-24T12:00:30Z, before 2026-12-24T12:00:31Z",
+        "backup",
+        "restore",
+        "--target=" + backups,
+        "--time=2026-12-24T12:00:31Z");
     assertThatThrownBy(() -> RestorePoint.ofMoment(files, chains, begin.minusSeconds(1)))
         .hasMessage("the first backup is of 2026-12-24T12:00:00Z, after 2026-12-24T11:59:59Z");
-  }
-
-  private void save(Path file) {
-    assertThat(run("snapshot", "save", file.toString(), "--endpoints=" + endpoint)).isZero();
   }
 
   @Test
@@ -280,6 +210,7 @@ class BackupTest {
     await().until(() -> text.toString().lines().filter(line -> line.endsWith(".base")).count() > 2);
     schedule.interrupt();
     schedule.join();
+    assertThat(text.toString()).containsPattern("^\\d{4}-\\S+Z backed up revision ");
     assertThat(metrics).content().contains("\nquorate_backup_last_success_timestamp_seconds 1");
     assertThat(names()).filteredOn(name -> name.endsWith(".base")).hasSizeLessThan(3);
     assertThat(run("backup", "verify", "--target=" + backups, "--encryption-key-file=" + key))

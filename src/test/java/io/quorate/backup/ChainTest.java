@@ -1,11 +1,13 @@
 package io.quorate.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ChainTest {
@@ -21,18 +23,21 @@ class ChainTest {
   }
 
   @Test
-  void endsAtTheFirstGap() {
+  void endsAtTheFirstGap() throws Exception {
     BackupPart base = BackupPart.base(CLUSTER, 10, minute(0));
     BackupPart first = changes(base, 10, 20, 1);
     BackupPart second = changes(base, 20, 30, 2);
     BackupPart afterGap = changes(base, 31, 40, 3);
     List<Chain> chains = Chain.of(List.of(afterGap, second, base, first));
-    assertThat(chains).containsExactly(new Chain(base, List.of(first, second)));
+    assertThat(chains)
+        .containsExactly(new Chain(base, List.of(first, second), Optional.of(afterGap)));
     assertThat(chains.get(0).contains(30)).isTrue();
     assertThat(chains.get(0).contains(9)).isFalse();
     assertThat(chains.get(0).contains(31)).isFalse();
-    assertThat(chains.get(0).changesTo(20)).containsExactly(first);
-    assertThat(chains.get(0).changesTo(21)).containsExactly(first, second);
+    assertThat(RestorePoint.ofRevision(chains, 20).changes()).containsExactly(first);
+    assertThat(RestorePoint.ofRevision(chains, 21).changes()).containsExactly(first, second);
+    assertThatThrownBy(() -> RestorePoint.endOf(chains.get(0)))
+        .hasMessageStartingWith("a part before " + afterGap.name() + " is missing; --backup ");
     assertThat(Chain.of(List.of(first, second))).isEmpty();
   }
 
@@ -47,18 +52,48 @@ class ChainTest {
     Chain chain = Chain.of(List.of(base, shorter, longer, next, idle)).get(0);
     assertThat(chain.revision()).isEqualTo(30);
     assertThat(chain.last()).isEqualTo(idle);
-    assertThat(chain.changes()).startsWith(longer);
+    assertThat(chain.changes()).containsExactly(shorter, next, idle);
+    assertThat(chain.gap()).isEmpty();
   }
 
   @Test
-  void continuesOnlyTheNewestChainOfTheSameHistory() {
+  void aNamedChainStaysTheSameWhenPartsAreAdded() {
+    BackupPart base = BackupPart.base(CLUSTER, 10, minute(0));
+    List<BackupPart> parts =
+        List.of(
+            base,
+            changes(base, 10, 10, 1),
+            changes(base, 10, 20, 2),
+            changes(base, 20, 20, 3),
+            changes(base, 20, 20, 4),
+            changes(base, 20, 30, 5),
+            BackupPart.base(CLUSTER, 30, minute(6)));
+    for (int last = 0; last < parts.size(); last++) {
+      assertThat(Chain.endingWith(parts.get(last), parts))
+          .isEqualTo(Chain.newest(Chain.of(parts.subList(0, last + 1)), CLUSTER));
+    }
+    assertThat(Chain.endingWith(parts.get(5), List.of(base, parts.get(5)))).isEmpty();
+  }
+
+  @Test
+  void doesNotPassOverAMissingBase() {
+    BackupPart old = BackupPart.base(CLUSTER, 10, minute(0));
+    BackupPart orphan = changes(BackupPart.base(CLUSTER, 5, minute(60)), 5, 6, 61);
+    List<BackupPart> parts = List.of(old, orphan);
+    assertThat(Chain.of(parts).get(0).beyond()).contains(orphan);
+    assertThat(new Retention(1, Duration.ZERO).obsolete(parts, CLUSTER, minute(62))).isEmpty();
+    assertThat(Chain.of(List.of(old, orphan, BackupPart.base(CLUSTER, 7, minute(62)))))
+        .allSatisfy(chain -> assertThat(chain.gap()).isEmpty());
+  }
+
+  @Test
+  void continuesOnlyTheNewestChainOfTheCluster() {
     BackupPart old = BackupPart.base(CLUSTER, 10, minute(0));
     BackupPart base = BackupPart.base(CLUSTER, 50, minute(60));
     BackupPart other = BackupPart.base(CLUSTER + 1, 5, minute(61));
     List<Chain> chains = Chain.of(List.of(old, base, changes(base, 50, 60, 61), other));
-    assertThat(Chain.toContinue(chains, CLUSTER, 60).map(Chain::base)).contains(base);
-    assertThat(Chain.toContinue(chains, CLUSTER, 59)).isEmpty();
-    assertThat(Chain.toContinue(chains, CLUSTER + 2, 60)).isEmpty();
+    assertThat(Chain.newest(chains, CLUSTER).map(Chain::base)).contains(base);
+    assertThat(Chain.newest(chains, CLUSTER + 2)).isEmpty();
   }
 
   @Test

@@ -158,6 +158,11 @@ class ReleasedDataTest {
         Client client = client(member)) {
       checkHash(client, said, number(said, "revision"));
     }
+    PrintWriter both = new PrintWriter(output);
+    assertThat(UtlMain.execute(both, both, "backup", "verify", "--target=" + dir.resolve("chain")))
+        .isZero();
+    assertThat(output.toString())
+        .endsWith("are readable, but have no fingerprints to compare with\n");
   }
 
   @Test

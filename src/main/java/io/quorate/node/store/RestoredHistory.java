@@ -2,11 +2,13 @@ package io.quorate.node.store;
 
 import io.quorate.apply.HistoryReplay;
 import io.quorate.apply.StoreMeta;
+import io.quorate.auth.AuthState;
 import io.quorate.lmdb.BadSnapshotException;
 import io.quorate.lmdb.LmdbStore;
 import io.quorate.mvcc.DiskView;
 import io.quorate.mvcc.Memtable;
 import io.quorate.mvcc.MvccKeyValue;
+import io.quorate.mvcc.StoreView;
 import io.quorate.node.config.MemoryLimits;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -68,6 +70,21 @@ public final class RestoredHistory implements AutoCloseable {
     if (replay.heapBytes() >= MemoryLimits.MEMTABLE_BYTES) {
       checkpoint();
     }
+  }
+
+  /** The users and roles. */
+  public AuthState auth() {
+    return replay.auth();
+  }
+
+  /** Replaces the users and roles. */
+  public void set(AuthState users) {
+    replay.set(users);
+  }
+
+  /** The keys as they are now; valid until the next change or checkpoint. */
+  public StoreView view() {
+    return replay.view();
   }
 
   /**
