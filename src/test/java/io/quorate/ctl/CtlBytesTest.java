@@ -2,8 +2,10 @@ package io.quorate.ctl;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.quorate.base.RawText;
+import io.quorate.base.WaitLimit;
 import io.quorate.ctl.output.Output;
 import io.quorate.ctl.session.Session.Standard;
 import io.quorate.embedded.Quorate;
@@ -86,11 +88,13 @@ class CtlBytesTest {
     "role grant-permission \u00ff read k, the role",
     "get k --user u:\u00ff, --user",
     "get k --cacert \u00ff, --cacert",
-    "snapshot save \u00ff, an argument",
+    "snapshot save /nonexistent/\u00ff, an argument",
     "lock \u00ff, an argument",
     "elect \u00ff p, the name"
   })
   void namesAndPasswordsAndPathsRefuseThem(String line, String what) {
-    assertThat(ctl(line, "\u00ff\n")).isEqualTo("Error: " + what + " is not valid UTF-8\n");
+    // Unless they are refused, lock and elect do not return.
+    assertThat(assertTimeoutPreemptively(WaitLimit.MAX, () -> ctl(line, "\u00ff\n")))
+        .isEqualTo("Error: " + what + " is not valid UTF-8\n");
   }
 }
