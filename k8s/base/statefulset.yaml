@@ -90,9 +90,6 @@ spec:
             - --peer-key-file=/etc/quorate/peer-tls/tls.key
             - --peer-trusted-ca-file=/etc/quorate/peer-tls/ca.crt
             - --peer-client-cert-auth
-            # Only members have a certificate of this CA. Its names are wildcards, so the check would
-            # depend on reverse DNS, which lags behind a new pod and names the cluster's domain.
-            - --peer-skip-client-san-verification
             # For clients that do not compact. kube-apiserver compacts every five minutes.
             - --auto-compaction-mode=periodic
             - --auto-compaction-retention=1h

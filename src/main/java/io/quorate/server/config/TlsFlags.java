@@ -62,7 +62,7 @@ public final class TlsFlags {
             list(FlagTable.PEER_CERT_ALLOWED_CN),
             list(FlagTable.PEER_CERT_ALLOWED_HOSTNAME),
             false,
-            values.isTrue(FlagTable.PEER_SKIP_SAN_VERIFICATION));
+            skipsAddressCheck());
     ServerConfig.Security security = resolve(PEERS, trust, protocol);
     if (!security.isSecure()) {
       refuseTls(listen);
@@ -70,6 +70,16 @@ public final class TlsFlags {
       warnOfPlain(listen);
     }
     return security;
+  }
+
+  /**
+   * Pods share a certificate with a wildcard, which only reverse DNS can match. That lags behind a
+   * new pod, so a StatefulSet checks addresses only on request.
+   */
+  private boolean skipsAddressCheck() {
+    return values.isSet(FlagTable.PEER_SKIP_SAN_VERIFICATION)
+        ? values.isTrue(FlagTable.PEER_SKIP_SAN_VERIFICATION)
+        : !values.text(FlagTable.STATEFUL_SET).isEmpty();
   }
 
   /** The same for clients. */

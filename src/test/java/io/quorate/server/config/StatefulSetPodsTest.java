@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.server.discovery.PodOrdinals;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,6 +65,22 @@ class StatefulSetPodsTest {
             "--stateful-set is \"q\", but --name is \""
                 + name
                 + "\", which is none of its pods q-0, q-1, ...");
+  }
+
+  /** Released manifests have only a wildcard in their certificates, and no flag for the check. */
+  @Test
+  void podsCheckAddressesOnlyOnRequest(@TempDir Path dir) throws Exception {
+    String pod = "name: q-0\nstateful-set: q\ninitial-advertise-peer-urls: http://q-0.a:2380\n";
+    String check = "peer-transport-security: {skip-client-san-verification: false}";
+    assertThat(skipsAddressCheck(pod, dir)).isTrue();
+    assertThat(skipsAddressCheck(pod + check, dir)).isFalse();
+    assertThat(skipsAddressCheck("name: a", dir)).isFalse();
+  }
+
+  private static boolean skipsAddressCheck(String yaml, Path dir) throws Exception {
+    Path file = Files.writeString(dir.resolve("c.yaml"), yaml);
+    ServerConfig config = new ConfigResolver(YamlFile.read(file.toString()), true, dir).resolve();
+    return config.urls().peerSecurity().settings().trust().skipsAddressCheck();
   }
 
   @Test
