@@ -57,6 +57,12 @@ spec:
                     secretKeyRef:
                       name: quorate-backup
                       key: endpoint
+                - name: AWS_REGION
+                  valueFrom:
+                    secretKeyRef:
+                      name: quorate-backup
+                      key: region
+                      optional: true
               resources:
                 requests:
                   cpu: 100m

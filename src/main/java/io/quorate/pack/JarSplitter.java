@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
@@ -24,12 +25,13 @@ import java.util.zip.ZipOutputStream;
  * Splits the jar of the Maven artifact into the jars of {@code target/dist}: {@code quorate.jar},
  * from which members run, {@code quorate-chaos.jar} with the chaos harness and the benchmark, and
  * {@code quorate-ctl.jar} with the few packages and libraries of {@code quorate ctl}, since the JVM
- * opens each jar of the class path at every start, which takes a millisecond. The artifact itself
+ * opens each jar of the class path at every start, which takes a millisecond. For the same reason
+ * the AWS SDK is on the class path of {@link #S3} instead of that of members. The artifact itself
  * keeps all classes, since programs get {@code @ChaosTest} from it, but loses its class path: that
  * names libraries in {@code target/dist}, and a compiler warns of each. Run by the build.
  */
 public final class JarSplitter {
-  /** The jar with everything but the harness, and the original manifest. */
+  /** The jar with everything but the harness. */
   static final String MEMBERS = "quorate.jar";
 
   /**
@@ -58,12 +60,17 @@ public final class JarSplitter {
   private static final Pattern CTL_LIBRARIES =
       Pattern.compile("lib/(netty-(?!.*-native-epoll)|protobuf-java|slf4j-api).*");
 
+  /** A jar without classes, whose class path is the AWS SDK. Only {@code quorate utl} names it. */
+  static final String S3 = "lib/quorate-s3.jar";
+
+  private static final String SDK_PACKAGES = "software/amazon/";
+
   private JarSplitter() {}
 
   /**
    * Splits a jar. Call it once: the second jar would have no class path.
    *
-   * @param args the jar, and the folder for its parts
+   * @param args the jar, and the folder for its parts, which has its libraries
    * @throws IOException if a jar cannot be read or written
    */
   public static void main(String... args) throws IOException {
@@ -71,8 +78,13 @@ public final class JarSplitter {
     Path folder = Files.createDirectories(Path.of(args[1]));
     Path part = artifact.resolveSibling(artifact.getFileName() + ".part");
     try (JarFile whole = new JarFile(artifact.toFile())) {
+      List<String> sdk = librariesOfSdk(whole.getManifest(), folder);
       try (ZipOutputStream members = create(folder.resolve(MEMBERS))) {
-        copy(whole, name -> !isHarness(name), members);
+        write(manifestOfMembers(whole.getManifest(), sdk), whole, members);
+        copy(whole, name -> !isHarness(name) && !name.equals(JarFile.MANIFEST_NAME), members);
+      }
+      try (ZipOutputStream s3 = create(folder.resolve(S3))) {
+        write(manifestOfS3(whole.getManifest(), sdk), whole, s3);
       }
       try (ZipOutputStream chaos = create(folder.resolve(CHAOS))) {
         write(manifestOfChaos(whole.getManifest()), whole, chaos);
@@ -138,14 +150,41 @@ public final class JarSplitter {
   }
 
   private static Manifest manifestOfCtl(Manifest whole) {
-    Manifest manifest = manifestOfChaos(whole);
-    String libraries = whole.getMainAttributes().getValue(Attributes.Name.CLASS_PATH);
-    String needed =
-        Stream.of((libraries == null ? "" : libraries).split(" ", -1))
-            .filter(CTL_LIBRARIES.asMatchPredicate())
-            .collect(Collectors.joining(" "));
-    manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, needed);
+    return withClassPath(
+        manifestOfChaos(whole), libraries(whole).filter(CTL_LIBRARIES.asMatchPredicate()));
+  }
+
+  private static Manifest manifestOfMembers(Manifest whole, List<String> sdk) {
+    return withClassPath(new Manifest(whole), libraries(whole).filter(jar -> !sdk.contains(jar)));
+  }
+
+  private static Manifest manifestOfS3(Manifest whole, List<String> sdk) {
+    return withClassPath(
+        manifestOfChaos(whole), sdk.stream().map(jar -> jar.substring(jar.indexOf('/') + 1)));
+  }
+
+  private static Manifest withClassPath(Manifest manifest, Stream<String> libraries) {
+    String path = libraries.collect(Collectors.joining(" "));
+    manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, path);
     return manifest;
+  }
+
+  private static Stream<String> libraries(Manifest whole) {
+    String path = whole.getMainAttributes().getValue(Attributes.Name.CLASS_PATH);
+    return path == null ? Stream.empty() : Stream.of(path.split(" ", -1));
+  }
+
+  /** Known by their content, since they have names such as {@code utils}. */
+  private static List<String> librariesOfSdk(Manifest whole, Path folder) throws IOException {
+    List<String> sdk = new ArrayList<>();
+    for (String library : libraries(whole).toList()) {
+      try (ZipFile jar = new ZipFile(folder.resolve(library).toFile())) {
+        if (jar.stream().anyMatch(entry -> entry.getName().startsWith(SDK_PACKAGES))) {
+          sdk.add(library);
+        }
+      }
+    }
+    return sdk;
   }
 
   /** Without a class path or a main class: {@code bin/quorate} names both. */

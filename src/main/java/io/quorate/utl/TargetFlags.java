@@ -5,10 +5,9 @@ import io.quorate.backup.BackupFiles;
 import io.quorate.backup.BackupKey;
 import io.quorate.backup.BackupTarget;
 import io.quorate.backup.FolderTarget;
-import io.quorate.backup.s3.S3Settings;
+import io.quorate.backup.s3.S3Options;
 import io.quorate.backup.s3.S3Target;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -37,25 +36,53 @@ final class TargetFlags {
   @Option(
       names = "--s3-endpoint",
       paramLabel = "URL",
-      defaultValue = "${env:AWS_ENDPOINT_URL_S3:-}",
-      description = "URL of the server with the bucket; default that of AWS")
+      description = {
+        "URL of the server with the bucket; default AWS_ENDPOINT_URL_S3,",
+        "AWS_ENDPOINT_URL, that of the profile, or that of AWS"
+      })
   private String endpoint = "";
 
   @Option(
       names = "--s3-region",
       paramLabel = "REGION",
-      defaultValue = "${env:AWS_REGION:-us-east-1}",
-      description = "region of the bucket; default us-east-1")
+      description = "region of the bucket; default AWS_REGION, the profile's, or us-east-1")
   private String region = "";
+
+  @Option(
+      names = "--s3-addressing-style",
+      paramLabel = "STYLE",
+      description = {
+        "path (server/bucket) or virtual (bucket.server); default auto, which",
+        "is path with an endpoint, and virtual without"
+      })
+  private String addressing = "";
+
+  @Option(
+      names = "--s3-cacert",
+      paramLabel = "FILE",
+      description = "CAs of the server; default AWS_CA_BUNDLE, the profile's, or Java's")
+  private String caFile = "";
 
   @Option(
       names = "--s3-credentials-file",
       paramLabel = "FILE",
       description = {
         "file with aws_access_key_id and aws_secret_access_key; default the",
-        "variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+        "variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, a web",
+        "identity, or a profile of ~/.aws"
       })
   private Optional<Path> credentials = Optional.empty();
+
+  @Option(
+      names = "--s3-profile",
+      paramLabel = "NAME",
+      description = "profile in that file, or else in ~/.aws; default AWS_PROFILE")
+  private String profile = "";
+
+  @Option(
+      names = "--s3-metadata-service",
+      description = "without another key, ask the metadata service of EC2, ECS or EKS")
+  private boolean mayAskMetadata;
 
   @Option(
       names = "--work-dir",
@@ -69,15 +96,12 @@ final class TargetFlags {
     if (target.isEmpty()) {
       throw new BackupException("--target is missing: it says where the backups are");
     }
-    return S3Settings.isBucket(target)
-        ? new S3Target(S3Settings.of(target, endpoint, region, accessKey()))
-        : new FolderTarget(Path.of(target));
-  }
-
-  private S3Settings.Credentials accessKey() throws BackupException {
-    return credentials.isPresent()
-        ? S3Settings.Credentials.read(credentials.get())
-        : S3Settings.Credentials.of(name -> System.getenv(name.toUpperCase(Locale.ROOT)));
+    if (!S3Options.isBucket(target)) {
+      return new FolderTarget(Path.of(target));
+    }
+    S3Options.KeySource key = new S3Options.KeySource(credentials, profile, mayAskMetadata);
+    return S3Target.open(
+        new S3Options(target, endpoint, region, addressing, caFile, key, System.getenv()));
   }
 
   /** The parts in an open target. */

@@ -11,13 +11,14 @@ import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class JarSplitterTest {
   private static final String MANIFEST =
       "Manifest-Version: 1.0\r\n"
-          + "Class-Path: lib/a.jar lib/netty-common-1.jar\r\n"
+          + "Class-Path: lib/a.jar lib/utils.jar lib/netty-common-1.jar\r\n"
           + "Main-Class: a.B\r\n"
           + "Implementation-Version: 3\r\n\r\n";
 
@@ -27,8 +28,19 @@ class JarSplitterTest {
     return jar.stream().map(ZipEntry::getName).toList();
   }
 
+  @BeforeEach
+  void createLibraries() throws IOException {
+    Path lib = Files.createDirectories(folder.resolve("dist/lib"));
+    for (String name : List.of("a", "utils", "netty-common-1")) {
+      Path jar = lib.resolve(name + ".jar");
+      try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(jar))) {
+        out.putNextEntry(new ZipEntry(name.equals("utils") ? "software/amazon/A.class" : name));
+      }
+    }
+  }
+
   @Test
-  void movesOnlyTheHarnessToItsOwnJar() throws IOException {
+  void movesOnlyTheHarnessAndTheSdkToTheirOwnJars() throws IOException {
     Path whole = folder.resolve("whole.jar");
     try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(whole))) {
       for (String name :
@@ -72,6 +84,10 @@ class JarSplitterTest {
       assertThat(names(ctl)).containsExactly("META-INF/MANIFEST.MF", "io/quorate/ctl/C.class");
       assertThat(ctl.getManifest().getMainAttributes())
           .containsEntry(Attributes.Name.CLASS_PATH, "lib/netty-common-1.jar");
+    }
+    try (JarFile s3 = new JarFile(dist.resolve(JarSplitter.S3).toFile())) {
+      assertThat(s3.getManifest().getMainAttributes())
+          .containsEntry(Attributes.Name.CLASS_PATH, "utils.jar");
     }
     try (JarFile artifact = new JarFile(whole.toFile())) {
       assertThat(names(artifact)).hasSize(7);

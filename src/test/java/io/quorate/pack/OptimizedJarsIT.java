@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -55,6 +57,26 @@ class OptimizedJarsIT {
       assertThat(chaos.getEntry("io/quorate/chaos/ChaosMain.class")).isNotNull();
       assertThat(chaos.getEntry("io/quorate/bench/BenchMain.class")).isNotNull();
     }
+  }
+
+  @Test
+  void onlyUtlHasTheAwsSdk() throws IOException {
+    String client = "software/amazon/awssdk/services/s3/S3Client.class";
+    try (URLClassLoader members = loaderOf(DIST.resolve(JarSplitter.MEMBERS));
+        URLClassLoader ctl = loaderOf(DIST.resolve(JarSplitter.CTL));
+        URLClassLoader artifact = loaderOf(Path.of("target/client/quorate-client.jar"));
+        URLClassLoader s3 = loaderOf(DIST.resolve(JarSplitter.S3))) {
+      assertThat(s3.findResource(client)).isNotNull();
+      assertThat(s3.findResource("software/amazon/awssdk/http/apache5/")).isNull();
+      assertThat(s3.findResource("software/amazon/awssdk/http/nio/netty/")).isNull();
+      assertThat(List.of(members, ctl, artifact))
+          .allMatch(loader -> loader.findResource("software/amazon/") == null);
+      assertThat(s3.findResource("software/amazon/")).isNotNull();
+    }
+  }
+
+  private static URLClassLoader loaderOf(Path jar) throws IOException {
+    return new URLClassLoader(new URL[] {jar.toRealPath().toUri().toURL()}, null);
   }
 
   @Test

@@ -225,7 +225,9 @@ class LauncherTest extends LauncherTree {
         .endsWith(
             "-cp\n"
                 + home.toRealPath()
-                + "/target/dist/quorate.jar\nio.quorate.utl.UtlMain\nsnapshot\na b\n\n");
+                + "/target/dist/quorate.jar:"
+                + home.toRealPath()
+                + "/target/dist/lib/quorate-s3.jar\nio.quorate.utl.UtlMain\nsnapshot\na b\n\n");
     // Like a member, it needs access to direct buffers for LMDB. Standard error is a file in this
     // test.
     assertThat(utl.out().lines())

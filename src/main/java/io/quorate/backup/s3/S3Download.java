@@ -1,27 +1,30 @@
 package io.quorate.backup.s3;
 
 import io.quorate.backup.BackupException;
-import io.quorate.backup.s3.S3Client.S3Request;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Map;
-import software.amazon.awssdk.http.SdkHttpMethod;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import software.amazon.awssdk.core.ResponseBytes;
+import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
 /** Reads an object range by range, so that a lost connection costs one of them. */
 final class S3Download extends InputStream {
   private static final int RANGE_BYTES = 8 << 20;
   private static final int RANGE_NOT_SATISFIABLE = 416;
+  private static final Pattern RANGE = Pattern.compile("bytes (\\d{1,18})-\\d+/(\\d{1,18}|\\*)");
 
-  private final S3Client client;
-  private final String key;
+  private final Bucket bucket;
+  private final String name;
   private byte[] range = new byte[0];
   private int at;
   private long next;
   private boolean isLast;
 
-  S3Download(S3Client client, String key) throws BackupException {
-    this.client = client;
-    this.key = key;
+  S3Download(Bucket bucket, String name) throws BackupException {
+    this.bucket = bucket;
+    this.name = name;
     readRange();
   }
 
@@ -46,19 +49,34 @@ final class S3Download extends InputStream {
   }
 
   private void readRange() throws BackupException {
-    S3Response response =
-        client.send(
-            S3Request.of(SdkHttpMethod.GET, key, Map.of())
-                .withHeader("Range", "bytes=" + next + "-" + (next + RANGE_BYTES - 1)));
-    at = 0;
-    if (response.status() == RANGE_NOT_SATISFIABLE && next > 0) {
-      range = new byte[0];
-    } else if (response.isSuccess()) {
-      range = response.body().unsafeArray();
-    } else {
-      throw new BackupException(client + " does not give " + key + ": " + response.reason());
+    GetObjectRequest request =
+        GetObjectRequest.builder()
+            .bucket(bucket.name())
+            .key(bucket.prefix() + name)
+            .range("bytes=" + next + "-" + (next + RANGE_BYTES - 1))
+            .build();
+    try {
+      accept(bucket.call("does not give " + name, s3 -> s3.getObjectAsBytes(request)));
+    } catch (Bucket.Failed e) {
+      if (e.status() != RANGE_NOT_SATISFIABLE) {
+        throw e;
+      }
+      isLast = true;
     }
+  }
+
+  /** A server that ignores ranges sends the whole object, which will do for the first one. */
+  private void accept(ResponseBytes<GetObjectResponse> response) throws BackupException {
+    Matcher sent = RANGE.matcher(String.valueOf(response.response().contentRange()));
+    boolean isWhole = !sent.matches();
+    long begin = isWhole ? 0 : Long.parseLong(sent.group(1));
+    if (begin != next) {
+      throw new BackupException(
+          "%s gives %s from byte %d instead of %d".formatted(bucket, name, begin, next));
+    }
+    range = response.asByteArrayUnsafe();
+    at = 0;
     next += range.length;
-    isLast = range.length < RANGE_BYTES;
+    isLast = isWhole || sent.group(2).equals(Long.toString(next));
   }
 }

@@ -1,111 +1,104 @@
 package io.quorate.backup.s3;
 
 import io.quorate.backup.BackupException;
-import java.io.IOException;
-import java.io.Reader;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Where a bucket is, and who may use it.
+ * Where a bucket is. Each setting comes from its flag, or else from the variable of the AWS tools,
+ * or else from the profile in use.
  *
- * @param endpoint the URL of the server, without the bucket
- * @param region the region that requests are signed for
  * @param bucket the name of the bucket
  * @param prefix what the names of all objects begin with; empty, or with a slash at its end
- * @param credentials who signs the requests
+ * @param region the region that requests are signed for
+ * @param endpoint the URL of the server, without the bucket; none for AWS
+ * @param stsEndpoint the URL of the server that issues keys for roles; none for AWS
+ * @param isPathStyle whether the path of a URL names the bucket, and not its host
+ * @param caFile the CAs to trust instead of those of Java
  */
-public record S3Settings(
-    URI endpoint, String region, String bucket, String prefix, Credentials credentials) {
-  private static final Pattern TARGET = Pattern.compile("s3://([a-z0-9][a-z0-9.-]+)(?:/(.*))?");
+record S3Settings(
+    String bucket,
+    String prefix,
+    String region,
+    Optional<URI> endpoint,
+    Optional<URI> stsEndpoint,
+    boolean isPathStyle,
+    Optional<Path> caFile) {
+  private static final Pattern TARGET = Pattern.compile("s3://([A-Za-z0-9][\\w.-]+)(?:/(.*))?");
 
-  /**
-   * An access key.
-   *
-   * @param id its id
-   * @param secret its secret
-   * @param token the token of a session, for temporary keys
-   */
-  public record Credentials(String id, String secret, Optional<String> token) {
-    /** Looks up a name. */
-    public interface Lookup {
-      /** The value of {@code name}, or null. */
-      @Nullable String get(String name);
-    }
-
-    /**
-     * Looks up a key under the names that the tools of AWS use, such as {@code aws_access_key_id}.
-     */
-    public static Credentials of(Lookup lookup) throws BackupException {
-      String id = lookup.get("aws_access_key_id");
-      String secret = lookup.get("aws_secret_access_key");
-      if (id == null || secret == null) {
-        throw new BackupException(
-            "a bucket needs an access key: give it by --s3-credentials-file, or by the variables"
-                + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
-      }
-      return new Credentials(id, secret, Optional.ofNullable(lookup.get("aws_session_token")));
-    }
-
-    /** Reads a file in the format of {@code ~/.aws/credentials}, with one profile. */
-    public static Credentials read(Path file) throws BackupException {
-      Properties lines = new Properties();
-      try (Reader in = Files.newBufferedReader(file)) {
-        lines.load(in);
-      } catch (IOException | IllegalArgumentException e) {
-        throw new BackupException("cannot read the access key in " + file, e);
-      }
-      return of(lines::getProperty);
-    }
-
-    /** Hides the secrets. */
-    @Override
-    public String toString() {
-      return id;
-    }
-  }
-
-  /** Whether {@code target} is the URL of a bucket. */
-  public static boolean isBucket(String target) {
-    return target.startsWith("s3://");
-  }
-
-  /**
-   * The settings for {@code target}, such as {@code s3://bucket/prefix}.
-   *
-   * @param endpoint the URL of the server; empty for that of AWS
-   */
-  public static S3Settings of(
-      String target, String endpoint, String region, Credentials credentials)
-      throws BackupException {
-    Matcher parts = TARGET.matcher(target);
+  static S3Settings of(S3Options options, SharedProfile profile) throws BackupException {
+    Matcher parts = TARGET.matcher(options.target());
     if (!parts.matches()) {
-      throw new BackupException(target + " is not a bucket, such as s3://backups/quorate");
+      throw new BackupException(
+          options.target() + " is not a bucket, such as s3://backups/quorate");
     }
     String path = parts.group(2) == null ? "" : parts.group(2).replaceAll("/+$", "");
+    Optional<URI> endpoint =
+        url(S3Options.given(options.endpoint()).or(() -> endpoint("s3", options, profile)));
+    String addressing =
+        S3Options.given(options.addressing())
+            .or(() -> profile.property("s3.addressing_style"))
+            .orElse("auto");
     return new S3Settings(
-        url(endpoint.isEmpty() ? "https://s3." + region + ".amazonaws.com" : endpoint),
-        region,
         parts.group(1),
         path.isEmpty() ? "" : path + "/",
-        credentials);
+        S3Options.given(options.region())
+            .or(() -> options.variable("AWS_REGION"))
+            .or(() -> profile.property("region"))
+            .orElse("us-east-1"),
+        endpoint,
+        url(endpoint("sts", options, profile)),
+        isPathStyle(addressing, endpoint),
+        S3Options.given(options.caFile())
+            .or(() -> options.variable("AWS_CA_BUNDLE"))
+            .or(() -> profile.property("ca_bundle"))
+            .map(Path::of));
   }
 
-  private static URI url(String text) throws BackupException {
+  private static Optional<String> endpoint(
+      String service, S3Options options, SharedProfile profile) {
+    return options
+        .variable("AWS_ENDPOINT_URL_" + service.toUpperCase(Locale.ROOT))
+        .or(() -> options.variable("AWS_ENDPOINT_URL"))
+        .or(() -> profile.serviceProperty(service + ".endpoint_url"))
+        .or(() -> profile.property("endpoint_url"));
+  }
+
+  private static boolean isPathStyle(String addressing, Optional<URI> endpoint)
+      throws BackupException {
+    return switch (addressing) {
+      case "path" -> true;
+      case "virtual" -> false;
+      // Private servers seldom have a DNS name for each bucket.
+      case "auto" -> endpoint.isPresent();
+      default ->
+          throw new BackupException(
+              "the addressing style is " + addressing + ", but must be path, virtual or auto");
+    };
+  }
+
+  private static Optional<URI> url(Optional<String> text) throws BackupException {
+    if (text.isEmpty()) {
+      return Optional.empty();
+    }
     try {
-      URI url = URI.create(text.replaceAll("/+$", ""));
+      URI url = URI.create(text.get().replaceAll("/+$", ""));
       if (url.getHost() != null && String.valueOf(url.getScheme()).matches("https?")) {
-        return url;
+        return Optional.of(url);
       }
     } catch (IllegalArgumentException e) {
       // It gets the same message as the URL of another protocol.
     }
-    throw new BackupException(text + " is not the URL of a server, such as https://s3.example.org");
+    throw new BackupException(
+        text.get() + " is not the URL of a server, such as https://s3.example.org");
+  }
+
+  @Override
+  public String toString() {
+    return "bucket " + bucket + endpoint.map(url -> " at " + url).orElse(" in " + region);
   }
 }

@@ -3,101 +3,114 @@ package io.quorate.backup.s3;
 import io.quorate.backup.BackupException;
 import io.quorate.backup.BackupPart;
 import io.quorate.backup.BackupTarget;
-import io.quorate.backup.s3.S3Client.S3Request;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import software.amazon.awssdk.http.SdkHttpMethod;
+import java.util.Set;
+import software.amazon.awssdk.retries.api.BackoffStrategy;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** A bucket, with one object for each part. */
 public final class S3Target implements BackupTarget {
-  private final String prefix;
-  private final S3Client client;
+  /** The most pages of a listing, of usually 1,000 objects each. */
+  private static final int PAGES_MAX = 10_000;
 
-  /** Uses the bucket of {@code settings}, which exists. */
-  public S3Target(S3Settings settings) {
-    this.prefix = settings.prefix();
-    this.client = new S3Client(settings);
+  private final Bucket bucket;
+  private final int partBytes;
+
+  S3Target(S3Options options, BackoffStrategy pauses, int partBytes) throws BackupException {
+    this.partBytes = partBytes;
+    this.bucket = new Bucket(options, pauses);
   }
 
+  /** Uses the bucket of {@code options}, which exists. Sends no request yet. */
+  public static BackupTarget open(S3Options options) throws BackupException {
+    return new S3Target(options, SdkClients.PAUSES, S3Upload.PART_BYTES);
+  }
+
+  /** Fails unless the listing is whole, since a missing name would hide the newest backups. */
   @Override
   public List<String> names() throws BackupException {
     List<String> names = new ArrayList<>();
-    Map<String, String> query = new TreeMap<>(Map.of("list-type", "2", "delimiter", "/"));
-    query.put("prefix", prefix);
-    String next;
-    do {
-      S3Response page = client.send(S3Request.of(SdkHttpMethod.GET, "", query));
-      if (!page.isSuccess()) {
-        throw new BackupException(client + " cannot be listed: " + page.reason());
+    Set<String> tokens = new HashSet<>();
+    ListObjectsV2Request.Builder request =
+        ListObjectsV2Request.builder().bucket(bucket.name()).prefix(bucket.prefix()).delimiter("/");
+    while (tokens.size() < PAGES_MAX) {
+      ListObjectsV2Response page =
+          bucket.call("cannot be listed", s3 -> s3.listObjectsV2(request.build()));
+      if (page.isTruncated() == null && page.name() == null) {
+        throw notListed("the response is not a listing of S3");
       }
-      for (String key : page.texts("Key")) {
-        names.add(key.substring(key.lastIndexOf('/') + 1));
+      page.contents().stream()
+          .map(S3Object::key)
+          .filter(this::isOwn)
+          .forEach(key -> names.add(nameOf(key)));
+      String next = page.nextContinuationToken();
+      boolean hasNext = next != null && !next.isEmpty();
+      if (page.isTruncated() == null ? !hasNext : !page.isTruncated()) {
+        return names;
       }
-      next = page.text("NextContinuationToken");
-      query.put("continuation-token", next);
-    } while (!next.isEmpty());
-    return names;
+      if (!hasNext || !tokens.add(next)) {
+        throw notListed("the listing is truncated, and has no token for the rest");
+      }
+      request.continuationToken(next);
+    }
+    throw notListed("it has more than " + PAGES_MAX + " pages");
   }
 
   @Override
   public void write(String name, Content content) throws IOException {
-    S3Upload upload = new S3Upload(client, name);
-    try {
-      content.writeTo(upload);
-      upload.finish();
-    } catch (IOException | RuntimeException e) {
-      try {
-        upload.abort();
-      } catch (BackupException left) {
-        e.addSuppressed(left);
-      }
-      throw e;
-    }
+    S3Upload.write(bucket, name, partBytes, content);
   }
 
   @Override
   public InputStream read(String name) throws BackupException {
-    return new S3Download(client, name);
+    return new S3Download(bucket, name);
   }
 
   @Override
   public void delete(String name) throws BackupException {
-    S3Response response = client.send(S3Request.of(SdkHttpMethod.DELETE, name, Map.of()));
-    if (!response.isSuccess() && response.status() != S3Response.NOT_FOUND) {
-      throw new BackupException(client + " does not delete " + name + ": " + response.reason());
-    }
-  }
-
-  /** Considers one page of uploads, since there are few; others follow the next time. */
-  @Override
-  public void deleteUnfinished(Instant since) throws BackupException {
-    S3Response uploads =
-        client.send(S3Request.of(SdkHttpMethod.GET, "", Map.of("uploads", "", "prefix", prefix)));
-    List<String> keys = uploads.texts("Key");
-    List<String> ids = uploads.texts("UploadId");
-    List<String> begins = uploads.texts("Initiated");
-    for (int i = 0; i < Math.min(keys.size(), Math.min(ids.size(), begins.size())); i++) {
-      String name = keys.get(i).substring(keys.get(i).lastIndexOf('/') + 1);
-      if (keys.get(i).equals(prefix + name)
-          && BackupPart.parse(name).isPresent()
-          && Instant.parse(begins.get(i)).isBefore(since)) {
-        client.send(S3Request.of(SdkHttpMethod.DELETE, name, Map.of("uploadId", ids.get(i))));
+    try {
+      bucket.call(
+          "does not delete " + name,
+          s3 -> s3.deleteObject(to -> to.bucket(bucket.name()).key(bucket.prefix() + name)));
+    } catch (Bucket.Failed e) {
+      if (e.status() != Failures.NOT_FOUND) {
+        throw e;
       }
     }
   }
 
   @Override
+  public void deleteUnfinished(Instant since) throws BackupException {
+    new OpenUploads(bucket)
+        .abortIdle(since, key -> isOwn(key) && BackupPart.parse(nameOf(key)).isPresent());
+  }
+
+  @Override
   public void close() {
-    // The connections end with their idle time.
+    bucket.close();
   }
 
   @Override
   public String toString() {
-    return client.toString();
+    return bucket.toString();
+  }
+
+  private boolean isOwn(String key) {
+    return (bucket.prefix() + nameOf(key)).equals(key);
+  }
+
+  private static String nameOf(String key) {
+    return key.substring(key.lastIndexOf('/') + 1);
+  }
+
+  private BackupException notListed(String why) {
+    return new BackupException(bucket + " cannot be listed: " + why);
   }
 }
