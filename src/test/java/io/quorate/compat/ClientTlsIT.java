@@ -8,7 +8,9 @@ import io.quorate.client.ClientBuilder;
 import io.quorate.client.ClientException;
 import io.quorate.tls.TestAuthority;
 import io.quorate.tls.TlsContext;
+import io.quorate.x509.Pem;
 import java.io.IOException;
+import java.io.Writer;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -16,6 +18,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.KeyPair;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
@@ -29,6 +32,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManagerFactory;
 import org.awaitility.Awaitility;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -226,6 +230,35 @@ class ClientTlsIT {
     process.getOutputStream().close();
     String output = new String(process.getInputStream().readAllBytes());
     assertThat(output).contains("is healthy");
+    assertThat(process.waitFor()).isZero();
+  }
+
+  /** The jar of ctl has no library for keys, and a pipe can be read only once. */
+  @Test
+  void ctlReadsAKeyInPkcs1FromAPipe() throws Exception {
+    KeyPair pair = TestAuthority.keyPair("RSA");
+    TlsContext.KeyFiles good =
+        authority.issue(folder.resolve("good"), TestAuthority.Subject.of("good"), pair);
+    byte[] pkcs1 =
+        PrivateKeyInfo.getInstance(pair.getPrivate().getEncoded()).getPrivateKey().getOctets();
+    ServerProcess strict = start("--trusted-ca-file", trusted.toString());
+    List<String> line =
+        List.of(
+            "bin/quorate",
+            "ctl",
+            "--endpoints=" + strict.clientUrl(),
+            "--command-timeout=" + WITHIN.toSeconds() + "s",
+            "--cacert=" + trusted,
+            "--cert=" + good.certificate(),
+            "--key=/dev/stdin",
+            "put",
+            "k",
+            "v");
+    Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
+    try (Writer key = process.outputWriter()) {
+      key.write(Pem.encode("RSA PRIVATE KEY", pkcs1));
+    }
+    assertThat(new String(process.getInputStream().readAllBytes()).lines()).contains("OK");
     assertThat(process.waitFor()).isZero();
   }
 
