@@ -101,7 +101,9 @@ final class FleetActor {
 
   /** Host and port of an actor system. */
   static HostPort contact(Address address) {
-    return new HostPort(address.getHost().orElse(""), address.getPort().orElse(FleetFacts.NO_PORT));
+    return new HostPort(
+        HostAlias.hostOf(address.getHost().orElse("")),
+        address.getPort().orElse(FleetFacts.NO_PORT));
   }
 
   private Behavior<FleetCommand> receive() {
@@ -268,7 +270,7 @@ final class FleetActor {
 
   private Address address(HostPort contact) {
     Address own = cluster.selfMember().address();
-    return new Address(own.protocol(), own.system(), contact.host(), contact.port());
+    return new Address(own.protocol(), own.system(), HostAlias.of(contact.host()), contact.port());
   }
 
   private void downGone(List<ClusterNode> nodes, Map<Long, HostPort> others) {

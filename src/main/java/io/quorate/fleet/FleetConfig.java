@@ -26,7 +26,7 @@ final class FleetConfig {
   /** The configuration of the fleet of {@code member}, which others reach at {@code host}. */
   static Config of(long member, String host, Fleet.ListenSettings listen, FleetTiming timing) {
     Map<String, Object> values = new HashMap<>(timing.settings());
-    values.put("pekko.remote.artery.canonical.hostname", host);
+    values.put("pekko.remote.artery.canonical.hostname", HostAlias.of(host));
     values.put("pekko.remote.artery.canonical.port", listen.fixedPort());
     values.put("pekko.remote.artery.bind.hostname", listen.bindHost());
     values.put("pekko.remote.artery.advanced.maximum-frame-size", FrameCheck.FRAME_BYTES_MAX);

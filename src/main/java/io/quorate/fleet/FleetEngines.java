@@ -1,5 +1,6 @@
 package io.quorate.fleet;
 
+import io.quorate.base.Url;
 import io.quorate.tls.PeerAddressCheck;
 import io.quorate.tls.TlsContext;
 import java.nio.ByteBuffer;
@@ -92,8 +93,7 @@ final class FleetEngines implements SSLEngineProvider {
 
   @Override
   public SSLEngine createClientSSLEngine(String hostname, int port) {
-    boolean bracketed = hostname.startsWith("[") && hostname.endsWith("]");
-    String host = bracketed ? hostname.substring(1, hostname.length() - 1) : hostname;
+    String host = Url.unbracketed(HostAlias.hostOf(hostname));
     return tls.map(context -> refusals.watch(context.clientEngine(host, port)))
         .orElseGet(FleetEngines::plain);
   }

@@ -1,7 +1,7 @@
 package io.quorate.fleet;
 
 import io.quorate.apply.ClusterMember;
-import java.net.URI;
+import io.quorate.base.Url;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -50,9 +50,11 @@ final class FleetPlan {
   /** The host of {@code member}'s fleet: that of its first peer URL. Empty if there is none. */
   static Optional<String> host(ClusterMember member) {
     try {
-      return member.peerUrls().stream().findFirst().map(url -> URI.create(url).getHost());
-    } catch (IllegalArgumentException e) {
-      // The path of a Unix domain socket may have any characters.
+      return member.peerUrls().stream()
+          .findFirst()
+          .map(url -> Url.bracketed(Url.parse(url).host()))
+          .filter(host -> !host.isEmpty());
+    } catch (Url.Malformed e) {
       return Optional.empty();
     }
   }

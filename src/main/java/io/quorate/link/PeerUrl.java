@@ -1,13 +1,11 @@
 package io.quorate.link;
 
+import io.quorate.base.Url;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.net.UnixDomainSocketAddress;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
 
 /**
  * An address at which a member listens for its peers: {@code http://host:port}, or {@code
@@ -21,48 +19,38 @@ import java.util.regex.Pattern;
  * @param text the whole URL
  */
 public record PeerUrl(boolean tls, String host, int port, SocketAddress address, String text) {
-  private static final Pattern UNIX = Pattern.compile("unix(s?):(?://)?+(.+)");
-
   /** The host of a path, as in clients of gRPC. */
   private static final String THIS_MACHINE = "localhost";
 
   /** Reads {@code url}; throws {@link IllegalArgumentException} if it has another form. */
   static PeerUrl of(String url) {
-    Matcher unix = UNIX.matcher(url);
-    if (unix.matches()) {
-      boolean tls = !unix.group(1).isEmpty();
-      return new PeerUrl(tls, THIS_MACHINE, 0, UnixDomainSocketAddress.of(unix.group(2)), url);
-    }
-    URI uri;
-    try {
-      uri = new URI(url);
-    } catch (URISyntaxException e) {
-      throw new IllegalArgumentException("malformed peer URL " + url, e);
-    }
-    String host = uri.getHost();
-    if (host == null || uri.getPort() <= 0 || uri.getPort() > 0xffff) {
-      throw new IllegalArgumentException("peer URL without host and port: " + url);
-    }
-    boolean tls = "https".equals(uri.getScheme());
-    if (!tls && !"http".equals(uri.getScheme())) {
-      throw new IllegalArgumentException("peer URL is none of http, https, unix, unixs: " + url);
-    }
-    boolean bracketed = host.startsWith("[") && host.endsWith("]");
-    String bare = bracketed ? host.substring(1, host.length() - 1) : host;
-    return new PeerUrl(
-        tls,
-        bare,
-        uri.getPort(),
-        InetSocketAddress.createUnresolved(bare, uri.getPort()),
-        uri.getScheme() + "://" + host + ":" + uri.getPort());
+    return of(Url.parse(url));
   }
 
-  /** Whether {@code url} is a valid peer URL: it has a host and a port, and no path, or a path. */
-  public static boolean isValid(String url) {
+  private static PeerUrl of(Url url) {
+    if (url.isUnix() && !url.path().isEmpty()) {
+      SocketAddress path = UnixDomainSocketAddress.of(url.path());
+      return new PeerUrl(url.isTls(), THIS_MACHINE, 0, path, url.text());
+    }
+    if (!url.hasHostAndPort()) {
+      throw new IllegalArgumentException("peer URL without host and port: " + url);
+    }
+    if (!url.isHttp()) {
+      throw new IllegalArgumentException("peer URL is none of http, https, unix, unixs: " + url);
+    }
+    SocketAddress address = InetSocketAddress.createUnresolved(url.host(), url.port());
+    return new PeerUrl(url.isTls(), url.host(), url.port(), address, url.text());
+  }
+
+  /**
+   * The text under which the cluster keeps {@code url}; empty unless it has a host, a port and no
+   * path, or is the path of a socket.
+   */
+  public static Optional<String> validText(String url) {
     try {
-      return of(url).text().equals(url);
+      return Optional.of(of(Url.parseOfMember(url)).text());
     } catch (IllegalArgumentException e) {
-      return false;
+      return Optional.empty();
     }
   }
 

@@ -44,6 +44,7 @@ public final class Main {
     }
     Locale.setDefault(Locale.ROOT);
     shortenDnsCache();
+    ignoreServerNames();
     Signals signals = Signals.install();
     MemberStarter starter = given;
     List<String> arguments = List.of(args);
@@ -77,6 +78,14 @@ public final class Main {
   private static void shortenDnsCache() {
     setUnlessSet("networkaddress.cache.ttl", DNS_CACHE_SECONDS);
     setUnlessSet("networkaddress.cache.negative.ttl", DNS_NEGATIVE_CACHE_SECONDS);
+  }
+
+  /**
+   * The JDK ends a handshake if the client names a host with an underscore (SNI), as Go's clients
+   * do. A member has one certificate for all names, so it need not read the name.
+   */
+  private static void ignoreServerNames() {
+    System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
   }
 
   private static void setUnlessSet(String property, int seconds) {

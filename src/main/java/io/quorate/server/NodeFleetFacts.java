@@ -1,6 +1,7 @@
 package io.quorate.server;
 
 import io.quorate.apply.ClusterMember;
+import io.quorate.base.Url;
 import io.quorate.fleet.Fleet;
 import io.quorate.fleet.FleetFacts;
 import io.quorate.fleet.FleetMemberStatus;
@@ -30,7 +31,7 @@ record NodeFleetFacts(Node node, String name) implements FleetFacts {
     }
     String host = listen.host().isEmpty() ? "0.0.0.0" : listen.host();
     return new Fleet.ListenSettings(
-        host.contains(":") ? "[" + host + "]" : host,
+        Url.bracketed(host),
         urls.fleetPort(),
         listen.isTls() ? Optional.of(tls) : Optional.empty());
   }

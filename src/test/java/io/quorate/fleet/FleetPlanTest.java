@@ -23,6 +23,7 @@ class FleetPlanTest {
       value = {
         "http://10.0.0.1:2380, 2381, 10.0.0.1:2381",
         "https://node-1.example:2380, 2381, node-1.example:2381",
+        "http://shop_etcd:2380, 2381, shop_etcd:2381",
         "http://[::1]:2380, 2381, [::1]:2381",
         "http://10.0.0.1:2380, 7000, 10.0.0.1:7000",
         "http://10.0.0.1:2380, 0, none",

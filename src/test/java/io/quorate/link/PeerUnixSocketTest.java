@@ -59,6 +59,6 @@ class PeerUnixSocketTest {
     for (String url : List.of("unix:///a/b", "unixs://localhost:2380", "unix:/a", "http://h:1")) {
       assertThat(PeerUrl.of(url)).hasToString(url);
     }
-    assertThat(PeerUrl.isValid("unix://")).isFalse();
+    assertThat(PeerUrl.validText("unix://")).isEmpty();
   }
 }

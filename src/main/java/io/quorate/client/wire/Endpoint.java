@@ -1,7 +1,6 @@
 package io.quorate.client.wire;
 
-import java.net.URI;
-import java.net.URISyntaxException;
+import io.quorate.base.Url;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 // The methods that a record gets by itself take some milliseconds at the first call, which is much
 // for a program that sends one request.
 public record Endpoint(boolean isTls, String host, int port) {
-  private static final int PORT_MAX = 65_535;
-
   /**
    * Parses {@code http://host:port}, {@code https://host:port} or {@code host:port}, which means
    * {@code http}.
@@ -23,26 +20,30 @@ public record Endpoint(boolean isTls, String host, int port) {
    * @throws IllegalArgumentException with the reason if {@code text} is not an endpoint
    */
   public static Endpoint parse(String text) {
-    String url = text.contains("://") ? text : "http://" + text;
+    Url url;
     try {
-      URI uri = new URI(url);
-      String scheme = uri.getScheme();
-      if (scheme == null) {
-        throw refused(text, "it has no scheme");
-      }
-      if (!scheme.equals("http") && !scheme.equals("https")) {
-        throw refused(text, "its scheme is " + scheme + ", not http or https");
-      }
-      if (uri.getHost() == null || uri.getPort() <= 0 || uri.getPort() > PORT_MAX) {
-        throw refused(text, "it needs a host and a port");
-      }
-      if (uri.getPath() != null && uri.getPath().length() > 1) {
-        throw refused(text, "it has a path: " + uri.getPath());
-      }
-      return new Endpoint(scheme.equals("https"), uri.getHost(), uri.getPort());
-    } catch (URISyntaxException e) {
-      throw refused(text, e.getReason());
+      url = Url.parse(text.contains("://") ? text : "http://" + text);
+    } catch (Url.Malformed e) {
+      throw refused(text, e.reason());
     }
+    if (url.scheme().isEmpty()) {
+      throw refused(text, "it has no scheme");
+    }
+    if (!url.isHttp()) {
+      throw refused(text, "its scheme is " + url.scheme() + ", not http or https");
+    }
+    if (!url.hasHostAndPort()) {
+      throw refused(text, "it needs a host and a port");
+    }
+    if (url.path().length() > 1) {
+      throw refused(text, "it has a path: " + url.path());
+    }
+    return new Endpoint(url.isTls(), Url.bracketed(url.host()), url.port());
+  }
+
+  /** Host and port as they stand in a URL. */
+  String authority() {
+    return Url.authority(Url.unbracketed(host), port);
   }
 
   private static IllegalArgumentException refused(String text, String why) {
@@ -65,6 +66,6 @@ public record Endpoint(boolean isTls, String host, int port) {
   /** The endpoint as a URL. */
   @Override
   public String toString() {
-    return (isTls ? "https://" : "http://") + host + ":" + port;
+    return (isTls ? "https://" : "http://") + authority();
   }
 }

@@ -24,7 +24,7 @@ final class RequestHeaders {
 
   RequestHeaders(Endpoint endpoint) {
     this.scheme = AsciiString.of(endpoint.isTls() ? "https" : "http");
-    this.authority = AsciiString.of(endpoint.host() + ":" + endpoint.port());
+    this.authority = AsciiString.of(endpoint.authority());
   }
 
   Http2Headers of(RpcMethod<?, ?> method, @Nullable String authToken) {

@@ -3,6 +3,7 @@ package io.quorate.ctl.command;
 import com.google.protobuf.Message;
 import io.quorate.base.GoNumbers;
 import io.quorate.base.GoText;
+import io.quorate.base.Url;
 import io.quorate.client.wire.RpcMethod.Idempotency;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.ctl.flags.Flag;
@@ -26,8 +27,6 @@ import io.quorate.proto.etcd.MemberRemoveResponse;
 import io.quorate.proto.etcd.MemberUpdateRequest;
 import io.quorate.proto.etcd.MemberUpdateResponse;
 import io.quorate.proto.etcd.ResponseHeader;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -138,25 +137,10 @@ final class MemberCommands {
 
   /** Refuses a URL that members could not use, in the words of etcd's client. */
   private static void check(String url) {
-    URI uri;
     try {
-      uri = new URI(url.strip());
-    } catch (URISyntaxException e) {
-      throw new CtlException(Exit.ERROR, "cannot use " + url + ": " + e.getReason());
-    }
-    String scheme = String.valueOf(uri.getScheme());
-    if (scheme.equals("unix") || scheme.equals("unixs")) {
-      return;
-    }
-    if (!scheme.equals("http") && !scheme.equals("https")) {
-      throw new CtlException(Exit.ERROR, "URL scheme must be http, https, unix, or unixs: " + url);
-    }
-    if (uri.getPort() < 0) {
-      throw new CtlException(
-          Exit.ERROR, "URL address does not have the form \"host:port\": " + url);
-    }
-    if (uri.getPath() != null && !uri.getPath().isEmpty()) {
-      throw new CtlException(Exit.ERROR, "URL must not contain a path: " + url);
+      Url.parseOfMember(url);
+    } catch (Url.Malformed e) {
+      throw new CtlException(Exit.ERROR, String.valueOf(e.getMessage()));
     }
   }
 

@@ -134,10 +134,11 @@ public final class ClusterService {
   /** The sorted peer URLs of a request. Refuses an empty list and malformed URLs. */
   private static List<String> validUrls(List<String> urls) {
     HeapGuard.checkPeerUrls(urls);
-    if (urls.isEmpty() || !urls.stream().allMatch(PeerUrl::isValid)) {
+    List<String> valid = urls.stream().flatMap(url -> PeerUrl.validText(url).stream()).toList();
+    if (urls.isEmpty() || valid.size() < urls.size()) {
       throw EtcdError.MEMBER_BAD_URLS.exception();
     }
-    return urls.stream().sorted().toList();
+    return valid.stream().sorted().toList();
   }
 
   private FramedMessage members() {

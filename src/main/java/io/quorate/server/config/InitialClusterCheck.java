@@ -51,10 +51,8 @@ public final class InitialClusterCheck {
 
   private static void checkAdvertised(String name, List<EtcdUrl> listed, List<EtcdUrl> advertised)
       throws ConfigException {
-    if (EtcdUrl.join(listed).equals(EtcdUrl.join(advertised))) {
-      return;
-    }
-    String why = mismatch(listed, advertised);
+    String why =
+        new UrlComparison().difference(EtcdUrl.texts(advertised), EtcdUrl.texts(listed)).orElse("");
     if (why.isEmpty()) {
       return;
     }
@@ -87,31 +85,6 @@ public final class InitialClusterCheck {
             + " ("
             + why
             + ")");
-  }
-
-  /** How the two lists differ after resolving host names; empty if they are equal. */
-  private static String mismatch(List<EtcdUrl> listed, List<EtcdUrl> advertised) {
-    if (listed.size() != advertised.size()) {
-      return "len(" + quoted(advertised) + ") != len(" + quoted(listed) + ")";
-    }
-    for (int i = 0; i < listed.size(); i++) {
-      String left = resolved(advertised.get(i));
-      String right = resolved(listed.get(i));
-      if (!left.equals(right)) {
-        return "resolved urls: " + GoText.quote(left) + " != " + GoText.quote(right);
-      }
-    }
-    return "";
-  }
-
-  private static String resolved(EtcdUrl url) {
-    return url.isUnix()
-        ? url.text()
-        : url.withHostAndPort(Addresses.resolve(url.host()), url.port()).text();
-  }
-
-  private static String quoted(List<EtcdUrl> urls) {
-    return "[" + String.join(" ", urls.stream().map(u -> GoText.quote(u.text())).toList()) + "]";
   }
 
   private static List<String> subtract(List<EtcdUrl> some, Collection<EtcdUrl> others) {

@@ -1,5 +1,7 @@
 package io.quorate.server.discovery;
 
+import io.quorate.base.Url;
+
 /**
  * A member that discovery has found.
  *
@@ -14,6 +16,6 @@ public record DiscoveredPeer(String name, String url) {
 
   /** Host and port in the notation of URLs. */
   static String authority(String host, int port) {
-    return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+    return Url.authority(host, port);
   }
 }

@@ -13,6 +13,8 @@ class EndpointTest {
     Map.of(
             "http://a:1", new Endpoint(false, "a", 1),
             "https://a.b.c:65535", new Endpoint(true, "a.b.c", 65_535),
+            "shop_etcd:2379", new Endpoint(false, "shop_etcd", 2_379),
+            "[fe80::1%25eth0]:1", new Endpoint(false, "[fe80::1%eth0]", 1),
             "a:2379", new Endpoint(false, "a", 2_379),
             "127.0.0.1:2379", new Endpoint(false, "127.0.0.1", 2_379),
             "[::1]:2379", new Endpoint(false, "[::1]", 2_379),

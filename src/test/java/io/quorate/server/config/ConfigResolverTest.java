@@ -387,4 +387,16 @@ public class ConfigResolverTest {
     InitialClusterCheck.check(config);
     assertThat(List.copyOf(config.bootstrap().initialCluster().keySet())).containsExactly("a");
   }
+
+  @Test
+  void anAddressMayHaveAnotherSpellingInTheInitialCluster() throws Exception {
+    String listed = "http://[fd00:0:0:000a::1]:2380";
+    ServerConfig config =
+        resolve(
+            "--name=m",
+            "--initial-advertise-peer-urls=http://[fd00:0:0:a::1]:2380",
+            "--initial-cluster=m=" + listed);
+    InitialClusterCheck.check(config);
+    assertThat(EtcdUrl.join(config.bootstrap().initialCluster().get("m"))).isEqualTo(listed);
+  }
 }
