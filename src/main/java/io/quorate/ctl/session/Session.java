@@ -16,6 +16,7 @@ import io.quorate.ctl.output.Report;
 import io.quorate.ctl.text.CtlException;
 import io.quorate.ctl.text.Exit;
 import io.quorate.server.discovery.DiscoveryException;
+import io.quorate.server.discovery.DnsSettings;
 import io.quorate.server.discovery.SrvClients;
 import java.io.InputStream;
 import java.time.Duration;
@@ -162,7 +163,7 @@ public final class Session {
   private List<String> discovered(String domain) {
     List<String> found;
     try {
-      found = SrvClients.find(domain, flags().text("discovery-srv-name"), "");
+      found = SrvClients.find(domain, flags().text("discovery-srv-name"), DnsSettings.SYSTEM);
     } catch (DiscoveryException e) {
       throw new CtlException(Exit.ERROR, String.valueOf(e.getMessage()));
     }

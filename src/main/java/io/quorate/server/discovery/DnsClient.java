@@ -1,5 +1,6 @@
 package io.quorate.server.discovery;
 
+import io.quorate.base.IpAddresses;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A DNS client based on JNDI, which supports SRV records. Error messages are those of Go. Every
- * method blocks, for a few seconds at most.
+ * method blocks, for a few seconds in each search domain.
  */
 final class DnsClient {
   /** The time-out of the first try; it doubles with each one. */
@@ -28,6 +29,7 @@ final class DnsClient {
   private static final int RECORDS_MAX = 256;
 
   private final String server;
+  private final SearchList search;
 
   /**
    * An SRV record (RFC 2782).
@@ -38,11 +40,9 @@ final class DnsClient {
    */
   record SrvRecord(int priority, int port, String target) {}
 
-  /**
-   * @param server host and port of the DNS server; empty for those of the system
-   */
-  DnsClient(String server) {
-    this.server = server;
+  DnsClient(DnsSettings settings) {
+    this.server = settings.server();
+    this.search = SearchList.read(settings.resolvConf());
   }
 
   /** The SRV records of {@code name}, by priority; at least one. */
@@ -81,7 +81,7 @@ final class DnsClient {
 
   /** Whether {@code host} is an address instead of a name. */
   static boolean isLiteral(String host) {
-    return host.contains(":") || host.matches("[0-9.]+");
+    return IpAddresses.canonical(host).isPresent();
   }
 
   /** Removes the trailing dot of a name in a record. */
@@ -97,14 +97,25 @@ final class DnsClient {
     }
   }
 
+  /** The records in the first search domain that has any. A failure in one does not end it. */
   private List<String> records(String name, String type) throws DiscoveryException {
-    try {
-      return query(name, type);
-    } catch (NameNotFoundException e) {
-      return List.of();
-    } catch (NamingException e) {
-      throw failed(name, e);
+    NamingException failure = null;
+    for (String candidate : search.candidates(name)) {
+      try {
+        List<String> found = query(candidate, type);
+        if (!found.isEmpty()) {
+          return found;
+        }
+      } catch (NameNotFoundException e) {
+        // The next domain may have it.
+      } catch (NamingException e) {
+        failure = e;
+      }
     }
+    if (failure != null) {
+      throw failed(name, failure);
+    }
+    return List.of();
   }
 
   // BanJNDI guards against directories that return objects; DNS returns only text.

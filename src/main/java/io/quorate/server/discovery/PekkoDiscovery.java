@@ -63,7 +63,7 @@ public final class PekkoDiscovery {
    */
   public PekkoDiscovery(DiscoverySettings settings, String name, LocalPeerUrl own) {
     this.settings = settings;
-    this.dns = new DnsClient(settings.dnsServer());
+    this.dns = new DnsClient(settings.dns());
     this.name = name;
     this.localUrl = own;
   }
@@ -84,10 +84,10 @@ public final class PekkoDiscovery {
   }
 
   private Config config() {
-    return settings.dnsServer().isEmpty()
+    return settings.dns().server().isEmpty()
         ? settings.config()
         : ConfigFactory.parseMap(
-                Map.of("pekko.io.dns.async-dns.nameservers", List.of(settings.dnsServer())))
+                Map.of("pekko.io.dns.async-dns.nameservers", List.of(settings.dns().server())))
             .withFallback(settings.config());
   }
 

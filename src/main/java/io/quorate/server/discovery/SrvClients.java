@@ -15,12 +15,11 @@ public final class SrvClients {
    *
    * @param domain the domain of the records
    * @param suffix the suffix of the service name after a dash; may be empty
-   * @param dnsServer host and port of the DNS server; empty for those of the system
    * @throws DiscoveryException if there are no records at all
    */
-  public static List<String> find(String domain, String suffix, String dnsServer)
+  public static List<String> find(String domain, String suffix, DnsSettings settings)
       throws DiscoveryException {
-    DnsClient dns = new DnsClient(dnsServer);
+    DnsClient dns = new DnsClient(settings);
     String end = (suffix.isEmpty() ? "" : "-" + suffix) + "._tcp." + domain;
     List<String> urls = new ArrayList<>();
     List<String> failures = new ArrayList<>();

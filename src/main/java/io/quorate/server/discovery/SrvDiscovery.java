@@ -27,7 +27,7 @@ public final class SrvDiscovery {
    * @param advertised its peer URLs
    */
   public SrvDiscovery(DiscoverySettings settings, String name, List<LocalPeerUrl> advertised) {
-    this.dns = new DnsClient(settings.dnsServer());
+    this.dns = new DnsClient(settings.dns());
     this.name = name;
     this.advertised = List.copyOf(advertised);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -127,7 +128,10 @@ class SrvDiscoveryTest {
       throws DiscoveryException {
     DiscoverySettings settings =
         new DiscoverySettings(
-            server, Duration.ofSeconds(5), Duration.ofMillis(100), ConfigFactory.empty());
+            new DnsSettings(server, Path.of("none")),
+            Duration.ofSeconds(5),
+            Duration.ofMillis(100),
+            ConfigFactory.empty());
     return new SrvDiscovery(settings, name, List.of(own))
         .find(domain, suffix).stream().map(DiscoveredPeer::toString).toList();
   }

@@ -8,6 +8,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -40,6 +41,11 @@ public final class StubDns implements AutoCloseable {
   /** Host and port of the server. */
   public String server() {
     return "127.0.0.1:" + socket.getLocalPort();
+  }
+
+  /** Settings that ask this server, in the domains of {@code resolvConf}, which may be missing. */
+  public DnsSettings settings(Path resolvConf) {
+    return new DnsSettings(server(), resolvConf);
   }
 
   /** Adds an SRV record for {@code name}. */
