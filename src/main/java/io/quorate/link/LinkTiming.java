@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param backoffMin the pause before a broken connection is dialled again; it doubles up to {@code
  *     backoffMax} while the attempts fail
  * @param backoffMax the longest pause
- * @param connectTimeout how long establishing a TCP connection may take
+ * @param connectTimeout how long each address of a host may take to accept a TCP connection
  * @param prefaceTimeout how long the preface of the other side may take
  * @param keepAlive how long a connection may be idle before a keep-alive is sent
  * @param idleTimeout how long nothing may arrive before the connection is closed; checked every

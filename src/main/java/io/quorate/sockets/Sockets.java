@@ -1,5 +1,6 @@
 package io.quorate.sockets;
 
+import io.quorate.base.Url;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -136,8 +137,7 @@ public final class Sockets {
   }
 
   private static String text(InetSocketAddress address) {
-    String host = address.getHostString();
-    return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
+    return Url.bracketed(address.getHostString()) + ":" + address.getPort();
   }
 
   private static ServerSocketChannel listen(InetSocketAddress address, Options options)
@@ -157,7 +157,7 @@ public final class Sockets {
   /**
    * A connection to {@code address}; the end of one direction ends both.
    *
-   * @param timeout how long it may take to connect
+   * @param timeout how long each address of the host may take to accept
    */
   public static Flow<ByteString, ByteString, NotUsed> dial(
       ActorSystem system, SocketAddress address, Duration timeout) {
@@ -168,7 +168,9 @@ public final class Sockets {
   private static CompletableFuture<SocketChannel> connect(
       ActorSystem system, SocketAddress address, Duration timeout) {
     if (!(address instanceof UnixDomainSocketAddress unix)) {
-      return TcpConnector.connect(system, (InetSocketAddress) address, timeout);
+      return new TcpConnector(
+              system, ReadySelector.of(system), (InetSocketAddress) address, timeout)
+          .connect(TcpConnector::resolve);
     }
     try {
       return CompletableFuture.completedFuture(UnixPath.connect(unix));

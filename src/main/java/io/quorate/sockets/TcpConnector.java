@@ -1,7 +1,10 @@
 package io.quorate.sockets;
 
+import io.quorate.base.Dialling;
+import io.quorate.base.Url;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -10,119 +13,181 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import jdk.net.ExtendedSocketOptions;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens one connection over TCP, to the first address of a host that accepts it. */
+/**
+ * Opens one connection over TCP, to the first address of a host that accepts it; see {@link
+ * Dialling}.
+ *
+ * <p>The time-out measures the other side, not this process. It begins when an address is dialled,
+ * after the lookup, and at its end the system is asked whether it has connected. The threads that
+ * would have noticed may have been busy: in a new process the first TLS engine takes seconds if the
+ * machine is loaded.
+ */
 final class TcpConnector {
   private static final Logger LOG = LoggerFactory.getLogger(TcpConnector.class);
 
   /** The resolver of the system blocks. */
   private static final String RESOLVER = "pekko.actor.default-blocking-io-dispatcher";
 
+  private static final String REFUSED = "connection refused";
+
+  /** Finds the addresses of a host. May block. */
+  interface Resolver {
+    List<InetSocketAddress> resolve(InetSocketAddress remote) throws UnknownHostException;
+  }
+
+  private final ActorSystem system;
   private final ReadySelector ready;
   private final InetSocketAddress remote;
-  private final Queue<InetAddress> untried = new ArrayDeque<>();
+  private final Duration timeout;
+  private final Queue<InetSocketAddress> untried = new ArrayDeque<>();
+  private final Set<SocketChannel> pending = new LinkedHashSet<>();
+  private final Set<String> reasons = new LinkedHashSet<>();
   private final CompletableFuture<SocketChannel> connected = new CompletableFuture<>();
 
-  private TcpConnector(ReadySelector ready, InetSocketAddress remote) {
+  /**
+   * @param timeout how long each address may stay silent
+   */
+  TcpConnector(
+      ActorSystem system, ReadySelector ready, InetSocketAddress remote, Duration timeout) {
+    this.system = system;
     this.ready = ready;
     this.remote = remote;
+    this.timeout = timeout;
   }
 
   /**
-   * Connects to {@code remote}, whose host is resolved for each connection. Fails with {@link
-   * ConnectionRefusedException} if nobody listens, and with another {@link ConnectException} for
-   * other reasons, such as {@code timeout}.
+   * Connects; to be called once. Fails with {@link ConnectionRefusedException} if nobody listens,
+   * and with another {@link ConnectException} for other reasons.
    */
-  static CompletableFuture<SocketChannel> connect(
-      ActorSystem system, InetSocketAddress remote, Duration timeout) {
-    TcpConnector connector = new TcpConnector(ReadySelector.of(system), remote);
-    Cancellable limit =
-        system
-            .scheduler()
-            .scheduleOnce(
-                timeout,
-                () -> connector.connected.completeExceptionally(connector.failure("i/o timeout")),
-                system.dispatcher());
-    system.dispatchers().lookup(RESOLVER).execute(connector::resolve);
-    return connector.connected.whenComplete((channel, failure) -> limit.cancel());
+  CompletableFuture<SocketChannel> connect(Resolver resolver) {
+    system.dispatchers().lookup(RESOLVER).execute(() -> start(resolver));
+    return connected;
   }
 
-  /** Sets what every connection over TCP has with Go, too. */
+  /** Asks the resolver of the system. */
+  static List<InetSocketAddress> resolve(InetSocketAddress remote) throws UnknownHostException {
+    List<InetAddress> all = List.of(InetAddress.getAllByName(remote.getHostString()));
+    return Dialling.order(all, Inet6Address.class::isInstance).stream()
+        .map(address -> new InetSocketAddress(address, remote.getPort()))
+        .toList();
+  }
+
+  /** Sets the options of a connection, dialled or accepted. */
   static void configure(SocketChannel channel) throws IOException {
     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
     channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+    if (channel.supportedOptions().contains(ExtendedSocketOptions.TCP_KEEPIDLE)) {
+      channel.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, Dialling.KEEP_ALIVE_IDLE_SECONDS);
+      channel.setOption(
+          ExtendedSocketOptions.TCP_KEEPINTERVAL, Dialling.KEEP_ALIVE_INTERVAL_SECONDS);
+    }
   }
 
-  private void resolve() {
+  private void start(Resolver resolver) {
     try {
-      untried.addAll(List.of(InetAddress.getAllByName(remote.getHostString())));
-      tryNext(failure("no such host"));
+      dialAll(resolver.resolve(remote));
     } catch (UnknownHostException e) {
-      connected.completeExceptionally(failure("no such host"));
+      tryNext("no such host");
     }
+  }
+
+  private synchronized void dialAll(List<InetSocketAddress> addresses) {
+    untried.addAll(addresses);
+    tryNext();
   }
 
   /**
-   * Tries the next address.
-   *
-   * @param failure why the one before did not connect
+   * @param reason why an address did not connect
    */
-  private void tryNext(ConnectException failure) {
-    InetAddress next = untried.poll();
-    if (next == null || connected.isDone()) {
-      connected.completeExceptionally(failure);
-      return;
-    }
-    try {
-      SocketChannel channel = SocketChannel.open();
+  private synchronized void tryNext(String reason) {
+    reasons.add(reason);
+    tryNext();
+  }
+
+  private void tryNext() {
+    InetSocketAddress next = untried.poll();
+    if (next != null) {
       try {
-        channel.configureBlocking(false);
-        configure(channel);
-        if (channel.connect(new InetSocketAddress(next, remote.getPort()))) {
-          complete(channel);
-        } else {
-          ready.register(channel, operations -> finish(channel));
-          ready.await(channel, SelectionKey.OP_CONNECT);
-          var unused = connected.whenComplete((open, timeout) -> closeUnless(channel, open));
-        }
-      } catch (IOException | IllegalArgumentException e) {
-        channel.close();
-        throw e;
+        dial(next);
+      } catch (IOException | IllegalArgumentException | IllegalStateException e) {
+        tryNext(reason(e));
       }
-    } catch (IOException | IllegalArgumentException e) {
-      tryNext(failure(e));
+    } else if (pending.isEmpty()) {
+      connected.completeExceptionally(failure());
     }
   }
 
-  private void finish(SocketChannel channel) {
+  /** Throws {@link IllegalStateException} if the actor system has ended. */
+  private void dial(InetSocketAddress address) throws IOException {
+    SocketChannel channel = SocketChannel.open();
     try {
-      channel.finishConnect();
-      complete(channel);
-    } catch (IOException e) {
+      channel.configureBlocking(false);
+      configure(channel);
+      if (channel.connect(address)) {
+        complete(channel);
+        return;
+      }
+      ready.register(channel, operations -> check(channel, () -> await(channel)));
+      after(timeout, () -> check(channel, () -> giveUp(channel, "i/o timeout")));
+      if (!untried.isEmpty()) {
+        after(Dialling.NEXT_ADDRESS_AFTER, () -> check(channel, this::tryNext));
+      }
+      pending.add(channel);
+      await(channel);
+    } catch (IOException | IllegalArgumentException | IllegalStateException e) {
       close(channel);
-      tryNext(failure(e));
+      throw e;
+    }
+  }
+
+  private void await(SocketChannel channel) {
+    ready.await(channel, SelectionKey.OP_CONNECT);
+  }
+
+  private void after(Duration delay, Runnable task) {
+    Cancellable timer = system.scheduler().scheduleOnce(delay, task, system.dispatcher());
+    var unused = connected.whenComplete((channel, failure) -> timer.cancel());
+  }
+
+  /** Asks the system how the attempt stands. */
+  private synchronized void check(SocketChannel channel, Runnable ifSilent) {
+    if (!pending.contains(channel)) {
+      return;
+    }
+    try {
+      if (channel.finishConnect()) {
+        complete(channel);
+      } else {
+        ifSilent.run();
+      }
+    } catch (IOException e) {
+      giveUp(channel, reason(e));
     }
   }
 
   private void complete(SocketChannel channel) {
-    if (!connected.complete(channel)) {
-      close(channel);
-    }
+    untried.clear();
+    pending.remove(channel);
+    pending.forEach(this::close);
+    pending.clear();
+    connected.complete(channel);
   }
 
-  /** Otherwise the system would go on connecting after the time-out. */
-  private void closeUnless(SocketChannel channel, @Nullable SocketChannel open) {
-    if (channel != open) {
-      close(channel);
-    }
+  private void giveUp(SocketChannel channel, String reason) {
+    pending.remove(channel);
+    close(channel);
+    tryNext(reason);
   }
 
   private void close(SocketChannel channel) {
@@ -137,17 +202,16 @@ final class TcpConnector {
    * The JDK throws {@link ConnectException} for a refusal, and for the time-out of the kernel,
    * which is much longer than that of any caller.
    */
-  private ConnectException failure(Exception cause) {
-    return cause instanceof ConnectException
-        ? new ConnectionRefusedException(describe("connection refused"))
-        : failure(Sockets.reason(cause));
+  private static String reason(Exception cause) {
+    return cause instanceof ConnectException ? REFUSED : Sockets.reason(cause);
   }
 
-  private ConnectException failure(String reason) {
-    return new ConnectException(describe(reason));
-  }
-
-  private String describe(String reason) {
-    return "dial tcp " + remote.getHostString() + ":" + remote.getPort() + ": " + reason;
+  /** One refusal counts, since the other addresses may be of a family that has no route. */
+  private ConnectException failure() {
+    String where = Url.bracketed(remote.getHostString()) + ":" + remote.getPort();
+    String text = "dial tcp " + where + ": " + String.join(", ", reasons);
+    return reasons.contains(REFUSED)
+        ? new ConnectionRefusedException(text)
+        : new ConnectException(text);
   }
 }

@@ -73,7 +73,7 @@ final class Layers {
           // Shared with the client, so it uses nothing but the JDK.
           Map.entry("x509", Set.of("base")),
           Map.entry("tls", Set.of("base", "x509")),
-          Map.entry("sockets", Set.of()),
+          Map.entry("sockets", Set.of("base")),
           Map.entry("link", Set.of("base", "raft", "tls", "sockets", "metrics")),
           Map.entry("node", BELOW_NODE),
           // Sees Raft through an interface of its own, so that consensus never waits for it.

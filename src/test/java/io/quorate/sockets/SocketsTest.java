@@ -239,21 +239,12 @@ class SocketsTest {
 
   @Test
   void aConnectionThatNobodyAcceptsTimesOut() throws Exception {
-    List<SocketChannel> waiting = new ArrayList<>();
-    try (ServerSocket full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      for (int i = 0; i < 3; i++) {
-        SocketChannel client = SocketChannel.open();
-        client.configureBlocking(false);
-        client.connect(full.getLocalSocketAddress());
-        waiting.add(client);
-      }
-      long before = connecting(full.getLocalPort());
-      assertThatThrownBy(() -> dial(full.getLocalSocketAddress(), Duration.ofMillis(10)))
+    try (SilentPort silent = new SilentPort()) {
+      int port = silent.address().getPort();
+      long before = connecting(port);
+      assertThatThrownBy(() -> dial(silent.address(), Duration.ofMillis(10)))
           .hasMessageEndingWith(": i/o timeout");
-      await().atMost(WaitLimit.MAX).until(() -> connecting(full.getLocalPort()) == before);
-    }
-    for (SocketChannel client : waiting) {
-      client.close();
+      await().atMost(WaitLimit.MAX).until(() -> connecting(port) == before);
     }
   }
 

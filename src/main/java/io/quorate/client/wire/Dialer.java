@@ -1,18 +1,19 @@
 package io.quorate.client.wire;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.NetUtil;
+import io.quorate.base.Dialling;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -47,63 +48,61 @@ final class Dialer {
     Http2ClientConnection connection =
         new Http2ClientConnection(listener, new RequestHeaders(endpoint), token, loop);
     // DNS lookups block, so they run on the common pool.
-    CompletableFuture<InetAddress> resolved =
-        isAddress(endpoint.host())
-            ? CompletableFuture.completedFuture(resolve(endpoint.host()))
-            : CompletableFuture.supplyAsync(() -> resolve(endpoint.host()));
+    CompletableFuture<List<InetSocketAddress>> resolved =
+        NetUtil.isValidIpV4Address(endpoint.host())
+            ? CompletableFuture.completedFuture(resolve(endpoint))
+            : CompletableFuture.supplyAsync(() -> resolve(endpoint));
+    TcpDial tcp =
+        new TcpDial(
+            loop,
+            threads.channelType(),
+            channel -> install(channel, endpoint, connection),
+            why -> fail(endpoint, connection, why));
     var unused =
         resolved.whenComplete(
-            (address, failure) ->
+            (addresses, failure) ->
                 IoThreads.execute(
                     loop,
                     () -> {
                       if (failure == null) {
-                        connect(
-                            endpoint, new InetSocketAddress(address, endpoint.port()), connection);
+                        tcp.start(addresses);
                       } else {
-                        connection.close(
-                            "its host name cannot be resolved: " + failure.getMessage());
+                        String why = "its host name cannot be resolved: " + failure.getMessage();
+                        fail(endpoint, connection, why);
                       }
                     }));
     return connection;
   }
 
-  private static boolean isAddress(String host) {
-    return NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
-  }
-
-  private static InetAddress resolve(String host) {
+  private static List<InetSocketAddress> resolve(Endpoint endpoint) {
     try {
-      return InetAddress.getByName(host);
+      List<InetAddress> all = List.of(InetAddress.getAllByName(endpoint.host()));
+      List<InetSocketAddress> addresses = new ArrayList<>();
+      for (InetAddress address : Dialling.order(all, Inet6Address.class::isInstance)) {
+        addresses.add(new InetSocketAddress(address, endpoint.port()));
+      }
+      return addresses;
     } catch (UnknownHostException e) {
       throw new CompletionException(e);
     }
   }
 
-  private void connect(
-      Endpoint endpoint, InetSocketAddress address, Http2ClientConnection connection) {
-    new Bootstrap()
-        .group(connection.loop())
-        .channel(threads.channelType())
-        .option(ChannelOption.TCP_NODELAY, true)
-        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, DIAL_MILLIS_MAX)
-        .handler(
-            new ChannelInitializer<Channel>() {
-              @Override
-              protected void initChannel(Channel channel) {
-                if (endpoint.isTls()) {
-                  channel.pipeline().addLast(tls(endpoint), new HandshakeHandler(connection));
-                }
-                connection.install(channel);
-              }
-            })
-        .connect(address)
-        .addListener(
-            done -> {
-              if (!done.isSuccess()) {
-                connection.close(String.valueOf(done.cause().getMessage()));
-              }
-            });
+  /** Calls that find no member report {@code why}, too. */
+  private static void fail(Endpoint endpoint, Http2ClientConnection connection, String why) {
+    connection.close(why);
+    System.getLogger("io.quorate.client")
+        .log(System.Logger.Level.DEBUG, "cannot connect to {0}: {1}", endpoint, why);
+  }
+
+  private void install(Channel channel, Endpoint endpoint, Http2ClientConnection connection) {
+    if (connection.isClosed()) {
+      var unused = channel.close();
+      return;
+    }
+    if (endpoint.isTls()) {
+      channel.pipeline().addLast(tls(endpoint), new HandshakeHandler(connection));
+    }
+    connection.install(channel);
   }
 
   private SslHandler tls(Endpoint endpoint) {

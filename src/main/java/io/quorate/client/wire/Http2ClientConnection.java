@@ -160,6 +160,18 @@ final class Http2ClientConnection {
 
   // On the event loop.
 
+  /** Closes a connection that has not become ready in time. */
+  void closeAsTooSlow() {
+    close(
+        context == null
+            ? "no address of it accepted a connection in time"
+            : "it sent no HTTP/2 SETTINGS in time");
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+
   private void flush() {
     if (!isReading && !isFlushScheduled.get() && isFlushScheduled.compareAndSet(false, true)) {
       IoThreads.execute(loop, this::runTasks);

@@ -137,7 +137,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
           () -> {
             Http2ClientConnection dialled = connection;
             if (dials == number && state == State.CONNECTING && dialled != null) {
-              dialled.execute(() -> dialled.close("it sent no HTTP/2 SETTINGS in time"));
+              dialled.execute(dialled::closeAsTooSlow);
             }
           });
     }

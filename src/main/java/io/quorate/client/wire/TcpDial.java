@@ -1,0 +1,115 @@
+package io.quorate.client.wire;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.socket.nio.NioChannelOption;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.quorate.base.Dialling;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import jdk.net.ExtendedSocketOptions;
+
+/**
+ * Opens one connection over TCP, to the first address of a host that accepts it; see {@link
+ * Dialling}. Confined to its event loop.
+ */
+final class TcpDial {
+  private final EventLoop loop;
+  private final Class<? extends Channel> type;
+  private final Consumer<Channel> onConnected;
+  private final Consumer<String> onFailed;
+  private final Queue<InetSocketAddress> untried = new ArrayDeque<>();
+  private final List<Channel> pending = new ArrayList<>();
+  private final List<String> reasons = new ArrayList<>();
+
+  /**
+   * Exactly one of the two consumers is called, unless the loop ends before.
+   *
+   * @param onConnected gets the channel before anything is read from it
+   * @param onFailed gets the reasons, if no address has accepted
+   */
+  TcpDial(
+      EventLoop loop,
+      Class<? extends Channel> type,
+      Consumer<Channel> onConnected,
+      Consumer<String> onFailed) {
+    this.loop = loop;
+    this.type = type;
+    this.onConnected = onConnected;
+    this.onFailed = onFailed;
+  }
+
+  /** Dials {@code addresses}, at least one, in their order. */
+  void start(List<InetSocketAddress> addresses) {
+    untried.addAll(addresses);
+    tryNext();
+  }
+
+  private void tryNext() {
+    InetSocketAddress next = untried.poll();
+    if (next == null) {
+      return;
+    }
+    ChannelFuture attempt = bootstrap().connect(next);
+    pending.add(attempt.channel());
+    attempt.addListener(done -> onEnd(attempt));
+    if (!untried.isEmpty() && !attempt.isDone()) {
+      long millis = Dialling.NEXT_ADDRESS_AFTER.toMillis();
+      var timer = loop.schedule(this::tryNext, millis, TimeUnit.MILLISECONDS);
+      attempt.addListener(done -> timer.cancel(false));
+    }
+  }
+
+  private void onEnd(ChannelFuture attempt) {
+    if (!pending.remove(attempt.channel())) {
+      return; // another address has won
+    }
+    if (attempt.isSuccess()) {
+      List<Channel> losers = List.copyOf(pending);
+      pending.clear();
+      untried.clear();
+      for (Channel loser : losers) {
+        var unused = loser.close();
+      }
+      onConnected.accept(attempt.channel());
+      return;
+    }
+    reasons.add(String.valueOf(attempt.cause().getMessage()));
+    if (pending.isEmpty() && untried.isEmpty()) {
+      onFailed.accept(String.join(", ", reasons));
+    } else {
+      tryNext();
+    }
+  }
+
+  private Bootstrap bootstrap() {
+    boolean isNio = type == NioSocketChannel.class;
+    return new Bootstrap()
+        .group(loop)
+        .channel(type)
+        .option(ChannelOption.TCP_NODELAY, true)
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Dialer.DIAL_MILLIS_MAX)
+        .option(ChannelOption.SO_KEEPALIVE, true)
+        .option(
+            isNio
+                ? NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE)
+                : EpollChannelOption.TCP_KEEPIDLE,
+            Dialling.KEEP_ALIVE_IDLE_SECONDS)
+        .option(
+            isNio
+                ? NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL)
+                : EpollChannelOption.TCP_KEEPINTVL,
+            Dialling.KEEP_ALIVE_INTERVAL_SECONDS)
+        .handler(new ChannelInboundHandlerAdapter());
+  }
+}

@@ -1,0 +1,91 @@
+package io.quorate.client.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.socket.nio.NioChannelOption;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.quorate.base.WaitLimit;
+import io.quorate.sockets.SilentPort;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import jdk.net.ExtendedSocketOptions;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class TcpDialTest {
+  private EventLoopGroup group;
+
+  @AfterEach
+  void stop() {
+    if (group != null) {
+      group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    }
+  }
+
+  private Channel dial(boolean isNio, InetSocketAddress... addresses) throws Exception {
+    assumeThat(isNio || Epoll.isAvailable()).isTrue();
+    group = isNio ? new NioEventLoopGroup(1) : new EpollEventLoopGroup(1);
+    EventLoop loop = group.next();
+    CompletableFuture<Channel> result = new CompletableFuture<>();
+    TcpDial dial =
+        new TcpDial(
+            loop,
+            isNio ? NioSocketChannel.class : EpollSocketChannel.class,
+            result::complete,
+            why -> result.completeExceptionally(new IOException(why)));
+    loop.execute(() -> dial.start(List.of(addresses)));
+    return result.get(WaitLimit.SECONDS, TimeUnit.SECONDS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void takesTheAddressAfterASilentOneAndKeepsItAlive(boolean isNio) throws Exception {
+    try (SilentPort silent = new SilentPort();
+        ServerSocket server = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+      InetSocketAddress listening = (InetSocketAddress) server.getLocalSocketAddress();
+      Channel channel = dial(isNio, silent.address(), listening);
+      assertThat(channel.remoteAddress()).isEqualTo(listening);
+      assertThat(channel.config().getOption(ChannelOption.SO_KEEPALIVE)).isTrue();
+      ChannelOption<Integer> idle =
+          isNio
+              ? NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE)
+              : EpollChannelOption.TCP_KEEPIDLE;
+      assertThat(channel.config().getOption(idle)).isEqualTo(30);
+    }
+  }
+
+  @Test
+  void namesEachAddressThatHasFailed() throws Exception {
+    try (Socket one = new Socket();
+        Socket other = new Socket()) {
+      one.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      other.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      assertThatThrownBy(
+              () ->
+                  dial(
+                      true,
+                      (InetSocketAddress) one.getLocalSocketAddress(),
+                      (InetSocketAddress) other.getLocalSocketAddress()))
+          .hasMessageContainingAll(":" + one.getLocalPort(), ":" + other.getLocalPort());
+    }
+  }
+}
