@@ -4,6 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.sockets.ConnectionBrokenException;
 import io.quorate.sockets.ConnectionRefusedException;
 import io.quorate.tls.TlsContext;
+import java.net.ConnectException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -139,7 +140,14 @@ final class Dialler {
     return attempt;
   }
 
-  /** Logs why a connection was refused, but not that nobody listens. */
+  /** Logs {@code error} if it says that no connection to {@code url} was established. */
+  void logFailedDial(PeerUrl url, @Nullable Throwable error) {
+    if (isCausedBy(ConnectException.class, error)) {
+      refusals.logFailedDial(url.toString(), text(error), isConnectionRefused(error));
+    }
+  }
+
+  /** Logs why the other side refused a connection. */
   private void logRefusal(PeerUrl url, Attempt attempt, @Nullable Throwable error) {
     if (attempt.accepted || attempt.closedHere) {
       return;

@@ -56,6 +56,8 @@ final class PeerLink {
   private int urlsToProbe;
   private int probes;
   private long probedNanos;
+  // For how many more attempts a refusal counts: until each URL was tried again.
+  private int refusalLifetime;
   private volatile @Nullable Open open;
 
   /** An open connection. */
@@ -86,6 +88,11 @@ final class PeerLink {
   /** Whether the connection is open. */
   boolean isOpen() {
     return open != null;
+  }
+
+  /** Whether a process at one of the URLs has answered the last attempt there, and refused it. */
+  synchronized boolean isRefused() {
+    return open == null && refusalLifetime > 0;
   }
 
   /** Queues {@code frames} for the open connection; without one they are dropped. */
@@ -205,6 +212,7 @@ final class PeerLink {
         .ended()
         .whenComplete(
             (done, error) -> {
+              dialler.logFailedDial(url, error);
               onEnded(attempt, error);
               events.dispatch();
             });
@@ -243,6 +251,7 @@ final class PeerLink {
   private synchronized void onEnded(Dialler.Attempt attempt, @Nullable Throwable error) {
     if (attempt.wasAccepted()) {
       open = null;
+      refusalLifetime = 0;
       traffic.closed();
       // A peer that accepts and closes at once must not be dialled repeatedly without a pause.
       long sinceProbe = System.nanoTime() - probedNanos;
@@ -256,6 +265,7 @@ final class PeerLink {
       }
       return;
     }
+    refusalLifetime = attempt.hasHeard() ? urls.size() : Math.max(0, refusalLifetime - 1);
     if (urlsToProbe > 0) {
       boolean refused = Dialler.isConnectionRefused(error);
       urlsToProbe--;

@@ -176,6 +176,15 @@ public final class PeerTransport {
     peer.link().dispatchEvents();
   }
 
+  /**
+   * Whether a process answers at the URLs of {@code member}, but accepts no connection from this
+   * member. Not so if nobody listens there, or a proxy for a process that does not run.
+   */
+  public boolean isRefusedBy(long member) {
+    Peer peer = peers.get(member);
+    return peer != null && peer.link().isRefused();
+  }
+
   private Peer peer(long member) {
     PeerTraffic traffic = metrics.of(member);
     Preface consensus = preface(ConnectionType.RAFT, member);

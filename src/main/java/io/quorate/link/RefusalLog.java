@@ -4,12 +4,14 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
- * Logs refused connections: the same reason for the same address at most once in {@link
- * #REPEAT_INTERVAL}. Remembers the last {@link #REMEMBERED_MAX} of them. Thread-safe.
+ * Logs refused connections and failed dials: the same reason for the same address at most once in
+ * {@link #REPEAT_INTERVAL}. Remembers the last {@link #REMEMBERED_MAX} of them. Thread-safe.
  */
 final class RefusalLog {
   static final Duration REPEAT_INTERVAL = Duration.ofSeconds(10);
@@ -17,7 +19,7 @@ final class RefusalLog {
 
   private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
 
-  private record Cause(String address, Preface.Refusal refusal, boolean inbound) {}
+  private record Cause(String address, Preface.@Nullable Refusal refusal, boolean inbound) {}
 
   private final Map<Cause, Long> lastLogged = new LinkedHashMap<>();
   private final LongSupplier nanos;
@@ -40,6 +42,18 @@ final class RefusalLog {
   void logOutbound(String url, RefusedException refused) {
     if (shouldLog(new Cause(url, refused.refusal(), false))) {
       LOG.warn("peer connection to {} was refused: {}", url, refused.text());
+    }
+  }
+
+  /**
+   * Logs that no connection to {@code url} was established.
+   *
+   * @param nobodyListens no reason for a warning: it is so whenever members start one by one
+   */
+  void logFailedDial(String url, String reason, boolean nobodyListens) {
+    if (shouldLog(new Cause(url, null, false))) {
+      LOG.atLevel(nobodyListens ? Level.INFO : Level.WARN)
+          .log("cannot connect to the peer at {}: {}", url, reason);
     }
   }
 

@@ -244,6 +244,27 @@ class PeerTransportTest {
   }
 
   @Test
+  void logsAFailedDialAndTellsItFromARefusal() throws Exception {
+    try (LogCapture log = new LogCapture();
+        Socket closedPort = RawPeerSocket.closedPort();
+        TestPeer a = new TestPeer(system, 1);
+        TestPeer b = new TestPeer(system, 2)) {
+      String closed = "127.0.0.1:" + closedPort.getLocalPort();
+      b.banned.add(1L);
+      a.links.connect(2, List.of(b.url()));
+      a.links.connect(3, List.of("http://" + closed));
+      String line =
+          "cannot connect to the peer at http://%s: dial tcp %1$s: connection refused"
+              .formatted(closed);
+      await().until(() -> log.lines().contains(line) && a.links.isRefusedBy(2));
+      assertThat(a.links.isRefusedBy(3)).isFalse();
+      b.banned.clear();
+      a.awaitUp(2);
+      assertThat(a.links.isRefusedBy(2)).isFalse();
+    }
+  }
+
+  @Test
   void triesUrlsInTurnAndDialsChangedUrls() throws Exception {
     try (Socket closedPort = RawPeerSocket.closedPort();
         TestPeer a = new TestPeer(system, 1);

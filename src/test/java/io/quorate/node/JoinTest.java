@@ -5,14 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.apply.ClusterMember;
+import io.quorate.base.WaitLimit;
 import io.quorate.node.members.ClusterMembers;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests processes that ask to join a cluster. */
 class JoinTest extends InProcessCluster {
+  private static final int PREFACE_BYTES = 34;
+
   private List<String> all() {
     List<String> urls = new ArrayList<>();
     members.values().forEach(member -> urls.addAll(member.peerUrls()));
@@ -60,6 +66,25 @@ class JoinTest extends InProcessCluster {
     bootstrap(1);
     assertThatThrownBy(() -> ClusterMembers.join(all(), wanted.peerUrls(), CALL_OPTIONS))
         .hasMessage("no process at " + wanted.peerUrls() + " may join without an operator");
+  }
+
+  /** A proxy of etcd's tests accepts only 16 connections while its member does not listen. */
+  @Test
+  void aLeaderOpensOnlyRaftConnectionsToAMemberThatHasYetToStart() throws IOException {
+    bootstrap(1);
+    put(leader(), "a", "1");
+    ClusterMember added = member(9, true);
+    try (ServerSocket proxy =
+        new ServerSocket(portOf(added), 8, InetAddress.getLoopbackAddress())) {
+      proxy.setSoTimeout((int) WaitLimit.MAX.toMillis());
+      add(added);
+      try (Socket first = proxy.accept();
+          Socket second = proxy.accept()) {
+        // The preface of any other connection has another type, or names no member.
+        assertThat(second.getInputStream().readNBytes(PREFACE_BYTES))
+            .isEqualTo(first.getInputStream().readNBytes(PREFACE_BYTES));
+      }
+    }
   }
 
   private static ClusterMember byUrls(ClusterMembers cluster, ClusterMember wanted) {

@@ -108,8 +108,10 @@ final class PeerRouter implements RaftTransport, LinkListener {
    * has joined, or changed its URLs, meanwhile. The others learn the URLs of this member: if it has
    * moved, they cannot answer its Raft messages.
    *
-   * <p>With a leader it asks those that it cannot reach. One of them may have forced a new cluster,
-   * or may have lost the URLs of the others with its store.
+   * <p>With a leader it asks those that refuse its connections. One of them may have forced a new
+   * cluster, or may have lost the URLs of the others with its store. It leaves alone those that do
+   * not answer: the proxies of etcd's tests accept nothing more after 16 connections to a member
+   * that has yet to start.
    */
   private void askPeersForMembers() {
     Map<Long, List<String>> asked;
@@ -117,7 +119,7 @@ final class PeerRouter implements RaftTransport, LinkListener {
       asked = new HashMap<>(peers);
     }
     if (reachesLeader()) {
-      asked.keySet().removeIf(this::isReachable);
+      asked.keySet().removeIf(member -> !transport.isRefusedBy(member));
     }
     List<String> urls = asked.values().stream().flatMap(List::stream).toList();
     if (urls.isEmpty()) {
