@@ -144,7 +144,7 @@ public final class MemberServer implements RunningMember {
       throws ConfigException {
     boolean replaceLost = request.config().consensus().replaceLostMember();
     if (request.startMode() instanceof StartMode.ExistingCluster join) {
-      return initializeJoined(request, ClusterJoin.join(join, replaceLost, tls));
+      return initializeJoined(request, ClusterJoin.join(join, replaceLost, tls, request.stop()));
     }
     DataDir.Owner owner;
     if (request.startMode() instanceof StartMode.StatefulSetPod pod) {

@@ -26,6 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The members of a cluster as one of them knows it.
@@ -37,6 +39,8 @@ import org.apache.pekko.actor.ActorSystem;
  */
 public record ClusterMembers(
     long id, long incarnation, List<ClusterMember> members, List<Long> removed) {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterMembers.class);
+
   /**
    * How members are asked.
    *
@@ -112,7 +116,7 @@ public record ClusterMembers(
    * @return the first answer; empty without any
    */
   public static Optional<ClusterMembers> fetch(List<String> peerUrls, CallOptions options) {
-    ActorSystem system = ActorSystem.create("cluster-members", config());
+    ActorSystem system = temporarySystem();
     try {
       return askForFirst(system, options, peerUrls).toCompletableFuture().join();
     } finally {
@@ -138,7 +142,7 @@ public record ClusterMembers(
    * lost. Blocks.
    */
   public static List<ClusterMembers> fetchAll(List<String> peerUrls, CallOptions options) {
-    ActorSystem system = ActorSystem.create("cluster-members", config());
+    ActorSystem system = temporarySystem();
     try {
       return ask(system, options, peerUrls, Bytes.EMPTY).toCompletableFuture().join();
     } finally {
@@ -183,7 +187,7 @@ public record ClusterMembers(
 
   private static ClusterMembers requestInTurn(
       List<String> peerUrls, PeerRequest type, Bytes request, CallOptions options) {
-    ActorSystem system = ActorSystem.create("cluster-members", config());
+    ActorSystem system = temporarySystem();
     try {
       EtcdException error = EtcdError.NO_LEADER.exception();
       for (String url : peerUrls) {
@@ -222,13 +226,24 @@ public record ClusterMembers(
   /** The answer of the member at {@code url}, if it has one. */
   private static CompletionStage<List<ClusterMembers>> askOne(
       ActorSystem system, CallOptions options, String url, Bytes sender) {
+    return request(system, options, url, sender)
+        .thenApply(List::of)
+        .exceptionally(
+            failure -> {
+              LOG.debug("{} does not name its members: {}", url, failure.getMessage());
+              return List.of();
+            });
+  }
+
+  /** Asks the member at {@code url} once; fails with the reason. */
+  static CompletionStage<ClusterMembers> request(
+      ActorSystem system, CallOptions options, String url, Bytes sender) {
     try {
       return PeerTransport.requestUrl(
               system, options.tls(), url, PeerRequest.MEMBERS.code(), sender, options.timeout())
-          .thenApply(answer -> List.of(decode(PeerRequest.unwrap(answer))))
-          .exceptionally(unanswered -> List.of());
+          .thenApply(answer -> decode(PeerRequest.unwrap(answer)));
     } catch (IllegalArgumentException unusable) {
-      return CompletableFuture.completedFuture(List.of());
+      return CompletableFuture.failedFuture(unusable);
     }
   }
 
@@ -237,6 +252,11 @@ public record ClusterMembers(
     List<ClusterMembers> all = new ArrayList<>(first);
     all.addAll(second);
     return all;
+  }
+
+  /** An actor system for requests before the member has its own; the caller terminates it. */
+  static ActorSystem temporarySystem() {
+    return ActorSystem.create("cluster-members", config());
   }
 
   private static Config config() {

@@ -1,25 +1,38 @@
 package io.quorate.server.bootstrap;
 
 import io.quorate.apply.ClusterMember;
+import io.quorate.base.Dialling;
 import io.quorate.base.EtcdException;
 import io.quorate.node.members.ClusterMembers;
+import io.quorate.node.members.JoinInquiry;
 import io.quorate.node.members.MemberGoneException;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.EtcdUrl;
 import io.quorate.server.config.GoText;
+import io.quorate.server.config.UrlComparison;
 import io.quorate.server.datadir.DataDir;
 import io.quorate.server.datadir.MemberIdentity;
 import io.quorate.tls.TlsContext;
 import java.io.IOException;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
-import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,10 +43,13 @@ public final class ClusterJoin {
   public static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
 
   /**
-   * The longest time for the first answer to a member that joins, and cannot start without one. On
-   * a busy machine its own new process may need seconds to send the request.
+   * The longest time for one answer to a member that joins, and cannot start without one. On a busy
+   * machine its own new process may need seconds to send the request.
    */
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
+
+  /** How long a member that joins keeps asking its peers. */
+  private static final Duration JOIN_WITHIN = Duration.ofMinutes(1);
 
   /** How long a member retries to be replaced. */
   private static final Duration REPLACE_TIMEOUT = Duration.ofSeconds(15);
@@ -75,9 +91,11 @@ public final class ClusterJoin {
    *
    * @param replaceLost whether to ask for a replacement if the member has been started before
    * @param tls for peers with {@code https} URLs
+   * @throws CancellationException when {@code stop} completes before a peer has answered
    */
   public static JoinedMember join(
-      StartMode.ExistingCluster mode, boolean replaceLost, TlsContext tls) throws ConfigException {
+      StartMode.ExistingCluster mode, boolean replaceLost, TlsContext tls, CompletionStage<?> stop)
+      throws ConfigException {
     List<String> others = new ArrayList<>();
     mode.cluster()
         .forEach(
@@ -86,22 +104,8 @@ public final class ClusterJoin {
                 others.addAll(EtcdUrl.texts(urls));
               }
             });
-    ClusterMembers cluster =
-        ClusterMembers.fetch(others, new ClusterMembers.CallOptions(tls, JOIN_TIMEOUT))
-            .orElseThrow(
-                () ->
-                    ConfigException.start(
-                        "cannot fetch cluster info from peer urls: could not retrieve cluster"
-                            + " information from the given URLs"));
-    if (cluster.members().size() != mode.cluster().size()) {
-      throw ConfigException.start(
-          "error validating peerURLs " + shown(cluster.members()) + ": member count is unequal");
-    }
-    for (List<EtcdUrl> urls : mode.cluster().values()) {
-      find(cluster, urls);
-    }
-    List<EtcdUrl> own = mode.cluster().getOrDefault(mode.name(), List.of());
-    ClusterMember self = find(cluster, own);
+    ClusterMembers cluster = inquire(others, tls, JOIN_WITHIN, stop);
+    ClusterMember self = findSelf(mode, cluster.members(), new UrlComparison());
     if (self.clientUrls().isEmpty()) {
       return new JoinedMember(
           new MemberIdentity(cluster.id(), self.id(), mode.name()), cluster.members());
@@ -113,18 +117,71 @@ public final class ClusterJoin {
     return replace(cluster.id(), self, mode.name(), others, options);
   }
 
-  private static ClusterMember find(ClusterMembers cluster, List<EtcdUrl> urls)
+  /** The first answer of a peer. */
+  static ClusterMembers inquire(
+      List<String> peerUrls, TlsContext tls, Duration within, CompletionStage<?> stop)
       throws ConfigException {
-    return cluster
-        .byPeerUrls(EtcdUrl.texts(urls))
-        .orElseThrow(
-            () ->
-                ConfigException.start(
-                    "error validating peerURLs "
-                        + shown(cluster.members())
-                        + ": unmatched member while checking PeerURLs ("
-                        + GoText.quote(EtcdUrl.join(urls))
-                        + ")"));
+    try (JoinInquiry inquiry =
+        new JoinInquiry(peerUrls, new ClusterMembers.CallOptions(tls, JOIN_TIMEOUT))) {
+      CompletableFuture<ClusterMembers> answer = inquiry.start(within);
+      stop.thenRun(() -> answer.cancel(false));
+      try {
+        return answer.get();
+      } catch (ExecutionException timeout) {
+        throw ConfigException.start(
+            "cannot fetch cluster info from peer urls: could not retrieve cluster information from"
+                + " the given URLs ("
+                + inquiry.reasons()
+                + ")");
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw ConfigException.start("interrupted while asking the peers for their cluster");
+      }
+    }
+  }
+
+  /**
+   * Pairs each member of the flags with one of {@code members}, and returns that of this process.
+   * Names are resolved only for those that are left over, and must then fit exactly one member: a
+   * name may have the addresses of several.
+   */
+  static ClusterMember findSelf(
+      StartMode.ExistingCluster mode, List<ClusterMember> members, UrlComparison comparison)
+      throws ConfigException {
+    String invalid = "error validating peerURLs " + shown(members) + ": ";
+    if (members.size() != mode.cluster().size()) {
+      throw ConfigException.start(invalid + "member count is unequal");
+    }
+    Map<String, ClusterMember> paired = new HashMap<>();
+    pair(mode, members, UrlComparison::areEqual, paired);
+    pair(mode, members, (left, right) -> comparison.difference(left, right).isEmpty(), paired);
+    for (Map.Entry<String, List<EtcdUrl>> listed : mode.cluster().entrySet()) {
+      if (!paired.containsKey(listed.getKey())) {
+        String urls = GoText.quote(EtcdUrl.join(listed.getValue()));
+        throw ConfigException.start(
+            invalid + "unmatched member while checking PeerURLs (" + urls + ")");
+      }
+    }
+    return Objects.requireNonNull(paired.get(mode.name()));
+  }
+
+  private static void pair(
+      StartMode.ExistingCluster mode,
+      List<ClusterMember> members,
+      BiPredicate<List<String>, List<String>> same,
+      Map<String, ClusterMember> paired) {
+    for (Map.Entry<String, List<EtcdUrl>> listed : mode.cluster().entrySet()) {
+      if (!paired.containsKey(listed.getKey())) {
+        List<ClusterMember> fitting =
+            members.stream()
+                .filter(member -> !paired.containsValue(member))
+                .filter(member -> same.test(EtcdUrl.texts(listed.getValue()), member.peerUrls()))
+                .toList();
+        if (fitting.size() == 1) {
+          paired.put(listed.getKey(), fitting.get(0));
+        }
+      }
+    }
   }
 
   private static String shown(List<ClusterMember> members) {
@@ -241,17 +298,27 @@ public final class ClusterJoin {
     return String.valueOf(gone.getMessage());
   }
 
-  /** Whether a process listens at {@code url}. Blocks for at most 300 ms. */
+  /** Whether a process listens at {@code url}. Blocks for at most 300 ms an address. */
   public static boolean isListening(String url) {
-    try (Socket socket = new Socket()) {
-      SocketAddress address = EtcdUrl.parseList(url).get(0).address();
-      if (address instanceof UnixDomainSocketAddress) {
-        SocketChannel.open(address).close();
-      } else {
-        socket.connect(address, (int) DIAL_TIMEOUT.toMillis());
+    try {
+      EtcdUrl parsed = EtcdUrl.parseList(url).get(0);
+      if (parsed.isUnix()) {
+        SocketChannel.open(parsed.address()).close();
+        return true;
       }
-      return true;
+      List<InetAddress> all = List.of(InetAddress.getAllByName(parsed.host()));
+      return Dialling.order(all, Inet6Address.class::isInstance).stream()
+          .anyMatch(address -> accepts(new InetSocketAddress(address, parsed.port())));
     } catch (IOException | GoText.BadValue e) {
+      return false;
+    }
+  }
+
+  private static boolean accepts(SocketAddress address) {
+    try (Socket socket = new Socket()) {
+      socket.connect(address, (int) DIAL_TIMEOUT.toMillis());
+      return true;
+    } catch (IOException e) {
       return false;
     }
   }

@@ -1,12 +1,15 @@
 package io.quorate.node.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.WaitLimit;
 import io.quorate.link.LinkListener;
 import io.quorate.link.LinkTiming;
+import io.quorate.link.LogCapture;
 import io.quorate.link.PeerTransport;
+import io.quorate.ports.FreePorts;
 import io.quorate.raft.Message;
 import io.quorate.tls.TlsContext;
 import java.io.IOException;
@@ -75,9 +78,13 @@ class ClusterMembersTest {
 
   /** Starts a member that gives {@code answer}; its URL. */
   private String listen(long id, CompletionStage<Bytes> answer) {
+    return listen(id, answer, 0);
+  }
+
+  private String listen(long id, CompletionStage<Bytes> answer, int port) {
     PeerTransport.Endpoint any =
         new PeerTransport.Endpoint(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), false);
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), port), false);
     PeerTransport.Settings settings =
         new PeerTransport.Settings(
             CLUSTER, id, List.of(any), LinkTiming.DEFAULT, TlsContext.none());
@@ -113,5 +120,32 @@ class ClusterMembersTest {
   void endsWithoutAnAnswerIfAllRefuse() {
     String refuses = listen(1, CompletableFuture.failedFuture(new IllegalStateException("no")));
     assertThat(fetch(refuses, refuses).join()).isEmpty();
+  }
+
+  @Test
+  void aMemberThatJoinsAsksUntilAPeerAnswers() throws Exception {
+    int port = FreePorts.find(1).get(0);
+    String late = "http://127.0.0.1:" + port;
+    String refuses = listen(1, CompletableFuture.failedFuture(new IllegalStateException("no")));
+    String silent = listen(2, new CompletableFuture<>());
+    ClusterMembers.CallOptions patient =
+        new ClusterMembers.CallOptions(TlsContext.none(), Duration.ofHours(1));
+    try (LogCapture log = LogCapture.of(JoinInquiry.class.getName());
+        JoinInquiry inquiry = new JoinInquiry(List.of(silent, refuses, late), patient)) {
+      CompletableFuture<ClusterMembers> answer = inquiry.start(WaitLimit.MAX);
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(inquiry.reasons().split("; "))
+                      .containsExactly(
+                          silent + ": no response",
+                          refuses + ": no",
+                          late + ": dial tcp 127.0.0.1:" + port + ": connection refused"));
+      await().until(() -> log.lines().size() >= 2);
+      Bytes members = new ClusterMembers(CLUSTER, 0, List.of(), List.of()).encode();
+      listen(3, CompletableFuture.completedFuture(PeerRequest.wrap(members, null)), port);
+      assertThat(answer.get().id()).isEqualTo(CLUSTER);
+      assertThat(log.lines()).containsOnly("failed to get cluster response");
+    }
   }
 }

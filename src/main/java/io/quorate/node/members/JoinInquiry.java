@@ -1,0 +1,91 @@
+package io.quorate.node.members;
+
+import io.quorate.base.Bytes;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.ActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks peers for the members of their cluster until one answers, for a member that cannot start
+ * without them. Each peer is asked at its own pace, so that a silent one delays no other. Logs why
+ * a peer did not answer, and again whenever the reason changes. Thread-safe.
+ */
+public final class JoinInquiry implements AutoCloseable {
+  /** The pause before a peer is asked again. */
+  private static final Duration PAUSE = Duration.ofMillis(500);
+
+  private static final Logger LOG = LoggerFactory.getLogger(JoinInquiry.class);
+
+  private final ActorSystem system = ClusterMembers.temporarySystem();
+  private final List<String> peerUrls;
+  private final ClusterMembers.CallOptions options;
+  private final Map<String, String> reasons = new ConcurrentHashMap<>();
+  private final CompletableFuture<ClusterMembers> answer = new CompletableFuture<>();
+
+  /** An inquiry at {@code peerUrls}, which has threads until it is closed. */
+  public JoinInquiry(List<String> peerUrls, ClusterMembers.CallOptions options) {
+    this.peerUrls = List.copyOf(peerUrls);
+    this.options = options;
+  }
+
+  /**
+   * Begins to ask; to be called once.
+   *
+   * @return the first answer; fails with a {@code TimeoutException} after {@code within}
+   */
+  public CompletableFuture<ClusterMembers> start(Duration within) {
+    peerUrls.forEach(this::ask);
+    return answer.orTimeout(peerUrls.isEmpty() ? 0 : within.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** Why each peer has not answered the last time, in one line. */
+  public String reasons() {
+    return peerUrls.isEmpty()
+        ? "no other member is listed"
+        : peerUrls.stream()
+            .map(url -> url + ": " + reasons.getOrDefault(url, "no response"))
+            .collect(Collectors.joining("; "));
+  }
+
+  /** Stops asking. */
+  @Override
+  public void close() {
+    answer.cancel(false);
+    system.terminate();
+  }
+
+  private void ask(String url) {
+    if (!answer.isDone()) {
+      ClusterMembers.request(system, options, url, Bytes.EMPTY)
+          .thenAccept(answer::complete)
+          .exceptionally(
+              failure -> {
+                onFailure(url, failure);
+                return null;
+              });
+    }
+  }
+
+  private void onFailure(String url, Throwable failure) {
+    if (answer.isDone()) {
+      return;
+    }
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
+    String reason = String.valueOf((cause == null ? failure : cause).getMessage());
+    if (!reason.equals(reasons.put(url, reason))) {
+      LOG.atWarn()
+          .addKeyValue("address", url)
+          .addKeyValue("error", reason)
+          .log("failed to get cluster response");
+    }
+    system.scheduler().scheduleOnce(PAUSE, () -> ask(url), system.dispatcher());
+  }
+}
