@@ -6,7 +6,10 @@ import io.quorate.apply.StateMachine;
 import io.quorate.apply.StoreMeta;
 import io.quorate.base.Membership;
 import io.quorate.client.Client;
+import io.quorate.journal.FileJournal;
+import io.quorate.link.LogCapture;
 import io.quorate.lmdb.LmdbStore;
+import io.quorate.lmdb.SnapshotFixtures;
 import io.quorate.server.ReleasedData;
 import io.quorate.server.TestMember;
 import io.quorate.server.datadir.DataDir;
@@ -14,9 +17,11 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.RandomAccessFile;
 import java.io.StringWriter;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
@@ -198,6 +203,38 @@ class OfflineToolsTest {
       assertThat(get(member, "a")).contains("value");
       assertThat(get(member, "b")).isEmpty();
     }
+  }
+
+  private static void truncate(Path file, long bytes) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      channel.truncate(bytes);
+    }
+  }
+
+  @Test
+  void verifyAndTheNextStartTellOfATruncatedLog() throws Exception {
+    try (TestMember member = start("default")) {
+      put(member, "a");
+      put(member, "b");
+    }
+    truncate(segment(), end(segment()) - 1);
+    assertThat(run("verify", dir.toString())).as(err.toString()).isZero();
+    assertThat(out.toString()).containsPattern("torn record at offset [0-9]+ of " + segment());
+    try (LogCapture log = LogCapture.of(FileJournal.class.getName())) {
+      start("default").close();
+      assertThat(log.lines()).anyMatch(line -> line.startsWith("cut the log at an incomplete"));
+    }
+  }
+
+  @Test
+  void saysWhyAStoreThatWasCutInHalfIsCorrupt() throws Exception {
+    Path snapshot = SnapshotFixtures.save(dir.resolve("store"), dir.resolve("s.db"));
+    Path data = dir.resolve("data");
+    assertThat(run("snapshot", "restore", snapshot.toString(), "--data-dir=" + data)).isZero();
+    Path store = LmdbStore.file(data.resolve("member/store"));
+    truncate(store, Files.size(store) / 2);
+    assertThat(run("verify", data.toString())).isEqualTo(1);
+    assertThat(err.toString()).matches("Error: store is corrupt: \\S+: .*page.*\n");
   }
 
   @Test
