@@ -30,11 +30,12 @@ public final class CorruptStoreException extends IllegalStateException {
   }
 
   /**
-   * Whether LMDB has refused to read its own tables, as it does if the flags or the depth in their
-   * records are damaged. Errors of the operating system and exhausted limits are not such refusals.
+   * Whether LMDB has refused to read its own tables, as it does if their names, flags or depths are
+   * damaged. Errors of the operating system and exhausted limits are not such refusals.
    */
   public static boolean isOfStructure(Throwable failure) {
     return failure instanceof Dbi.IncompatibleException
+        || failure instanceof Dbi.BadDbiException
         || failure instanceof Dbi.BadValueSizeException
         || failure instanceof Cursor.FullException
         || failure instanceof Txn.BadException;

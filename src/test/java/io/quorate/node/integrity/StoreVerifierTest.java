@@ -8,7 +8,9 @@ import io.quorate.apply.StoreMeta;
 import io.quorate.base.Bytes;
 import io.quorate.base.FormatVersions;
 import io.quorate.lmdb.LmdbStore;
+import io.quorate.lmdb.SnapshotFixtures;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -40,6 +42,15 @@ class StoreVerifierTest {
     Files.createDirectory(lock);
     assertThatThrownBy(() -> StoreVerifier.verify(dir, MAP_BYTES))
         .hasMessageStartingWith("the store cannot be verified: ");
+  }
+
+  @Test
+  void aTableWhoseNameIsDamagedProvesDamage(@TempDir Path dir) throws IOException {
+    SnapshotFixtures.save(dir, dir.resolve("s.db"));
+    Path file = LmdbStore.file(dir);
+    String pages = Files.readString(file, StandardCharsets.ISO_8859_1);
+    Files.writeString(file, pages.replace("revs", "bevs"), StandardCharsets.ISO_8859_1);
+    assertThat(StoreVerifier.verify(dir, MAP_BYTES)).isPresent();
   }
 
   @Test
