@@ -18,7 +18,7 @@ import java.util.List;
  * them. The store computes every field of a pair anew. If one differs from what was delivered, the
  * revisions do not belong to this store, and the copy must be discarded.
  *
- * <p>Used like a {@link StateMachine}, by one thread: {@link #grant} and {@link #write} within
+ * <p>Used like a {@link StateMachine}, by one thread: {@link #setLease} and {@link #write} within
  * batches, and a checkpoint of {@link #switchMemtable} with {@link #meta} between them.
  */
 public final class HistoryReplay {
@@ -58,9 +58,24 @@ public final class HistoryReplay {
     return leases.exists(id);
   }
 
-  /** Grants the lease {@code id}, which does not exist, for {@code ttl} seconds. */
-  public void grant(long id, long ttl) {
-    leases.grant(id, ttl);
+  /** Adds or replaces the lease {@code id}, with a time to live of {@code ttl} seconds. */
+  public void setLease(long id, long ttl) {
+    leases.set(new ReplicatedLease(id, ttl, 0));
+  }
+
+  /** Gives all leases their full time to live: they may have been renewed since the checkpoint. */
+  public void renewLeases() {
+    leases.all().stream()
+        .filter(lease -> lease.remainingTtl() != 0)
+        .toList()
+        .forEach(lease -> setLease(lease.id(), lease.ttl()));
+  }
+
+  /** Moves the compact revision up to {@code revision}, which exists. */
+  public void compact(long revision) {
+    if (revision > store.compacted()) {
+      store.compact(revision);
+    }
   }
 
   /**
@@ -125,7 +140,7 @@ public final class HistoryReplay {
         from.appliedIndex(),
         from.appliedTerm(),
         store.revision(),
-        from.compacted(),
+        store.compacted(),
         from.digest(),
         from.membership());
   }

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -87,8 +88,21 @@ public final class Backup {
     }
     Optional<Chain> chain = Chain.newest(Chain.of(parts), id);
     BackupPart added = chain.isPresent() ? follow(chain.get(), latest) : addBase(id, latest).part();
+    if (added.isBase() && isOvertaken(added, parts)) {
+      added = follow(new Chain(added, List.of(), Optional.empty()), added.time());
+    }
     moments.drop(added.revision());
     return added;
+  }
+
+  /**
+   * Whether another job has added a part while the snapshot was saved. It may have a later state
+   * than {@code base}, which a restore would prefer.
+   */
+  private boolean isOvertaken(BackupPart base, List<BackupPart> before) throws IOException {
+    Set<BackupPart> known = Set.copyOf(before);
+    return files.list().stream()
+        .anyMatch(part -> !known.contains(part) && part.time().isBefore(base.time()));
   }
 
   private BackupPart follow(Chain chain, Instant latest) throws IOException {
@@ -132,10 +146,11 @@ public final class Backup {
         base.map(to -> to.head().auth()).orElseGet(() -> AuthCodec.decode(proof.auth()));
     files.write(
         part,
-        new PartHead(start, Fingerprint.decode(proof.end()), auth),
+        new PartHead(
+            start, Fingerprint.decode(proof.fingerprints().end()), proof.compactRevision(), auth),
         out -> {
           Fingerprint written = cluster.writeChanges(part.after(), part.revision(), out);
-          if (!written.encode().equals(proof.changes())) {
+          if (!written.encode().equals(proof.fingerprints().changes())) {
             throw new BackupException.Discontinued("the history has changed while it was read");
           }
           for (HistoryRecord.Moment moment : moments.upTo(part.revision())) {
@@ -153,7 +168,9 @@ public final class Backup {
     }
     BackupPart last = chain.last();
     try {
-      return (last.isBase() ? files.head(last) : files.verify(last))
+      // Only verify reads the whole chain, which may have gigabytes.
+      Optional<PartHead> base = files.head(chain.base());
+      return (last.isBase() ? base : files.verify(last))
           .orElseThrow(() -> new BackupException.Discontinued(last.name() + " has no fingerprint"))
           .end();
     } catch (BackupException.Damaged e) {

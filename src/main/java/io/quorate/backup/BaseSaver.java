@@ -81,7 +81,9 @@ public final class BaseSaver {
     KvStore memory = new KvStore(meta.revision(), meta.compacted(), 0);
     Fingerprint keys = Fingerprint.of(new StoreView(memory.memtables(), disk), meta.revision());
     return new Saved(
-        meta.revision(), meta.appliedIndex(), new PartHead(keys, keys, StateMachine.authOn(disk)));
+        meta.revision(),
+        meta.appliedIndex(),
+        new PartHead(keys, keys, meta.compacted(), StateMachine.authOn(disk)));
   }
 
   private Optional<String> fault(Saved saved, long revision, long index) throws BackupException {

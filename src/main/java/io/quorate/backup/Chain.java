@@ -62,14 +62,13 @@ public record Chain(BackupPart base, List<BackupPart> changes, Optional<BackupPa
     List<BackupPart> path = path(base, own);
     long end = path.isEmpty() ? base.revision() : path.get(path.size() - 1).revision();
     // Changes whose base is missing concern the chain that would be restored in their place.
-    boolean isNewest = later.stream().noneMatch(part -> part.isBase() && isAfter(part, base));
     return new Chain(
         base,
         path,
-        (isNewest ? later : own)
-            .stream()
-                .filter(part -> !part.isBase() && (part.revision() > end || isAfter(part, base)))
-                .findFirst());
+        later.stream()
+            .takeWhile(part -> !(part.isBase() && isAfter(part, base)))
+            .filter(part -> !part.isBase() && (part.revision() > end || isAfter(part, base)))
+            .findFirst());
   }
 
   private static boolean isAfter(BackupPart part, BackupPart base) {

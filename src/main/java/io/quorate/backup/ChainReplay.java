@@ -5,12 +5,15 @@ import io.quorate.auth.AuthState;
 import io.quorate.base.Bytes;
 import io.quorate.mvcc.Fingerprint;
 import io.quorate.mvcc.HistoryProof;
+import io.quorate.mvcc.KvStore;
 import io.quorate.mvcc.MvccKeyValue;
 import io.quorate.node.store.RestoredHistory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Applies the changes of a chain to the store of its base. It compares the keys with the
@@ -18,6 +21,12 @@ import java.util.Optional;
  * fingerprints, and only the users of its base. For one thread.
  */
 final class ChainReplay {
+  /**
+   * The time to live of a lease that no backup has seen alive, in seconds. Only a restore to a
+   * revision before its end needs it.
+   */
+  private static final long ENDED_TTL_SECONDS = 60;
+
   private final BackupFiles files;
   private final RestorePoint point;
   private final RestoredHistory history;
@@ -25,6 +34,7 @@ final class ChainReplay {
   private Optional<Fingerprint> keys;
   private Optional<AuthState> auth;
   private BackupPart authPart;
+  private long compacted = KvStore.NEVER_COMPACTED;
 
   /**
    * @param history the store of the base
@@ -51,7 +61,12 @@ final class ChainReplay {
       throw new BackupException(
           "the backup ends at revision " + history.revision() + ", not at " + point.revision());
     }
-    auth.ifPresent(history::set);
+    if (auth.isPresent()) {
+      history.set(auth.get());
+      history.renewLeases();
+      // With all revisions since the base, the store could exceed a quota that the cluster kept.
+      history.compact(compacted);
+    }
     history.checkpoint();
     if (keys.isPresent() && !keys.get().equals(Fingerprint.of(history.view(), point.revision()))) {
       throw differs(point.chain().base());
@@ -59,9 +74,10 @@ final class ChainReplay {
     return authPart;
   }
 
-  /** The fingerprint and the users after {@link #run}; empty in format 1. */
+  /** The fingerprint, the compaction and the users after {@link #run}; empty in format 1. */
   Bytes state() {
     return keys.map(Fingerprint::encode)
+        .map(fingerprint -> fingerprint.concat(Bytes.ofLong(compacted)))
         .orElse(Bytes.EMPTY)
         .concat(auth.map(AuthCodec::encode).orElse(Bytes.EMPTY));
   }
@@ -79,6 +95,7 @@ final class ChainReplay {
     if (part.revision() <= point.revision() && !head.map(PartHead::end).equals(keys)) {
       throw differs(part);
     }
+    compacted = Math.max(compacted, head.map(PartHead::compacted).orElse(compacted));
     if (head.isPresent() && hasUsersOfPoint(part, head.get())) {
       auth = Optional.of(head.get().auth());
       authPart = part;
@@ -98,11 +115,21 @@ final class ChainReplay {
     return new BackupException("the restored keys differ from the fingerprint in " + part.name());
   }
 
+  /** A known lease may have ended, and its id been granted again with another time to live. */
+  private void grant(long id, long ttl) {
+    boolean isCertain = keys.isPresent() && ttl != HistoryRecord.Lease.ENDED;
+    if (isCertain || !history.hasLease(id)) {
+      history.setLease(id, ttl == HistoryRecord.Lease.ENDED ? ENDED_TTL_SECONDS : ttl);
+    }
+  }
+
   private void write(PartReader changes) throws IOException {
     List<MvccKeyValue> pairs = new ArrayList<>();
+    // The record of a lease may come several revisions before its first write.
+    Map<Long, Long> announced = new TreeMap<>();
     for (var next = changes.next(); next.isPresent(); next = changes.next()) {
       if (next.get() instanceof HistoryRecord.Lease lease) {
-        history.grant(lease.id(), lease.ttl());
+        announced.put(lease.id(), lease.ttl());
       } else if (next.get() instanceof HistoryRecord.Write write) {
         MvccKeyValue pair = write.pair();
         if (pair.modRevision() > point.revision()) {
@@ -111,6 +138,10 @@ final class ChainReplay {
         if (!pairs.isEmpty() && pairs.get(0).modRevision() != pair.modRevision()) {
           history.write(pairs);
           pairs = new ArrayList<>();
+        }
+        Long ttl = announced.remove(pair.lease());
+        if (ttl != null) {
+          grant(pair.lease(), ttl);
         }
         pairs.add(pair);
       }

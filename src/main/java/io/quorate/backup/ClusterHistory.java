@@ -36,35 +36,34 @@ public final class ClusterHistory {
   /** The most leases that are queried at the same time. */
   private static final int QUERIES_MAX = 64;
 
-  /**
-   * The time to live of a lease that ended before it could be queried, in seconds. Only a restore
-   * to a revision before its end needs it.
-   */
-  private static final long ENDED_TTL_SECONDS = 60;
-
   private static final Bytes ANY_KEY = Bytes.wrap(new byte[1]);
 
-  private final Client client;
-  private final Client patient;
+  /** The clients of the cluster. */
+  public interface Clients {
+    /** A client for short calls. */
+    Client quick();
 
-  /**
-   * The history of the cluster that both clients call.
-   *
-   * @param patient a client whose calls may take as long as a read of all keys
-   */
-  public ClusterHistory(Client client, Client patient) {
-    this.client = client;
-    this.patient = patient;
+    /** A client whose calls may take as long as a read of all keys. */
+    default Client patient() {
+      return quick();
+    }
+  }
+
+  private final Clients clients;
+
+  /** The history of the cluster that {@code clients} call. */
+  public ClusterHistory(Clients clients) {
+    this.clients = clients;
   }
 
   /** The id of the cluster, unsigned. */
   long clusterId() throws BackupException {
-    return await(client.cluster().id());
+    return await(clients.quick().cluster().id());
   }
 
   /** The newest revision; linearizable. */
   long revision() throws BackupException {
-    return await(client.range(Range.of(ANY_KEY))).revision();
+    return await(clients.quick().range(Range.of(ANY_KEY))).revision();
   }
 
   /** An index that includes all acknowledged changes; 0 if the member cannot tell. */
@@ -87,7 +86,7 @@ public final class ClusterHistory {
       throws BackupException {
     try {
       return Optional.of(proof(after, expected, to))
-          .filter(proof -> proof.start().equals(expected.encode()));
+          .filter(proof -> proof.fingerprints().start().equals(expected.encode()));
     } catch (BackupException e) {
       if (e.getCause() instanceof ClientException.Refused refusal
           && refusal.error().equals(Optional.of(EtcdError.FUTURE_REV))) {
@@ -100,7 +99,7 @@ public final class ClusterHistory {
   private Maintenance.Proof proof(long after, Fingerprint expected, long to)
       throws BackupException {
     try {
-      return await(patient.maintenance().proof(after, expected.encode(), to));
+      return await(clients.patient().maintenance().proof(after, expected.encode(), to));
     } catch (BackupException e) {
       if (e.getCause() instanceof ClientException.Compacted) {
         throw compacted(after, e);
@@ -131,7 +130,7 @@ public final class ClusterHistory {
     }
     Set<Long> leases = new HashSet<>();
     try (SignalQueue signals = new SignalQueue()) {
-      client.watch(Watch.of(Interval.all()).at(after + 1)).subscribe(signals);
+      clients.quick().watch(Watch.of(Interval.all()).at(after + 1)).subscribe(signals);
       for (long reached = after; reached < to; ) {
         WatchSignal signal = signals.take(SILENCE_MAX);
         if (signal instanceof WatchSignal.Changes changes) {
@@ -165,11 +164,11 @@ public final class ClusterHistory {
     for (int at = 0; at < ids.size(); at += QUERIES_MAX) {
       List<CompletionStage<Leases.Info>> queries =
           ids.subList(at, Math.min(at + QUERIES_MAX, ids.size())).stream()
-              .map(id -> client.leases().timeToLive(id, false))
+              .map(id -> clients.quick().leases().timeToLive(id, false))
               .toList();
       for (CompletionStage<Leases.Info> query : queries) {
         Leases.Info lease = await(query);
-        long ttl = lease.exists() ? lease.granted().toSeconds() : ENDED_TTL_SECONDS;
+        long ttl = lease.exists() ? lease.granted().toSeconds() : HistoryRecord.Lease.ENDED;
         PartReader.write(new HistoryRecord.Lease(lease.id(), ttl).encode(), out);
       }
     }

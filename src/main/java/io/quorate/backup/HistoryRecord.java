@@ -22,9 +22,12 @@ sealed interface HistoryRecord {
    * A lease that some of the next writes name.
    *
    * @param id its id
-   * @param ttl its time to live, in seconds
+   * @param ttl its time to live when the part was made, in seconds; or {@link #ENDED}
    */
-  record Lease(long id, long ttl) implements HistoryRecord {}
+  record Lease(long id, long ttl) implements HistoryRecord {
+    /** The lease had ended, so its time to live is unknown. Format 1 has 60 instead. */
+    static final long ENDED = 0;
+  }
 
   /**
    * A time at which the cluster had reached a revision.

@@ -11,14 +11,15 @@ import io.quorate.mvcc.Fingerprint;
  * The first record of a part: the states between which it lies.
  *
  * <pre>
- * 4 | start | end | users and roles, see {@link AuthCodec}
+ * 4 | start | end | compact revision (8) | users and roles, see {@link AuthCodec}
  * </pre>
  *
  * @param start the keys that the part follows; for a base the same as {@code end}
  * @param end the keys at its last revision
+ * @param compacted the revision of the cluster's last compaction; -1 for none
  * @param auth the users and roles when it was made
  */
-record PartHead(Fingerprint start, Fingerprint end, AuthState auth) {
+record PartHead(Fingerprint start, Fingerprint end, long compacted, AuthState auth) {
   /** The kind of this record, which no {@link HistoryRecord} has. */
   private static final int KIND = 4;
 
@@ -27,6 +28,7 @@ record PartHead(Fingerprint start, Fingerprint end, AuthState auth) {
         .put(KIND)
         .putBytes(start.encode())
         .putBytes(end.encode())
+        .putLong(compacted)
         .putBytes(AuthCodec.encode(auth))
         .toBytes();
   }
@@ -41,6 +43,7 @@ record PartHead(Fingerprint start, Fingerprint end, AuthState auth) {
     return new PartHead(
         Fingerprint.decode(in.getBytes()),
         Fingerprint.decode(in.getBytes()),
+        in.getLong(),
         AuthCodec.decode(in.getBytes()));
   }
 }

@@ -36,11 +36,17 @@ public record RestorePoint(Chain chain, long revision, BackupPart before) {
    * @throws BackupException if none does
    */
   public static RestorePoint ofRevision(List<Chain> chains, long revision) throws BackupException {
+    // An older chain may have another history under the revisions that a newer one has lost.
     Chain chain =
         chains.stream()
-            .filter(one -> one.contains(revision))
+            .filter(
+                one ->
+                    one.contains(revision) || (one.gap().isPresent() && revision > one.revision()))
             .reduce((older, newer) -> newer)
             .orElseThrow(() -> new BackupException("no backup contains revision " + revision));
+    if (!chain.contains(revision)) {
+      checkComplete(chain);
+    }
     return new RestorePoint(
         chain,
         revision,

@@ -101,21 +101,28 @@ public final class Maintenance {
    *
    * @param revision the revision at which the history ends
    * @param appliedIndex an index that the member had applied after the call began
-   * @param start the fingerprint of the keys where the history begins
-   * @param end the fingerprint of the keys where it ends
-   * @param changes the fingerprint of the writes between both
+   * @param compactRevision the revision of the last compaction; -1 for none
+   * @param fingerprints the hashes of this history
    * @param largestRevisionBytes an estimate of the heap that the largest of these revisions takes
    * @param auth the present users and roles, with the hashes of passwords
    */
   public record Proof(
       long revision,
       long appliedIndex,
-      Bytes start,
-      Bytes end,
-      Bytes changes,
+      long compactRevision,
+      Fingerprints fingerprints,
       long largestRevisionBytes,
       Bytes auth) {
-    /** Keeps the hashes out of logs. */
+    /**
+     * The hashes of a history.
+     *
+     * @param start of the keys where it begins
+     * @param end of the keys where it ends
+     * @param changes of the writes between both
+     */
+    public record Fingerprints(Bytes start, Bytes end, Bytes changes) {}
+
+    /** Keeps the hashes of passwords out of logs. */
     @Override
     public String toString() {
       return "Proof[revision=" + revision + "]";
@@ -214,9 +221,11 @@ public final class Maintenance {
     return new Proof(
         response.getRevision(),
         response.getAppliedIndex(),
-        Bytes.wrap(response.getStart().toByteArray()),
-        Bytes.wrap(response.getEnd().toByteArray()),
-        Bytes.wrap(response.getChanges().toByteArray()),
+        response.getCompactRevision(),
+        new Proof.Fingerprints(
+            Bytes.wrap(response.getStart().toByteArray()),
+            Bytes.wrap(response.getEnd().toByteArray()),
+            Bytes.wrap(response.getChanges().toByteArray())),
         response.getLargestRevisionBytes(),
         Bytes.wrap(response.getAuth().toByteArray()));
   }

@@ -37,14 +37,6 @@ import picocli.CommandLine.Spec;
       ""
     })
 final class BackupCommand implements Callable<Integer> {
-  /** The time-out of a short call, and how many members it may try in this time. */
-  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
-
-  private static final int CALL_ATTEMPTS = 5;
-
-  /** The time-out of a call that reads all keys, and of a pause in a snapshot. */
-  private static final Duration SCAN_TIMEOUT = Duration.ofMinutes(10);
-
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Mixin private TargetFlags target = new TargetFlags();
@@ -92,19 +84,18 @@ final class BackupCommand implements Callable<Integer> {
     Duration baseAge = TimeSpan.parse("--base-every", baseEvery);
     Retention kept = retention();
     try (BackupTarget open = target.open();
-        Client client = member.open(CALL_TIMEOUT, CALL_ATTEMPTS);
-        Client patient = member.open(SCAN_TIMEOUT, 1)) {
-      ClusterHistory cluster = new ClusterHistory(client, patient);
+        BackupClients clients = new BackupClients(member)) {
+      ClusterHistory cluster = new ClusterHistory(clients);
       Backup backup =
           new Backup(
               target.files(open),
               cluster,
-              new BaseSaver(cluster, file -> save(patient, file), target.workDir()),
+              new BaseSaver(cluster, file -> save(clients.patient(), file), target.workDir()),
               baseAge,
               Clock.systemUTC(),
               note -> print(spec.commandLine().getErr(), note));
       if (every.isPresent()) {
-        repeat(backup, kept, TimeSpan.parse("--every", every.get()));
+        repeat(backup, clients, kept, TimeSpan.parse("--every", every.get()));
       } else {
         backUp(backup, kept);
       }
@@ -127,17 +118,32 @@ final class BackupCommand implements Callable<Integer> {
         keep, keepFor.isPresent() ? TimeSpan.parse("--keep-for", keepFor.get()) : Duration.ZERO);
   }
 
-  private void repeat(Backup backup, Retention kept, Duration pause) throws BackupException {
+  private void repeat(Backup backup, BackupClients clients, Retention kept, Duration pause)
+      throws BackupException {
     PrintWriter err = spec.commandLine().getErr();
     try (BackupSchedule schedule =
         new BackupSchedule(
             pause,
-            () -> backUp(backup, kept),
+            () -> backUpOrReconnect(backup, clients, kept),
             backup::noteMoment,
             failure -> print(err, "Error: " + failure))) {
       schedule.await();
     } catch (ExecutionException e) {
       throw new BackupException("the backups have ended: " + e.getCause(), e);
+    }
+  }
+
+  private void backUpOrReconnect(Backup backup, BackupClients clients, Retention kept)
+      throws IOException {
+    try {
+      backUp(backup, kept);
+    } catch (BackupException e) {
+      try {
+        clients.reopen();
+      } catch (UtlException closed) {
+        throw new BackupException(String.valueOf(closed.getMessage()), closed);
+      }
+      throw e;
     }
   }
 

@@ -103,7 +103,16 @@ final class BackupRestoreCommand implements Callable<Integer> {
     if (moment.isAfter(end) && !cluster.isNamed()) {
       throw new BackupException("the last backup is of " + end + ", before " + moment);
     }
-    return RestorePoint.ofMoment(files, chains, moment);
+    RestorePoint point = RestorePoint.ofMoment(files, chains, moment);
+    Instant last = point.chain().last().time();
+    if (moment.isAfter(last)) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "Warning: no backup covers %s; the last one before it is of %s"
+                  .formatted(moment, last));
+    }
+    return point;
   }
 
   private static Instant moment(String text) throws BackupException {

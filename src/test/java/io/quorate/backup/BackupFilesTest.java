@@ -29,7 +29,7 @@ class BackupFilesTest {
   private static final BackupPart OTHER = BackupPart.base(1, 3, Instant.EPOCH);
 
   private static final PartHead HEAD =
-      new PartHead(new Fingerprint(1, 2), new Fingerprint(3, 4), AuthState.INITIAL);
+      new PartHead(new Fingerprint(1, 2), new Fingerprint(3, 4), 5, AuthState.INITIAL);
 
   /** Three chunks, of which the last one is short. */
   private static final int CONTENT_BYTES = 2 * SealedOutput.CHUNK_BYTES + 1000;

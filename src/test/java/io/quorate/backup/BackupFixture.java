@@ -70,7 +70,7 @@ abstract class BackupFixture {
   }
 
   Backup backup(BaseSaver.Snapshots snapshots, Clock clock) throws IOException {
-    ClusterHistory cluster = new ClusterHistory(client, client);
+    ClusterHistory cluster = new ClusterHistory(() -> client);
     return new Backup(
         files(),
         cluster,

@@ -2,6 +2,7 @@ package io.quorate.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.auth.AuthState;
 import io.quorate.auth.Role;
@@ -52,7 +53,7 @@ class BackupHistoryTest extends BackupFixture {
     files()
         .write(
             lost,
-            new PartHead(head.end(), end, head.auth()),
+            new PartHead(head.end(), end, -1, head.auth()),
             out -> PartReader.write(new HistoryRecord.Write(pair.apply(value)).encode(), out));
     return lost;
   }
@@ -94,7 +95,7 @@ class BackupHistoryTest extends BackupFixture {
     files()
         .write(
             base,
-            new PartHead(Fingerprint.EMPTY, Fingerprint.EMPTY, AuthState.INITIAL),
+            new PartHead(Fingerprint.EMPTY, Fingerprint.EMPTY, -1, AuthState.INITIAL),
             out -> Files.copy(temp.resolve("snapshot.db"), out));
     assertThat(run("backup", "verify", "--target=" + backups)).isEqualTo(1);
     assertThat(text.toString()).contains("differ from the fingerprint in " + base.name());
@@ -211,6 +212,59 @@ class BackupHistoryTest extends BackupFixture {
           .isZero();
       assertThat(text.toString())
           .contains("authentication is " + (revision == 1 ? "disabled" : "enabled"));
+    }
+  }
+
+  @Test
+  void doesNotContinueABaseThatCannotBeRead() throws Exception {
+    backUp();
+    BackupPart base = last();
+    backUp();
+    Files.write(backups.resolve(base.name()), new byte[0]);
+    backUp();
+    assertThat(text.toString()).startsWith("a new base begins: " + base.name());
+  }
+
+  @Test
+  void aSlowBaseDoesNotHideTheBackupOfAnotherJob() throws Exception {
+    BaseSaver.Snapshots slow =
+        file -> {
+          save(file);
+          put("a", "later");
+          backUp();
+        };
+    backup(slow, Clock.offset(Clock.systemUTC(), Duration.ofSeconds(1))).run();
+    assertThat(last().revision()).isEqualTo(put("a", "next") - 1);
+  }
+
+  /** A restored cluster has another id, so a client of the former one refuses it. */
+  @Test
+  void repeatedBackupsGoOnWithARestoredCluster() throws Exception {
+    try (TestMember one = TestMember.start(temp, "--data-dir=one");
+        TestMember other = TestMember.start(temp, "--data-dir=other");
+        Client first = Client.at("127.0.0.1:" + one.clients()).open()) {
+      long id = first.cluster().id().toCompletableFuture().join();
+      String both =
+          "--endpoints=127.0.0.1:%d,127.0.0.1:%d".formatted(one.clients(), other.clients());
+      Thread job =
+          new Thread(
+              () ->
+                  run(
+                      "backup",
+                      "--target=" + backups,
+                      both,
+                      "--every=0.2s",
+                      "--command-timeout=3s"));
+      job.start();
+      try {
+        await().until(() -> !files().list().isEmpty());
+        long former = last().cluster();
+        (former == id ? one : other).close();
+        await().until(() -> last().cluster() != former);
+      } finally {
+        job.interrupt();
+        job.join();
+      }
     }
   }
 

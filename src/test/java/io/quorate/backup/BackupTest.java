@@ -122,6 +122,39 @@ class BackupTest extends BackupFixture {
     assertThat(rows(restore(revision), Long.MAX_VALUE)).isNotEmpty();
   }
 
+  /** With all revisions since its base, a restored store could exceed the quota. */
+  @Test
+  void restoresTheCompaction() throws Exception {
+    backUp();
+    put("a", "1");
+    long compacted = put("a", "2");
+    backUp();
+    client.compact(compacted, true).toCompletableFuture().join();
+    long last = put("a", "3");
+    backUp();
+    try (LmdbStore disk = new LmdbStore(restore(last), MAP_BYTES)) {
+      assertThat(disk.meta().compacted()).isEqualTo(compacted);
+    }
+  }
+
+  @Test
+  void restoresALeaseWhoseIdWasGrantedAgainAndNoLaterOne() throws Exception {
+    long id = 77;
+    client.leases().grant(id, Duration.ofMinutes(30)).toCompletableFuture().join();
+    backUp();
+    client.leases().revoke(id).toCompletableFuture().join();
+    client.leases().grant(id, Duration.ofDays(1)).toCompletableFuture().join();
+    long revision =
+        client.put(Put.of("held", "").withLease(id)).toCompletableFuture().join().revision();
+    List<String> leases = table(source(), SystemTable.LEASE);
+    long later = client.leases().grant(Duration.ofDays(1)).toCompletableFuture().join();
+    client.put(Put.of("held", "").withLease(later)).toCompletableFuture().join();
+    backUp();
+    assertThat(table(restore(revision), SystemTable.LEASE)).isEqualTo(leases);
+    client.leases().revoke(id).toCompletableFuture().join();
+    client.leases().revoke(later).toCompletableFuture().join();
+  }
+
   @Test
   void newBaseLeavesNoGap() throws Exception {
     put("a", "1");

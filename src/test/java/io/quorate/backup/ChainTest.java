@@ -83,7 +83,17 @@ class ChainTest {
     assertThat(Chain.of(parts).get(0).beyond()).contains(orphan);
     assertThat(new Retention(1, Duration.ZERO).obsolete(parts, CLUSTER, minute(62))).isEmpty();
     assertThat(Chain.of(List.of(old, orphan, BackupPart.base(CLUSTER, 7, minute(62)))))
-        .allSatisfy(chain -> assertThat(chain.gap()).isEmpty());
+        .extracting(Chain::beyond)
+        .containsExactly(Optional.of(orphan), Optional.empty());
+  }
+
+  @Test
+  void aLostHistoryDoesNotStandInForAMissingPart() {
+    BackupPart lost = BackupPart.base(CLUSTER, 1, minute(0));
+    BackupPart base = BackupPart.base(CLUSTER, 2, minute(60));
+    List<Chain> chains =
+        Chain.of(List.of(lost, changes(lost, 1, 13, 1), base, changes(base, 3, 4, 62)));
+    assertThatThrownBy(() -> RestorePoint.ofRevision(chains, 4)).hasMessageContaining("is missing");
   }
 
   @Test

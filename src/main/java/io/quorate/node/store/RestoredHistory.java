@@ -48,11 +48,24 @@ public final class RestoredHistory implements AutoCloseable {
     return replay.meta().revision();
   }
 
-  /** Adds a lease with a time to live of {@code ttl} seconds, unless it exists. */
-  public void grant(long id, long ttl) {
-    if (!replay.hasLease(id)) {
-      replay.grant(id, ttl);
-    }
+  /** Whether the lease {@code id} exists. */
+  public boolean hasLease(long id) {
+    return replay.hasLease(id);
+  }
+
+  /** Adds or replaces a lease with a time to live of {@code ttl} seconds. */
+  public void setLease(long id, long ttl) {
+    replay.setLease(id, ttl);
+  }
+
+  /** Gives all leases their full time to live. */
+  public void renewLeases() {
+    replay.renewLeases();
+  }
+
+  /** Compacts at {@code revision}, unless that is done. The member removes the rows later. */
+  public void compact(long revision) {
+    replay.compact(revision);
   }
 
   /**

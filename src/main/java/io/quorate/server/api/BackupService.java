@@ -85,6 +85,7 @@ final class BackupService {
         .setEnd(wrap(proof.end().encode()))
         .setChanges(wrap(proof.changes().encode()))
         .setLargestRevisionBytes(proof.largestRevisionBytes())
+        .setCompactRevision(view.compacted())
         .setAuth(wrap(AuthCodec.encode(auth)))
         .build();
   }
