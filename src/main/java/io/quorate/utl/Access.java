@@ -10,6 +10,7 @@ import java.util.List;
  * given.
  *
  * @param endpoints URLs of its members
+ * @param requiresTls whether endpoints without a scheme use TLS even if no file is given
  * @param authorities PEM file with trusted CAs
  * @param certificate PEM file with the client certificate
  * @param key PEM file with its private key
@@ -18,6 +19,7 @@ import java.util.List;
  */
 record Access(
     List<String> endpoints,
+    boolean requiresTls,
     String authorities,
     String certificate,
     String key,
@@ -29,7 +31,7 @@ record Access(
    * @throws IllegalArgumentException if the flags contradict each other
    */
   ClientBuilder builder() {
-    boolean isTls = !authorities.isEmpty() || !certificate.isEmpty();
+    boolean isTls = requiresTls || !authorities.isEmpty() || !certificate.isEmpty();
     ClientBuilder builder =
         Client.at(
                 endpoints.stream()

@@ -17,6 +17,15 @@ final class MemberFlags {
   private String endpoints = "";
 
   @Option(
+      names = "--insecure-transport",
+      arity = "0..1",
+      fallbackValue = "true",
+      defaultValue = "${env:ETCDCTL_INSECURE_TRANSPORT:-true}",
+      paramLabel = "BOOL",
+      description = "if false, endpoints without a scheme use TLS; default true")
+  private boolean allowsPlain = true;
+
+  @Option(
       names = "--cacert",
       paramLabel = "FILE",
       defaultValue = "${env:ETCDCTL_CACERT:-}",
@@ -98,7 +107,8 @@ final class MemberFlags {
   }
 
   private ClientBuilder builder() {
-    return new Access(endpoints(), authorities, certificate, key, user, password).builder();
+    return new Access(endpoints(), !allowsPlain, authorities, certificate, key, user, password)
+        .builder();
   }
 
   private static Duration parsed(String text) throws UtlException {

@@ -99,8 +99,9 @@ final class MigrateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws UtlException {
-    Access source = new Access(from, fromAuthorities, fromCertificate, fromKey, fromUser, "");
-    Access copy = new Access(to, toAuthorities, toCertificate, toKey, toUser, "");
+    Access source =
+        new Access(from, false, fromAuthorities, fromCertificate, fromKey, fromUser, "");
+    Access copy = new Access(to, false, toAuthorities, toCertificate, toKey, toUser, "");
     PrintWriter out = spec.commandLine().getOut();
     AtomicBoolean entered = new AtomicBoolean();
     try (Client sourceClient = source.builder().callTimeout(CALL_TIMEOUT).open();

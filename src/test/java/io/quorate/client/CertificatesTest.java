@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.WaitLimit;
+import io.quorate.client.wire.RpcMethods;
 import io.quorate.tls.TestAuthority;
+import io.quorate.tls.TlsContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -124,5 +126,34 @@ class CertificatesTest {
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining(file.toString());
     }
+  }
+
+  /** The member without TLS is first in the list, so it would be dialled first. */
+  @Test
+  void dialsNoAdvertisedHttpUrlUnlessOneIsConfigured() throws IOException {
+    TlsContext.KeyFiles files = authority.issue(dir.resolve("m"), "m", "127.0.0.1");
+    try (FakeGrpcMember plain = new FakeGrpcMember(store);
+        FakeGrpcMember one = new FakeGrpcMember(store, files);
+        FakeGrpcMember two = new FakeGrpcMember(store, files)) {
+      try (Client client = Client.at("https://" + one.endpoint()).trusting(trusted).open()) {
+        awaitReadAt(two, client);
+        assertThat(plain.connections()).isZero();
+        assertThat(plain.count(RpcMethods.RANGE)).isZero();
+      }
+      try (FakeGrpcMember known = new FakeGrpcMember(store);
+          Client client =
+              Client.at("https://" + one.endpoint(), known.endpoint()).trusting(trusted).open()) {
+        awaitReadAt(plain, client);
+      }
+    }
+  }
+
+  private static void awaitReadAt(FakeGrpcMember member, Client client) {
+    await()
+        .until(
+            () -> {
+              Await.result(client.get("k"));
+              return member.count(RpcMethods.RANGE) > 0;
+            });
   }
 }

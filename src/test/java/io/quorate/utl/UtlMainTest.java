@@ -207,6 +207,22 @@ class UtlMainTest {
   }
 
   @Test
+  void secureTransportMeansTlsForAnEndpointWithoutAScheme() throws Exception {
+    String endpoint = "127.0.0.1:" + FreePorts.find(1).get(0);
+    String file = dir.resolve("s.db").toString();
+    String[] save = {
+      "snapshot",
+      "save",
+      "--insecure-transport=false",
+      file,
+      "--endpoints=" + endpoint,
+      "--command-timeout=0.5s"
+    };
+    assertThat(run(save)).isEqualTo(5);
+    assertThat(err.toString()).contains("https://" + endpoint);
+  }
+
+  @Test
   void listsSubcommandsWithoutAny() {
     assertThat(run("snapshot")).isZero();
     assertThat(out.toString()).contains("save | status | restore");

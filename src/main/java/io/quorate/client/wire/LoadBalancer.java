@@ -212,7 +212,10 @@ final class LoadBalancer {
     return clusterId;
   }
 
-  /** Updates the endpoints from the member list of cluster {@code id}. */
+  /**
+   * Updates the endpoints from the member list of cluster {@code id}. A client whose configured
+   * endpoints all use TLS takes no others, since it would send its password and data in clear.
+   */
   void updateMembers(long id, List<String> clientUrls) {
     clusterId = id;
     if (!syncsMembers || clientUrls.isEmpty()) {
@@ -225,6 +228,9 @@ final class LoadBalancer {
       } catch (IllegalArgumentException e) {
         // A member that has not started has no URL, and some URLs cannot be used by this client.
       }
+    }
+    if (configuredEndpoints.stream().allMatch(Endpoint::isTls)) {
+      advertised.removeIf(endpoint -> !endpoint.isTls());
     }
     advertised.forEach(this::connect);
     // A configured endpoint may be the only route to a member that advertises another URL.
