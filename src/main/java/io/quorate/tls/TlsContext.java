@@ -1,17 +1,16 @@
 package io.quorate.tls;
 
 import io.quorate.base.LogSanitizer;
+import io.quorate.x509.HandshakeSignatures;
 import io.quorate.x509.Identity;
-import io.quorate.x509.Pem;
 import io.quorate.x509.ReloadingFiles;
+import io.quorate.x509.RevocationFile;
 import io.quorate.x509.TrustedCas;
 import io.quorate.x509.Verifier;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -35,6 +34,23 @@ public final class TlsContext {
 
   /** Newer updates of the JDK prefix their messages with the name of the alert. */
   private static final Pattern ALERT = Pattern.compile("^\\([a-z_]+\\) ");
+
+  /** The cipher suites that Go enables by default, in its order. All have forward secrecy. */
+  private static final List<String> DEFAULT_SUITES =
+      List.of(
+          "TLS_AES_128_GCM_SHA256",
+          "TLS_AES_256_GCM_SHA384",
+          "TLS_CHACHA20_POLY1305_SHA256",
+          "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
+          "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
+          "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384",
+          "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384",
+          "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
+          "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256",
+          "TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA",
+          "TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA",
+          "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA",
+          "TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA");
 
   /**
    * The files of a certificate chain and of its private key.
@@ -137,13 +153,13 @@ public final class TlsContext {
    * Protocol settings.
    *
    * @param versions protocol versions with their JDK names, by preference
-   * @param cipherSuites cipher suites with their JDK names, by preference; empty means those of the
-   *     JDK
+   * @param cipherSuites cipher suites with their JDK names, by preference; empty means the defaults
+   *     of Go
    * @param alpnProtocols the ALPN protocols, by preference (RFC 7301); empty for no ALPN
    */
   public record Protocol(
       List<String> versions, List<String> cipherSuites, List<String> alpnProtocols) {
-    /** TLS 1.3 and 1.2 with the cipher suites of the JDK. */
+    /** TLS 1.3 and 1.2 with the default cipher suites of Go. */
     public static final Protocol DEFAULT =
         new Protocol(List.of("TLSv1.3", "TLSv1.2"), List.of(), List.of());
 
@@ -157,10 +173,12 @@ public final class TlsContext {
     private void apply(SSLEngine engine) {
       SSLParameters parameters = engine.getSSLParameters();
       parameters.setProtocols(versions.toArray(new String[0]));
-      if (!cipherSuites.isEmpty()) {
-        parameters.setCipherSuites(cipherSuites.toArray(new String[0]));
-        parameters.setUseCipherSuitesOrder(true);
-      }
+      List<String> supported = List.of(engine.getSupportedCipherSuites());
+      List<String> suites = cipherSuites.isEmpty() ? DEFAULT_SUITES : cipherSuites;
+      parameters.setCipherSuites(
+          suites.stream().filter(supported::contains).toArray(String[]::new));
+      parameters.setUseCipherSuitesOrder(true);
+      parameters.setAlgorithmConstraints(new HandshakeSignatures());
       parameters.setApplicationProtocols(alpnProtocols.toArray(new String[0]));
       engine.setSSLParameters(parameters);
     }
@@ -170,7 +188,7 @@ public final class TlsContext {
   private final @Nullable ReloadingFiles<Identity> serverIdentity;
   private final @Nullable ReloadingFiles<Identity> clientIdentity;
   private final Supplier<TrustedCas> authorities;
-  private final @Nullable ReloadingFiles<Set<BigInteger>> revoked;
+  private final Verifier.Revocations revoked;
   private final Optional<PeerAddressCheck> addressCheck;
 
   private TlsContext(Settings settings) throws IOException {
@@ -184,11 +202,8 @@ public final class TlsContext {
     this.authorities = TrustedCas.open(trust.caFile(), TlsContext::logChange);
     this.revoked =
         trust.crlFile().isPresent()
-            ? ReloadingFiles.open(
-                List.of(trust.crlFile().get()),
-                list -> Pem.revoked(list.get(0)),
-                TlsContext::logChange)
-            : null;
+            ? RevocationFile.open(trust.crlFile().get(), TlsContext::logRevocations)
+            : Verifier.Revocations.NONE;
     this.addressCheck =
         trust.requiresCertificate() && !trust.skipsAddressCheck()
             ? Optional.of(new PeerAddressCheck(SystemResolver.DEFAULT, PeerAddressCheck.WAIT_MAX))
@@ -223,6 +238,14 @@ public final class TlsContext {
       LOG.info("reloaded {}", files);
     } else {
       LOG.warn("cannot use {}, what it held before stays in use: {}", files, failure);
+    }
+  }
+
+  private static void logRevocations(List<Path> files, String failure) {
+    if (failure.isEmpty()) {
+      logChange(files, failure);
+    } else {
+      LOG.warn("cannot use {}, all certificates are refused: {}", files, failure);
     }
   }
 
@@ -266,7 +289,7 @@ public final class TlsContext {
     Verifier verifier =
         new Verifier(
             trust.insecureSkipVerify() ? Optional.empty() : Optional.of(authorities.get()),
-            revoked == null ? Set.of() : revoked.get(),
+            revoked,
             trust.allowedCommonNames(),
             trust.allowedHostnames());
     return verifier.context(Optional.ofNullable(identity).map(ReloadingFiles::get), dialledHost);

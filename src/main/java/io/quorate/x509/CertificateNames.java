@@ -4,6 +4,8 @@ import io.quorate.base.Bytes;
 import io.quorate.base.LogSanitizer;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
@@ -34,8 +36,16 @@ public record CertificateNames(
   private static final int HOST = 0x82;
   private static final int URI = 0x86;
   private static final int ADDRESS = 0x87;
+  private static final int UTF8_STRING = 0x0c;
+  private static final int NUMERIC_STRING = 0x12;
+  private static final int PRINTABLE_STRING = 0x13;
+  private static final int IA5_STRING = 0x16;
   private static final int T61_STRING = 0x14;
   private static final int BMP_STRING = 0x1e;
+
+  /** The subject follows the serial number, the algorithm, the issuer and the validity. */
+  private static final int SUBJECT_FIELD = 4;
+
   private static final byte[] COMMON_NAME = {0x55, 0x04, 0x03};
   private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
   private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
@@ -63,14 +73,21 @@ public record CertificateNames(
         texts(names, MAILBOX));
   }
 
-  /** The common name: the last one if there are several, empty if there is none. */
+  /**
+   * The common name: the last one if there are several, empty if there is none. It is read from the
+   * signed bytes, since the JDK's principal sorts the attributes of a set.
+   *
+   * @throws CertificateException if a common name is no string that Go accepts
+   */
   public static String commonName(X509Certificate certificate) throws CertificateException {
+    List<Der> fields = Der.parse(certificate.getTBSCertificate()).sequence(SUBJECT_FIELD + 2);
+    boolean hasVersion = fields.get(0).tag() == Der.CONTEXT;
     String common = "";
-    for (Der set : Der.parse(certificate.getSubjectX500Principal().getEncoded()).sequence(0)) {
+    for (Der set : fields.get(hasVersion ? SUBJECT_FIELD + 1 : SUBJECT_FIELD).sequence(0)) {
       for (Der attribute : set.values()) {
         List<Der> typeAndValue = attribute.sequence(2);
         if (Arrays.equals(typeAndValue.get(0).content(), COMMON_NAME)) {
-          common = typeAndValue.get(1).text(charset(typeAndValue.get(1).tag()));
+          common = string(typeAndValue.get(1));
         }
       }
     }
@@ -155,12 +172,24 @@ public record CertificateNames(
     return texts;
   }
 
-  private static Charset charset(int tag) {
-    return switch (tag) {
-      case T61_STRING -> StandardCharsets.ISO_8859_1;
-      case BMP_STRING -> StandardCharsets.UTF_16BE;
-      default -> StandardCharsets.UTF_8;
-    };
+  private static String string(Der value) throws CertificateParsingException {
+    Charset charset =
+        switch (value.tag()) {
+          case UTF8_STRING -> StandardCharsets.UTF_8;
+          case NUMERIC_STRING, PRINTABLE_STRING, IA5_STRING -> StandardCharsets.US_ASCII;
+          case T61_STRING -> StandardCharsets.ISO_8859_1;
+          case BMP_STRING -> StandardCharsets.UTF_16BE;
+          default ->
+              throw new CertificateParsingException(
+                  "the common name has the unsupported string type " + value.tag());
+        };
+    try {
+      String text = charset.newDecoder().decode(ByteBuffer.wrap(value.content())).toString();
+      boolean isTerminated = value.tag() == BMP_STRING && text.endsWith("\0");
+      return isTerminated ? text.substring(0, text.length() - 1) : text;
+    } catch (CharacterCodingException e) {
+      throw new CertificateParsingException("the common name is not " + charset, e);
+    }
   }
 
   /** What is no valid host name only matches the same text. */

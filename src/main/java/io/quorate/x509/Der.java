@@ -99,7 +99,23 @@ final class Der {
   }
 
   private static Der read(ByteBuffer in) throws CertificateParsingException {
-    int tag = next(in);
+    int tag = nextTag(in);
+    ByteBuffer view = take(in, tag);
+    byte[] content = new byte[view.remaining()];
+    view.get(content);
+    return new Der(tag, content);
+  }
+
+  /** The tag of the next value in {@code in}; negative if there is none. */
+  static int nextTag(ByteBuffer in) {
+    return in.hasRemaining() ? Byte.toUnsignedInt(in.get(in.position())) : -1;
+  }
+
+  /** Passes the next value, which must have {@code tag}, and returns its content without a copy. */
+  static ByteBuffer take(ByteBuffer in, int tag) throws CertificateParsingException {
+    if (next(in) != tag) {
+      throw malformed();
+    }
     int length = next(in);
     if (length >= LONG_LENGTH) {
       int bytes = length - LONG_LENGTH;
@@ -114,9 +130,9 @@ final class Der {
     if ((tag & LONG_TAG) == LONG_TAG || length > in.remaining()) {
       throw malformed();
     }
-    byte[] content = new byte[length];
-    in.get(content);
-    return new Der(tag, content);
+    ByteBuffer content = in.slice(in.position(), length);
+    in.position(in.position() + length);
+    return content;
   }
 
   private static int next(ByteBuffer in) throws CertificateParsingException {
@@ -126,7 +142,7 @@ final class Der {
     return Byte.toUnsignedInt(in.get());
   }
 
-  private static CertificateParsingException malformed() {
+  static CertificateParsingException malformed() {
     return new CertificateParsingException("malformed DER");
   }
 }

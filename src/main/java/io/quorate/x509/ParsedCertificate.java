@@ -47,6 +47,7 @@ record ParsedCertificate(
       if (x509.getSerialNumber().signum() < 0) {
         throw new CertificateParsingException("negative serial number");
       }
+      CertificateNames.commonName(x509); // a login needs it after the handshake
       List<String> usages = x509.getExtendedKeyUsage();
       if ((usages == null && has(x509, EXTENDED_USAGE))
           || (x509.getKeyUsage() == null && has(x509, KEY_USAGE))) {

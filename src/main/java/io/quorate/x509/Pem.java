@@ -1,20 +1,15 @@
 package io.quorate.x509;
 
 import java.io.ByteArrayInputStream;
-import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
-import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -32,13 +27,6 @@ public final class Pem {
 
   /** The header of an encrypted key in an older format (RFC 1421, section 4.6.1.1). */
   private static final String ENCRYPTED = "Proc-Type: 4,ENCRYPTED";
-
-  /**
-   * The begin of a certificate revocation list: of its PEM block, or of its DER sequence, which is
-   * longer than 127 bytes and so has a length of several bytes.
-   */
-  private static final Pattern BEGIN_REVOKED =
-      Pattern.compile("(?md)-----BEGIN X509 CRL-----|^0[\\x81-\\x83]");
 
   /** A block: its label, and the lines between its first and its last. */
   private record Block(String label, List<String> lines) {
@@ -91,34 +79,6 @@ public final class Pem {
   static X509Certificate certificate(byte[] der) throws CertificateException {
     return (X509Certificate)
         CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
-  }
-
-  /**
-   * The serial numbers in all certificate revocation lists of a file (RFC 5280, section 5). Each
-   * list is in DER or PEM. Ignores text between them, but refuses a list that is cut off: it may
-   * revoke more.
-   *
-   * @param file the content of the file, in ISO 8859-1
-   */
-  public static Set<BigInteger> revoked(String file) throws GeneralSecurityException {
-    byte[] bytes = file.getBytes(StandardCharsets.ISO_8859_1);
-    Set<BigInteger> serials = new HashSet<>();
-    CertificateFactory factory = CertificateFactory.getInstance("X.509");
-    Matcher begin = BEGIN_REVOKED.matcher(file);
-    int end = 0;
-    while (begin.region(end, bytes.length).find()) {
-      int at = begin.start();
-      ByteArrayInputStream rest = new ByteArrayInputStream(bytes, at, bytes.length - at);
-      if (factory.generateCRL(rest) instanceof X509CRL read
-          && read.getRevokedCertificates() != null) {
-        read.getRevokedCertificates().forEach(each -> serials.add(each.getSerialNumber()));
-      }
-      end = bytes.length - rest.available();
-    }
-    if (end == 0) {
-      throw new GeneralSecurityException("tls: failed to find a certificate revocation list");
-    }
-    return serials;
   }
 
   /** A certificate, followed by its intermediate CA certificates. */

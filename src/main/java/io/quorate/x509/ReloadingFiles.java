@@ -92,19 +92,27 @@ public final class ReloadingFiles<T> {
     List<String> contents = new ArrayList<>();
     for (Path file : files) {
       try {
-        if (Files.size(file) > FILE_BYTES_MAX) {
-          return new FileContents(
-              List.of(), "read " + file + ": more than " + FILE_BYTES_MAX + " bytes");
-        }
-        contents.add(Files.readString(file, StandardCharsets.ISO_8859_1));
-      } catch (NoSuchFileException e) {
-        return new FileContents(List.of(), "open " + file + ": no such file or directory");
-      } catch (AccessDeniedException e) {
-        return new FileContents(List.of(), "open " + file + ": permission denied");
+        contents.add(new String(read(file, FILE_BYTES_MAX), StandardCharsets.ISO_8859_1));
       } catch (IOException e) {
-        return new FileContents(List.of(), "read " + file + ": " + e.getMessage());
+        return new FileContents(List.of(), String.valueOf(e.getMessage()));
       }
     }
     return new FileContents(contents, "");
+  }
+
+  /** The content of {@code file}. The message of a failure is that of Go. */
+  static byte[] read(Path file, int bytesMax) throws IOException {
+    try {
+      if (Files.size(file) > bytesMax) {
+        throw new IOException("more than " + bytesMax + " bytes");
+      }
+      return Files.readAllBytes(file);
+    } catch (NoSuchFileException e) {
+      throw new IOException("open " + file + ": no such file or directory", e);
+    } catch (AccessDeniedException e) {
+      throw new IOException("open " + file + ": permission denied", e);
+    } catch (IOException e) {
+      throw new IOException("read " + file + ": " + e.getMessage(), e);
+    }
   }
 }

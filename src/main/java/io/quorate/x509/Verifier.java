@@ -7,7 +7,6 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -24,9 +23,18 @@ import javax.net.ssl.TrustManager;
  */
 public record Verifier(
     Optional<TrustedCas> cas,
-    Set<BigInteger> revoked,
+    Revocations revoked,
     List<String> allowedCommonNames,
     List<String> allowedHostnames) {
+  /** The serial numbers of revoked certificates. */
+  public interface Revocations {
+    /** No certificate is revoked. */
+    Revocations NONE = serial -> false;
+
+    /** Whether {@code serial} is revoked; throws if that is not known. May block. */
+    boolean contains(BigInteger serial) throws CertificateException;
+  }
+
   /**
    * A JDK context for one connection. A second one could resume the session of the first, and the
    * JDK would not verify it again.

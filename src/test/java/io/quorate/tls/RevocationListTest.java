@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.x509.Pem;
+import io.quorate.x509.RevocationFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -12,7 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
@@ -71,6 +72,19 @@ class RevocationListTest {
     return out.toString(StandardCharsets.ISO_8859_1);
   }
 
+  /** Those of the issued certificates that a file with {@code content} revokes. */
+  private List<BigInteger> revoked(String content) throws Exception {
+    Path file = Files.writeString(dir.resolve("read.crl"), content, StandardCharsets.ISO_8859_1);
+    RevocationFile lists = RevocationFile.open(file, (files, failure) -> {});
+    List<BigInteger> serials = new ArrayList<>();
+    for (TlsContext.KeyFiles each : List.of(good, revokedByFirst, revokedBySecond)) {
+      if (lists.contains(serial(each))) {
+        serials.add(serial(each));
+      }
+    }
+    return serials;
+  }
+
   private static byte[] ascii(String text) {
     return text.getBytes(StandardCharsets.US_ASCII);
   }
@@ -87,7 +101,7 @@ class RevocationListTest {
         "text der text pem"
       })
   void allListsOfAFileCount(String layout) throws Exception {
-    assertThat(Pem.revoked(file(layout, listOfFirst, listOfSecond)))
+    assertThat(revoked(file(layout, listOfFirst, listOfSecond)))
         .containsExactlyInAnyOrder(serial(revokedByFirst), serial(revokedBySecond));
   }
 
@@ -95,7 +109,7 @@ class RevocationListTest {
   void severalListsOfOneAuthorityCount() throws Exception {
     byte[] other = Files.readAllBytes(first.revoke(dir.resolve("other.crl"), good));
     byte[] none = Files.readAllBytes(first.revoke(dir.resolve("none.crl")));
-    assertThat(Pem.revoked(file("pem pem pem", listOfFirst, other, none)))
+    assertThat(revoked(file("pem pem pem", listOfFirst, other, none)))
         .containsExactlyInAnyOrder(serial(revokedByFirst), serial(good));
   }
 
@@ -105,17 +119,17 @@ class RevocationListTest {
     String whole = file(layout, listOfFirst, listOfSecond);
     for (int missing = 30; missing < 150; missing += 10) {
       String cut = whole.substring(0, whole.length() - missing);
-      assertThatThrownBy(() -> Pem.revoked(cut))
+      assertThatThrownBy(() -> revoked(cut))
           .as("%d bytes are missing", missing)
-          .isInstanceOf(GeneralSecurityException.class);
+          .isInstanceOf(IOException.class);
     }
   }
 
   @Test
   void refusesAFileWithoutAList() throws Exception {
     for (String text : List.of("", "\n", "text", Files.readString(good.certificate()))) {
-      assertThatThrownBy(() -> Pem.revoked(text))
-          .isInstanceOf(GeneralSecurityException.class)
+      assertThatThrownBy(() -> revoked(text))
+          .isInstanceOf(IOException.class)
           .hasMessage("tls: failed to find a certificate revocation list");
     }
   }
@@ -150,6 +164,20 @@ class RevocationListTest {
       assertThatThrownBy(() -> shakeHands(strict, revoked)).hasMessageContaining("revoked");
     }
     assertThatCode(() -> shakeHands(strict, strict)).doesNotThrowAnyException();
+  }
+
+  @Test
+  void everyCertificateIsRefusedWhileTheFileCannotBeUsed() throws Exception {
+    Path lists = Files.write(dir.resolve("lists.crl"), listOfSecond);
+    TlsContext strict = member(good, Optional.of(lists));
+    TlsContext other = member(good, Optional.empty());
+    Files.writeString(lists, "damaged");
+    assertThatThrownBy(() -> shakeHands(other, strict))
+        .hasMessageContaining("cannot use the revocation list: tls: failed to find");
+    Files.delete(lists);
+    assertThatThrownBy(() -> shakeHands(other, strict)).hasMessageContaining("no such file");
+    Files.write(lists, listOfSecond);
+    assertThatCode(() -> shakeHands(other, strict)).doesNotThrowAnyException();
   }
 
   private static void shakeHands(TlsContext dialling, TlsContext accepting) throws SSLException {

@@ -2,6 +2,7 @@ package io.quorate.x509;
 
 import static io.quorate.x509.TestCertificate.ca;
 import static io.quorate.x509.TestCertificate.leaf;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,14 +17,15 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
+import org.bouncycastle.asn1.ASN1Primitive;
 import org.bouncycastle.asn1.DERBMPString;
 import org.bouncycastle.asn1.DERUTF8String;
 import org.bouncycastle.asn1.x500.AttributeTypeAndValue;
@@ -45,7 +47,7 @@ class VerifierTest {
 
   private static Verifier trusting(List<TestCertificate> cas) throws Exception {
     TrustedCas trusted = TrustedCas.parse(TestChain.pem(cas));
-    return new Verifier(Optional.of(trusted), Set.of(), List.of(), List.of());
+    return new Verifier(Optional.of(trusted), Verifier.Revocations.NONE, List.of(), List.of());
   }
 
   private static List<X509Certificate> shown(List<TestCertificate> chain) throws Exception {
@@ -144,6 +146,36 @@ class VerifierTest {
     X500Name subject =
         new X500NameBuilder().addRDN(BCStyle.CN, "root").addMultiValuedRDN(last).build();
     assertThat(CertificateNames.commonName(leaf().subject(subject).x509())).isEqualTo("zo\u00eb");
+  }
+
+  /** DER would sort the set, so the signed bytes are changed afterwards. */
+  @Test
+  void theCommonNamesOfOneSetCountInTheirSignedOrder() throws Exception {
+    AttributeTypeAndValue[] both = {
+      new AttributeTypeAndValue(BCStyle.CN, new DERUTF8String("name-1")),
+      new AttributeTypeAndValue(BCStyle.CN, new DERUTF8String("name-2"))
+    };
+    X500Name subject = new X500NameBuilder().addMultiValuedRDN(both).build();
+    byte[] sorted = leaf().by(root).subject(subject).encoded();
+    byte[] unsorted =
+        new String(sorted, ISO_8859_1).replace("name-1", "name-3").getBytes(ISO_8859_1);
+    assertThat(CertificateNames.commonName(Pem.certificate(unsorted))).isEqualTo("name-2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1a04726f6f74", "0404726f6f74", "0c02c328", "1301e9", "1e02d800"})
+  void aCommonNameThatIsNoStringOfGoIsRefused(String hex) throws Exception {
+    ASN1Primitive name = ASN1Primitive.fromByteArray(HexFormat.of().parseHex(hex));
+    TestCertificate odd =
+        leaf().by(root).subject(new X500NameBuilder().addRDN(BCStyle.CN, name).build());
+    assertThatThrownBy(() -> trusting(List.of(root)).verifyClient(List.of(odd.x509())))
+        .hasMessageContaining("is malformed: the common name");
+  }
+
+  @Test
+  void aCommonNameIsReadFromACertificateWithoutAVersion() throws Exception {
+    TestCertificate old = leaf().by(root).subject(new X500Name("CN=old")).version1();
+    assertThat(CertificateNames.commonName(old.x509())).isEqualTo("old");
   }
 
   @ParameterizedTest

@@ -1,6 +1,7 @@
 package io.quorate.client.wire;
 
 import io.netty.handler.codec.http2.Http2SecurityUtil;
+import io.quorate.x509.HandshakeSignatures;
 import io.quorate.x509.Identity;
 import io.quorate.x509.ReloadingFiles;
 import io.quorate.x509.TrustedCas;
@@ -8,7 +9,6 @@ import io.quorate.x509.Verifier;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -52,7 +52,7 @@ public final class ClientTls {
   /** A JDK context for one connection to {@code host}. */
   public SSLContext context(String host) {
     Optional<TrustedCas> trusted = settings.verifies() ? Optional.of(cas.get()) : Optional.empty();
-    return new Verifier(trusted, Set.of(), List.of(), List.of())
+    return new Verifier(trusted, Verifier.Revocations.NONE, List.of(), List.of())
         .context(identity.map(ReloadingFiles::get), settings.serverName().orElse(host));
   }
 
@@ -64,6 +64,7 @@ public final class ClientTls {
     List<String> supported = List.of(engine.getSupportedCipherSuites());
     parameters.setCipherSuites(
         Http2SecurityUtil.CIPHERS.stream().filter(supported::contains).toArray(String[]::new));
+    parameters.setAlgorithmConstraints(new HandshakeSignatures());
     parameters.setApplicationProtocols(new String[] {HTTP2});
     engine.setSSLParameters(parameters);
     return engine;
