@@ -1,6 +1,7 @@
 package io.quorate.server.config;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +9,8 @@ import java.util.Map;
 /** The values that were set, as checked text by flag. Not thread-safe. */
 public final class FlagValues {
   private final Map<String, String> set = new LinkedHashMap<>();
+  private final Map<String, List<String>> lists = new LinkedHashMap<>();
+  private final List<String> ignoredKeys = new ArrayList<>();
 
   /** Checks and sets {@code value}; it replaces an earlier one of the same flag. */
   void put(Flag flag, String value) throws GoText.BadValue {
@@ -15,6 +18,33 @@ public final class FlagValues {
       flag.kind().check(value);
     }
     set.put(flag.name(), value);
+    lists.remove(flag.name());
+  }
+
+  /** Sets a list, whose items may be empty or contain commas. */
+  void put(Flag flag, List<String> items) throws GoText.BadValue {
+    put(flag, String.join(",", items));
+    lists.put(flag.name(), List.copyOf(items));
+  }
+
+  void remove(String name) {
+    set.remove(name);
+  }
+
+  /** The items of a list. As in etcd, a flag that is set to an empty text has one empty item. */
+  List<String> list(String name) {
+    return isSet(name) ? lists.getOrDefault(name, List.of(text(name).split(",", -1))) : List.of();
+  }
+
+  /**
+   * Notes a TLS key of the configuration file that is not used, since it is outside its section.
+   */
+  void ignore(String key) {
+    ignoredKeys.add(key);
+  }
+
+  List<String> ignoredKeys() {
+    return List.copyOf(ignoredKeys);
   }
 
   /** Whether the flag was set, even if to its default or to an empty text. */

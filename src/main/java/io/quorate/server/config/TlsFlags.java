@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -53,6 +52,13 @@ public final class TlsFlags {
    * Reads no file.
    */
   ServerConfig.Security peers(List<EtcdUrl> listen) throws ConfigException {
+    for (String key : values.ignoredKeys()) {
+      LOG.atWarn()
+          .addKeyValue("key", key)
+          .log(
+              "ignoring TLS key of the configuration file;"
+                  + " set it in client-transport-security or peer-transport-security");
+    }
     TlsContext.Protocol protocol = TlsProtocol.of(values, PEERS.alpnProtocols());
     TlsContext.TrustPolicy trust =
         new TlsContext.TrustPolicy(
@@ -184,8 +190,15 @@ public final class TlsFlags {
   }
 
   private List<String> list(String flag) {
-    String text = values.text(flag);
-    return text.isEmpty() ? List.of() : Arrays.asList(text.split(",", -1));
+    List<String> names = values.list(flag);
+    if (!names.isEmpty() && names.stream().allMatch(String::isEmpty)) {
+      LOG.atWarn()
+          .addKeyValue("flag", "--" + flag)
+          .log(
+              "the only allowed name is empty, so certificates with a name are refused;"
+                  + " remove the setting to allow all names");
+    }
+    return names;
   }
 
   private static void refuseTls(List<EtcdUrl> listenPeer) throws ConfigException {

@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.yaml.snakeyaml.nodes.MappingNode;
@@ -17,6 +19,9 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
  * The file of {@code --config-file}: a YAML mapping with the names of flags as keys. It replaces
  * flags and environment variables. As in etcd, unknown keys and the case of keys are ignored,
  * numbers must not be quoted, and durations are integers in nanoseconds.
+ *
+ * <p>etcd reads TLS settings only from their two sections. Here the names of their flags count too,
+ * but only where they neither replace a key of a section nor turn a check off.
  */
 public final class YamlFile {
   /** The key of a mapping whose keys, and those of the mappings within, are flags of discovery. */
@@ -28,6 +33,22 @@ public final class YamlFile {
 
   private static final String PEER_SECURITY = "peer-transport-security";
   private static final String CLIENT_SECURITY = "client-transport-security";
+
+  private static final String AUTO_TLS = "auto-tls";
+
+  /** The keys that etcd has in these mappings. */
+  private static final Set<String> SECURITY_KEYS =
+      Set.of(
+          "cert-file",
+          "key-file",
+          "client-cert-file",
+          "client-key-file",
+          "client-cert-auth",
+          "trusted-ca-file",
+          "auto-tls",
+          "allowed-cn",
+          "allowed-hostname",
+          "skip-client-san-verification");
 
   /** The prefix of the keys of these mappings whose values are lists. */
   private static final String ALLOWED = "allowed-";
@@ -49,6 +70,9 @@ public final class YamlFile {
   private final String path;
   private final FlagValues values = new FlagValues();
 
+  /** What etcd's keys of the two sections have set. */
+  private final Map<Flag, Node> security = new LinkedHashMap<>();
+
   private YamlFile(String path) {
     this.path = path;
   }
@@ -66,6 +90,7 @@ public final class YamlFile {
       for (Map.Entry<String, Node> entry : file.section("the document", root).entrySet()) {
         file.put(entry.getKey(), entry.getValue());
       }
+      file.applySecurity();
     } else if (root != null && !YamlValues.isNull(root)) {
       throw ConfigException.verify("config file " + path + " holds no mapping");
     }
@@ -110,6 +135,10 @@ public final class YamlFile {
       return;
     }
     try {
+      if (flag.name().contains(ALLOWED)) {
+        values.put(flag, names(value));
+        return;
+      }
       String text = text(flag, value);
       if (flag.kind() == Flag.Kind.STATE) {
         checkState(text);
@@ -134,8 +163,52 @@ public final class YamlFile {
       } catch (GoText.BadValue e) {
         throw refused(key + ": " + inner, e);
       }
-      putFlag(key.equals(PEER_SECURITY) ? peerFlag(inner) : clientFlag(inner), entry.getValue());
+      String name = key.equals(PEER_SECURITY) ? peerFlag(inner) : clientFlag(inner);
+      if (!SECURITY_KEYS.contains(inner)) {
+        putFlag(name, entry.getValue());
+      } else if (FlagTable.find(name) != null && !YamlValues.isNull(entry.getValue())) {
+        security.put(FlagTable.get(name), entry.getValue());
+      }
     }
+  }
+
+  /** Lets the sections win over what other keys have set, wherever those are in the file. */
+  private void applySecurity() throws ConfigException {
+    Map<String, String> outside = values.given();
+    dropIfTrue(FlagTable.PEER_SKIP_SAN_VERIFICATION);
+    for (Map.Entry<Flag, Node> entry : security.entrySet()) {
+      putFlag(entry.getKey().name(), entry.getValue());
+    }
+    // A self-signed certificate would replace the checks that a section asks for.
+    for (Flag flag : security.keySet()) {
+      String autoTls = flag.name().startsWith("peer-") ? peerFlag(AUTO_TLS) : AUTO_TLS;
+      if (!flag.isDefault(values.text(flag.name()))
+          && !security.containsKey(FlagTable.get(autoTls))) {
+        dropIfTrue(autoTls);
+      }
+    }
+    Map<String, String> used = values.given();
+    outside.forEach(
+        (flag, value) -> {
+          if (!value.equals(used.get(flag))) {
+            values.ignore(flag.substring("--".length()));
+          }
+        });
+  }
+
+  private void dropIfTrue(String name) {
+    if (values.isTrue(name)) {
+      values.remove(name);
+    }
+  }
+
+  /** Allowed names: a list, or outside the sections a text with commas. */
+  private static List<String> names(Node value) throws GoText.BadValue {
+    if (value instanceof SequenceNode) {
+      return YamlValues.strings(value);
+    }
+    String text = YamlValues.string(value);
+    return text.isEmpty() ? List.of() : List.of(text.split(",", -1));
   }
 
   private void putDiscovery(Node settings, int depth) throws ConfigException {
@@ -187,7 +260,7 @@ public final class YamlFile {
 
   /** The value as the command line would have it. */
   private static String text(Flag flag, Node value) throws GoText.BadValue {
-    boolean mayBeList = LISTS.contains(flag.name()) || flag.name().contains(ALLOWED);
+    boolean mayBeList = LISTS.contains(flag.name());
     return switch (flag.kind()) {
       case BOOL -> Boolean.toString(YamlValues.bool(value));
       case UINT, UINT32, INT -> YamlValues.whole(value, "a whole number");

@@ -55,7 +55,7 @@ final class YamlValues {
       if (!(item instanceof ScalarNode scalar)) {
         throw expected("a string", item);
       }
-      strings.add(scalar.getValue());
+      strings.add(isNull(scalar) ? "" : scalar.getValue());
     }
     return strings;
   }

@@ -3,6 +3,7 @@ package io.quorate.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.link.LogCapture;
 import io.quorate.tls.TestAuthority;
 import io.quorate.tls.TestHandshake;
 import io.quorate.tls.TlsContext;
@@ -14,7 +15,9 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.BeforeAll;
@@ -127,6 +130,46 @@ class TlsHandshakeFlagsTest {
     TlsContext strict = trusting(flag + "a.test,b.test");
     accepted(issue("b", "b.test"), strict);
     assertRefused(showing(issue("c", "c.test")), strict, "for none of the allowed hosts");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--client-cert-allowed-cn=",
+        "--peer-cert-allowed-cn=",
+        "--client-cert-allowed-hostname=",
+        "--peer-cert-allowed-hostname="
+      })
+  void emptyAllowedNameRefusesEveryNameWithAWarning(String flag) throws Exception {
+    try (LogCapture log = LogCapture.of(TlsFlags.class.getName())) {
+      assertRefused(showing(issue("b", "b.test")), trusting(flag), "allowed");
+      assertThat(log.lines()).filteredOn(line -> line.contains("name is empty")).hasSize(1);
+    }
+  }
+
+  @Test
+  void emptyVariableOfAllowedNamesIsNotSet() throws Exception {
+    FlagValues values = new FlagValues();
+    Environment.apply(
+        Map.of("ETCD_PEER_CERT_ALLOWED_CN", "", "ETCD_PEER_CERT_ALLOWED_HOSTNAME", "a,"), values);
+    assertThat(values.list(FlagTable.PEER_CERT_ALLOWED_CN)).isEmpty();
+    assertThat(values.list(FlagTable.PEER_CERT_ALLOWED_HOSTNAME)).containsExactly("a", "");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--trusted-ca-file=", "--peer-trusted-ca-file="})
+  void defaultsOfTls12AreThoseOfGo(String flag) throws Exception {
+    TlsContext old = accepting(flag + trusted, "--tls-max-version=TLS1.2");
+    assertThat(old.serverEngine().getEnabledCipherSuites())
+        .hasSize(13)
+        .noneMatch(suite -> suite.matches("TLS_(RSA|DHE)_.*|.*_CBC_SHA\\d+"));
+    ExtendedSSLSession session = (ExtendedSSLSession) accepted(issue("ours"), old);
+    for (String[] offered :
+        List.of(
+            session.getLocalSupportedSignatureAlgorithms(),
+            session.getPeerSupportedSignatureAlgorithms())) {
+      assertThat(offered).contains("SHA256withECDSA").noneMatch(name -> name.startsWith("SHA1"));
+    }
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.quorate.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.link.LogCapture;
 import io.quorate.tls.TlsContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -139,6 +140,75 @@ class YamlFileTest {
                     List.of("h"),
                     false),
                 new TlsContext.Protocol(List.of("TLSv1.3"), List.of(), List.of("h2", "http/1.1"))));
+  }
+
+  @Test
+  void allowedNamesStayAsTheyAreListed() throws Exception {
+    ServerConfig.Urls urls =
+        resolve(
+                """
+                client-transport-security: {allowed-cn: ["Acme, Inc", b], allowed-hostname: []}
+                peer-transport-security: {allowed-cn: [""], allowed-hostname: [null]}
+                """)
+            .urls();
+    TlsContext.TrustPolicy clients = urls.clientSecurity().settings().trust();
+    assertThat(clients.allowedCommonNames()).containsExactly("Acme, Inc", "b");
+    assertThat(clients.allowedHostnames()).isEmpty();
+    assertThat(urls.peerSecurity().settings().trust().allowedCommonNames()).containsExactly("");
+    assertThat(urls.peerSecurity().settings().trust().allowedHostnames()).containsExactly("");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "trusted-ca-file: ''",
+        "client-cert-auth: false",
+        "peer-cert-allowed-cn: ''",
+        "peer-skip-client-san-verification: true",
+        "auto-tls: true",
+        "peer-auto-tls: true"
+      })
+  void keyOutsideTheSectionsTurnsNoCheckOff(String key) throws Exception {
+    String sections =
+        """
+        client-transport-security: {trusted-ca-file: /ca, client-cert-auth: true}
+        peer-transport-security: {trusted-ca-file: /ca, allowed-cn: [a]}
+        """;
+    ServerConfig.Urls expected = resolve(sections).urls();
+    String inOtherSection = sections.replaceFirst("}", ", " + key + "}");
+    for (String text :
+        key.startsWith("peer-")
+            ? List.of(key + "\n" + sections, sections + key, inOtherSection)
+            : List.of(key + "\n" + sections, sections + key)) {
+      try (LogCapture log = LogCapture.of(TlsFlags.class.getName())) {
+        ServerConfig.Urls urls = resolve(text).urls();
+        assertThat(urls.clientSecurity()).isEqualTo(expected.clientSecurity());
+        assertThat(urls.peerSecurity()).isEqualTo(expected.peerSecurity());
+        assertThat(log.lines()).filteredOn(line -> line.startsWith("ignoring TLS key")).hasSize(1);
+      }
+    }
+  }
+
+  @Test
+  void keyOutsideTheSectionsStillTurnsTlsOn() throws Exception {
+    ServerConfig.Urls urls =
+        resolve(
+                """
+                cert-file: /c
+                key-file: /k
+                client-crl-file: /crl
+                client-cert-allowed-cn: a,b
+                client-cert-allowed-hostname: ""
+                peer-auto-tls: true
+                client-transport-security: {cert-file: , trusted-ca-file: /ca}
+                peer-transport-security: {client-cert-auth: false}
+                """)
+            .urls();
+    TlsContext.Settings clients = urls.clientSecurity().settings();
+    assertThat(clients.keyFiles()).contains(new TlsContext.KeyFiles(Path.of("/c"), Path.of("/k")));
+    assertThat(clients.trust().crlFile()).contains(Path.of("/crl"));
+    assertThat(clients.trust().allowedCommonNames()).containsExactly("a", "b");
+    assertThat(urls.peerSecurity().selfSigned()).isTrue();
   }
 
   @Test
