@@ -1,14 +1,24 @@
 package io.quorate.utl;
 
+import io.quorate.base.GoNumbers;
 import io.quorate.client.Client;
 import io.quorate.client.ClientBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 
 /** The flags and variables of {@code etcdctl} that say how to call a member. */
 final class MemberFlags {
+  /** As in etcdctl, an empty variable is not set. */
+  static final class TrueIfEmpty implements ITypeConverter<Boolean> {
+    @Override
+    public Boolean convert(String text) {
+      return text.isEmpty() || GoNumbers.parseBool(text);
+    }
+  }
+
   @Option(
       names = "--endpoints",
       paramLabel = "URL",
@@ -20,6 +30,7 @@ final class MemberFlags {
       names = "--insecure-transport",
       arity = "0..1",
       fallbackValue = "true",
+      converter = TrueIfEmpty.class,
       defaultValue = "${env:ETCDCTL_INSECURE_TRANSPORT:-true}",
       paramLabel = "BOOL",
       description = "if false, endpoints without a scheme use TLS; default true")
