@@ -90,7 +90,12 @@ final class MemberFlags {
 
   /** The time-out of the whole command. */
   Duration timeout() throws UtlException {
-    return timeout.isEmpty() ? ClientBuilder.TIMEOUT_MAX : parsed(timeout);
+    return timeoutOr(ClientBuilder.TIMEOUT_MAX);
+  }
+
+  /** The value of {@code --command-timeout}, or else {@code byDefault}. */
+  Duration timeoutOr(Duration byDefault) throws UtlException {
+    return timeout.isEmpty() ? byDefault : parsed(timeout);
   }
 
   /** Opens a client whose calls take at most {@code most}, and at most {@link #timeout}. */
@@ -105,7 +110,7 @@ final class MemberFlags {
    * @param attempts how many members a read may try in this time
    */
   Client open(Duration byDefault, int attempts) throws UtlException {
-    Duration limit = timeout.isEmpty() ? byDefault : timeout();
+    Duration limit = timeoutOr(byDefault);
     return open(builder -> builder.callTimeout(limit).attemptTimeout(limit.dividedBy(attempts)));
   }
 

@@ -27,6 +27,8 @@ import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -34,6 +36,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -56,6 +60,28 @@ class SocketsTest {
 
   private static <T> T get(CompletionStage<T> stage) throws Exception {
     return stage.toCompletableFuture().get(WaitLimit.SECONDS, TimeUnit.SECONDS);
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void keepAliveOfAnAcceptedConnectionBeginsWithinThirtySeconds() throws Exception {
+    try (SocketChannel client = SocketChannel.open(echo(ANY_PORT).address())) {
+      int port = ((InetSocketAddress) client.getLocalAddress()).getPort();
+      await().until(() -> keepAliveTicksOfPeer(port) <= 30 * 100);
+    }
+  }
+
+  /** The keep-alive timer of the socket that is connected to {@code port}, in 1/100 s. */
+  private static long keepAliveTicksOfPeer(int port) throws IOException {
+    Pattern line =
+        Pattern.compile(String.format(Locale.ROOT, ":%04X 01 \\S+ 02:(\\p{XDigit}+) ", port));
+    for (Path list : List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"))) {
+      Matcher socket = line.matcher(Files.exists(list) ? Files.readString(list) : "");
+      if (socket.find()) {
+        return Long.parseLong(socket.group(1), 16);
+      }
+    }
+    return Long.MAX_VALUE;
   }
 
   /** A free address. */
