@@ -12,8 +12,16 @@ import java.util.List;
  * Builds the pages of one bucket from its elements, which come sorted by key. It holds one node of
  * each level. A full node is written, and its page becomes an element of the level above. So every
  * page is written once, and the memory does not depend on the size of the bucket.
+ *
+ * <p>Every branch has at least two children: bbolt panics when it rebalances an only child. So a
+ * full branch passes its last child on to the next one, which may be the last of its level.
  */
 final class BoltTree {
+  /** The longest key that bbolt takes, in bytes. */
+  static final int KEY_BYTES_MAX = 32768;
+
+  private static final int CHILDREN_MIN = 2;
+
   /** Writes pages, one after the other. */
   interface Pages {
     /** The number of the next page. */
@@ -38,6 +46,17 @@ final class BoltTree {
   private static final class Node {
     private final List<Element> elements = new ArrayList<>();
     private int bytes = BoltPage.HEADER_BYTES;
+
+    void add(Element element) {
+      elements.add(element);
+      bytes += element.bytes();
+    }
+
+    Element removeLast() {
+      Element element = elements.remove(elements.size() - 1);
+      bytes -= element.bytes();
+      return element;
+    }
   }
 
   private final Pages pages;
@@ -54,6 +73,10 @@ final class BoltTree {
   /** Adds an element, whose key is above all present ones. */
   void add(Bytes key, Bytes value, int flags) throws IOException {
     Check.that(last.compareTo(key) < 0, "key %s follows %s", key, last);
+    if (key.size() > KEY_BYTES_MAX) {
+      throw new BoltException(
+          "a name has %d bytes, but etcd stores at most %d".formatted(key.size(), KEY_BYTES_MAX));
+    }
     last = key;
     add(0, new Element(key, value, flags, 0));
   }
@@ -63,14 +86,15 @@ final class BoltTree {
       levels.add(new Node());
     }
     Node node = levels.get(level);
-    // A branch with a single child would not make the tree narrower.
-    int elementsMin = level == 0 ? 1 : 2;
-    if (node.bytes + element.bytes() > pageBytes && node.elements.size() >= elementsMin) {
+    boolean isFull = node.bytes + element.bytes() > pageBytes;
+    if (isFull && level == 0 && !node.elements.isEmpty()) {
       end(level);
-      node = levels.get(level);
+    } else if (isFull && level > 0 && node.elements.size() > CHILDREN_MIN) {
+      Element passed = node.removeLast();
+      end(level);
+      levels.get(level).add(passed);
     }
-    node.elements.add(element);
-    node.bytes += element.bytes();
+    levels.get(level).add(element);
   }
 
   /** Writes the node of {@code level}, and adds it to the level above. */
