@@ -25,6 +25,11 @@ record Access(
     String key,
     String user,
     String password) {
+  /** The same for one endpoint. */
+  Access at(String endpoint) {
+    return new Access(List.of(endpoint), requiresTls, authorities, certificate, key, user, password);
+  }
+
   /**
    * A client that uses just these endpoints.
    *

@@ -2,6 +2,7 @@ package io.quorate.utl;
 
 import static io.quorate.utl.Calls.result;
 
+import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.client.Change;
 import io.quorate.client.Client;
@@ -15,6 +16,7 @@ import io.quorate.client.Range;
 import io.quorate.client.Txn;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The keys of the cluster that a migration writes to. Each revision of the source becomes one
@@ -27,6 +29,28 @@ final class ClusterCopy {
 
   /** How often a hash is asked for if members lag; each attempt goes to the next one. */
   private static final int HASH_ATTEMPTS_MAX = 100;
+
+  /** The defaults of {@code --max-txn-ops} and {@code --max-request-bytes}. */
+  private static final int DEFAULT_OPS_MAX = 128;
+
+  private static final int DEFAULT_BYTES_MAX = 1536 << 10;
+
+  /** Upper bounds of what a request and an operation need besides keys and values. */
+  private static final int REQUEST_OVERHEAD_BYTES = 1024;
+
+  private static final int OP_OVERHEAD_BYTES = 40;
+
+  /**
+   * Both clusters have the same keys at a revision.
+   *
+   * @param evidence how that is known, for the user
+   */
+  record Match(long revision, String evidence) {
+    @Override
+    public String toString() {
+      return "revision " + revision + ", " + evidence;
+    }
+  }
 
   private final Client from;
   private final Client to;
@@ -44,35 +68,72 @@ final class ClusterCopy {
   }
 
   /**
-   * Compares all keys up to {@code revision}. What the source has compacted is compacted here
-   * first, since the hashes depend on it.
+   * Compares all keys up to {@code revision}: by their hashes, or else pair by pair.
    *
-   * @return the hash of both
-   * @throws UtlException if they differ, or the source has compacted the revision
+   * @throws UtlException if they differ, or a cluster has compacted the revision
    */
-  Hash compare(long revision) throws UtlException {
+  Match compare(long revision) throws UtlException {
+    Optional<Hash> hash = commonHash(revision);
+    if (hash.isPresent()) {
+      return new Match(revision, "hash %08x".formatted(hash.get().hash()));
+    }
+    CompletionStage<Bytes> source = PairsDigest.of(from, revision);
+    CompletionStage<Bytes> copy = PairsDigest.of(to, revision);
+    if (!pairs("source", source, revision).equals(pairs("copy", copy, revision))) {
+      throw failed(
+          "the clusters differ at revision " + revision + ": they have other keys or values");
+    }
+    return new Match(revision, "compared without history");
+  }
+
+  /**
+   * The hash of both clusters; empty if the hashes prove nothing. What the source has compacted is
+   * compacted here first, since they depend on it. For its compact revision, etcd refuses a hash or
+   * returns the one from before the compaction. And after a restore with {@code --bump-revision},
+   * which compacts, it hashes a row that no request shows.
+   */
+  private Optional<Hash> commonHash(long revision) throws UtlException {
     Hash source;
+    Hash copy;
     try {
       source = hash(from, revision);
-    } catch (ClientException.Compacted e) {
-      throw failed("the source has compacted revision " + revision + ": begin with a new snapshot");
-    }
-    Hash copy = hash(to, revision);
-    if (copy.compactRevision() < source.compactRevision()) {
-      result(to.compact(source.compactRevision(), true));
       copy = hash(to, revision);
+      if (copy.compactRevision() < source.compactRevision()) {
+        result(to.compact(source.compactRevision(), true));
+        copy = hash(to, revision);
+      }
+    } catch (ClientException.Compacted e) {
+      return Optional.empty();
     }
     if (copy.compactRevision() != source.compactRevision()) {
-      throw failed(
-          "cannot compare revision %d: the source is compacted at %d, and the copy at %d"
-              .formatted(revision, source.compactRevision(), copy.compactRevision()));
+      return Optional.empty();
     }
-    if (copy.hash() != source.hash()) {
+    if (copy.hash() != source.hash() && source.compactRevision() <= 0) {
       throw failed(
           "the clusters differ at revision %d: their hashes are %08x and %08x"
               .formatted(revision, source.hash(), copy.hash()));
     }
-    return source;
+    return copy.hash() == source.hash() ? Optional.of(source) : Optional.empty();
+  }
+
+  private static Bytes pairs(String side, CompletionStage<Bytes> digest, long revision)
+      throws UtlException {
+    try {
+      return result(digest);
+    } catch (ClientException.Compacted e) {
+      throw failed(
+          "the %s has compacted revision %d: begin with a new snapshot".formatted(side, revision));
+    }
+  }
+
+  /** The alarm with which the copy would refuse the writes of clients, as a line for the user. */
+  Optional<String> alarm() {
+    return result(to.maintenance().alarms()).stream()
+        .findFirst()
+        .map(
+            alarm ->
+                "the copy has the alarm %s: remove its cause, and run \"etcdctl alarm disarm\""
+                    .formatted(alarm.type()));
   }
 
   private static Hash hash(Client cluster, long revision) {
@@ -120,7 +181,7 @@ final class ClusterCopy {
         long now = revision(to);
         reached = now < revision ? 0 : now;
       } catch (ClientException.Refused e) {
-        throw failed(refusal(revision, changes.size(), e));
+        throw failed(refusal(revision, changes, e));
       }
     }
     if (reached != revision) {
@@ -130,13 +191,25 @@ final class ClusterCopy {
     }
   }
 
-  private static String refusal(long revision, int changes, ClientException.Refused e) {
-    String hint =
-        e.error().filter(EtcdError.TOO_MANY_OPS::equals).isPresent()
-            ? "; start the members of the copy with --max-txn-ops=" + changes + " or more"
-            : "";
-    return "revision %d has %d changes, and was refused: %s%s"
-        .formatted(revision, changes, e.getMessage(), hint);
+  /** Names both limits, since a large deletion usually exceeds both. */
+  private static String refusal(long revision, List<Change> changes, ClientException.Refused e) {
+    String line =
+        "revision %d has %d changes, and was refused: %s"
+            .formatted(revision, changes.size(), e.getMessage());
+    boolean exceedsLimit =
+        e.error().equals(Optional.of(EtcdError.TOO_MANY_OPS))
+            || e.error().equals(Optional.of(EtcdError.REQUEST_TOO_LARGE))
+            || line.contains("message larger than max");
+    if (!exceedsLimit) {
+      return line;
+    }
+    long bytes = REQUEST_OVERHEAD_BYTES;
+    for (Change change : changes) {
+      bytes += OP_OVERHEAD_BYTES + change.key().size() + change.kv().value().size();
+    }
+    return "%s; start the members of the copy with at least --max-txn-ops=%d --max-request-bytes=%d"
+        .formatted(
+            line, Math.max(changes.size(), DEFAULT_OPS_MAX), Math.max(bytes, DEFAULT_BYTES_MAX));
   }
 
   private static Op op(Change change) {

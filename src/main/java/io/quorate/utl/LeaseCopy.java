@@ -27,9 +27,6 @@ final class LeaseCopy {
    */
   private static final Duration ENDED_TTL = Duration.ofHours(1);
 
-  /** The TTL of the lease that tells two clusters apart; it is revoked at once. */
-  private static final Duration PROBE_TTL = Duration.ofMinutes(1);
-
   private final Leases from;
   private final Leases to;
   private final Map<Long, Lease> kept = new HashMap<>();
@@ -37,14 +34,6 @@ final class LeaseCopy {
   LeaseCopy(Client from, Client to) {
     this.from = from.leases();
     this.to = to.leases();
-  }
-
-  /** Whether a new lease of the copy appears in the source, so that both are one cluster. */
-  boolean isShared() {
-    long probe = Calls.result(to.grant(PROBE_TTL));
-    boolean shared = !granted(from, List.of(probe)).isEmpty();
-    Calls.result(to.revoke(probe));
-    return shared;
   }
 
   /** Begins to renew the leases that the copy has. */

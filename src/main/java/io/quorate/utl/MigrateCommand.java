@@ -2,7 +2,6 @@ package io.quorate.utl;
 
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
-import io.quorate.client.Maintenance.Hash;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -104,22 +103,20 @@ final class MigrateCommand implements Callable<Integer> {
     Access copy = new Access(to, false, toAuthorities, toCertificate, toKey, toUser, "");
     PrintWriter out = spec.commandLine().getOut();
     AtomicBoolean entered = new AtomicBoolean();
-    try (Client sourceClient = source.builder().callTimeout(CALL_TIMEOUT).open();
-        Client copyClient = copy.builder().callTimeout(CALL_TIMEOUT).open()) {
+    try (Client sourceClient = open(source);
+        Client copyClient = open(copy)) {
       awaitEnter(System.in, entered);
       Migration migration =
           new Migration(
-              sourceClient,
-              copyClient,
+              new MigrationSide("--from", sourceClient, from, url -> open(source.at(url))),
+              new MigrationSide("--to", copyClient, to, url -> open(copy.at(url))),
               REPORT_INTERVAL,
               line -> {
                 out.println(line);
                 out.flush();
               });
-      Hash last = migration.run(entered::get);
-      out.println(
-          "equal at revision %d, hash %08x: point the clients to %s"
-              .formatted(last.hashRevision(), last.hash(), String.join(",", to)));
+      ClusterCopy.Match last = migration.run(entered::get);
+      out.println("equal at %s: point the clients to %s".formatted(last, String.join(",", to)));
       out.flush();
       return 0;
     } catch (IllegalArgumentException e) {
@@ -130,6 +127,10 @@ final class MigrateCommand implements Callable<Integer> {
       Thread.currentThread().interrupt();
       throw new UtlException(UtlException.Exit.INTERRUPTED, "interrupted", e);
     }
+  }
+
+  private static Client open(Access access) {
+    return access.builder().callTimeout(CALL_TIMEOUT).open();
   }
 
   /** Notes the first line of {@code in}. Its end is none: then only a signal ends the command. */

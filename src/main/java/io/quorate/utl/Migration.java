@@ -3,9 +3,9 @@ package io.quorate.utl;
 import io.quorate.client.Change;
 import io.quorate.client.Client;
 import io.quorate.client.Interval;
-import io.quorate.client.Maintenance.Hash;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchSignal;
+import io.quorate.utl.ClusterCopy.Match;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Copies what clients write to one cluster to another one, which began with its snapshot.
  *
- * <p>It says "equal" only if keys, leases, users and roles are, and if both clusters are still at
- * the compared revision afterwards.
+ * <p>It says "equal" only if keys, leases, users and roles are, if the copy has no alarm, and if
+ * both clusters are still at the compared revision afterwards.
  */
 final class Migration {
   /** The most signals of the watch that wait to be copied. */
@@ -40,8 +40,10 @@ final class Migration {
    * @param behind how many revisions the source was ahead afterwards
    * @param difference how leases, users or roles differ
    */
-  private record Comparison(Hash keys, long behind, Optional<String> difference) {}
+  private record Comparison(Match keys, long behind, Optional<String> difference) {}
 
+  private final MigrationSide fromSide;
+  private final MigrationSide toSide;
   private final Client from;
   private final Client to;
   private final LeaseCopy leases;
@@ -56,9 +58,15 @@ final class Migration {
    * @param reportInterval how often the progress is told
    * @param report receives lines for the user
    */
-  Migration(Client from, Client to, Duration reportInterval, Consumer<String> report) {
-    this.from = from;
-    this.to = to;
+  Migration(
+      MigrationSide fromSide,
+      MigrationSide toSide,
+      Duration reportInterval,
+      Consumer<String> report) {
+    this.fromSide = fromSide;
+    this.toSide = toSide;
+    this.from = fromSide.client();
+    this.to = toSide.client();
     this.leases = new LeaseCopy(from, to);
     this.copy = new ClusterCopy(from, to, leases);
     this.reportInterval = reportInterval;
@@ -102,9 +110,9 @@ final class Migration {
    * Copies until {@code isLast} says that nobody writes to the source any more, and everything is
    * copied. Blocks.
    *
-   * @return the hash of both clusters at their last revision
+   * @return the last revision of both clusters
    */
-  Hash run(BooleanSupplier isLast) throws UtlException, InterruptedException {
+  Match run(BooleanSupplier isLast) throws UtlException, InterruptedException {
     long aim = begin();
     boolean caughtUp = false;
     Receiver receiver = new Receiver();
@@ -136,19 +144,23 @@ final class Migration {
 
   /** Checks that the copy began with a snapshot of the source; returns the source's revision. */
   private long begin() throws UtlException {
-    copied = ClusterCopy.revision(to);
-    // Before the hashes, which may take longer than a lease lives.
+    // Before the checks, which may take longer than a lease lives.
     leases.keepPresent();
-    // Clusters with equal flags have equal ids.
-    if (Calls.result(from.cluster().id()).equals(Calls.result(to.cluster().id()))
-        && leases.isShared()) {
-      throw ClusterCopy.failed("--from and --to name the same cluster");
-    }
+    checkNoAlarm();
+    MigrationSide.check(fromSide, toSide, report);
+    copied = ClusterCopy.revision(to);
     behind();
     copy.compare(copied);
     long behind = behind();
     report.accept("copying from revision " + copied + ", " + behind + " behind");
     return copied + behind;
+  }
+
+  private void checkNoAlarm() throws UtlException {
+    Optional<String> alarm = copy.alarm();
+    if (alarm.isPresent()) {
+      throw ClusterCopy.failed(alarm.get());
+    }
   }
 
   /** How many revisions the source is ahead now. */
@@ -162,7 +174,8 @@ final class Migration {
   }
 
   private Comparison compare() throws UtlException {
-    Hash keys = copy.compare(copied);
+    Match keys = copy.compare(copied);
+    checkNoAlarm();
     Optional<String> ofLeases = leases.synchronize();
     Optional<String> ofAccounts =
         Accounts.of(from.auth())
@@ -175,7 +188,7 @@ final class Migration {
     return new Comparison(keys, behind, behind > 0 ? ofAccounts : ofAccounts.or(() -> ofLeases));
   }
 
-  private static Hash conclude(Comparison found) throws UtlException {
+  private static Match conclude(Comparison found) throws UtlException {
     if (found.difference().isPresent()) {
       throw ClusterCopy.failed("the clusters differ: " + found.difference().get());
     }
@@ -183,7 +196,7 @@ final class Migration {
   }
 
   private void tell(Comparison found) {
-    String at = "revision %d, hash %08x".formatted(copied, found.keys().hash());
+    String at = found.keys().toString();
     report.accept(
         found.behind() == 0 && found.difference().isEmpty()
             ? "equal at " + at

@@ -7,13 +7,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Auth;
 import io.quorate.client.Client;
+import io.quorate.client.Delete;
 import io.quorate.client.Interval;
 import io.quorate.client.Put;
+import io.quorate.lmdb.SnapshotFixtures;
 import io.quorate.server.TestMember;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -28,6 +38,7 @@ class MigrationTest {
   @TempDir Path dir;
   private final List<AutoCloseable> open = new ArrayList<>();
   private final List<String> lines = new ArrayList<>();
+  private final Map<String, String> endpoints = new TreeMap<>();
   private Client source;
   private Client copy;
 
@@ -40,9 +51,27 @@ class MigrationTest {
   private Client start(String name, String... flags) throws Exception {
     TestMember member = TestMember.start(dir.resolve(name), flags);
     open.add(0, member);
-    Client client = Client.at("127.0.0.1:" + member.clients()).callTimeout(WaitLimit.MAX).open();
+    endpoints.put(name, "127.0.0.1:" + member.clients());
+    Client client = connect(name);
     open.add(0, client);
     return client;
+  }
+
+  private Client connect(String name) {
+    return Client.at(endpoints.get(name)).withoutMemberSync().callTimeout(WaitLimit.MAX).open();
+  }
+
+  private MigrationSide from(String... names) {
+    return new MigrationSide("--from", source, List.of(names), this::connect);
+  }
+
+  private MigrationSide to(String... names) {
+    return new MigrationSide("--to", copy, List.of(names), this::connect);
+  }
+
+  private void refused(MigrationSide from, MigrationSide to, String why) {
+    assertThatThrownBy(() -> new Migration(from, to, HOUR, lines::add).run(() -> true))
+        .hasMessageMatching(why);
   }
 
   @AfterEach
@@ -55,9 +84,9 @@ class MigrationTest {
   private long migrate(Consumer<String> onLine, BooleanSupplier isLast) throws Exception {
     lines.clear();
     Consumer<String> report = lines::add;
-    return new Migration(source, copy, Duration.ZERO, report.andThen(onLine))
+    return new Migration(from("source"), to("copy"), Duration.ZERO, report.andThen(onLine))
         .run(isLast)
-        .hashRevision();
+        .revision();
   }
 
   private long migrate() throws Exception {
@@ -72,8 +101,7 @@ class MigrationTest {
   @Test
   void refusesACopyThatIsWrittenAfterTheLastRevisionAndTheSourceItself() {
     result(source.put("a", "1"));
-    assertThatThrownBy(() -> new Migration(source, source, HOUR, lines::add).run(() -> true))
-        .hasMessage("--from and --to name the same cluster");
+    refused(from("source"), from("source"), "--from and --to name the same cluster");
     assertThat(result(source.leases().list())).isEmpty();
     BooleanSupplier enterAfterADeletion = () -> result(copy.delete("a")) != null;
     assertThatThrownBy(() -> migrate(line -> {}, enterAfterADeletion))
@@ -148,5 +176,91 @@ class MigrationTest {
     result(copy.leases().grant(4, HOUR.multipliedBy(2)));
     result(source.put(Put.of("k", "v").withLease(4)));
     differs("lease 0000000000000004 has a TTL of 3600 s in the source and has a TTL of 7200 s");
+  }
+
+  @Test
+  void refusesEndpointsOfSeveralClusters() throws Exception {
+    String why = " names two clusters, \\w+ and \\w+: their cluster ids are \\w+ and \\w+";
+    refused(from("source"), to("copy", "source"), "--to" + why);
+    refused(from("source", "copy"), to("copy"), "--from" + why);
+    new Migration(from("source", "source"), to("copy", "copy"), HOUR, lines::add).run(() -> true);
+    assertThat(result(copy.leases().list())).isEmpty();
+  }
+
+  @Test
+  void tellsClustersWithEqualIdsApart() throws Exception {
+    Path snapshot = SnapshotFixtures.save(dir.resolve("store"), dir.resolve("s.db"));
+    PrintWriter none = new PrintWriter(Writer.nullWriter());
+    for (String name : List.of("a", "b")) {
+      String data = "--data-dir=" + dir.resolve(name);
+      assertThat(UtlMain.execute(none, none, "snapshot", "restore", snapshot.toString(), data))
+          .isZero();
+      start(name, data);
+    }
+    refused(from("source"), to("a", "b"), "--to names two clusters, a and b: they do not share .*");
+    refused(from("a", "b"), to("b"), "--from and --to name the same cluster");
+  }
+
+  private boolean raiseAlarm() {
+    HttpRequest request =
+        HttpRequest.newBuilder(
+                URI.create("http://" + endpoints.get("copy") + "/v3/maintenance/alarm"))
+            .POST(
+                HttpRequest.BodyPublishers.ofString(
+                    "{\"action\":\"ACTIVATE\",\"memberID\":1,\"alarm\":\"NOSPACE\"}"))
+            .build();
+    HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    return result(http.sendAsync(request, HttpResponse.BodyHandlers.discarding())).statusCode()
+        == 200;
+  }
+
+  @Test
+  void refusesACopyWithAnAlarmAtTheEndAndAtTheStart() {
+    String why = "the copy has the alarm NOSPACE";
+    assertThatThrownBy(() -> migrate(line -> {}, this::raiseAlarm)).hasMessageStartingWith(why);
+    assertThatThrownBy(this::migrate).hasMessageStartingWith(why);
+    assertThat(lines).isEmpty();
+  }
+
+  @Test
+  void namesTheLimitsThatALargeDeletionNeeds() {
+    for (int i = 0; i < 2; i++) {
+      result(source.put(i + "k".repeat(800_000), ""));
+    }
+    result(source.delete(Delete.of(Interval.all())));
+    String hint = "at least --max-txn-ops=128 --max-request-bytes=1601106";
+    assertThatThrownBy(this::migrate).hasMessageContaining("too large").hasMessageEndingWith(hint);
+  }
+
+  @Test
+  void namesTheLimitsForADeletionAboveTheSizeOfAMessage() {
+    for (int i = 0; i < 3; i++) {
+      result(source.put(i + "k".repeat(800_000), ""));
+    }
+    result(source.delete(Delete.of(Interval.all())));
+    assertThatThrownBy(this::migrate).hasMessageEndingWith("--max-request-bytes=2401147");
+  }
+
+  @Test
+  void comparesPairsWhereHashesProveNothing() throws Exception {
+    for (Client cluster : List.of(source, copy)) {
+      result(cluster.put("a", "1"));
+      result(cluster.put("a", "2"));
+      result(cluster.put("b", "1"));
+    }
+    result(copy.compact(3, true));
+    assertThat(migrate(line -> {}, () -> lines.size() > 1)).isEqualTo(4);
+    assertThat(lines).contains("equal at revision 4, compared without history");
+    result(source.compact(4, true));
+    result(source.put("c", "1"));
+    assertThat(migrate()).isEqualTo(5);
+
+    result(source.put("d", "1"));
+    result(copy.put("d", "2"));
+    assertThatThrownBy(this::migrate)
+        .hasMessage("the clusters differ at revision 6: they have other keys or values");
+    result(source.put("e", "1"));
+    result(source.compact(7, true));
+    assertThatThrownBy(this::migrate).hasMessageStartingWith("the source has compacted revision 6");
   }
 }
