@@ -172,8 +172,13 @@ public final class SnapshotFile implements AutoCloseable {
     checkFormat();
   }
 
+  /** Whether the file is a store of etcd. */
+  public boolean isOfEtcd() throws IOException {
+    return readMetaPage(0).magic() == BBOLT_MAGIC;
+  }
+
   private void checkNotOfEtcd() throws IOException {
-    if (readMetaPage(0).magic() == BBOLT_MAGIC) {
+    if (isOfEtcd()) {
       throw new BadSnapshotException(
           "snapshot "
               + path

@@ -7,7 +7,6 @@ import io.quorate.backup.BackupTarget;
 import io.quorate.backup.Chain;
 import io.quorate.backup.RestorePoint;
 import io.quorate.backup.ScratchFolder;
-import io.quorate.server.datadir.SnapshotSource;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -55,6 +54,8 @@ final class BackupRestoreCommand implements Callable<Integer> {
 
   @Mixin private NewMember member = new NewMember();
 
+  @Mixin private RowCheck rows = new RowCheck();
+
   @Override
   public Integer call() throws UtlException {
     return StopSignal.interrupts(this::run);
@@ -76,7 +77,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
       member.create(
           scratch.snapshot(),
           (snapshot, skipHashCheck) ->
-              new BackupSource(files, point, new SnapshotSource(snapshot, skipHashCheck), notes),
+              new BackupSource(files, point, rows.source(snapshot, skipHashCheck), notes),
           "restoring",
           err);
       if (!cluster.isNamed()) {

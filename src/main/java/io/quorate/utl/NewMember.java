@@ -56,7 +56,8 @@ final class NewMember {
       paramLabel = "BOOL",
       description = {
         "accepts a file with a missing or wrong hash, such as a copy of",
-        "the store of a stopped member; checks every row instead"
+        "the store of a stopped member; damage in a store of etcd may",
+        "then go unnoticed, since its rows have no checksums"
       })
   private boolean skipHashCheck;
 

@@ -1,6 +1,5 @@
 package io.quorate.utl;
 
-import io.quorate.server.datadir.SnapshotSource;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +27,7 @@ final class RestoreCommand implements Callable<Integer> {
   private List<String> files = new ArrayList<>();
 
   @Mixin private NewMember member = new NewMember();
+  @Mixin private RowCheck rows = new RowCheck();
   @Mixin private ToolOptions options = new ToolOptions();
 
   @Override
@@ -37,8 +37,7 @@ final class RestoreCommand implements Callable<Integer> {
       throw new UtlException(
           UtlException.Exit.BAD_ARGS, "snapshot restore requires exactly one argument");
     }
-    member.create(
-        Path.of(files.get(0)), SnapshotSource::new, "restoring", spec.commandLine().getErr());
+    member.create(Path.of(files.get(0)), rows::source, "restoring", spec.commandLine().getErr());
     return 0;
   }
 }

@@ -45,6 +45,7 @@ final class SaveCommand implements Callable<Integer> {
   private List<String> files = new ArrayList<>();
 
   @Mixin private MemberFlags member = new MemberFlags();
+  @Mixin private RowCheck rows = new RowCheck();
 
   @Override
   public Integer call() throws UtlException {
@@ -68,7 +69,11 @@ final class SaveCommand implements Callable<Integer> {
         Client client = member.open(limit)) {
       long total = storeBytes(statusClient);
       SnapshotSave.save(
-          client.maintenance().snapshot(), file, limit, bytes -> bar.show(bytes, total));
+          client.maintenance().snapshot(),
+          file,
+          limit,
+          bytes -> bar.show(bytes, total),
+          rows::verify);
     } finally {
       bar.end();
     }

@@ -30,6 +30,12 @@ public final class SnapshotSave {
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rw-------");
 
+  /** Judges the content of a snapshot. */
+  interface Verifier {
+    /** Throws if the complete file {@code part} must not replace an earlier snapshot. */
+    void verify(Path part) throws UtlException;
+  }
+
   private final Path file;
   private final Path part;
 
@@ -49,11 +55,23 @@ public final class SnapshotSave {
   public static void save(
       Publisher<Bytes> snapshot, Path file, Duration within, LongConsumer progress)
       throws UtlException {
+    save(snapshot, file, within, progress, part -> {});
+  }
+
+  /** The same, but the file gets its name only if {@code verifier} accepts it. */
+  static void save(
+      Publisher<Bytes> snapshot,
+      Path file,
+      Duration within,
+      LongConsumer progress,
+      Verifier verifier)
+      throws UtlException {
     SnapshotSave save = new SnapshotSave(file);
     boolean opened = false;
     try (FileChannel to = save.open()) {
       opened = true;
       save.fetch(snapshot, to, within, progress);
+      verifier.verify(save.part);
       save.rename();
     } catch (IOException e) {
       throw failed("could not close file descriptor: " + reason(e), e);

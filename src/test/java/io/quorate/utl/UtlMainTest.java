@@ -2,13 +2,16 @@ package io.quorate.utl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bbolt.EtcdFiles;
 import io.quorate.lmdb.SnapshotFixtures;
 import io.quorate.ports.FreePorts;
+import io.quorate.server.TestMember;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +51,37 @@ class UtlMainTest {
     assertThat(err.toString()).matches("restored member [0-9a-f]+ of cluster [0-9a-f]+ in .*\n");
     assertThat(data.resolve("member/identity")).exists();
     refused(1, "data-dir \"" + data + "\" not empty or could not be read", restore);
+  }
+
+  @Test
+  void restoreRefusesAPathThroughAMissingDirectory() throws Exception {
+    Path mine = Files.writeString(Files.createDirectory(dir.resolve("old")).resolve("mine"), "x");
+    Path data = dir.resolve("new/../old");
+    String[] restore = {"snapshot", "restore", snapshot().toString(), "--data-dir=" + data};
+    refused(1, "data-dir \"" + data + "\" not empty or could not be read", restore);
+    assertThat(mine.resolveSibling("member")).doesNotExist();
+  }
+
+  @Test
+  void savesAndRestoresDamagedRowsOnlyOnRequest() throws Exception {
+    byte[] good = Files.readAllBytes(snapshot());
+    byte[] store = SnapshotFixtures.withAlteredValue(Arrays.copyOf(good, good.length - 32));
+    String damaged = SnapshotFixtures.withDigest(dir.resolve("damaged.db"), store).toString();
+    String data = "--data-dir=" + dir.resolve("data");
+    assertThat(run("snapshot", "restore", damaged, data)).isEqualTo(1);
+    assertThat(err.toString()).startsWith("Error: snapshot file integrity check failed");
+    assertThat(dir.resolve("data")).doesNotExist();
+    assertThat(run("snapshot", "restore", damaged, data, "--skip-row-check")).isZero();
+
+    Path file = Files.writeString(dir.resolve("saved.db"), "earlier");
+    try (TestMember member = TestMember.start(dir, data)) {
+      String from = "--endpoints=127.0.0.1:" + member.clients();
+      assertThat(run("snapshot", "save", file.toString(), from)).isEqualTo(1);
+      assertThat(err.toString()).contains("integrity check failed", "--skip-row-check");
+      assertThat(file).hasContent("earlier");
+      assertThat(run("snapshot", "save", file.toString(), from, "--skip-row-check")).isZero();
+    }
+    new RowCheck().verify(EtcdFiles.unpack(dir, "3.7.db"));
   }
 
   @Test

@@ -127,7 +127,9 @@ public final class SnapshotRestore {
 
   private static void checkEmpty(Path dataDir) throws ConfigException {
     try {
-      if (!Files.exists(dataDir) || DataDir.VOLUME_ROOT.containsAll(DataDir.list(dataDir))) {
+      if (Files.exists(dataDir)
+          ? DataDir.VOLUME_ROOT.containsAll(DataDir.list(dataDir))
+          : !leavesMissingDirectory(dataDir)) {
         return;
       }
     } catch (IOException unreadable) {
@@ -135,6 +137,16 @@ public final class SnapshotRestore {
     }
     throw ConfigException.start(
         "data-dir " + GoText.quote(dataDir.toString()) + " not empty or could not be read");
+  }
+
+  /** Such as {@code new/../old}, which is missing only until {@code new} is created. */
+  private static boolean leavesMissingDirectory(Path path) {
+    for (Path part = path; part != null && !Files.exists(part); part = part.getParent()) {
+      if (part.endsWith("..")) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private MemberIdentity build(StoreSource.Opened source, Path member) throws IOException {

@@ -9,17 +9,28 @@ import java.nio.file.Path;
  * A snapshot file of Quorate.
  *
  * @param path the file
- * @param skipHashCheck whether to accept a file with a missing or wrong hash; every row is checked
- *     then
+ * @param skipHashCheck whether to accept a file with a missing or wrong hash
+ * @param skipRowCheck whether to accept damaged rows. The hash does not show them: a member hashes
+ *     its store as it is
  */
-public record SnapshotSource(Path path, boolean skipHashCheck) implements StoreSource {
+public record SnapshotSource(Path path, boolean skipHashCheck, boolean skipRowCheck)
+    implements StoreSource {
+  /** A file whose rows must be intact. */
+  public SnapshotSource(Path path, boolean skipHashCheck) {
+    this(path, skipHashCheck, false);
+  }
+
   @Override
   public Opened open(Progress progress) throws IOException {
     SnapshotFile file = SnapshotFile.open(path);
     try {
       file.checkRestorable(skipHashCheck);
-      if (skipHashCheck) {
-        file.status(bytes -> progress.copied(bytes, file.storeBytes()));
+      // Damaged pages can crash LMDB: so it comes after the hash, and before anything is written.
+      if (!skipHashCheck) {
+        file.verify(bytes -> progress.copied(bytes, 2 * file.storeBytes()));
+      }
+      if (!skipRowCheck) {
+        file.verifyRows();
       }
       return new OpenSnapshot(file, !skipHashCheck);
     } catch (IOException | RuntimeException e) {
@@ -31,7 +42,9 @@ public record SnapshotSource(Path path, boolean skipHashCheck) implements StoreS
   private record OpenSnapshot(SnapshotFile file, boolean checked) implements Opened {
     @Override
     public Bytes writeTo(Path dir, Progress progress) throws IOException {
-      return file.copyTo(dir, checked, bytes -> progress.copied(bytes, file.storeBytes()));
+      long read = checked ? file.storeBytes() : 0;
+      return file.copyTo(
+          dir, checked, bytes -> progress.copied(read + bytes, read + file.storeBytes()));
     }
 
     @Override

@@ -274,6 +274,7 @@ class SnapshotRestoreTest {
     SnapshotRestore.restore(
         request(file, "a", 0), (bytes, total) -> progress.add(bytes + " of " + total));
     long store = Files.size(file) - 32;
-    assertThat(progress).last().isEqualTo(store + " of " + store);
+    // The file is read twice: to verify it, and to copy it.
+    assertThat(progress).last().isEqualTo(2 * store + " of " + 2 * store);
   }
 }
