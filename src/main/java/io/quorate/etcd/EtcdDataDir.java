@@ -12,6 +12,7 @@ import io.quorate.lmdb.SnapshotFile;
 import io.quorate.lmdb.StoreBuilder;
 import io.quorate.node.store.InitialStore;
 import io.quorate.node.store.StoppedStore;
+import io.quorate.offline.MemberFiles;
 import io.quorate.server.datadir.DataDir;
 import io.quorate.server.datadir.MemberIdentity;
 import io.quorate.server.datadir.StoreSource;
@@ -57,7 +58,8 @@ public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> war
   }
 
   private Opened openLog(Path db, BoltFile store) throws IOException {
-    long applied = BackendImport.positionIn(store).index();
+    BackendImport.Position position = BackendImport.positionIn(store);
+    long applied = position.index();
     Map<String, Bytes> members = BackendImport.readAll(store, "members");
     Set<String> removed = BackendImport.readAll(store, "members_removed").keySet();
     Path dir = walDir.orElse(path.resolve("member").resolve("wal"));
@@ -69,14 +71,18 @@ public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> war
           "the log in %s is that of member %s, but the store in %s has the members %s"
               .formatted(dir, self, path, String.join(", ", members.keySet())));
     }
+    // The store of etcd 3.4 has no term.
+    if (position.term() != 0 && log.appliedTerm() != 0 && position.term() != log.appliedTerm()) {
+      log.close();
+      throw new BadSnapshotException(
+          "the log in %s has entry %d of term %d, but the store in %s one of term %d"
+              .formatted(dir, applied, log.appliedTerm(), path, position.term()));
+    }
     members.values().removeIf(member -> member.utf8().contains("\"isLearner\":true"));
     long committed = log.committed(members.keySet().equals(Set.of(self)));
     long imported = Math.max(applied, committed);
     if (log.lastIndex() > imported) {
-      warnings.accept(
-          "entries %d to %d are left out, since member %s does not know whether they are committed"
-                  .formatted(imported + 1, log.lastIndex(), self)
-              + "; they may be acknowledged writes, so prefer a snapshot of the cluster");
+      warnings.accept(MemberFiles.leftOut(imported + 1, log.lastIndex(), self));
     }
     return new OpenDir(path, db, store, log, committed);
   }
@@ -113,6 +119,7 @@ public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> war
       if (command == null) {
         machine.applyNoOp(entry.index(), entry.term());
       } else {
+        RaftRequestCodec.checkSameEffect(command.command(), machine.auth());
         machine.apply(entry.index(), entry.term(), command, null);
       }
     }

@@ -21,6 +21,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Writes a snapshot file that {@code etcdutl snapshot restore} takes, from a snapshot file of
@@ -50,15 +51,20 @@ public final class EtcdExport {
   /**
    * Writes the file. Blocks.
    *
+   * @param warnings receives lines for the user
    * @throws ConfigException with the reason in one line; there is no new file then
    */
-  public void run() throws ConfigException {
+  public void run(Consumer<String> warnings) throws ConfigException {
     if (Files.exists(file)) {
       throw ConfigException.start(file + " exists already");
     }
     try {
+      if (Files.exists(part()) && Files.exists(source) && Files.isSameFile(part(), source)) {
+        throw ConfigException.start(
+            "the export is written to " + part() + " first, which is its source: rename one");
+      }
       if (Files.isDirectory(source)) {
-        exportMember();
+        exportMember(warnings);
       } else {
         exportSnapshot();
       }
@@ -71,9 +77,9 @@ public final class EtcdExport {
     }
   }
 
-  private void exportMember() throws IOException, ConfigException {
+  private void exportMember(Consumer<String> warnings) throws IOException, ConfigException {
     try (MemberFiles member = MemberFiles.open(source);
-        StoppedStore store = member.openCaughtUp();
+        StoppedStore store = member.openCaughtUp(warnings);
         DiskView disk = store.openView()) {
       write(disk, 0);
     }
@@ -94,7 +100,7 @@ public final class EtcdExport {
    * @param checked how many bytes of the source were read before, and will be again
    */
   private void write(DiskView disk, long checked) throws IOException {
-    Path part = file.resolveSibling(file.getFileName() + DurableFile.PART);
+    Path part = part();
     Files.deleteIfExists(part);
     try (FileChannel to =
         FileChannel.open(
@@ -111,6 +117,10 @@ public final class EtcdExport {
     } finally {
       Files.deleteIfExists(part);
     }
+  }
+
+  private Path part() {
+    return file.resolveSibling(file.getFileName() + DurableFile.PART);
   }
 
   /** Reads the file again: its first pages were written last. */

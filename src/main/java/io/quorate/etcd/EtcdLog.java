@@ -72,6 +72,7 @@ final class EtcdLog implements AutoCloseable {
   private long member;
   private long lastIndex;
   private long committed;
+  private long appliedTerm;
   private boolean membersChange;
 
   /** The first snapshot that the log names and the store does not contain. */
@@ -116,7 +117,7 @@ final class EtcdLog implements AutoCloseable {
       for (Path file : all.sorted().toList()) {
         Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
         if (name.matches()) {
-          if (Long.parseUnsignedLong(name.group(1), 16) <= applied + 1) {
+          if (Long.parseUnsignedLong(name.group(1), 16) <= applied) {
             files.clear();
           }
           files.add(file);
@@ -138,7 +139,8 @@ final class EtcdLog implements AutoCloseable {
           case WalReader.METADATA -> member = number(records.data(), 1);
           case WalReader.STATE -> committed = number(records.data(), 3);
           case WalReader.ENTRY -> add(Entry.decode(records.data()), ordinal++);
-          case WalReader.SNAPSHOT -> addSnapshot(number(records.data(), 1));
+          case WalReader.SNAPSHOT ->
+              addSnapshot(number(records.data(), 1), number(records.data(), 2));
           default -> {}
         }
       }
@@ -158,7 +160,10 @@ final class EtcdLog implements AutoCloseable {
     return number;
   }
 
-  private void addSnapshot(long index) {
+  private void addSnapshot(long index, long term) {
+    if (index == applied) {
+      appliedTerm = term;
+    }
     if (index > applied) {
       missingSnapshot = Math.min(missingSnapshot, index);
     }
@@ -186,6 +191,9 @@ final class EtcdLog implements AutoCloseable {
       runs.removeIf(run -> run.firstIndex() >= entry.index());
       runs.add(new Run(entry.index(), ordinal));
     }
+    if (entry.index() <= applied) {
+      appliedTerm = entry.index() == applied ? entry.term() : 0;
+    }
     lastIndex = entry.index();
     membersChange |= !entry.normal() && entry.index() > applied;
   }
@@ -203,6 +211,11 @@ final class EtcdLog implements AutoCloseable {
   /** The last entry, committed or not; 0 if there is none. */
   long lastIndex() {
     return lastIndex;
+  }
+
+  /** The term that the log has for the last entry of the store; 0 if it has none. */
+  long appliedTerm() {
+    return appliedTerm;
   }
 
   /** The id of the member that wrote the log. */

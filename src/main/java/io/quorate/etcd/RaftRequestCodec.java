@@ -7,6 +7,8 @@ import io.quorate.apply.StateMachineCommand;
 import io.quorate.apply.StateMachineCommand.LeaseCheckpoints.RemainingTtl;
 import io.quorate.auth.AuthChange;
 import io.quorate.auth.AuthInfo;
+import io.quorate.auth.AuthState;
+import io.quorate.auth.Permission;
 import io.quorate.auth.User;
 import io.quorate.base.Bytes;
 import io.quorate.base.CodedEnum;
@@ -87,6 +89,26 @@ final class RaftRequestCodec {
         return null;
       }
       throw new IllegalArgumentException("it is no request of etcd 3.5 to 3.7");
+    }
+  }
+
+  /**
+   * Refuses a repeated grant that may have another effect on {@code auth} here. Of the permissions
+   * that begin with one key, etcd replaces only the first, and their order is not defined.
+   */
+  static void checkSameEffect(StateMachineCommand command, AuthState auth) {
+    if (command instanceof StateMachineCommand.ChangeAuth change
+        && change.change() instanceof AuthChange.RoleGrantPermission grant) {
+      List<Bytes> ends =
+          auth.roles().stream()
+              .filter(role -> role.name().equals(grant.role()))
+              .flatMap(role -> role.permissions().stream())
+              .filter(present -> present.key().equals(grant.permission().key()))
+              .map(Permission::rangeEnd)
+              .toList();
+      if (ends.size() > 1 && ends.contains(grant.permission().rangeEnd())) {
+        throw unsupported("a repeated grant to role " + grant.role() + " with another effect here");
+      }
     }
   }
 

@@ -69,7 +69,8 @@ record Diagnosis(
     return new Diagnosis(log, logDamage, store, damage == null ? unread : damage.what(), false);
   }
 
-  private static @Nullable StoreFacts facts(Path dir) throws IOException {
+  /** The facts of the store in {@code dir}; null if it has no checkpoint. */
+  static @Nullable StoreFacts facts(Path dir) throws IOException {
     try (LmdbStore store = new LmdbStore(dir, InitialStore.MAP_BYTES)) {
       StoreMeta meta = store.meta();
       return meta == null
@@ -93,6 +94,13 @@ record Diagnosis(
     } catch (IllegalStateException e) {
       return String.valueOf(e.getMessage());
     }
+  }
+
+  /** What the next start replaces the log by, since the store is ahead; null if it stays. */
+  @Nullable LogContent reset() throws IOException {
+    return log == null || store == null || !contradiction().isEmpty()
+        ? null
+        : RaftRecovery.resetIfNeeded(log.content(store.meta().appliedIndex()), store.state());
   }
 
   /** Tries the entries that the store lacks; null if there are none, or anything is damaged. */

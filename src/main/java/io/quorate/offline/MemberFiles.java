@@ -1,6 +1,9 @@
 package io.quorate.offline;
 
+import io.quorate.journal.LogFiles;
+import io.quorate.journal.RaftRecovery;
 import io.quorate.lmdb.LmdbStore;
+import io.quorate.lmdb.SnapshotFile;
 import io.quorate.node.integrity.Quarantine;
 import io.quorate.node.store.InitialStore;
 import io.quorate.node.store.StoppedStore;
@@ -11,6 +14,7 @@ import io.quorate.server.datadir.MemberIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The data directory of a stopped member, locked so that it does not start meanwhile. Not
@@ -63,16 +67,24 @@ public final class MemberFiles implements AutoCloseable {
    * Opens the store with all that the member would have applied after a start: applies the log to
    * it.
    *
-   * @throws ConfigException with one line if the log or the store is damaged
+   * @param warnings receives a line if entries of the log are left out
+   * @throws ConfigException with one line if the log or the store is damaged, or if they do not
+   *     belong together
    */
-  public StoppedStore openCaughtUp() throws ConfigException {
+  public StoppedStore openCaughtUp(Consumer<String> warnings) throws ConfigException {
     try {
       if (Quarantine.isIn(dir.store())) {
         throw new IOException("the store is damaged, and waits for the snapshot of another member");
       }
+      long last = lastEntryToApply();
       StoppedStore store = StoppedStore.open(dir.store());
       try {
-        store.catchUp(log());
+        if (last > store.appliedIndex()) {
+          store.catchUp(log());
+        }
+        if (last > store.appliedIndex()) {
+          warnings.accept(leftOut(store.appliedIndex() + 1, last, memberId()));
+        }
         return store;
       } catch (IOException | ConfigException | RuntimeException e) {
         store.close();
@@ -81,6 +93,58 @@ public final class MemberFiles implements AutoCloseable {
     } catch (IOException e) {
       throw ConfigException.start(
           "cannot read data directory " + dir.root() + ": " + e.getMessage());
+    }
+  }
+
+  /** The warning for entries at the end of the log of {@code member} that are not applied. */
+  public static String leftOut(long first, long last, String member) {
+    return "entries %d to %d are left out, since member %s does not know whether they are committed"
+            .formatted(first, last, member)
+        + "; they may be acknowledged writes, so prefer a snapshot of the cluster";
+  }
+
+  /** The last entry of the log, which must continue the store; 0 if a snapshot has replaced it. */
+  private long lastEntryToApply() throws IOException, ConfigException {
+    LogFiles log = LogFiles.open(log());
+    Diagnosis.StoreFacts store = Diagnosis.facts(store());
+    if (store == null) {
+      throw new IOException("store " + store() + " is empty");
+    }
+    Diagnosis diagnosis = new Diagnosis(log, null, store, "", false);
+    String contradiction = diagnosis.contradiction();
+    if (!contradiction.isEmpty()) {
+      throw new IOException(contradiction);
+    }
+    if (diagnosis.reset() != null) {
+      return 0;
+    }
+    long applied = store.meta().appliedIndex();
+    if (log.firstIndex() > applied + 1) {
+      throw new IOException(
+          "journal begins at %d, but the store ends at entry %d"
+              .formatted(log.firstIndex(), applied));
+    }
+    return log.content(applied).lastIndex();
+  }
+
+  /** Why {@link #storeFile} may lack writes of this member, in one line. Changes nothing. */
+  public Optional<String> missingInStoreFile() throws IOException {
+    if (Quarantine.isIn(store())) {
+      return Optional.of("the store is damaged, and waits for the snapshot of another member");
+    }
+    long applied;
+    try (SnapshotFile file = SnapshotFile.open(storeFile())) {
+      file.checkFormat();
+      applied = file.read((meta, disk) -> meta.appliedIndex());
+    }
+    String ends = "the store ends at entry " + applied;
+    try {
+      long last = dir.hasJournal() ? LogFiles.open(log()).content(0).lastIndex() : 0;
+      return Math.max(last, RaftRecovery.BOOTSTRAP_INDEX) == applied
+          ? Optional.empty()
+          : Optional.of(ends + ", and the log at " + last + ": later writes are left out");
+    } catch (IOException | ConfigException e) {
+      return Optional.of(ends + ", and later writes are unknown: " + e.getMessage());
     }
   }
 

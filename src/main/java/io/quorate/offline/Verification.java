@@ -1,12 +1,14 @@
 package io.quorate.offline;
 
 import io.quorate.journal.LogContent;
+import io.quorate.journal.LogFiles;
 import io.quorate.lmdb.SnapshotFile;
 import io.quorate.server.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the check of a member's files or of a snapshot has found.
@@ -27,11 +29,7 @@ public record Verification(List<String> found, List<String> damage) {
     List<String> found = new ArrayList<>();
     List<String> damage = new ArrayList<>();
     if (diagnosis.log() != null) {
-      LogContent content = diagnosis.log().content(0);
-      found.add(
-          "log: entries %d to %d, term %d"
-              .formatted(
-                  diagnosis.log().firstIndex(), content.lastIndex(), content.hardState().term()));
+      found.add(describe(diagnosis.log(), diagnosis.reset()));
       diagnosis.log().repairs().forEach(repair -> found.add("log: the next start " + repair));
     }
     if (diagnosis.logDamage() != null) {
@@ -55,6 +53,19 @@ public record Verification(List<String> found, List<String> damage) {
       (replay.failed() ? damage : found).add(replay.line());
     }
     return new Verification(found, damage);
+  }
+
+  /**
+   * Operators choose a survivor by this line, as Raft chooses a leader. So it has the term of the
+   * last entry: the member's own term also rises with elections that it has lost.
+   *
+   * @param reset what the next start replaces the log by, if anything
+   */
+  private static String describe(LogFiles log, @Nullable LogContent reset) throws IOException {
+    LogContent content = reset == null ? log.content(0) : reset;
+    long last = content.lastIndex();
+    return "log: entries %d to %d, term %d at the last entry"
+        .formatted(reset == null ? log.firstIndex() : last + 1, last, content.termAt(last));
   }
 
   /**

@@ -66,13 +66,15 @@ final class DumpCommand implements Callable<Integer> {
     }
   }
 
-  private static void dumpMember(Dump dump, String what, Path path)
-      throws IOException, ConfigException {
+  private void dumpMember(Dump dump, String what, Path path) throws IOException, ConfigException {
     try (MemberFiles member = MemberFiles.open(path)) {
       if (what.equals("log")) {
         dump.log(member.log());
       } else {
         dump.store(member.storeFile());
+        PrintWriter err = spec.commandLine().getErr();
+        member.missingInStoreFile().ifPresent(line -> err.println("Warning: " + line));
+        err.flush();
       }
     }
   }

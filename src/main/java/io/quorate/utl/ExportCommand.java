@@ -51,11 +51,13 @@ final class ExportCommand implements Callable<Integer> {
     ProgressBar bar = ProgressBar.of(err, "exporting");
     Path file = Path.of(paths.get(1));
     try {
-      new EtcdExport(Path.of(paths.get(0)), skipHashCheck, file, bar::show).run();
+      new EtcdExport(Path.of(paths.get(0)), skipHashCheck, file, bar::show)
+          .run(line -> err.println("Warning: " + line));
     } catch (ConfigException e) {
       throw new UtlException(UtlException.Exit.ERROR, String.valueOf(e.getMessage()), e);
     } finally {
       bar.end();
+      err.flush();
     }
     PrintWriter out = spec.commandLine().getOut();
     out.println("Snapshot saved at " + file);

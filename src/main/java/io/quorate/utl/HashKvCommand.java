@@ -6,6 +6,7 @@ import io.quorate.offline.MemberFiles;
 import io.quorate.offline.StoreHash;
 import io.quorate.server.config.ConfigException;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,12 +62,18 @@ final class HashKvCommand implements Callable<Integer> {
     }
   }
 
-  private static KeyValueHash hash(Path path, long revision) throws IOException, ConfigException {
+  private KeyValueHash hash(Path path, long revision) throws IOException, ConfigException {
     if (!Files.isDirectory(path)) {
       return StoreHash.of(path, revision);
     }
     try (MemberFiles member = MemberFiles.open(path)) {
-      return StoreHash.of(member.storeFile(), revision);
+      KeyValueHash hash = StoreHash.of(member.storeFile(), revision);
+      if (revision == 0) {
+        PrintWriter err = spec.commandLine().getErr();
+        member.missingInStoreFile().ifPresent(line -> err.println("Warning: " + line));
+        err.flush();
+      }
+      return hash;
     }
   }
 }

@@ -250,6 +250,35 @@ class EtcdDataDirTest {
     imported(new EtcdDirs(1, 1, 2).commit(1).snapshot(9).write(dir)).close();
   }
 
+  @Test
+  void refusesALogWithAnotherTermThanTheStore() throws Exception {
+    Bytes term = Bytes.utf8("term");
+    refused(
+        new EtcdDirs(1, 1).row("meta", term, Bytes.ofLong(2)).entry(2, put()).write(dir),
+        "the log in .* has entry 1 of term 1, but the store in .* one of term 2");
+    imported(new EtcdDirs(1, 1).row("meta", term, Bytes.ofLong(1)).write(dir)).close();
+  }
+
+  /** A log that grants the ranges from "a" to each of {@code ends}. */
+  private Path grants(String... ends) throws IOException {
+    Bytes role = EtcdDirs.field(1, new byte[] {'r'});
+    EtcdDirs etcd = new EtcdDirs(1, 1).entry(2, EtcdDirs.field(1200, role.unsafeArray()));
+    for (int i = 0; i < ends.length; i++) {
+      Bytes range =
+          EtcdDirs.field(2, new byte[] {'a'})
+              .concat(EtcdDirs.field(3, Bytes.utf8(ends[i]).unsafeArray()));
+      Bytes grant = role.concat(EtcdDirs.field(2, range.unsafeArray()));
+      etcd.entry(3 + i, EtcdDirs.field(1203, grant.unsafeArray()));
+    }
+    return etcd.write(dir);
+  }
+
+  @Test
+  void refusesARepeatedGrantThatEtcdKeepsBesideTheFirst() throws Exception {
+    imported(grants("c", "c", "d")).close();
+    refused(grants("c", "d", "d"), ".* a repeated grant to role r .*: import a snapshot instead");
+  }
+
   private void refusedEntry(int field, Message request, String why) throws IOException {
     refused(
         new EtcdDirs(1, 1).entry(2, EtcdDirs.field(field, request.toByteArray())).write(dir),

@@ -120,6 +120,13 @@ class ExportCommandTest {
   }
 
   @Test
+  void keepsASourceThatHasTheNameOfThePartialFile() throws Exception {
+    Path snapshot = SnapshotFixtures.save(dir.resolve("store"), dir.resolve("a.db.part"));
+    refused(1, ".* which is its source: rename one", "export", snapshot, dir.resolve("a.db"));
+    assertThat(snapshot).isNotEmptyFile();
+  }
+
+  @Test
   void exportsAlarmsLeasesAndNamesInTheOrderOfBytes() throws Exception {
     List<String> names = List.of("\uff46", "\ud83d\ude00");
     ForeignState state = new ForeignState();

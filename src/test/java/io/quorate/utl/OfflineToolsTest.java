@@ -7,9 +7,11 @@ import io.quorate.apply.StoreMeta;
 import io.quorate.base.Membership;
 import io.quorate.client.Client;
 import io.quorate.journal.FileJournal;
+import io.quorate.journal.LogTails;
 import io.quorate.link.LogCapture;
 import io.quorate.lmdb.LmdbStore;
 import io.quorate.lmdb.SnapshotFixtures;
+import io.quorate.raft.LogEntry;
 import io.quorate.server.ReleasedData;
 import io.quorate.server.TestMember;
 import io.quorate.server.datadir.DataDir;
@@ -325,5 +327,46 @@ class OfflineToolsTest {
     assertThat(run("verify", dir.toString())).isEqualTo(1);
     assertThat(err.toString()).containsPattern("applying entry \\d+ fails: .*joint already");
     assertThat(dir.resolve("member/store/trial")).doesNotExist();
+  }
+
+  private LogEntry leaveAnUncommittedEntry() throws Exception {
+    try (TestMember member = start("default")) {
+      put(member, "a");
+    }
+    return LogTails.appendUncommitted(dir.resolve("member/journal"));
+  }
+
+  @Test
+  void verifyPrintsTheTermOfTheLastEntryAndNotThatOfTheMember() throws Exception {
+    LogEntry last = leaveAnUncommittedEntry();
+    assertThat(run("verify", dir.toString())).as(err.toString()).isZero();
+    assertThat(out.toString())
+        .contains(" to %d, term %d at the last entry\n".formatted(last.index(), last.term()));
+  }
+
+  @Test
+  void warnsOfEntriesThatAreLeftOut(@TempDir Path other) throws Exception {
+    long last = leaveAnUncommittedEntry().index();
+    assertThat(run("export", dir.toString(), other + "/e.db")).as(err.toString()).isZero();
+    assertThat(err.toString())
+        .startsWith("Warning: entries %d to %d are left out".formatted(last, last));
+    String behind =
+        "Warning: the store ends at entry %d, and the log at %d".formatted(last - 1, last);
+    assertThat(run("hashkv", dir.toString())).isZero();
+    assertThat(err.toString()).startsWith(behind);
+    assertThat(run("dump", "store", dir.toString())).isZero();
+    assertThat(err.toString()).startsWith(behind);
+  }
+
+  @Test
+  void exportRefusesAStoreWithoutItsLog(@TempDir Path other) throws Exception {
+    String data = unzipped("killed.zip");
+    assertThat(run("export", data, other + "/whole.db")).as(err.toString()).isZero();
+    assertThat(run("hashkv", data)).isZero();
+    assertThat(err.toString()).isEmpty();
+    DataDir.remove(dir.resolve("member/journal"));
+    assertThat(run("export", data, other + "/e.db")).isEqualTo(1);
+    assertThat(err.toString()).contains("journal ends at 0, but the store holds entry ");
+    assertThat(other.resolve("e.db")).doesNotExist();
   }
 }

@@ -177,6 +177,11 @@ public final class DataDir implements AutoCloseable {
     return new LogLocation(member().resolve(JOURNAL)).open(walDir);
   }
 
+  /** Whether there is a directory of the log. */
+  public boolean hasJournal() {
+    return Files.isDirectory(member().resolve(JOURNAL));
+  }
+
   /** The directory of the store; created if necessary. */
   public Path store() throws IOException {
     return created(STORE);
