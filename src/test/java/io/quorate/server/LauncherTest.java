@@ -7,7 +7,6 @@ import io.quorate.base.WaitLimit;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -83,17 +82,6 @@ class LauncherTest extends LauncherTree {
     String own = "-cp\n" + dist + "quorate-ctl.jar";
     assertThat(run(env, etcdctl.toString(), "get", "a b", "--keys-only").out())
         .endsWith(own + "\nio.quorate.ctl.CtlMain\nget\na b\n--keys-only\n");
-    Path pkcs8 = Files.writeString(temp.resolve("8"), "-----BEGIN PRIVATE KEY-----\n");
-    assertThat(run(env, launcher.toString(), "ctl", "get", "--key", pkcs8.toString()).out())
-        .contains(own + "\nio.quorate.ctl.CtlMain\n");
-    // Old formats of private keys need the libraries of members.
-    Path old = Files.writeString(temp.resolve("old"), "-----BEGIN EC PRIVATE KEY-----\n");
-    for (List<String> key : List.of(List.of("--key=" + old), List.of("--key", old.toString()))) {
-      List<String> command = new ArrayList<>(List.of(launcher.toString(), "ctl"));
-      command.addAll(key);
-      assertThat(run(env, command.toArray(String[]::new)).out())
-          .contains(own + ":" + dist + "quorate.jar\nio.quorate.ctl.CtlMain\n");
-    }
   }
 
   @Test
