@@ -2,6 +2,7 @@ package io.quorate.backup;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -90,10 +91,10 @@ public record RestorePoint(Chain chain, long revision, BackupPart before) {
    * @throws BackupException if there is none
    */
   public static Instant end(List<Chain> chains) throws BackupException {
-    if (chains.isEmpty()) {
-      throw new BackupException("there is no backup");
-    }
-    return chains.get(chains.size() - 1).last().time();
+    return chains.stream()
+        .map(chain -> chain.last().time())
+        .max(Comparator.naturalOrder())
+        .orElseThrow(() -> new BackupException("there is no backup"));
   }
 
   /** The last revision in {@code part} at {@code moment}; 0 if the part does not know. */

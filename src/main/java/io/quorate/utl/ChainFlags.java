@@ -18,7 +18,7 @@ final class ChainFlags {
   @Option(
       names = "--cluster-id",
       paramLabel = "ID",
-      description = "id of the cluster, as list shows it; default that of the last base")
+      description = "id of the cluster, as list shows it; default that of the last backup")
   private Optional<String> clusterId = Optional.empty();
 
   @Option(
@@ -55,8 +55,8 @@ final class ChainFlags {
     if (all.isEmpty()) {
       throw new BackupException("there is no backup");
     }
-    // Its base may be missing; then the backups of an older cluster must not stand in for it.
-    long id = Collections.max(parts, Comparator.comparing(BackupPart::baseTime)).cluster();
+    // Not that of the last base: a cluster may come back after another one was restored from it.
+    long id = Collections.max(parts, Comparator.comparing(BackupPart::time)).cluster();
     if (clusterId.isPresent()) {
       try {
         id = Long.parseUnsignedLong(clusterId.get(), RADIX);

@@ -269,6 +269,19 @@ class BackupHistoryTest extends BackupFixture {
   }
 
   @Test
+  void restoresTheClusterOfTheLastBackup() throws Exception {
+    backUp();
+    BackupPart own = last();
+    BackupPart other = BackupPart.base(own.cluster() + 1, 1, own.time().plusMillis(1));
+    files().write(other, files().head(own).orElseThrow(), out -> {});
+    long revision = put("a", "1");
+    backUp();
+    assertThat(run("backup", "restore", "--target=" + backups, "--data-dir=" + temp.resolve("d")))
+        .isZero();
+    assertThat(text.toString()).endsWith("restored revision " + revision + "\n");
+  }
+
+  @Test
   void twoJobsShareATarget() throws Exception {
     backUp();
     Callable<BackupPart> job =
