@@ -765,7 +765,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>@{argLine} ${jvm.opens} ${test.compiler} -Xmx1g -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</argLine>
+          <!-- The JDK reads disabledSchemes once, which in a test JVM may be before HttpTransport sets it. -->
+          <argLine>@{argLine} ${jvm.opens} ${test.compiler} -Xmx1g -Djdk.http.auth.tunneling.disabledSchemes= -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</argLine>
           <failIfNoTests>true</failIfNoTests>
           <trimStackTrace>false</trimStackTrace>
           <forkCount>${test.forks}</forkCount>
