@@ -18,10 +18,12 @@ import java.util.Optional;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@link ChainTable} against the engines of the fleet, and expects the outcomes of etcd. */
+@Tag("clusters")
 class FleetCertificatesTest {
   private static final String HERE = "127.0.0.1";
   private static final List<TlsContext> SHOWING = new ArrayList<>();
