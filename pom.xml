@@ -622,7 +622,7 @@
                     <include>io/quorate/base/**</include>
                     <include>io/quorate/client/**</include>
                     <include>io/quorate/proto/**</include>
-                    <include>io/quorate/x509/**</include>
+                    <include>io/quorate/net/x509/**</include>
                   </includes>
                 </filter>
                 <filter>

@@ -1,7 +1,7 @@
 package io.quorate.chaos;
 
 import ch.qos.logback.classic.Level;
-import io.quorate.cli.Tools;
+import io.quorate.platform.process.Tools;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;

@@ -1,6 +1,6 @@
 package io.quorate.embedded;
 
-import io.quorate.files.ProcessLock;
+import io.quorate.platform.files.ProcessLock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileStore;

@@ -1,6 +1,6 @@
 package io.quorate.embedded;
 
-import io.quorate.ports.FreePorts;
+import io.quorate.platform.freeports.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.quorate.node;
 
-import io.quorate.apply.StateChange;
-import io.quorate.auth.AuthChange;
-import io.quorate.auth.AuthState;
+import io.quorate.core.auth.AuthChange;
+import io.quorate.core.auth.AuthState;
+import io.quorate.core.statemachine.StateChange;
 import io.quorate.node.raft.MemberState;
 import org.jspecify.annotations.Nullable;
 

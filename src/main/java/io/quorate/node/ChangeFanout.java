@@ -1,8 +1,8 @@
 package io.quorate.node;
 
-import io.quorate.apply.StateChange;
-import io.quorate.apply.StateMachine;
-import io.quorate.mvcc.WrittenRevision;
+import io.quorate.core.mvcc.WrittenRevision;
+import io.quorate.core.statemachine.StateChange;
+import io.quorate.core.statemachine.StateMachine;
 import io.quorate.node.apply.ChangeListener;
 import io.quorate.node.integrity.AppliedDigests;
 import io.quorate.node.lease.LeaseActor;

@@ -1,13 +1,11 @@
 package io.quorate.node;
 
 import com.typesafe.config.Config;
-import io.quorate.apply.ClusterMember;
-import io.quorate.apply.StateMachine;
-import io.quorate.apply.StoreMeta;
-import io.quorate.lmdb.CorruptStoreException;
-import io.quorate.lmdb.LmdbStore;
-import io.quorate.mvcc.DiskView;
-import io.quorate.mvcc.KvStore;
+import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.KvStore;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.core.statemachine.StateMachine;
+import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.apply.StateSummary;
 import io.quorate.node.config.ActorSystemConfig;
 import io.quorate.node.config.NodeSettings;
@@ -36,6 +34,8 @@ import io.quorate.node.store.InitialStore;
 import io.quorate.node.store.StoreReader;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.node.watch.WatchActor;
+import io.quorate.storage.lmdb.CorruptStoreException;
+import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

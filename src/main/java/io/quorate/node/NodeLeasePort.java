@@ -1,13 +1,13 @@
 package io.quorate.node;
 
-import io.quorate.apply.ClusterMember;
-import io.quorate.apply.CommandResponse;
-import io.quorate.apply.StateMachineCommand;
-import io.quorate.auth.AuthInfo;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
+import io.quorate.core.auth.AuthInfo;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.core.statemachine.CommandResponse;
+import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.node.apply.ApplyActor;
 import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.lease.LeasePort;

@@ -1,18 +1,18 @@
 package io.quorate.node;
 
-import io.quorate.apply.CommandResponse;
-import io.quorate.apply.StateChange;
-import io.quorate.apply.StateMachine;
-import io.quorate.metrics.Counter;
-import io.quorate.metrics.Histogram;
-import io.quorate.metrics.MetricsSource;
-import io.quorate.metrics.MetricsText;
-import io.quorate.mvcc.KvOpResult;
+import io.quorate.core.mvcc.KvOpResult;
+import io.quorate.core.raft.HardState;
+import io.quorate.core.statemachine.CommandResponse;
+import io.quorate.core.statemachine.StateChange;
+import io.quorate.core.statemachine.StateMachine;
 import io.quorate.node.members.MemberChanges;
 import io.quorate.node.request.PendingProposals;
 import io.quorate.node.request.PendingReads;
 import io.quorate.node.store.Checkpointer;
-import io.quorate.raft.HardState;
+import io.quorate.platform.metrics.Counter;
+import io.quorate.platform.metrics.Histogram;
+import io.quorate.platform.metrics.MetricsSource;
+import io.quorate.platform.metrics.MetricsText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

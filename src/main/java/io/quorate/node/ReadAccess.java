@@ -1,6 +1,6 @@
 package io.quorate.node;
 
-import io.quorate.mvcc.StoreView;
+import io.quorate.core.mvcc.StoreView;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.store.CompactionHold;
 import io.quorate.node.store.StoreReader;

@@ -1,16 +1,16 @@
 package io.quorate.node;
 
-import io.quorate.lmdb.LmdbStore;
-import io.quorate.lmdb.SnapshotPages;
-import io.quorate.mvcc.KeyValueHash;
-import io.quorate.mvcc.RangeReader;
-import io.quorate.mvcc.StoreView;
+import io.quorate.core.mvcc.KeyValueHash;
+import io.quorate.core.mvcc.RangeReader;
+import io.quorate.core.mvcc.StoreView;
 import io.quorate.node.apply.ApplyActor;
 import io.quorate.node.store.Checkpointer;
 import io.quorate.node.store.FinishedCheckpoint;
 import io.quorate.node.store.HashCache;
 import io.quorate.node.store.StoreReader;
 import io.quorate.node.threads.MemberThreads;
+import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.SnapshotPages;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;

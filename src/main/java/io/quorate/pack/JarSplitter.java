@@ -39,7 +39,8 @@ public final class JarSplitter {
    */
   static final String CHAOS = "quorate-chaos.jar";
 
-  private static final List<String> HARNESS = List.of("io/quorate/chaos/", "io/quorate/bench/");
+  private static final List<String> HARNESS =
+      List.of("io/quorate/chaos/", "io/quorate/tools/bench/");
 
   /** The jar with the command line, whose class path is short. */
   static final String CTL = "quorate-ctl.jar";
@@ -47,15 +48,15 @@ public final class JarSplitter {
   private static final List<String> CTL_PACKAGES =
       List.of(
           "base",
-          "cli",
+          "platform/process",
           "client",
-          "ctl",
-          "files",
-          "ports",
+          "tools/ctl",
+          "platform/files",
+          "platform/freeports",
           "proto",
-          "server/discovery",
-          "utl",
-          "x509");
+          "net/discovery",
+          "tools/utl",
+          "net/x509");
 
   private static final Pattern CTL_LIBRARIES =
       Pattern.compile("lib/(netty-(?!.*-native-epoll)|protobuf-java|slf4j-api).*");

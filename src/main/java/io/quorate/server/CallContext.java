@@ -3,15 +3,15 @@ package io.quorate.server;
 import io.quorate.node.Node;
 import io.quorate.server.api.EtcdServices;
 import io.quorate.server.api.TokenListener;
-import io.quorate.server.auth.PasswordHasher;
-import io.quorate.server.auth.TokenProviders;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.LoginSettings;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.TracingSettings;
 import io.quorate.server.datadir.DataDir;
-import io.quorate.server.tracing.OpenTelemetryTracing;
-import io.quorate.server.tracing.RequestTracing;
+import io.quorate.server.login.PasswordHasher;
+import io.quorate.server.login.TokenProviders;
+import io.quorate.server.ops.tracing.OpenTelemetryTracing;
+import io.quorate.server.ops.tracing.RequestTracing;
 import java.util.Optional;
 
 /**

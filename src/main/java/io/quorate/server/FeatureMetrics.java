@@ -1,7 +1,7 @@
 package io.quorate.server;
 
-import io.quorate.metrics.MetricsSource;
-import io.quorate.metrics.MetricsText;
+import io.quorate.platform.metrics.MetricsSource;
+import io.quorate.platform.metrics.MetricsText;
 import io.quorate.server.config.ServerConfig;
 import java.util.List;
 

@@ -2,14 +2,14 @@ package io.quorate.server;
 
 import static java.util.stream.Collectors.toList;
 
+import io.quorate.net.grpc.HttpAccess;
+import io.quorate.net.grpc.HttpRoutes;
+import io.quorate.net.http.ConnectionPolicy;
+import io.quorate.net.http.HttpServer;
+import io.quorate.net.tls.TlsContext;
 import io.quorate.server.config.ConnectionSettings;
 import io.quorate.server.config.EtcdUrl;
 import io.quorate.server.config.HttpSettings;
-import io.quorate.server.grpc.HttpAccess;
-import io.quorate.server.grpc.HttpRoutes;
-import io.quorate.server.transport.ConnectionPolicy;
-import io.quorate.server.transport.HttpServer;
-import io.quorate.tls.TlsContext;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;

@@ -1,16 +1,16 @@
 package io.quorate.server;
 
-import io.quorate.apply.ClusterMember;
 import io.quorate.base.Url;
-import io.quorate.fleet.Fleet;
-import io.quorate.fleet.FleetFacts;
-import io.quorate.fleet.FleetMemberStatus;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.net.tls.TlsContext;
 import io.quorate.node.Node;
 import io.quorate.node.apply.StateSummary;
+import io.quorate.node.fleet.Fleet;
+import io.quorate.node.fleet.FleetFacts;
+import io.quorate.node.fleet.FleetMemberStatus;
 import io.quorate.node.raft.RaftStatus;
 import io.quorate.server.config.EtcdUrl;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.tls.TlsContext;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Optional;

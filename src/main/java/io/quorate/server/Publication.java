@@ -1,8 +1,8 @@
 package io.quorate.server;
 
-import io.quorate.apply.ClusterMember;
-import io.quorate.apply.StateMachineCommand;
 import io.quorate.base.Incarnation;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.request.ReadConfirmed;

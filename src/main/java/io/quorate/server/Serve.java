@@ -1,11 +1,10 @@
 package io.quorate.server;
 
 import com.typesafe.config.ConfigFactory;
-import io.quorate.cli.PlatformText;
-import io.quorate.journal.CorruptJournalException;
 import io.quorate.node.integrity.QuarantinedException;
 import io.quorate.node.integrity.RebuildException;
 import io.quorate.node.members.MemberGoneException;
+import io.quorate.platform.process.PlatformText;
 import io.quorate.server.Signals.Signal;
 import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.bootstrap.RunningMember;
@@ -25,8 +24,9 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.YamlFile;
 import io.quorate.server.datadir.DataDir;
 import io.quorate.server.datadir.MemberIdentity;
-import io.quorate.server.log.LogFormatter;
-import io.quorate.server.log.LogOutputs;
+import io.quorate.server.ops.log.LogFormatter;
+import io.quorate.server.ops.log.LogOutputs;
+import io.quorate.storage.journal.CorruptJournalException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;

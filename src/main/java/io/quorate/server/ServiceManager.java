@@ -1,6 +1,6 @@
 package io.quorate.server;
 
-import io.quorate.files.UnixDatagrams;
+import io.quorate.platform.files.UnixDatagrams;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.quorate.server;
 
-import io.quorate.apply.ClusterVersion;
+import io.quorate.core.statemachine.ClusterVersion;
 
 /**
  * The versions that the process reports. The launcher reads the same versions from {@code

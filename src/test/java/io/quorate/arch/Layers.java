@@ -24,113 +24,182 @@ import java.util.regex.Pattern;
  * package: the real one, or that of the examples that violate each rule.
  */
 final class Layers {
-  private static final Set<String> PURE =
-      Set.of("base", "raft", "mvcc", "lease", "watch", "auth", "apply", "admission");
+  /** The folders of the tree. Each may import only those that come before it. */
+  private static final List<String> FOLDERS =
+      List.of(
+          "base",
+          "proto",
+          "platform",
+          "core",
+          "storage",
+          "net",
+          "client",
+          "node",
+          "server",
+          "embedded",
+          "junit",
+          "chaos",
+          "tools");
 
   private static final Set<String> BELOW_NODE =
       Set.of(
-          "base", "files", "raft", "mvcc", "lease", "watch", "auth", "apply", "lmdb", "journal",
-          "tls", "link", "metrics");
+          "base",
+          "platform.files",
+          "core.raft",
+          "core.mvcc",
+          "core.lease",
+          "core.watch",
+          "core.auth",
+          "core.statemachine",
+          "storage.lmdb",
+          "storage.journal",
+          "net.tls",
+          "net.peer",
+          "platform.metrics");
 
-  /** Packages below {@code server} that have rules of their own. */
+  /** The packages from which {@code server} assembles a member. */
   private static final List<String> SERVER_PACKAGES =
       List.of(
-          "server.transport",
-          "server.grpc",
+          "net.http",
+          "net.grpc",
           "server.admission",
           "server.api",
-          "server.auth",
+          "server.login",
           "server.gateway",
-          "server.http",
-          "server.tracing",
-          "server.discovery",
+          "server.ops.http",
+          "server.ops.tracing",
+          "net.discovery",
           "server.config",
           "server.datadir",
-          "server.log",
+          "server.ops.log",
           "server.bootstrap",
-          "server.kubernetes",
-          "server.registry",
+          "server.bootstrap.kubernetes",
+          "server.bootstrap.registry",
           "server.training");
 
   /** What each package may import besides itself. Packages that are not listed are violations. */
   private static final Map<String, Set<String>> MAY_IMPORT =
       Map.ofEntries(
           Map.entry("base", Set.of()),
-          Map.entry("ports", Set.of()),
+          Map.entry("platform", Set.of()),
+          Map.entry("core", Set.of()),
+          Map.entry("storage", Set.of()),
+          Map.entry("net", Set.of()),
+          Map.entry("tools", Set.of()),
+          Map.entry("platform.freeports", Set.of()),
           Map.entry("proto", Set.of()),
-          Map.entry("raft", Set.of("base")),
-          Map.entry("mvcc", Set.of("base")),
-          Map.entry("lease", Set.of("base")),
-          Map.entry("watch", Set.of("base", "mvcc")),
-          Map.entry("auth", Set.of("base")),
-          Map.entry("apply", Set.of("base", "mvcc", "lease", "watch", "auth")),
-          Map.entry("admission", Set.of("base")),
+          Map.entry("core.raft", Set.of("base")),
+          Map.entry("core.mvcc", Set.of("base")),
+          Map.entry("core.lease", Set.of("base")),
+          Map.entry("core.watch", Set.of("base", "core.mvcc")),
+          Map.entry("core.auth", Set.of("base")),
+          Map.entry(
+              "core.statemachine",
+              Set.of("base", "core.mvcc", "core.lease", "core.watch", "core.auth")),
           // Counters of the actors and connections; no core imports them.
-          Map.entry("metrics", Set.of("base")),
-          Map.entry("lmdb", Set.of("base", "files", "mvcc", "lease", "watch", "auth", "apply")),
-          Map.entry("files", Set.of()),
-          Map.entry("journal", Set.of("base", "files", "raft")),
-          // Shared with the client, so it uses nothing but the JDK.
-          Map.entry("x509", Set.of("base")),
-          Map.entry("tls", Set.of("base", "x509")),
-          Map.entry("sockets", Set.of("base")),
-          Map.entry("link", Set.of("base", "raft", "tls", "sockets", "metrics")),
-          Map.entry("node", BELOW_NODE),
-          // Sees Raft through an interface of its own, so that consensus never waits for it.
-          Map.entry("fleet", Set.of("base", "apply", "tls")),
-          // HTTP connections, gRPC on them, and the services on that.
-          Map.entry("server.transport", Set.of("base", "tls", "sockets")),
-          Map.entry("server.grpc", Set.of("base", "metrics", "server.transport")),
+          Map.entry("platform.metrics", Set.of("base")),
           Map.entry(
-              "server.admission",
-              Set.of("base", "admission", "metrics", "proto", "server.config", "server.grpc")),
-          Map.entry("server.auth", Set.of("base", "auth", "x509", "server.config")),
-          Map.entry("server.api", with(BELOW_NODE, "node", "proto", "server.grpc", "server.auth")),
-          // JSON for the services of the gRPC port.
-          Map.entry("server.gateway", Set.of("base", "proto", "server.transport", "server.grpc")),
-          // Plain HTTP is one of the things that the gRPC port serves.
-          Map.entry("server.http", with(BELOW_NODE, "node", "fleet", "proto", "server.grpc")),
-          // Loaded only where a flag asks for it.
-          Map.entry(
-              "server.tracing",
-              Set.of("base", "apply", "raft", "node", "proto", "server.config", "server.grpc")),
-          Map.entry("server.discovery", Set.of("base", "tls")),
-          // From flags to a running member: each of these builds on the ones before it.
-          Map.entry("server.config", Set.of("base", "tls", "server.discovery")),
-          Map.entry("server.log", Set.of("files", "server.config")),
-          Map.entry(
-              "server.datadir", Set.of("base", "files", "apply", "lmdb", "node", "server.config")),
-          Map.entry(
-              "server.bootstrap",
-              Set.of("base", "apply", "node", "tls", "server.config", "server.datadir")),
-          Map.entry(
-              "server.kubernetes",
+              "storage.lmdb",
               Set.of(
                   "base",
-                  "apply",
+                  "platform.files",
+                  "core.mvcc",
+                  "core.lease",
+                  "core.watch",
+                  "core.auth",
+                  "core.statemachine")),
+          Map.entry("platform.files", Set.of()),
+          Map.entry("storage.journal", Set.of("base", "platform.files", "core.raft")),
+          // Shared with the client, so it uses nothing but the JDK.
+          Map.entry("net.x509", Set.of("base")),
+          Map.entry("net.tls", Set.of("base", "net.x509")),
+          Map.entry("net.sockets", Set.of("base")),
+          Map.entry(
+              "net.peer",
+              Set.of("base", "core.raft", "net.tls", "net.sockets", "platform.metrics")),
+          Map.entry("node", BELOW_NODE),
+          // Sees Raft through an interface of its own, so that consensus never waits for it.
+          Map.entry("node.fleet", Set.of("base", "core.statemachine", "net.tls")),
+          // HTTP connections, gRPC on them, and the services on that.
+          Map.entry("net.http", Set.of("base", "net.tls", "net.sockets")),
+          Map.entry("net.grpc", Set.of("base", "platform.metrics", "net.http")),
+          Map.entry(
+              "server.admission",
+              Set.of("base", "platform.metrics", "proto", "server.config", "net.grpc")),
+          Map.entry("server.login", Set.of("base", "core.auth", "net.x509", "server.config")),
+          Map.entry("server.api", with(BELOW_NODE, "node", "proto", "net.grpc", "server.login")),
+          // JSON for the services of the gRPC port.
+          Map.entry("server.gateway", Set.of("base", "proto", "net.http", "net.grpc")),
+          // Plain HTTP is one of the things that the gRPC port serves.
+          Map.entry("server.ops.http", with(BELOW_NODE, "node", "node.fleet", "proto", "net.grpc")),
+          // Loaded only where a flag asks for it.
+          Map.entry(
+              "server.ops.tracing",
+              Set.of(
+                  "base",
+                  "core.statemachine",
+                  "core.raft",
                   "node",
-                  "tls",
-                  "server.discovery",
+                  "proto",
+                  "server.config",
+                  "net.grpc")),
+          Map.entry("net.discovery", Set.of("base", "net.tls")),
+          // From flags to a running member: each of these builds on the ones before it.
+          Map.entry("server.config", Set.of("base", "net.tls", "net.discovery")),
+          Map.entry("server.ops.log", Set.of("platform.files", "server.config")),
+          Map.entry(
+              "server.datadir",
+              Set.of(
+                  "base",
+                  "platform.files",
+                  "core.statemachine",
+                  "storage.lmdb",
+                  "node",
+                  "server.config")),
+          Map.entry(
+              "server.bootstrap",
+              Set.of(
+                  "base",
+                  "core.statemachine",
+                  "node",
+                  "net.tls",
+                  "server.config",
+                  "server.datadir")),
+          Map.entry(
+              "server.bootstrap.kubernetes",
+              Set.of(
+                  "base",
+                  "core.statemachine",
+                  "node",
+                  "net.tls",
+                  "net.discovery",
                   "server.config",
                   "server.datadir",
                   "server.bootstrap")),
           // Uses the client of another cluster; loaded only where a flag asks for it.
-          Map.entry("server.registry", Set.of("base", "client", "server.config", "server.datadir")),
+          Map.entry(
+              "server.bootstrap.registry",
+              Set.of("base", "client", "server.config", "server.datadir")),
           Map.entry(
               "server.training",
-              Set.of("ports", "tls", "server.config", "server.datadir", "server.bootstrap")),
+              Set.of(
+                  "platform.freeports",
+                  "net.tls",
+                  "server.config",
+                  "server.datadir",
+                  "server.bootstrap")),
           Map.entry(
               "server",
               with(
-                  with(BELOW_NODE, "cli", "node", "fleet"),
+                  with(BELOW_NODE, "platform.process", "node", "node.fleet"),
                   SERVER_PACKAGES.toArray(String[]::new))),
           // Members within the JVM of another program, and in its tests.
           Map.entry(
               "embedded",
               Set.of(
                   "base",
-                  "files",
-                  "ports",
+                  "platform.files",
+                  "platform.freeports",
                   "server",
                   "server.config",
                   "server.datadir",
@@ -138,64 +207,76 @@ final class Layers {
           Map.entry("junit", Set.of("base", "client", "embedded")),
           // Runs in the build, on the jar of all others, and finds settings as a member does.
           Map.entry("pack", Set.of("node")),
-          Map.entry("cli", Set.of("base")),
-          Map.entry("client", Set.of("base", "proto", "x509")),
+          Map.entry("platform.process", Set.of("base")),
+          Map.entry("client", Set.of("base", "proto", "net.x509")),
           // Saves snapshots as utl does, and finds endpoints by DNS as members do.
           Map.entry(
-              "ctl", Set.of("base", "cli", "ports", "proto", "client", "server.discovery", "utl")),
-          // Its core reads only names; the rest uses the packages that restore a snapshot.
-          Map.entry(
-              "backup",
+              "tools.ctl",
               Set.of(
                   "base",
-                  "files",
+                  "platform.process",
+                  "platform.freeports",
+                  "proto",
                   "client",
-                  "mvcc",
-                  "auth",
-                  "apply",
-                  "lmdb",
+                  "net.discovery",
+                  "tools.utl")),
+          // Its core reads only names; the rest uses the packages that restore a snapshot.
+          Map.entry(
+              "tools.backup",
+              Set.of(
+                  "base",
+                  "platform.files",
+                  "client",
+                  "core.mvcc",
+                  "core.auth",
+                  "core.statemachine",
+                  "storage.lmdb",
                   "node",
                   "server.config",
                   "server.datadir")),
-          Map.entry("chaos", Set.of("base", "cli", "ports", "proto", "client")),
-          // The file format of etcd's store, and what etcd keeps in it.
-          Map.entry("bbolt", Set.of("base")),
           Map.entry(
-              "etcd",
+              "chaos", Set.of("base", "platform.process", "platform.freeports", "proto", "client")),
+          // The file format of etcd's store, and what etcd keeps in it.
+          Map.entry("tools.etcdformat.bbolt", Set.of("base")),
+          Map.entry(
+              "tools.etcdformat",
               Set.of(
                   "base",
-                  "files",
-                  "mvcc",
-                  "auth",
-                  "apply",
-                  "lmdb",
+                  "platform.files",
+                  "core.mvcc",
+                  "core.auth",
+                  "core.statemachine",
+                  "storage.lmdb",
                   "node",
                   "proto",
-                  "bbolt",
-                  "offline",
+                  "tools.etcdformat.bbolt",
+                  "tools.offline",
                   "server.config",
                   "server.datadir",
                   "server.api")),
           // The files of stopped members.
-          Map.entry("offline", with(BELOW_NODE, "node", "server.config", "server.datadir")),
+          Map.entry("tools.offline", with(BELOW_NODE, "node", "server.config", "server.datadir")),
           // The packages that own the file formats read and write them.
           Map.entry(
-              "utl",
+              "tools.utl",
               Set.of(
                   "base",
-                  "cli",
-                  "files",
+                  "platform.process",
+                  "platform.files",
                   "client",
-                  "mvcc",
-                  "lmdb",
-                  "etcd",
-                  "offline",
+                  "core.mvcc",
+                  "storage.lmdb",
+                  "tools.etcdformat",
+                  "tools.offline",
                   "server",
                   "server.config",
                   "server.datadir",
-                  "backup")),
+                  "tools.backup")),
           // In the jar of the chaos harness, whose reports and programs it shares.
-          Map.entry("bench", Set.of("base", "cli", "ports", "proto", "client", "chaos")));
+          Map.entry(
+              "tools.bench",
+              Set.of(
+                  "base", "platform.process", "platform.freeports", "proto", "client", "chaos")));
 
   private static final Map<String, Set<String>> IMPURE_CALLS =
       Map.of(
@@ -249,6 +330,26 @@ final class Layers {
     return Set.copyOf(all);
   }
 
+  /** The entries of the table that contradict the order of the folders. */
+  static List<String> importsAgainstTheOrder() {
+    return MAY_IMPORT.entrySet().stream()
+        .filter(entry -> !entry.getKey().equals("pack"))
+        .flatMap(
+            entry ->
+                entry.getValue().stream()
+                    .filter(target -> rank(target) > rank(entry.getKey()))
+                    .map(target -> entry.getKey() + " imports " + target))
+        .toList();
+  }
+
+  private static int rank(String listedPackage) {
+    int rank = FOLDERS.indexOf(listedPackage.split("\\.", 2)[0]);
+    if (rank < 0) {
+      throw new IllegalArgumentException(listedPackage + " is in none of " + FOLDERS);
+    }
+    return rank;
+  }
+
   /** Every rule by its name, which {@code LayersTest} uses for the examples. */
   Map<String, ArchRule> rules() {
     Map<String, ArchRule> rules = new LinkedHashMap<>();
@@ -297,13 +398,13 @@ final class Layers {
     rules.put(
         "jdk",
         classes()
-            .that(new PackagePredicate("in x509", "x509"::equals))
+            .that(new PackagePredicate("in x509", "net.x509"::equals))
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage("java..", "javax..", "org.jspecify..", root + "..", "")
             .as("x509 needs no library, since the client's artifact has it"));
-    rules.put("lmdbjava", importedOnlyBy("lmdb", "org.lmdbjava.."));
-    rules.put("opentelemetry", importedOnlyBy("server.tracing", "io.opentelemetry.."));
+    rules.put("lmdbjava", importedOnlyBy("storage.lmdb", "org.lmdbjava.."));
+    rules.put("opentelemetry", importedOnlyBy("server.ops.tracing", "io.opentelemetry.."));
     rules.put(
         "jupiter",
         noClasses()
@@ -317,21 +418,18 @@ final class Layers {
   }
 
   /**
-   * The listed package that contains {@code packageName}, relative to the root: {@code raft} for
-   * {@code raft.quorum}. Empty outside the root.
+   * The listed package that contains {@code packageName}, relative to the root: {@code core.raft}
+   * for {@code core.raft.quorum}. Empty outside the root.
    */
   String listedPackage(String packageName) {
     if (!packageName.startsWith(root + ".")) {
       return "";
     }
     String below = packageName.substring(root.length() + 1);
-    for (String own : SERVER_PACKAGES) {
-      if (below.equals(own) || below.startsWith(own + ".")) {
-        return own;
-      }
+    while (!MAY_IMPORT.containsKey(below) && below.contains(".")) {
+      below = below.substring(0, below.lastIndexOf('.'));
     }
-    int dot = below.indexOf('.');
-    return dot < 0 ? below : below.substring(0, dot);
+    return below;
   }
 
   private ArchRule importedOnlyBy(String owner, String library) {
@@ -344,7 +442,8 @@ final class Layers {
   }
 
   private DescribedPredicate<JavaClass> inPurePackages() {
-    return new PackagePredicate("in a pure package", PURE::contains);
+    return new PackagePredicate(
+        "in a pure package", name -> name.equals("base") || name.startsWith("core."));
   }
 
   private static DescribedPredicate<JavaClass> named(String... names) {

@@ -45,8 +45,8 @@ class LayersTest {
   @ParameterizedTest
   @CsvSource({
     "imports,base.BaseImportsRaft",
-    "imports,raft.RaftImportsMvcc",
-    "imports,link.LinkImportsMvcc",
+    "imports,core.raft.RaftImportsMvcc",
+    "imports,net.peer.LinkImportsMvcc",
     "imports,node.NodeImportsServer",
     "imports,node.NodeImportsProto",
     "imports,server.ServerImportsProto",
@@ -55,15 +55,15 @@ class LayersTest {
     "imports,embedded.EmbeddedImportsClient",
     "imports,junit.JUnitImportsServer",
     "imports,unlisted.InUnlistedPackage",
-    "libraries,auth.WritesFiles",
-    "libraries,lease.HasExecutor",
-    "libraries,apply.Logs",
-    "threads,mvcc.StartsThread",
-    "calls,mvcc.ReadsClock",
-    "calls,raft.CreatesUnseededRandom",
-    "calls,watch.UsesSetOf",
-    "order,watch.IteratesHash",
-    "jdk,x509.UsesLibrary",
+    "libraries,core.auth.WritesFiles",
+    "libraries,core.lease.HasExecutor",
+    "libraries,core.statemachine.Logs",
+    "threads,core.mvcc.StartsThread",
+    "calls,core.mvcc.ReadsClock",
+    "calls,core.raft.CreatesUnseededRandom",
+    "calls,core.watch.UsesSetOf",
+    "order,core.watch.IteratesHash",
+    "jdk,net.x509.UsesLibrary",
     "lmdbjava,node.OpensTable",
     "opentelemetry,server.MakesSpan",
     "node,node.store.StoreImportsRaft",
@@ -84,12 +84,17 @@ class LayersTest {
   }
 
   @Test
+  void theFoldersHaveNoCycle() {
+    assertThat(Layers.importsAgainstTheOrder()).isEmpty();
+  }
+
+  @Test
   void subpackagesBelongToTheListedPackage() {
     Layers layers = new Layers(REAL);
     assertThat(
-            List.of("raft.quorum", "server", "server.grpc.x", "base").stream()
+            List.of("core.raft.quorum", "server", "net.grpc.x", "base").stream()
                 .map(name -> layers.listedPackage(REAL + "." + name)))
-        .containsExactly("raft", "server", "server.grpc", "base");
+        .containsExactly("core.raft", "server", "net.grpc", "base");
     assertThat(layers.listedPackage("java.util")).isEmpty();
   }
 }

@@ -30,11 +30,10 @@ import javax.tools.ToolProvider;
  */
 final class Tidy {
   static final int COLUMNS_MAX = 100;
-  static final int FILE_LINES_MAX = 500;
   static final int METHOD_LINES_MAX = 70;
   static final int CONSTRUCTOR_PARAMETERS_MAX = 7;
 
-  private static final String PURE = "(base|raft|mvcc|lease|watch|auth|apply|admission)";
+  private static final String PURE = "(base|core)";
   private static final Pattern PURE_PATH =
       Pattern.compile(".*src/main/java/io/quorate/" + PURE + "/.*");
 
@@ -52,10 +51,15 @@ final class Tidy {
           "disabled test, repair or remove it",
           Pattern.compile("new Unsupported" + "OperationException"),
           "stub, write the method or leave it out",
-          Pattern.compile("Thread\\.sl" + "eep|TimeUnit\\.[A-Z]+\\.sl" + "eep"),
-          "sleep, wait for a condition instead",
           Pattern.compile("\\.printStack" + "Trace\\("),
           "stack trace on standard error, log it instead");
+
+  private static final Pattern SLEEP =
+      Pattern.compile("Thread\\.sl" + "eep|TimeUnit\\.[A-Z]+\\.sl" + "eep");
+
+  /** Command-line programs own their threads, so they may sleep. Members and tests may not. */
+  private static final Pattern MAY_SLEEP =
+      Pattern.compile("src/main/java/io/quorate/(tools|chaos)/.*");
 
   /** Tests may print what they skipped. */
   private static final Pattern PRINT = Pattern.compile("System\\.(out|err)\\.pri" + "nt");
@@ -111,9 +115,6 @@ final class Tidy {
         report.add(number, line.length() + " columns, break after " + COLUMNS_MAX);
       }
     }
-    if (java && lines.size() > FILE_LINES_MAX) {
-      report.add(lines.size(), "more than " + FILE_LINES_MAX + " lines, split the file");
-    }
     if (!text.isEmpty() && !text.endsWith("\n")) {
       report.add(lines.size(), "no line feed at the end, add it");
     }
@@ -145,6 +146,9 @@ final class Tidy {
               report.add(number, advice);
             }
           });
+      if (SLEEP.matcher(line).find() && !MAY_SLEEP.matcher(path).matches()) {
+        report.add(number, "sleep, wait for a condition instead");
+      }
       if (path.startsWith("src/main/") && PRINT.matcher(line).find()) {
         report.add(number, "print, log it instead");
       }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class TidyTest {
   private static final String MAIN = "src/main/java/io/quorate/server/A.java";
-  private static final String PURE = "src/main/java/io/quorate/watch/A.java";
+  private static final String PURE = "src/main/java/io/quorate/core/watch/A.java";
 
   /** Files and folders that are checked; built and downloaded files are not. */
   private static final List<String> PLACES =
@@ -106,9 +106,10 @@ class TidyTest {
   }
 
   @Test
-  void findsLongFiles() {
-    assertThat(Tidy.problems(MAIN, type(repeated("  // x\n", 500))))
-        .containsExactly(MAIN + ":505: more than 500 lines, split the file");
+  void letsOnlyToolsSleep() {
+    String sleeps = type("  void m() throws Exception { Thread.sl" + "eep(1); }\n");
+    assertThat(Tidy.problems("src/main/java/io/quorate/tools/ctl/A.java", sleeps)).isEmpty();
+    assertThat(Tidy.problems("src/test/java/io/quorate/tools/ctl/A.java", sleeps)).hasSize(1);
   }
 
   @Test

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.WaitLimit;
 import io.quorate.client.wire.RpcMethods;
-import io.quorate.tls.TestAuthority;
-import io.quorate.tls.TlsContext;
+import io.quorate.net.tls.TestAuthority;
+import io.quorate.net.tls.TlsContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
+import io.quorate.net.tls.TlsContext;
+import io.quorate.net.x509.ChainTable;
+import io.quorate.net.x509.RecordedOutcomes;
+import io.quorate.net.x509.RecordedOutcomes.Judge;
+import io.quorate.net.x509.TestChain;
 import io.quorate.server.TestMember;
-import io.quorate.tls.TlsContext;
-import io.quorate.x509.ChainTable;
-import io.quorate.x509.RecordedOutcomes;
-import io.quorate.x509.RecordedOutcomes.Judge;
-import io.quorate.x509.TestChain;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -80,7 +80,7 @@ class ClientArtifactIT {
           jar.stream().map(Object::toString).filter(name -> name.endsWith(".class")).toList();
       assertThat(classes)
           .isNotEmpty()
-          .allMatch(name -> name.matches("io/quorate/(base|client|x509)/.*"));
+          .allMatch(name -> name.matches("io/quorate/(base|client|net/x509)/.*"));
       Manifest manifest = jar.getManifest();
       assertThat(manifest.getMainAttributes().getValue("Class-Path")).isNull();
       assertThat(manifest.getMainAttributes().getValue("Main-Class")).isNull();

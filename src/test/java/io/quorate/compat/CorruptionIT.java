@@ -3,8 +3,8 @@ package io.quorate.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.StatusRuntimeException;
-import io.quorate.lmdb.Tampering;
 import io.quorate.proto.etcd.RangeResponse;
+import io.quorate.storage.lmdb.Tampering;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.StatusRuntimeException;
-import io.quorate.server.discovery.StubDns;
-import io.quorate.server.discovery.StubKubernetes;
+import io.quorate.net.discovery.StubDns;
+import io.quorate.net.discovery.StubKubernetes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

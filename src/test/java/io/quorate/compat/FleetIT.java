@@ -2,7 +2,7 @@ package io.quorate.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.ports.FreePorts;
+import io.quorate.platform.freeports.FreePorts;
 import io.quorate.proto.etcd.MemberRemoveRequest;
 import java.io.IOException;
 import java.net.InetAddress;

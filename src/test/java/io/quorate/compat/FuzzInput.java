@@ -1,7 +1,7 @@
 package io.quorate.compat;
 
 import io.quorate.base.SeededRandom;
-import io.quorate.server.grpc.RawHttp2;
+import io.quorate.net.grpc.RawHttp2;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

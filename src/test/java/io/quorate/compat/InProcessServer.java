@@ -3,9 +3,9 @@ package io.quorate.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.WaitLimit;
-import io.quorate.offline.MemberFiles;
-import io.quorate.offline.Verification;
 import io.quorate.server.TestMember;
+import io.quorate.tools.offline.MemberFiles;
+import io.quorate.tools.offline.Verification;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

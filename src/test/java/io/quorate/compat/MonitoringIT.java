@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.StatusRuntimeException;
-import io.quorate.ports.FreePorts;
+import io.quorate.platform.freeports.FreePorts;
 import io.quorate.proto.etcd.RangeRequest;
 import java.io.IOException;
 import java.net.URI;

@@ -43,15 +43,15 @@ class PortFuzzTest {
   /** What a connection or a request holds; there is no such object without one. */
   private static final Set<String> HOLDERS =
       Set.of(
-          "io.quorate.server.transport.ConnectionStage$Logic",
-          "io.quorate.server.transport.Http1Exchange",
-          "io.quorate.server.transport.Http2Exchange",
-          "io.quorate.server.transport.WebSocketExchange",
-          "io.quorate.server.transport.PartialMessage",
-          "io.quorate.server.grpc.StreamingServerCall",
-          "io.quorate.server.grpc.UnaryServerCall",
-          "io.quorate.link.PeerAcceptor$InboundConnection",
-          "io.quorate.link.PeerConnectionStage$Logic");
+          "io.quorate.net.http.ConnectionStage$Logic",
+          "io.quorate.net.http.Http1Exchange",
+          "io.quorate.net.http.Http2Exchange",
+          "io.quorate.net.http.WebSocketExchange",
+          "io.quorate.net.http.PartialMessage",
+          "io.quorate.net.grpc.StreamingServerCall",
+          "io.quorate.net.grpc.UnaryServerCall",
+          "io.quorate.net.peer.PeerAcceptor$InboundConnection",
+          "io.quorate.net.peer.PeerConnectionStage$Logic");
 
   @Test
   void clientsNoticeNothing() throws Exception {

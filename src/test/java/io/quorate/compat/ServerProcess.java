@@ -1,7 +1,7 @@
 package io.quorate.compat;
 
 import io.quorate.base.WaitLimit;
-import io.quorate.ports.FreePorts;
+import io.quorate.platform.freeports.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -1,6 +1,6 @@
 package io.quorate.compat;
 
-import io.quorate.server.discovery.StubKubernetes;
+import io.quorate.net.discovery.StubKubernetes;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@ package io.quorate.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.files.LockingProcess;
+import io.quorate.platform.files.LockingProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -3,9 +3,9 @@ package io.quorate.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.apply.StoreMeta;
-import io.quorate.lmdb.LmdbStore;
-import io.quorate.mvcc.KvStore;
+import io.quorate.core.mvcc.KvStore;
+import io.quorate.core.statemachine.StoreMeta;
+import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

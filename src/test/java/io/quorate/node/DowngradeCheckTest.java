@@ -2,8 +2,8 @@ package io.quorate.node;
 
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.apply.ClusterVersion;
-import io.quorate.apply.StateMachineCommand;
+import io.quorate.core.statemachine.ClusterVersion;
+import io.quorate.core.statemachine.StateMachineCommand;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

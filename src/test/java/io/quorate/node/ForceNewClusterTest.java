@@ -3,7 +3,7 @@ package io.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.apply.ClusterMember;
+import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.node.members.MemberGoneException;
 import java.time.Duration;
 import java.util.List;

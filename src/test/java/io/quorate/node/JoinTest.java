@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.apply.ClusterMember;
 import io.quorate.base.WaitLimit;
+import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.node.members.ClusterMembers;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,7 +2,7 @@ package io.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.apply.StateMachineCommand;
+import io.quorate.core.statemachine.StateMachineCommand;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

@@ -3,9 +3,9 @@ package io.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.net.tls.TestAuthority;
+import io.quorate.net.tls.TlsContext;
 import io.quorate.node.members.ClusterMembers;
-import io.quorate.tls.TestAuthority;
-import io.quorate.tls.TlsContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,13 +3,13 @@ package io.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.apply.Requester;
-import io.quorate.apply.StateMachineCommand;
-import io.quorate.auth.AuthChange;
-import io.quorate.auth.AuthInfo;
-import io.quorate.auth.User;
 import io.quorate.base.EtcdError;
 import io.quorate.base.FormatVersions;
+import io.quorate.core.auth.AuthChange;
+import io.quorate.core.auth.AuthInfo;
+import io.quorate.core.auth.User;
+import io.quorate.core.statemachine.Requester;
+import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.node.members.MemberChanges;
 import java.io.IOException;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.apply.StateMachineCommand;
-import io.quorate.mvcc.DiskView;
-import io.quorate.mvcc.KvStore;
-import io.quorate.mvcc.Revision;
+import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.KvStore;
+import io.quorate.core.mvcc.Revision;
+import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.node.snapshot.SnapshotReader;
 import io.quorate.node.store.Checkpointer;
 import java.io.IOException;

@@ -3,10 +3,10 @@ package io.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.apply.ClusterMember;
-import io.quorate.apply.StateMachineCommand;
 import io.quorate.base.Bytes;
-import io.quorate.mvcc.KvOp;
+import io.quorate.core.mvcc.KvOp;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.core.statemachine.StateMachineCommand;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.apply.ClusterMember;
+import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.members.MemberGoneException;
 import java.io.IOException;

@@ -49,8 +49,8 @@ class JarSplitterTest {
               "io/quorate/chaos/",
               "io/quorate/chaos/check/A.class",
               "io/quorate/chaosless/B.class",
-              "io/quorate/bench/C.class",
-              "io/quorate/ctl/C.class",
+              "io/quorate/tools/bench/C.class",
+              "io/quorate/tools/ctl/C.class",
               "reference.conf")) {
         out.putNextEntry(new ZipEntry(name));
         out.write((name.endsWith("MF") ? MANIFEST : name).getBytes(StandardCharsets.UTF_8));
@@ -65,7 +65,7 @@ class JarSplitterTest {
           .containsExactly(
               "META-INF/MANIFEST.MF",
               "io/quorate/chaosless/B.class",
-              "io/quorate/ctl/C.class",
+              "io/quorate/tools/ctl/C.class",
               "reference.conf");
       assertThat(members.getManifest().getMainAttributes())
           .containsEntry(Attributes.Name.CLASS_PATH, "lib/a.jar lib/netty-common-1.jar")
@@ -75,13 +75,14 @@ class JarSplitterTest {
               "META-INF/MANIFEST.MF",
               "io/quorate/chaos/",
               "io/quorate/chaos/check/A.class",
-              "io/quorate/bench/C.class");
+              "io/quorate/tools/bench/C.class");
       assertThat(chaos.getManifest().getMainAttributes())
           .containsOnlyKeys(
               Attributes.Name.MANIFEST_VERSION, Attributes.Name.IMPLEMENTATION_VERSION);
     }
     try (JarFile ctl = new JarFile(dist.resolve(JarSplitter.CTL).toFile())) {
-      assertThat(names(ctl)).containsExactly("META-INF/MANIFEST.MF", "io/quorate/ctl/C.class");
+      assertThat(names(ctl))
+          .containsExactly("META-INF/MANIFEST.MF", "io/quorate/tools/ctl/C.class");
       assertThat(ctl.getManifest().getMainAttributes())
           .containsEntry(Attributes.Name.CLASS_PATH, "lib/netty-common-1.jar");
     }

@@ -55,7 +55,7 @@ class OptimizedJarsIT {
       assertThat(members.stream().map(ZipEntry::getName))
           .noneMatch(each -> each.contains("/chaos/") || each.contains("/bench/"));
       assertThat(chaos.getEntry("io/quorate/chaos/ChaosMain.class")).isNotNull();
-      assertThat(chaos.getEntry("io/quorate/bench/BenchMain.class")).isNotNull();
+      assertThat(chaos.getEntry("io/quorate/tools/bench/BenchMain.class")).isNotNull();
     }
   }
 
@@ -82,7 +82,7 @@ class OptimizedJarsIT {
   @Test
   void commandLineHasAllItsClasses() throws IOException {
     try (ZipFile ctl = new ZipFile(DIST.resolve("quorate-ctl.jar").toFile())) {
-      Set<String> found = new TreeSet<>(Set.of("io/quorate/ctl/CtlMain"));
+      Set<String> found = new TreeSet<>(Set.of("io/quorate/tools/ctl/CtlMain"));
       Deque<String> unread = new ArrayDeque<>(found);
       while (!unread.isEmpty()) {
         String name = unread.pop();
@@ -92,7 +92,7 @@ class OptimizedJarsIT {
           ownClassesIn(new ClassReader(in)).filter(found::add).forEach(unread::add);
         }
       }
-      assertThat(found).contains("io/quorate/utl/SnapshotSave");
+      assertThat(found).contains("io/quorate/tools/utl/SnapshotSave");
     }
   }
 

@@ -20,7 +20,7 @@ class SeededBugTest {
       Set.of("what", "file", "members", "workload", "seeds", "found", "rings", "test", "chaos");
 
   private static final List<String> LINES =
-      List.of("what: a", "file: io/quorate/server/grpc/A.java", "members: 3", "-  a();", "+  b();");
+      List.of("what: a", "file: io/quorate/net/grpc/A.java", "members: 3", "-  a();", "+  b();");
 
   private static SeededBug bug(String... more) {
     return SeededBug.parse(

@@ -6,7 +6,7 @@ import io.quorate.base.EtcdError;
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
 import io.quorate.node.raft.MemberState;
-import io.quorate.utl.UtlMain;
+import io.quorate.tools.utl.UtlMain;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
-import io.quorate.ports.FreePorts;
+import io.quorate.net.tls.TestAuthority;
+import io.quorate.net.tls.TlsContext;
+import io.quorate.platform.freeports.FreePorts;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.datadir.DataDir;
-import io.quorate.tls.TestAuthority;
-import io.quorate.tls.TlsContext;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;

@@ -3,10 +3,10 @@ package io.quorate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.ctl.CtlMain;
-import io.quorate.ports.FreePorts;
-import io.quorate.tls.TestAuthority;
-import io.quorate.tls.TlsContext;
+import io.quorate.net.tls.TestAuthority;
+import io.quorate.net.tls.TlsContext;
+import io.quorate.platform.freeports.FreePorts;
+import io.quorate.tools.ctl.CtlMain;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;

@@ -81,7 +81,7 @@ class LauncherTest extends LauncherTree {
     String dist = home.toRealPath() + "/target/dist/";
     String own = "-cp\n" + dist + "quorate-ctl.jar";
     assertThat(run(env, etcdctl.toString(), "get", "a b", "--keys-only").out())
-        .endsWith(own + "\nio.quorate.ctl.CtlMain\nget\na b\n--keys-only\n");
+        .endsWith(own + "\nio.quorate.tools.ctl.CtlMain\nget\na b\n--keys-only\n");
   }
 
   @Test
@@ -92,7 +92,7 @@ class LauncherTest extends LauncherTree {
         Map.of("QUORATE_JAVA", jdk("jdk", "17").toString(), "QUORATE_JAVA_OPTS", "-Da=b -Dc=d");
     assertThat(run(env, etcdutl.toString(), "--data-dir", "a b", "snapshot").out())
         .contains("\n-Da=b\n-Dc=d\n-cp\n")
-        .endsWith("io.quorate.utl.UtlMain\n--data-dir\na b\nsnapshot\n");
+        .endsWith("io.quorate.tools.utl.UtlMain\n--data-dir\na b\nsnapshot\n");
   }
 
   @ParameterizedTest
@@ -215,7 +215,8 @@ class LauncherTest extends LauncherTree {
                 + home.toRealPath()
                 + "/target/dist/quorate.jar:"
                 + home.toRealPath()
-                + "/target/dist/lib/quorate-s3.jar\nio.quorate.utl.UtlMain\nsnapshot\na b\n\n");
+                + "/target/dist/lib/quorate-s3.jar\n"
+                + "io.quorate.tools.utl.UtlMain\nsnapshot\na b\n\n");
     // Like a member, it needs access to direct buffers for LMDB. Standard error is a file in this
     // test.
     assertThat(utl.out().lines())
@@ -227,7 +228,7 @@ class LauncherTest extends LauncherTree {
   }
 
   @ParameterizedTest
-  @CsvSource({"chaos, io.quorate.chaos.ChaosMain", "bench, io.quorate.bench.BenchMain"})
+  @CsvSource({"chaos, io.quorate.chaos.ChaosMain", "bench, io.quorate.tools.bench.BenchMain"})
   void harnessHasItsOwnJar(String verb, String main) throws Exception {
     makeJar();
     Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "17").toString());

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import io.quorate.server.log.AsyncLogAppender;
+import io.quorate.server.ops.log.AsyncLogAppender;
 import org.junit.jupiter.api.Test;
 
 class LogProviderTest {

@@ -2,9 +2,9 @@ package io.quorate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.fleet.Fleet;
+import io.quorate.net.tls.TlsContext;
+import io.quorate.node.fleet.Fleet;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.tls.TlsContext;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,9 +2,9 @@ package io.quorate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.apply.ClusterMember;
-import io.quorate.apply.CommandResponse;
 import io.quorate.base.Incarnation;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.core.statemachine.CommandResponse;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.request.PendingProposals;

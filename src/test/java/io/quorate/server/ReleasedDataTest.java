@@ -9,7 +9,7 @@ import io.quorate.client.Interval;
 import io.quorate.client.Leases;
 import io.quorate.server.datadir.SnapshotRestore;
 import io.quorate.server.datadir.SnapshotSource;
-import io.quorate.utl.UtlMain;
+import io.quorate.tools.utl.UtlMain;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

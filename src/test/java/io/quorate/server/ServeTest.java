@@ -3,8 +3,8 @@ package io.quorate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.files.UnixListener;
 import io.quorate.node.members.MemberGoneException;
+import io.quorate.platform.files.UnixListener;
 import io.quorate.server.Serve.ExitStatus;
 import io.quorate.server.Signals.Signal;
 import io.quorate.server.bootstrap.MemberStarter;

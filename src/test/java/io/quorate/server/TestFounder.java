@@ -1,10 +1,10 @@
 package io.quorate.server;
 
 import io.quorate.server.bootstrap.StartMode;
+import io.quorate.server.bootstrap.registry.RegistryBootstrap;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.datadir.DataDir;
-import io.quorate.server.registry.RegistryBootstrap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;

@@ -1,7 +1,7 @@
 package io.quorate.server;
 
 import io.quorate.base.WaitLimit;
-import io.quorate.ports.FreePorts;
+import io.quorate.platform.freeports.FreePorts;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.datadir.DataDir;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package io.quorate.sim;
 
 import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
-import io.quorate.mvcc.Event;
-import io.quorate.mvcc.MvccKeyValue;
+import io.quorate.core.mvcc.Event;
+import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.watch.WatchRequest;
 import io.quorate.proto.etcd.KeyValue;
-import io.quorate.watch.WatchRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

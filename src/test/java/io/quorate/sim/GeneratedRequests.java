@@ -1,22 +1,22 @@
 package io.quorate.sim;
 
-import io.quorate.apply.CommandResponse;
-import io.quorate.apply.Requester;
-import io.quorate.apply.StateMachineCommand;
-import io.quorate.auth.AuthInfo;
 import io.quorate.base.EtcdException;
 import io.quorate.base.SeededRandom;
 import io.quorate.chaos.grammar.Call;
 import io.quorate.chaos.grammar.RequestGenerator;
-import io.quorate.mvcc.KeyRange;
-import io.quorate.mvcc.KvOp;
+import io.quorate.core.auth.AuthInfo;
+import io.quorate.core.mvcc.KeyRange;
+import io.quorate.core.mvcc.KvOp;
+import io.quorate.core.statemachine.CommandResponse;
+import io.quorate.core.statemachine.Requester;
+import io.quorate.core.statemachine.StateMachineCommand;
+import io.quorate.core.watch.WatchRequest;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.LeaseRevokeRequest;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.server.api.KvMessages;
-import io.quorate.watch.WatchRequest;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,10 +1,10 @@
 package io.quorate.sim;
 
-import io.quorate.apply.StateMachine;
-import io.quorate.raft.LogEntry;
-import io.quorate.raft.RaftCore;
-import io.quorate.raft.RaftLog;
-import io.quorate.raft.RoleKind;
+import io.quorate.core.raft.LogEntry;
+import io.quorate.core.raft.RaftCore;
+import io.quorate.core.raft.RaftLog;
+import io.quorate.core.raft.RoleKind;
+import io.quorate.core.statemachine.StateMachine;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

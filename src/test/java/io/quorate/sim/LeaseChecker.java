@@ -1,10 +1,10 @@
 package io.quorate.sim;
 
-import io.quorate.apply.CommandResponse;
-import io.quorate.apply.ReplicatedLease;
-import io.quorate.apply.StateMachine;
-import io.quorate.apply.StateMachineCommand;
-import io.quorate.lease.LeaseLimits;
+import io.quorate.core.lease.LeaseLimits;
+import io.quorate.core.statemachine.CommandResponse;
+import io.quorate.core.statemachine.ReplicatedLease;
+import io.quorate.core.statemachine.StateMachine;
+import io.quorate.core.statemachine.StateMachineCommand;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,11 +1,11 @@
 package io.quorate.sim;
 
-import io.quorate.apply.StoreMeta;
-import io.quorate.lmdb.DerivedTables;
-import io.quorate.lmdb.LmdbStore;
-import io.quorate.mvcc.DiskView;
-import io.quorate.mvcc.Memtable;
+import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.Memtable;
+import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.snapshot.SnapshotChunks;
+import io.quorate.storage.lmdb.DerivedTables;
+import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.quorate.sim;
 
-import io.quorate.apply.StoreMeta;
-import io.quorate.mvcc.DiskView;
-import io.quorate.mvcc.KvStore;
-import io.quorate.mvcc.MemoryDisk;
-import io.quorate.mvcc.Memtable;
+import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.KvStore;
+import io.quorate.core.mvcc.MemoryDisk;
+import io.quorate.core.mvcc.Memtable;
+import io.quorate.core.statemachine.StoreMeta;
 
 /** Rows in memory. A compaction takes one step, and so must every entry. */
 final class MemoryRows implements SimRows {

@@ -1,17 +1,17 @@
 package io.quorate.sim;
 
-import io.quorate.apply.Requester;
-import io.quorate.apply.StateMachineCommand;
-import io.quorate.auth.AuthChange;
-import io.quorate.auth.AuthInfo;
-import io.quorate.auth.Permission;
-import io.quorate.auth.Role;
-import io.quorate.auth.User;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.SeededRandom;
-import io.quorate.mvcc.KeyRange;
-import io.quorate.mvcc.KvOp;
+import io.quorate.core.auth.AuthChange;
+import io.quorate.core.auth.AuthInfo;
+import io.quorate.core.auth.Permission;
+import io.quorate.core.auth.Role;
+import io.quorate.core.auth.User;
+import io.quorate.core.mvcc.KeyRange;
+import io.quorate.core.mvcc.KvOp;
+import io.quorate.core.statemachine.Requester;
+import io.quorate.core.statemachine.StateMachineCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

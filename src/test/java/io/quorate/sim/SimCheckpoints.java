@@ -1,6 +1,6 @@
 package io.quorate.sim;
 
-import io.quorate.raft.RaftCore;
+import io.quorate.core.raft.RaftCore;
 
 /** Writes the checkpoints of a member, and compacts its log after them. */
 final class SimCheckpoints {

@@ -1,7 +1,7 @@
 package io.quorate.sim;
 
-import io.quorate.apply.CommandResponse;
 import io.quorate.base.SeededRandom;
+import io.quorate.core.statemachine.CommandResponse;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -2,10 +2,10 @@ package io.quorate.sim;
 
 import io.quorate.base.Membership;
 import io.quorate.base.SeededRandom;
-import io.quorate.raft.HardState;
-import io.quorate.raft.Message;
-import io.quorate.raft.RaftCore;
-import io.quorate.raft.RoleKind;
+import io.quorate.core.raft.HardState;
+import io.quorate.core.raft.Message;
+import io.quorate.core.raft.RaftCore;
+import io.quorate.core.raft.RoleKind;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.quorate.sim;
 
 import io.quorate.base.SeededRandom;
-import io.quorate.journal.SimJournal;
+import io.quorate.storage.journal.SimJournal;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,12 +1,12 @@
 package io.quorate.sim;
 
 import com.google.protobuf.ByteString;
-import io.quorate.apply.CommandResponse;
-import io.quorate.apply.StateMachineCommand;
 import io.quorate.base.EtcdException;
 import io.quorate.base.SeededRandom;
 import io.quorate.chaos.grammar.Call;
-import io.quorate.lease.RenewReply;
+import io.quorate.core.lease.RenewReply;
+import io.quorate.core.statemachine.CommandResponse;
+import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.proto.etcd.PutRequest;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

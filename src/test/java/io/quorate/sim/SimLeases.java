@@ -1,17 +1,17 @@
 package io.quorate.sim;
 
-import io.quorate.apply.ReplicatedLease;
-import io.quorate.apply.StateChange;
-import io.quorate.apply.StateMachineCommand;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.base.Membership;
-import io.quorate.lease.LeaseCheckpoint;
-import io.quorate.lease.LeaseManager;
-import io.quorate.lease.LeaseTime;
-import io.quorate.lease.LessorPromotion;
-import io.quorate.lease.RenewReply;
-import io.quorate.raft.RoleKind;
+import io.quorate.core.lease.LeaseCheckpoint;
+import io.quorate.core.lease.LeaseManager;
+import io.quorate.core.lease.LeaseTime;
+import io.quorate.core.lease.LessorPromotion;
+import io.quorate.core.lease.RenewReply;
+import io.quorate.core.raft.RoleKind;
+import io.quorate.core.statemachine.ReplicatedLease;
+import io.quorate.core.statemachine.StateChange;
+import io.quorate.core.statemachine.StateMachineCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -2,15 +2,15 @@ package io.quorate.sim;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.quorate.apply.CommandResponse;
-import io.quorate.apply.StateMachine;
-import io.quorate.apply.StateMachineCommand;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdException;
 import io.quorate.chaos.grammar.Answer;
 import io.quorate.chaos.grammar.Answers;
 import io.quorate.chaos.grammar.Call;
 import io.quorate.chaos.grammar.ReferenceStore;
+import io.quorate.core.statemachine.CommandResponse;
+import io.quorate.core.statemachine.StateMachine;
+import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.CompactionResponse;
 import io.quorate.proto.etcd.LeaseGrantRequest;

@@ -2,9 +2,9 @@ package io.quorate.sim;
 
 import io.quorate.base.Membership;
 import io.quorate.base.SeededRandom;
-import io.quorate.raft.HardState;
-import io.quorate.raft.RaftCore;
-import io.quorate.raft.RoleKind;
+import io.quorate.core.raft.HardState;
+import io.quorate.core.raft.RaftCore;
+import io.quorate.core.raft.RoleKind;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.quorate.sim;
 
 import io.quorate.base.SeededRandom;
-import io.quorate.raft.Message;
+import io.quorate.core.raft.Message;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;

@@ -2,10 +2,10 @@ package io.quorate.sim;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.SeededRandom;
-import io.quorate.raft.ConfChange;
-import io.quorate.raft.ProposeResult;
-import io.quorate.raft.RaftCore;
-import io.quorate.raft.progress.Progress;
+import io.quorate.core.raft.ConfChange;
+import io.quorate.core.raft.ProposeResult;
+import io.quorate.core.raft.RaftCore;
+import io.quorate.core.raft.progress.Progress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,9 +1,9 @@
 package io.quorate.sim;
 
-import io.quorate.apply.StateMachine;
 import io.quorate.base.Bytes;
-import io.quorate.raft.ProposalTerm;
-import io.quorate.raft.RaftCore;
+import io.quorate.core.raft.ProposalTerm;
+import io.quorate.core.raft.RaftCore;
+import io.quorate.core.statemachine.StateMachine;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

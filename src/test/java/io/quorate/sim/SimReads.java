@@ -1,7 +1,7 @@
 package io.quorate.sim;
 
-import io.quorate.raft.RaftCore;
-import io.quorate.raft.ReadState;
+import io.quorate.core.raft.RaftCore;
+import io.quorate.core.raft.ReadState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.quorate.sim;
 
-import io.quorate.raft.Message;
-import io.quorate.raft.RoleKind;
-import io.quorate.raft.SnapshotMeta;
+import io.quorate.core.raft.Message;
+import io.quorate.core.raft.RoleKind;
+import io.quorate.core.raft.SnapshotMeta;
 
 /**
  * Repairs the damaged store of a member, as {@code CorruptionChecker} and {@code RaftActor} do: it

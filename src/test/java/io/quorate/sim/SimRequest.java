@@ -1,11 +1,11 @@
 package io.quorate.sim;
 
-import io.quorate.apply.CommandCodec;
-import io.quorate.apply.Requester;
-import io.quorate.apply.StateMachineCommand;
-import io.quorate.auth.AuthInfo;
 import io.quorate.base.Bytes;
 import io.quorate.chaos.grammar.Call;
+import io.quorate.core.auth.AuthInfo;
+import io.quorate.core.statemachine.CommandCodec;
+import io.quorate.core.statemachine.Requester;
+import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.server.api.KvMessages;
 import org.jspecify.annotations.Nullable;
 

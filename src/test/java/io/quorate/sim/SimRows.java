@@ -1,8 +1,8 @@
 package io.quorate.sim;
 
-import io.quorate.apply.StoreMeta;
-import io.quorate.mvcc.DiskView;
-import io.quorate.mvcc.Memtable;
+import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.Memtable;
+import io.quorate.core.statemachine.StoreMeta;
 
 /** The store of a member on disk. Each change is atomic, and durable when its call returns. */
 interface SimRows extends AutoCloseable {

@@ -1,12 +1,12 @@
 package io.quorate.sim;
 
 import io.quorate.base.Membership;
-import io.quorate.lmdb.CorruptStoreException;
-import io.quorate.mvcc.DiskView;
-import io.quorate.mvcc.RevisionRow;
+import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.node.integrity.Answer;
 import io.quorate.node.integrity.Scrub;
 import io.quorate.node.integrity.Verdict;
+import io.quorate.storage.lmdb.CorruptStoreException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Map;

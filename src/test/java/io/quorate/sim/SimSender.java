@@ -1,7 +1,7 @@
 package io.quorate.sim;
 
-import io.quorate.raft.Message;
-import io.quorate.raft.SnapshotMeta;
+import io.quorate.core.raft.Message;
+import io.quorate.core.raft.SnapshotMeta;
 
 /** Sends the messages and snapshots of a member. */
 final class SimSender {

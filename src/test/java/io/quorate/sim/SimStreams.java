@@ -1,7 +1,7 @@
 package io.quorate.sim;
 
-import io.quorate.watch.WatchRequest;
-import io.quorate.watch.WatchSink;
+import io.quorate.core.watch.WatchRequest;
+import io.quorate.core.watch.WatchSink;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

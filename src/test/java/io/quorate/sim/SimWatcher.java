@@ -1,11 +1,11 @@
 package io.quorate.sim;
 
 import io.quorate.base.SeededRandom;
-import io.quorate.mvcc.Event;
-import io.quorate.mvcc.KeyRange;
-import io.quorate.watch.Delivery;
-import io.quorate.watch.WatchRequest;
-import io.quorate.watch.WatchSink;
+import io.quorate.core.mvcc.Event;
+import io.quorate.core.mvcc.KeyRange;
+import io.quorate.core.watch.Delivery;
+import io.quorate.core.watch.WatchRequest;
+import io.quorate.core.watch.WatchSink;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

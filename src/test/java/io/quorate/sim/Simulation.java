@@ -2,7 +2,7 @@ package io.quorate.sim;
 
 import io.quorate.base.Bytes;
 import io.quorate.chaos.grammar.RequestGenerator;
-import io.quorate.mvcc.KeyRange;
+import io.quorate.core.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

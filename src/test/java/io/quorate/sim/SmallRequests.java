@@ -1,9 +1,9 @@
 package io.quorate.sim;
 
 import com.google.protobuf.ByteString;
-import io.quorate.apply.StateMachineCommand;
 import io.quorate.base.SeededRandom;
 import io.quorate.chaos.grammar.Call;
+import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.proto.etcd.Compare;
 import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.PutRequest;

@@ -1,9 +1,9 @@
 package io.quorate.sim;
 
 import io.quorate.base.SeededRandom;
-import io.quorate.lease.LeaseLimits;
-import io.quorate.mvcc.WriteLimits;
-import io.quorate.raft.RaftConfig;
+import io.quorate.core.lease.LeaseLimits;
+import io.quorate.core.mvcc.WriteLimits;
+import io.quorate.core.raft.RaftConfig;
 import java.util.EnumMap;
 import java.util.Map;
 

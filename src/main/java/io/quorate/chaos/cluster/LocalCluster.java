@@ -1,6 +1,6 @@
 package io.quorate.chaos.cluster;
 
-import io.quorate.ports.FreePorts;
+import io.quorate.platform.freeports.FreePorts;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;

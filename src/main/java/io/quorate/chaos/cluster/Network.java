@@ -1,6 +1,6 @@
 package io.quorate.chaos.cluster;
 
-import io.quorate.ports.FreePorts;
+import io.quorate.platform.freeports.FreePorts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;

@@ -1,11 +1,11 @@
 package io.quorate.client.wire;
 
 import io.netty.handler.codec.http2.Http2SecurityUtil;
-import io.quorate.x509.HandshakeSignatures;
-import io.quorate.x509.Identity;
-import io.quorate.x509.ReloadingFiles;
-import io.quorate.x509.TrustedCas;
-import io.quorate.x509.Verifier;
+import io.quorate.net.x509.HandshakeSignatures;
+import io.quorate.net.x509.Identity;
+import io.quorate.net.x509.ReloadingFiles;
+import io.quorate.net.x509.TrustedCas;
+import io.quorate.net.x509.Verifier;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.quorate.node.apply;
 
-import io.quorate.apply.StateMachine;
+import io.quorate.core.statemachine.StateMachine;
 import java.util.List;
 
 /**

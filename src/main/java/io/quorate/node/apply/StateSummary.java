@@ -1,9 +1,9 @@
 package io.quorate.node.apply;
 
-import io.quorate.apply.Alarm;
-import io.quorate.apply.ClusterMember;
-import io.quorate.apply.ClusterVersions;
 import io.quorate.base.Incarnation;
+import io.quorate.core.statemachine.Alarm;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.core.statemachine.ClusterVersions;
 import java.util.List;
 
 /**

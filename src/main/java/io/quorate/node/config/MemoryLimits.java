@@ -1,7 +1,7 @@
 package io.quorate.node.config;
 
 import io.quorate.base.Heap;
-import io.quorate.raft.RaftConfig;
+import io.quorate.core.raft.RaftConfig;
 
 /** The heap that the parts of a member may take, in bytes; see {@link Heap}. */
 public final class MemoryLimits {

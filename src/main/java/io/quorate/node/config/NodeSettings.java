@@ -1,10 +1,10 @@
 package io.quorate.node.config;
 
-import io.quorate.apply.AutoCompaction;
-import io.quorate.apply.ClusterMember;
 import io.quorate.base.Durations;
-import io.quorate.link.PeerTransport;
-import io.quorate.tls.TlsContext;
+import io.quorate.core.statemachine.AutoCompaction;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.net.peer.PeerTransport;
+import io.quorate.net.tls.TlsContext;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.quorate.node.integrity;
 
-import io.quorate.apply.ClusterMember;
 import io.quorate.base.Incarnation;
 import io.quorate.base.Membership;
-import io.quorate.journal.LogFiles;
-import io.quorate.lmdb.CorruptStoreException;
-import io.quorate.lmdb.LmdbStore;
+import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.store.InitialStore;
+import io.quorate.storage.journal.LogFiles;
+import io.quorate.storage.lmdb.CorruptStoreException;
+import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

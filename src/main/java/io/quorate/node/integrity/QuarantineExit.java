@@ -1,13 +1,13 @@
 package io.quorate.node.integrity;
 
-import io.quorate.apply.ClusterMember;
-import io.quorate.apply.StoreMeta;
-import io.quorate.journal.LogFiles;
-import io.quorate.journal.RaftRecovery;
-import io.quorate.lmdb.CorruptStoreException;
-import io.quorate.lmdb.KeptStore;
-import io.quorate.lmdb.LmdbStore;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.store.InitialStore;
+import io.quorate.storage.journal.LogFiles;
+import io.quorate.storage.journal.RaftRecovery;
+import io.quorate.storage.lmdb.CorruptStoreException;
+import io.quorate.storage.lmdb.KeptStore;
+import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

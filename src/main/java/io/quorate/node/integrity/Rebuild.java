@@ -1,10 +1,10 @@
 package io.quorate.node.integrity;
 
-import io.quorate.lmdb.CorruptStoreException;
-import io.quorate.lmdb.DerivedTables;
-import io.quorate.lmdb.LmdbStore;
 import io.quorate.node.store.DurableFile;
 import io.quorate.node.store.StoppedStore;
+import io.quorate.storage.lmdb.CorruptStoreException;
+import io.quorate.storage.lmdb.DerivedTables;
+import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

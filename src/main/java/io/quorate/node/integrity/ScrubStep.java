@@ -2,11 +2,11 @@ package io.quorate.node.integrity;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Digest;
-import io.quorate.lmdb.CorruptStoreException;
-import io.quorate.mvcc.DiskView;
-import io.quorate.mvcc.KeyRange;
-import io.quorate.mvcc.Revision;
-import io.quorate.mvcc.RevisionRow;
+import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.KeyRange;
+import io.quorate.core.mvcc.Revision;
+import io.quorate.core.mvcc.RevisionRow;
+import io.quorate.storage.lmdb.CorruptStoreException;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,11 +2,11 @@ package io.quorate.node.integrity;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.FormatVersions;
-import io.quorate.lmdb.ChecksumVerifier;
-import io.quorate.lmdb.CorruptStoreException;
-import io.quorate.lmdb.LmdbStore;
-import io.quorate.mvcc.DiskView;
-import io.quorate.mvcc.Revision;
+import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.Revision;
+import io.quorate.storage.lmdb.ChecksumVerifier;
+import io.quorate.storage.lmdb.CorruptStoreException;
+import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.PrintStream;

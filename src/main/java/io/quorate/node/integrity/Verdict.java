@@ -1,6 +1,6 @@
 package io.quorate.node.integrity;
 
-import io.quorate.apply.CorruptMembers;
+import io.quorate.core.statemachine.CorruptMembers;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;

@@ -1,17 +1,17 @@
 package io.quorate.node.lease;
 
-import io.quorate.apply.CommandResponse;
-import io.quorate.apply.ReplicatedLease;
-import io.quorate.apply.StateMachineCommand;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
-import io.quorate.lease.LeaseCheckpoint;
-import io.quorate.lease.LeaseLimits;
-import io.quorate.lease.LeaseManager;
-import io.quorate.lease.LeaseTime;
-import io.quorate.lease.Lessor;
-import io.quorate.lease.RenewReply;
+import io.quorate.core.lease.LeaseCheckpoint;
+import io.quorate.core.lease.LeaseLimits;
+import io.quorate.core.lease.LeaseManager;
+import io.quorate.core.lease.LeaseTime;
+import io.quorate.core.lease.Lessor;
+import io.quorate.core.lease.RenewReply;
+import io.quorate.core.statemachine.CommandResponse;
+import io.quorate.core.statemachine.ReplicatedLease;
+import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.node.request.EtcdExceptions;
 import java.time.Duration;
 import java.util.ArrayList;

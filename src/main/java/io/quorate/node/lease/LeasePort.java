@@ -1,9 +1,9 @@
 package io.quorate.node.lease;
 
-import io.quorate.apply.CommandResponse;
-import io.quorate.apply.StateMachineCommand;
-import io.quorate.auth.AuthInfo;
 import io.quorate.base.Bytes;
+import io.quorate.core.auth.AuthInfo;
+import io.quorate.core.statemachine.CommandResponse;
+import io.quorate.core.statemachine.StateMachineCommand;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package io.quorate.node.members;
 
 import io.quorate.base.EtcdError;
-import io.quorate.raft.HardState;
+import io.quorate.core.raft.HardState;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,20 +1,20 @@
 package io.quorate.node.members;
 
-import io.quorate.apply.ClusterMember;
-import io.quorate.apply.CommandResponse;
-import io.quorate.apply.MemberChange;
-import io.quorate.apply.MemberIds;
-import io.quorate.apply.Requester;
 import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
+import io.quorate.core.raft.ConfChange;
+import io.quorate.core.raft.HardState;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.core.statemachine.CommandResponse;
+import io.quorate.core.statemachine.MemberChange;
+import io.quorate.core.statemachine.MemberIds;
+import io.quorate.core.statemachine.Requester;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
-import io.quorate.raft.ConfChange;
-import io.quorate.raft.HardState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Membership changes requested by clients, with the strict checks of etcd
  * (server/etcdserver/server.go): a change that may cost the quorum is rejected before it is
- * proposed. {@link io.quorate.apply.StateMachine#changeMembers} rejects invalid changes when they
- * are applied. Any thread.
+ * proposed. {@link io.quorate.core.statemachine.StateMachine#changeMembers} rejects invalid changes
+ * when they are applied. Any thread.
  */
 public final class MemberChanges {
   private static final Logger LOG = LoggerFactory.getLogger(MemberChanges.class);

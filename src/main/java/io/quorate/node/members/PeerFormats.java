@@ -1,10 +1,10 @@
 package io.quorate.node.members;
 
-import io.quorate.apply.ClusterMember;
 import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.FormatVersions;
+import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.threads.MemberThreads;
 import java.time.Duration;

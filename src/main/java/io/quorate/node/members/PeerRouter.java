@@ -1,12 +1,13 @@
 package io.quorate.node.members;
 
-import io.quorate.apply.ClusterMember;
 import io.quorate.base.Bytes;
-import io.quorate.link.HttpFlow;
-import io.quorate.link.LinkListener;
-import io.quorate.link.LinkTiming;
-import io.quorate.link.PeerMetrics;
-import io.quorate.link.PeerTransport;
+import io.quorate.core.raft.Message;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.net.peer.HttpFlow;
+import io.quorate.net.peer.LinkListener;
+import io.quorate.net.peer.LinkTiming;
+import io.quorate.net.peer.PeerMetrics;
+import io.quorate.net.peer.PeerTransport;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftCommand;
@@ -15,7 +16,6 @@ import io.quorate.node.snapshot.SnapshotReceiver;
 import io.quorate.node.snapshot.SnapshotSender;
 import io.quorate.node.snapshot.SnapshotStore;
 import io.quorate.node.threads.MemberThreads;
-import io.quorate.raft.Message;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

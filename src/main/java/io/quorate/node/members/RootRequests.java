@@ -1,13 +1,13 @@
 package io.quorate.node.members;
 
-import io.quorate.apply.CommandResponse;
-import io.quorate.apply.MemberChange;
-import io.quorate.apply.Requester;
-import io.quorate.apply.StateMachineCommand;
 import io.quorate.base.FormatVersions;
+import io.quorate.core.raft.ConfChange;
+import io.quorate.core.statemachine.CommandResponse;
+import io.quorate.core.statemachine.MemberChange;
+import io.quorate.core.statemachine.Requester;
+import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
-import io.quorate.raft.ConfChange;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

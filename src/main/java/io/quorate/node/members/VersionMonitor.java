@@ -1,11 +1,11 @@
 package io.quorate.node.members;
 
-import io.quorate.apply.ClusterVersion;
-import io.quorate.apply.ClusterVersions;
-import io.quorate.apply.StateMachineCommand;
 import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
+import io.quorate.core.statemachine.ClusterVersion;
+import io.quorate.core.statemachine.ClusterVersions;
+import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.threads.MemberThreads;

@@ -1,12 +1,12 @@
 package io.quorate.node.members;
 
-import io.quorate.apply.ClusterMember;
 import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.CodedEnum;
 import io.quorate.base.Incarnation;
-import io.quorate.link.LinkException;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.net.peer.LinkException;
 import io.quorate.node.apply.StateSummary;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.raft.MemberState;

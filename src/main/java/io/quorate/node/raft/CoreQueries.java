@@ -1,8 +1,8 @@
 package io.quorate.node.raft;
 
-import io.quorate.journal.RaftRecovery;
-import io.quorate.raft.RaftCore;
-import io.quorate.raft.progress.Progress;
+import io.quorate.core.raft.RaftCore;
+import io.quorate.core.raft.progress.Progress;
+import io.quorate.storage.journal.RaftRecovery;
 
 /** What the {@link RaftActor} needs to know of its {@link RaftCore}. Stateless. */
 final class CoreQueries {

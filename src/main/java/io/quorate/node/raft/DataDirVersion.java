@@ -1,11 +1,11 @@
 package io.quorate.node.raft;
 
-import io.quorate.apply.CommandCodec;
-import io.quorate.apply.MemberChange;
 import io.quorate.base.Bytes;
 import io.quorate.base.FormatVersions;
-import io.quorate.raft.ConfChange;
-import io.quorate.raft.LogEntry;
+import io.quorate.core.raft.ConfChange;
+import io.quorate.core.raft.LogEntry;
+import io.quorate.core.statemachine.CommandCodec;
+import io.quorate.core.statemachine.MemberChange;
 import java.util.List;
 import java.util.function.IntConsumer;
 

@@ -2,8 +2,8 @@ package io.quorate.node.raft;
 
 import io.quorate.base.Durations;
 import io.quorate.base.SeededRandom;
-import io.quorate.raft.HardState;
-import io.quorate.raft.RaftCore;
+import io.quorate.core.raft.HardState;
+import io.quorate.core.raft.RaftCore;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.quorate.node.raft;
 
-import io.quorate.journal.LogContent;
-import io.quorate.journal.RaftRecovery;
-import io.quorate.raft.ConfChange;
+import io.quorate.core.raft.ConfChange;
+import io.quorate.storage.journal.LogContent;
+import io.quorate.storage.journal.RaftRecovery;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,6 +1,6 @@
 package io.quorate.node.raft;
 
-import io.quorate.raft.progress.Progress;
+import io.quorate.core.raft.progress.Progress;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;

@@ -1,18 +1,21 @@
 package io.quorate.node.raft;
 
 import io.quorate.base.Membership;
-import io.quorate.journal.LogContent;
+import io.quorate.core.raft.HardState;
+import io.quorate.core.raft.LogEntry;
+import io.quorate.core.raft.Ready;
+import io.quorate.core.raft.SnapshotMeta;
 import io.quorate.node.request.ProposalObserver;
-import io.quorate.raft.HardState;
-import io.quorate.raft.LogEntry;
-import io.quorate.raft.Ready;
-import io.quorate.raft.SnapshotMeta;
+import io.quorate.storage.journal.LogContent;
 import java.util.List;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 
-/** Writes what {@link io.quorate.raft.RaftCore} wants persisted. Used by the RaftActor's thread. */
+/**
+ * Writes what {@link io.quorate.core.raft.RaftCore} wants persisted. Used by the RaftActor's
+ * thread.
+ */
 final class LogWriter {
   /** The ticket of a write that the core does not know of; its own tickets begin with 1. */
   static final long NO_TICKET = 0;

@@ -1,12 +1,12 @@
 package io.quorate.node.raft;
 
-import io.quorate.apply.ClusterMember;
-import io.quorate.apply.ClusterVersions;
-import io.quorate.apply.StateMachine;
-import io.quorate.auth.AuthState;
+import io.quorate.core.auth.AuthState;
+import io.quorate.core.raft.HardState;
+import io.quorate.core.raft.RoleKind;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.core.statemachine.ClusterVersions;
+import io.quorate.core.statemachine.StateMachine;
 import io.quorate.node.apply.StateSummary;
-import io.quorate.raft.HardState;
-import io.quorate.raft.RoleKind;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

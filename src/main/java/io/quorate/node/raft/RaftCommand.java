@@ -1,9 +1,9 @@
 package io.quorate.node.raft;
 
-import io.quorate.lmdb.StoreImport;
+import io.quorate.core.raft.Message;
+import io.quorate.core.raft.RaftCore;
 import io.quorate.node.apply.ApplyActor;
-import io.quorate.raft.Message;
-import io.quorate.raft.RaftCore;
+import io.quorate.storage.lmdb.StoreImport;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

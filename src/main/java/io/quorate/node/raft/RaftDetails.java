@@ -1,6 +1,6 @@
 package io.quorate.node.raft;
 
-import io.quorate.raft.HardState;
+import io.quorate.core.raft.HardState;
 import java.util.List;
 
 /**
@@ -18,7 +18,7 @@ public record RaftDetails(long vote, List<Replica> replicas) {
    *
    * @param match the highest index known to be durable there
    * @param next the next index to send
-   * @param state the simple name of its {@link io.quorate.raft.progress.ProgressState}
+   * @param state the simple name of its {@link io.quorate.core.raft.progress.ProgressState}
    */
   public record Replica(long id, long match, long next, String state) {}
 }

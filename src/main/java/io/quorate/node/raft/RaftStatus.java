@@ -1,7 +1,7 @@
 package io.quorate.node.raft;
 
-import io.quorate.raft.HardState;
-import io.quorate.raft.RoleKind;
+import io.quorate.core.raft.HardState;
+import io.quorate.core.raft.RoleKind;
 
 /**
  * The state of the Raft group as this member sees it.

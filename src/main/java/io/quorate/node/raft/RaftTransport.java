@@ -1,7 +1,7 @@
 package io.quorate.node.raft;
 
-import io.quorate.apply.ClusterMember;
-import io.quorate.raft.Message;
+import io.quorate.core.raft.Message;
+import io.quorate.core.statemachine.ClusterMember;
 import java.util.List;
 
 /** Sends Raft messages to other members. Any thread; nothing blocks. */

@@ -1,16 +1,16 @@
 package io.quorate.node.raft;
 
 import io.quorate.base.EtcdError;
+import io.quorate.core.raft.ConfChange;
+import io.quorate.core.raft.HardState;
+import io.quorate.core.raft.LogEntry;
+import io.quorate.core.raft.ProposeResult;
+import io.quorate.core.raft.RaftCore;
+import io.quorate.core.raft.RoleKind;
+import io.quorate.core.raft.SoleMember;
 import io.quorate.node.request.PendingProposals;
 import io.quorate.node.request.PendingReads;
 import io.quorate.node.request.RaftInbox;
-import io.quorate.raft.ConfChange;
-import io.quorate.raft.HardState;
-import io.quorate.raft.LogEntry;
-import io.quorate.raft.ProposeResult;
-import io.quorate.raft.RaftCore;
-import io.quorate.raft.RoleKind;
-import io.quorate.raft.SoleMember;
 import java.util.ArrayList;
 import java.util.List;
 

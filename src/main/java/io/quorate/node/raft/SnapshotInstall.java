@@ -1,10 +1,10 @@
 package io.quorate.node.raft;
 
 import io.quorate.base.Check;
-import io.quorate.lmdb.StoreImport;
+import io.quorate.core.raft.Ready;
+import io.quorate.core.raft.SnapshotMeta;
 import io.quorate.node.apply.ApplyActor;
-import io.quorate.raft.Ready;
-import io.quorate.raft.SnapshotMeta;
+import io.quorate.storage.lmdb.StoreImport;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;

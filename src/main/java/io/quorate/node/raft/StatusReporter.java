@@ -1,9 +1,9 @@
 package io.quorate.node.raft;
 
-import io.quorate.raft.HardState;
-import io.quorate.raft.RaftCore;
-import io.quorate.raft.RoleKind;
-import io.quorate.raft.SoftState;
+import io.quorate.core.raft.HardState;
+import io.quorate.core.raft.RaftCore;
+import io.quorate.core.raft.RoleKind;
+import io.quorate.core.raft.SoftState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

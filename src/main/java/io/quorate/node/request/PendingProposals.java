@@ -1,12 +1,12 @@
 package io.quorate.node.request;
 
-import io.quorate.apply.CommandResponse;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.base.Heap;
-import io.quorate.metrics.Counter;
-import io.quorate.mvcc.PairMeter;
-import io.quorate.raft.ProposalTerm;
+import io.quorate.core.mvcc.PairMeter;
+import io.quorate.core.raft.ProposalTerm;
+import io.quorate.core.statemachine.CommandResponse;
+import io.quorate.platform.metrics.Counter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.quorate.node.request;
 
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
-import io.quorate.metrics.Counter;
+import io.quorate.platform.metrics.Counter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

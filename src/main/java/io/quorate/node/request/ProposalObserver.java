@@ -1,7 +1,7 @@
 package io.quorate.node.request;
 
-import io.quorate.apply.CommandResponse;
-import io.quorate.raft.LogEntry;
+import io.quorate.core.raft.LogEntry;
+import io.quorate.core.statemachine.CommandResponse;
 import java.util.List;
 
 /**

@@ -1,8 +1,8 @@
 package io.quorate.node.request;
 
 import io.quorate.base.Bytes;
-import io.quorate.raft.ConfChange;
-import io.quorate.raft.LogEntry;
+import io.quorate.core.raft.ConfChange;
+import io.quorate.core.raft.LogEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,17 +1,17 @@
 package io.quorate.node.snapshot;
 
-import io.quorate.apply.StoreMeta;
 import io.quorate.base.Bytes;
 import io.quorate.base.Digest;
-import io.quorate.lmdb.LmdbStore;
-import io.quorate.lmdb.StoreImport;
-import io.quorate.mvcc.DiskView;
-import io.quorate.mvcc.Revision;
-import io.quorate.mvcc.RevisionRow;
-import io.quorate.mvcc.SystemTable;
+import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.Revision;
+import io.quorate.core.mvcc.RevisionRow;
+import io.quorate.core.mvcc.SystemTable;
+import io.quorate.core.raft.SnapshotMeta;
+import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.store.CompactionHold;
 import io.quorate.node.store.FinishedCheckpoint;
-import io.quorate.raft.SnapshotMeta;
+import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.StoreImport;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

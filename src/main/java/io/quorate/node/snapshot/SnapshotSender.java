@@ -1,15 +1,15 @@
 package io.quorate.node.snapshot;
 
 import io.quorate.base.Bytes;
-import io.quorate.link.PeerTransport;
+import io.quorate.core.raft.Message;
+import io.quorate.core.raft.RoleKind;
+import io.quorate.net.peer.PeerTransport;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftCommand;
 import io.quorate.node.raft.RaftStatus;
 import io.quorate.node.threads.BulkWorkThrottle;
 import io.quorate.node.threads.Dispatchers;
 import io.quorate.node.threads.MemberThreads;
-import io.quorate.raft.Message;
-import io.quorate.raft.RoleKind;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.quorate.node.snapshot;
 
-import io.quorate.lmdb.LmdbStore;
 import io.quorate.node.store.CompactionHold;
+import io.quorate.storage.lmdb.LmdbStore;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 

@@ -1,8 +1,8 @@
 package io.quorate.node.space;
 
-import io.quorate.apply.AutoCompaction;
-import io.quorate.apply.CommandResponse;
 import io.quorate.base.EtcdError;
+import io.quorate.core.statemachine.AutoCompaction;
+import io.quorate.core.statemachine.CommandResponse;
 import io.quorate.node.request.EtcdExceptions;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;

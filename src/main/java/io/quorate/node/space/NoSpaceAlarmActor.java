@@ -1,7 +1,7 @@
 package io.quorate.node.space;
 
-import io.quorate.apply.Alarm;
-import io.quorate.apply.CommandResponse;
+import io.quorate.core.statemachine.Alarm;
+import io.quorate.core.statemachine.CommandResponse;
 import io.quorate.node.apply.StateSummary;
 import java.time.Duration;
 import java.util.Optional;
@@ -56,7 +56,8 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
       Supplier<StateSummary> summary,
       BooleanSupplier leads,
       LongSupplier usableBytes,
-      Function<io.quorate.apply.StateMachineCommand, CompletionStage<CommandResponse>> propose) {}
+      Function<io.quorate.core.statemachine.StateMachineCommand, CompletionStage<CommandResponse>>
+          propose) {}
 
   /** The percentage of the quota below which writes are allowed again. */
   private static final int ROOM_PERCENT = 90;
@@ -158,7 +159,7 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
             dependencies
                 .propose()
                 .apply(
-                    io.quorate.apply.StateMachineCommand.ChangeAlarm.byQuota(
+                    io.quorate.core.statemachine.StateMachineCommand.ChangeAlarm.byQuota(
                         raise, alarm.member())),
             (answer, failure) -> new Outcome(failure));
   }

@@ -1,13 +1,13 @@
 package io.quorate.node.store;
 
-import io.quorate.apply.StoreMeta;
 import io.quorate.base.EtcdError;
-import io.quorate.lmdb.LmdbStore;
-import io.quorate.lmdb.StoreImport;
-import io.quorate.mvcc.DiskView;
-import io.quorate.mvcc.KeyValueHash;
-import io.quorate.mvcc.Memtable;
+import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.KeyValueHash;
+import io.quorate.core.mvcc.Memtable;
+import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.config.NodeSettings.CompactionPace;
+import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.StoreImport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

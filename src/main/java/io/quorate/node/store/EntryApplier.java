@@ -1,12 +1,12 @@
 package io.quorate.node.store;
 
-import io.quorate.apply.CommandCodec;
-import io.quorate.apply.MemberChange;
-import io.quorate.apply.StateMachine;
-import io.quorate.mvcc.PairMeter;
-import io.quorate.raft.ConfChange;
-import io.quorate.raft.LogEntry;
-import io.quorate.raft.Reconfiguration;
+import io.quorate.core.mvcc.PairMeter;
+import io.quorate.core.raft.ConfChange;
+import io.quorate.core.raft.LogEntry;
+import io.quorate.core.raft.Reconfiguration;
+import io.quorate.core.statemachine.CommandCodec;
+import io.quorate.core.statemachine.MemberChange;
+import io.quorate.core.statemachine.StateMachine;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 

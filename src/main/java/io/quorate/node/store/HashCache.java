@@ -1,6 +1,6 @@
 package io.quorate.node.store;
 
-import io.quorate.mvcc.KeyValueHash;
+import io.quorate.core.mvcc.KeyValueHash;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

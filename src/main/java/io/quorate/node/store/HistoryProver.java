@@ -1,10 +1,10 @@
 package io.quorate.node.store;
 
 import io.quorate.base.EtcdError;
-import io.quorate.mvcc.Fingerprint;
-import io.quorate.mvcc.HistoryProof;
-import io.quorate.mvcc.RangeReader;
-import io.quorate.mvcc.StoreView;
+import io.quorate.core.mvcc.Fingerprint;
+import io.quorate.core.mvcc.HistoryProof;
+import io.quorate.core.mvcc.RangeReader;
+import io.quorate.core.mvcc.StoreView;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,12 +1,12 @@
 package io.quorate.node.store;
 
-import io.quorate.apply.ClusterMember;
-import io.quorate.apply.StateMachine;
-import io.quorate.apply.StoreMeta;
 import io.quorate.base.Membership;
-import io.quorate.journal.RaftRecovery;
-import io.quorate.lmdb.LmdbStore;
-import io.quorate.mvcc.KvStore;
+import io.quorate.core.mvcc.KvStore;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.core.statemachine.StateMachine;
+import io.quorate.core.statemachine.StoreMeta;
+import io.quorate.storage.journal.RaftRecovery;
+import io.quorate.storage.lmdb.LmdbStore;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;

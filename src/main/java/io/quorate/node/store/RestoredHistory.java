@@ -1,15 +1,15 @@
 package io.quorate.node.store;
 
-import io.quorate.apply.HistoryReplay;
-import io.quorate.apply.StoreMeta;
-import io.quorate.auth.AuthState;
-import io.quorate.lmdb.BadSnapshotException;
-import io.quorate.lmdb.LmdbStore;
-import io.quorate.mvcc.DiskView;
-import io.quorate.mvcc.Memtable;
-import io.quorate.mvcc.MvccKeyValue;
-import io.quorate.mvcc.StoreView;
+import io.quorate.core.auth.AuthState;
+import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.Memtable;
+import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.mvcc.StoreView;
+import io.quorate.core.statemachine.HistoryReplay;
+import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.config.MemoryLimits;
+import io.quorate.storage.lmdb.BadSnapshotException;
+import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;

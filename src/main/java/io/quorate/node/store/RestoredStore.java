@@ -1,11 +1,11 @@
 package io.quorate.node.store;
 
-import io.quorate.apply.ClusterMember;
-import io.quorate.apply.StateMachine;
-import io.quorate.apply.StoreMeta;
-import io.quorate.journal.RaftRecovery;
-import io.quorate.lmdb.BadSnapshotException;
-import io.quorate.lmdb.LmdbStore;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.core.statemachine.StateMachine;
+import io.quorate.core.statemachine.StoreMeta;
+import io.quorate.storage.journal.RaftRecovery;
+import io.quorate.storage.lmdb.BadSnapshotException;
+import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;

@@ -1,16 +1,16 @@
 package io.quorate.node.store;
 
-import io.quorate.apply.ClusterMember;
-import io.quorate.apply.StateMachine;
-import io.quorate.apply.StoreMeta;
-import io.quorate.journal.StoppedLog;
-import io.quorate.lease.LeaseLimits;
-import io.quorate.lmdb.LmdbStore;
-import io.quorate.mvcc.DiskView;
-import io.quorate.mvcc.Memtable;
-import io.quorate.mvcc.WriteLimits;
+import io.quorate.core.lease.LeaseLimits;
+import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.Memtable;
+import io.quorate.core.mvcc.WriteLimits;
+import io.quorate.core.raft.LogEntry;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.core.statemachine.StateMachine;
+import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.config.MemoryLimits;
-import io.quorate.raft.LogEntry;
+import io.quorate.storage.journal.StoppedLog;
+import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.quorate.node.store;
 
-import io.quorate.apply.StoreMeta;
 import io.quorate.base.EtcdError;
-import io.quorate.lmdb.CorruptStoreException;
-import io.quorate.lmdb.LmdbStore;
-import io.quorate.mvcc.DiskView;
-import io.quorate.mvcc.KvStore;
-import io.quorate.mvcc.MemtableView;
-import io.quorate.mvcc.StoreView;
+import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.KvStore;
+import io.quorate.core.mvcc.MemtableView;
+import io.quorate.core.mvcc.StoreView;
+import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.threads.RelayPool;
+import io.quorate.storage.lmdb.CorruptStoreException;
+import io.quorate.storage.lmdb.LmdbStore;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;

@@ -1,8 +1,8 @@
 package io.quorate.node.store;
 
-import io.quorate.lmdb.StoreCopy;
 import io.quorate.node.threads.BulkWorkThrottle;
 import io.quorate.node.threads.Dispatchers;
+import io.quorate.storage.lmdb.StoreCopy;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

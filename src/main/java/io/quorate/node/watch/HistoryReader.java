@@ -1,7 +1,7 @@
 package io.quorate.node.watch;
 
-import io.quorate.watch.HistoryRead;
-import io.quorate.watch.HistorySlice;
+import io.quorate.core.watch.HistoryRead;
+import io.quorate.core.watch.HistorySlice;
 import java.util.concurrent.CompletionStage;
 
 /**

@@ -1,8 +1,8 @@
 package io.quorate.node.watch;
 
+import io.quorate.core.watch.HistoryRead;
+import io.quorate.core.watch.HistorySlice;
 import io.quorate.node.store.StoreReader;
-import io.quorate.watch.HistoryRead;
-import io.quorate.watch.HistorySlice;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,14 +1,14 @@
 package io.quorate.node.watch;
 
-import io.quorate.watch.Delivery;
-import io.quorate.watch.HistoryRead;
-import io.quorate.watch.HistorySlice;
-import io.quorate.watch.RevisionEvents;
-import io.quorate.watch.WatchHub;
-import io.quorate.watch.WatchLimits;
-import io.quorate.watch.WatchRequest;
-import io.quorate.watch.WatchSink;
-import io.quorate.watch.WatchStats;
+import io.quorate.core.watch.Delivery;
+import io.quorate.core.watch.HistoryRead;
+import io.quorate.core.watch.HistorySlice;
+import io.quorate.core.watch.RevisionEvents;
+import io.quorate.core.watch.WatchHub;
+import io.quorate.core.watch.WatchLimits;
+import io.quorate.core.watch.WatchRequest;
+import io.quorate.core.watch.WatchSink;
+import io.quorate.core.watch.WatchStats;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;

@@ -1,7 +1,7 @@
 package io.quorate.node.watch;
 
-import io.quorate.mvcc.WrittenRevision;
-import io.quorate.watch.RevisionEvents;
+import io.quorate.core.mvcc.WrittenRevision;
+import io.quorate.core.watch.RevisionEvents;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,15 +1,14 @@
 package io.quorate.server.admission;
 
-import io.quorate.admission.FairQueue;
 import io.quorate.base.Heap;
-import io.quorate.metrics.Counter;
-import io.quorate.metrics.MetricsSource;
-import io.quorate.metrics.MetricsText;
+import io.quorate.net.grpc.MethodTable;
+import io.quorate.net.grpc.RequestContext;
+import io.quorate.net.grpc.StreamMethod;
+import io.quorate.net.grpc.UnaryHandler;
+import io.quorate.platform.metrics.Counter;
+import io.quorate.platform.metrics.MetricsSource;
+import io.quorate.platform.metrics.MetricsText;
 import io.quorate.server.config.AdmissionSettings;
-import io.quorate.server.grpc.MethodTable;
-import io.quorate.server.grpc.RequestContext;
-import io.quorate.server.grpc.StreamMethod;
-import io.quorate.server.grpc.UnaryHandler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -2,11 +2,11 @@ package io.quorate.server.admission;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.net.grpc.RequestContext;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.TxnRequest;
-import io.quorate.server.grpc.RequestContext;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -94,7 +94,7 @@ record Flows(Function<RequestContext, String> users, List<String> exempt) {
     return key.substring(0, end).toString(StandardCharsets.ISO_8859_1);
   }
 
-  /** The flow of a call, as {@link io.quorate.admission.FairQueue#add} takes it. */
+  /** The flow of a call, as {@link io.quorate.server.admission.FairQueue#add} takes it. */
   List<String> of(RequestContext context, String prefix) {
     String client = context.peer().address();
     int port = client.lastIndexOf(':');

@@ -1,8 +1,6 @@
 package io.quorate.server.admission;
 
-import io.quorate.admission.Budget;
-import io.quorate.admission.FairQueue;
-import io.quorate.metrics.Counter;
+import io.quorate.platform.metrics.Counter;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;

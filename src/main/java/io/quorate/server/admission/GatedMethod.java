@@ -1,9 +1,9 @@
 package io.quorate.server.admission;
 
 import io.quorate.base.EtcdError;
-import io.quorate.server.grpc.RequestContext;
-import io.quorate.server.grpc.UnaryHandler;
-import io.quorate.server.grpc.UnaryReply;
+import io.quorate.net.grpc.RequestContext;
+import io.quorate.net.grpc.UnaryHandler;
+import io.quorate.net.grpc.UnaryReply;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntToLongFunction;

@@ -1,11 +1,11 @@
 package io.quorate.server.admission;
 
-import io.quorate.server.grpc.ForwardingReply;
-import io.quorate.server.grpc.FramedMessage;
-import io.quorate.server.grpc.RequestContext;
-import io.quorate.server.grpc.ResponseStream;
-import io.quorate.server.grpc.UnaryHandler;
-import io.quorate.server.grpc.UnaryReply;
+import io.quorate.net.grpc.ForwardingReply;
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.grpc.RequestContext;
+import io.quorate.net.grpc.ResponseStream;
+import io.quorate.net.grpc.UnaryHandler;
+import io.quorate.net.grpc.UnaryReply;
 import java.util.Arrays;
 
 /**

@@ -1,9 +1,9 @@
 package io.quorate.server.admission;
 
-import io.quorate.server.grpc.RequestContext;
-import io.quorate.server.grpc.ResponseStream;
-import io.quorate.server.grpc.StreamHandler;
-import io.quorate.server.grpc.StreamMethod;
+import io.quorate.net.grpc.RequestContext;
+import io.quorate.net.grpc.ResponseStream;
+import io.quorate.net.grpc.StreamHandler;
+import io.quorate.net.grpc.StreamMethod;
 
 /**
  * The method RangeStream, whose response takes a turn for each part once it is long.

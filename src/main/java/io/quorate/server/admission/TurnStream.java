@@ -1,9 +1,9 @@
 package io.quorate.server.admission;
 
 import io.quorate.base.EtcdError.Code;
-import io.quorate.server.grpc.ForwardingStream;
-import io.quorate.server.grpc.FramedMessage;
-import io.quorate.server.grpc.ResponseStream;
+import io.quorate.net.grpc.ForwardingStream;
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.grpc.ResponseStream;
 
 /** A response whose sender waits for its turn, once the client has taken the previous part. */
 final class TurnStream extends ForwardingStream {

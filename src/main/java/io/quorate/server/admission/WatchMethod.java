@@ -1,12 +1,12 @@
 package io.quorate.server.admission;
 
 import io.quorate.base.EtcdError.Code;
-import io.quorate.server.grpc.ForwardingStream;
-import io.quorate.server.grpc.FramedMessage;
-import io.quorate.server.grpc.RequestContext;
-import io.quorate.server.grpc.ResponseStream;
-import io.quorate.server.grpc.StreamHandler;
-import io.quorate.server.grpc.StreamMethod;
+import io.quorate.net.grpc.ForwardingStream;
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.grpc.RequestContext;
+import io.quorate.net.grpc.ResponseStream;
+import io.quorate.net.grpc.StreamHandler;
+import io.quorate.net.grpc.StreamMethod;
 import java.util.ArrayDeque;
 import java.util.Deque;
 

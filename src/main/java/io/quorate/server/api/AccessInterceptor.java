@@ -1,12 +1,12 @@
 package io.quorate.server.api;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.quorate.apply.AccessCheck;
+import io.quorate.core.statemachine.AccessCheck;
+import io.quorate.net.grpc.MethodTable;
+import io.quorate.net.grpc.RequestContext;
+import io.quorate.net.grpc.StreamMethod;
+import io.quorate.net.grpc.UnaryHandler;
 import io.quorate.proto.etcd.AlarmRequest;
-import io.quorate.server.grpc.MethodTable;
-import io.quorate.server.grpc.RequestContext;
-import io.quorate.server.grpc.StreamMethod;
-import io.quorate.server.grpc.UnaryHandler;
 import java.nio.ByteBuffer;
 import java.util.Map;
 

@@ -1,8 +1,8 @@
 package io.quorate.server.api;
 
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.grpc.UnaryReply;
 import io.quorate.node.request.EtcdExceptions;
-import io.quorate.server.grpc.FramedMessage;
-import io.quorate.server.grpc.UnaryReply;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 

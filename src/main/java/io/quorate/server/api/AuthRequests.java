@@ -2,11 +2,11 @@ package io.quorate.server.api;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.quorate.auth.AuthChange;
-import io.quorate.auth.Permission;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
+import io.quorate.core.auth.AuthChange;
+import io.quorate.core.auth.Permission;
 import io.quorate.proto.etcd.AuthRoleAddRequest;
 import io.quorate.proto.etcd.AuthRoleDeleteRequest;
 import io.quorate.proto.etcd.AuthRoleGrantPermissionRequest;

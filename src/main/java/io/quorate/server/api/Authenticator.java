@@ -1,16 +1,16 @@
 package io.quorate.server.api;
 
-import io.quorate.apply.AccessCheck;
-import io.quorate.apply.Requester;
-import io.quorate.auth.AuthInfo;
-import io.quorate.auth.AuthState;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
-import io.quorate.mvcc.KvOp;
-import io.quorate.server.auth.CertificateLogin;
-import io.quorate.server.auth.TokenProvider;
-import io.quorate.server.grpc.RequestContext;
+import io.quorate.core.auth.AuthInfo;
+import io.quorate.core.auth.AuthState;
+import io.quorate.core.mvcc.KvOp;
+import io.quorate.core.statemachine.AccessCheck;
+import io.quorate.core.statemachine.Requester;
+import io.quorate.net.grpc.RequestContext;
+import io.quorate.server.login.CertificateLogin;
+import io.quorate.server.login.TokenProvider;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;

@@ -2,9 +2,13 @@ package io.quorate.server.api;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import io.quorate.apply.CommandResponse;
 import io.quorate.base.EtcdError;
-import io.quorate.link.PeerUrl;
+import io.quorate.core.statemachine.CommandResponse;
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.grpc.MethodTable;
+import io.quorate.net.grpc.RequestContext;
+import io.quorate.net.grpc.UnaryReply;
+import io.quorate.net.peer.PeerUrl;
 import io.quorate.node.MemberFacts;
 import io.quorate.node.members.MemberChanges;
 import io.quorate.node.raft.MemberState;
@@ -22,10 +26,6 @@ import io.quorate.proto.etcd.MemberRemoveResponse;
 import io.quorate.proto.etcd.MemberUpdateRequest;
 import io.quorate.proto.etcd.MemberUpdateResponse;
 import io.quorate.proto.etcd.ResponseHeader;
-import io.quorate.server.grpc.FramedMessage;
-import io.quorate.server.grpc.MethodTable;
-import io.quorate.server.grpc.RequestContext;
-import io.quorate.server.grpc.UnaryReply;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -71,7 +71,9 @@ public final class ClusterService {
     MemberAddRequest request = MemberAddRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
     List<String> urls = validUrls(request.getPeerURLsList());
     long id = changes.newId(urls);
-    var added = new io.quorate.apply.ClusterMember(id, "", urls, List.of(), request.getIsLearner());
+    var added =
+        new io.quorate.core.statemachine.ClusterMember(
+            id, "", urls, List.of(), request.getIsLearner());
     send(
         changesOf(context).add(added),
         reply,
@@ -165,7 +167,7 @@ public final class ClusterService {
         });
   }
 
-  private static Member message(io.quorate.apply.ClusterMember member) {
+  private static Member message(io.quorate.core.statemachine.ClusterMember member) {
     return Member.newBuilder()
         .setID(member.id())
         .setName(member.name())

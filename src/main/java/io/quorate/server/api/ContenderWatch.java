@@ -3,9 +3,9 @@ package io.quorate.server.api;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
+import io.quorate.net.grpc.LocalCalls;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchResponse;
-import io.quorate.server.grpc.LocalCalls;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.quorate.server.api;
 
-import io.quorate.apply.ClusterVersion;
-import io.quorate.apply.ClusterVersions;
-import io.quorate.apply.Requester;
-import io.quorate.apply.StateMachineCommand;
 import io.quorate.base.EtcdError;
+import io.quorate.core.statemachine.ClusterVersion;
+import io.quorate.core.statemachine.ClusterVersions;
+import io.quorate.core.statemachine.Requester;
+import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.node.members.RootRequests;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.request.EtcdExceptions;

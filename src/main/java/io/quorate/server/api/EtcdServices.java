@@ -1,14 +1,14 @@
 package io.quorate.server.api;
 
-import io.quorate.apply.QuotaCost;
+import io.quorate.core.statemachine.QuotaCost;
+import io.quorate.net.grpc.CallMetrics;
+import io.quorate.net.grpc.GrpcLimits;
+import io.quorate.net.grpc.LocalCalls;
+import io.quorate.net.grpc.MethodTable;
+import io.quorate.net.grpc.RequestContext;
 import io.quorate.node.Node;
-import io.quorate.server.auth.PasswordHasher;
-import io.quorate.server.auth.TokenProvider;
-import io.quorate.server.grpc.CallMetrics;
-import io.quorate.server.grpc.GrpcLimits;
-import io.quorate.server.grpc.LocalCalls;
-import io.quorate.server.grpc.MethodTable;
-import io.quorate.server.grpc.RequestContext;
+import io.quorate.server.login.PasswordHasher;
+import io.quorate.server.login.TokenProvider;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.function.Function;

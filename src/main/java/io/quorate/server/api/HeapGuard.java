@@ -1,9 +1,9 @@
 package io.quorate.server.api;
 
-import io.quorate.auth.AuthHeap;
-import io.quorate.auth.AuthState;
 import io.quorate.base.EtcdError;
-import io.quorate.mvcc.KvOp;
+import io.quorate.core.auth.AuthHeap;
+import io.quorate.core.auth.AuthState;
+import io.quorate.core.mvcc.KvOp;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
 import java.util.List;

@@ -2,18 +2,18 @@ package io.quorate.server.api;
 
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
-import io.quorate.mvcc.KeyRange;
-import io.quorate.mvcc.KvOp;
-import io.quorate.mvcc.KvOpResult;
-import io.quorate.mvcc.MvccKeyValue;
-import io.quorate.mvcc.RangeReader;
-import io.quorate.mvcc.StoreView;
-import io.quorate.mvcc.TxnPlan;
+import io.quorate.core.mvcc.KeyRange;
+import io.quorate.core.mvcc.KvOp;
+import io.quorate.core.mvcc.KvOpResult;
+import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.mvcc.RangeReader;
+import io.quorate.core.mvcc.StoreView;
+import io.quorate.core.mvcc.TxnPlan;
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.grpc.UnaryReply;
 import io.quorate.node.ReadAccess;
 import io.quorate.node.request.Completion;
 import io.quorate.node.request.ReadConfirmed;
-import io.quorate.server.grpc.FramedMessage;
-import io.quorate.server.grpc.UnaryReply;
 import java.util.List;
 import java.util.function.Function;
 

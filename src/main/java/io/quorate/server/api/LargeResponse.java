@@ -1,8 +1,8 @@
 package io.quorate.server.api;
 
-import io.quorate.server.grpc.FramedMessage;
-import io.quorate.server.grpc.ResponseStream;
-import io.quorate.server.grpc.UnaryReply;
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.grpc.ResponseStream;
+import io.quorate.net.grpc.UnaryReply;
 
 /** A helper that sends a complete response and tracks its memory until it is sent. */
 final class LargeResponse {

@@ -2,6 +2,9 @@ package io.quorate.server.api;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.grpc.ResponseStream;
+import io.quorate.net.grpc.StreamHandler;
 import io.quorate.proto.etcd.Event;
 import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.LeaderRequest;
@@ -9,9 +12,6 @@ import io.quorate.proto.etcd.LeaderResponse;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.ResponseHeader;
 import io.quorate.proto.etcd.WatchCreateRequest;
-import io.quorate.server.grpc.FramedMessage;
-import io.quorate.server.grpc.ResponseStream;
-import io.quorate.server.grpc.StreamHandler;
 
 /**
  * A stream of the leaders of an election, and of what they proclaim. It follows the key of a leader

@@ -3,12 +3,12 @@ package io.quorate.server.api;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
+import io.quorate.net.grpc.MethodTable;
+import io.quorate.net.grpc.StreamMethod;
+import io.quorate.net.grpc.UnaryHandler;
 import io.quorate.node.integrity.QuarantinedException;
 import io.quorate.node.raft.MemberState;
 import io.quorate.proto.etcd.RangeRequest;
-import io.quorate.server.grpc.MethodTable;
-import io.quorate.server.grpc.StreamMethod;
-import io.quorate.server.grpc.UnaryHandler;
 import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
 

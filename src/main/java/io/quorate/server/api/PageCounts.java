@@ -1,7 +1,7 @@
 package io.quorate.server.api;
 
 import io.quorate.base.Bytes;
-import io.quorate.mvcc.KeyRange;
+import io.quorate.core.mvcc.KeyRange;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -1,9 +1,9 @@
 package io.quorate.server.api;
 
 import io.quorate.base.EtcdException;
-import io.quorate.mvcc.KvOpResult;
-import io.quorate.mvcc.MvccKeyValue;
-import io.quorate.server.grpc.FramedMessage;
+import io.quorate.core.mvcc.KvOpResult;
+import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.net.grpc.FramedMessage;
 import java.util.List;
 
 /** The encoding of a response that lists the pairs of a range, as a whole or in parts. */

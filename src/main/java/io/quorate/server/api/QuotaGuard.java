@@ -1,7 +1,7 @@
 package io.quorate.server.api;
 
-import io.quorate.apply.StateMachineCommand;
 import io.quorate.base.EtcdError;
+import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.node.raft.RaftRequests;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongPredicate;

@@ -1,10 +1,10 @@
 package io.quorate.server.api;
 
 import io.quorate.base.EtcdError;
+import io.quorate.net.grpc.ResponseStream;
+import io.quorate.net.grpc.StreamHandler;
+import io.quorate.net.grpc.StreamMethod;
 import io.quorate.node.MemberFacts;
-import io.quorate.server.grpc.ResponseStream;
-import io.quorate.server.grpc.StreamHandler;
-import io.quorate.server.grpc.StreamMethod;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 

@@ -1,6 +1,6 @@
 package io.quorate.server.api;
 
-import io.quorate.mvcc.PairMeter;
+import io.quorate.core.mvcc.PairMeter;
 
 /** Reserves memory for the pairs that one response collects. For one thread at a time. */
 final class ResponseMeter implements PairMeter {

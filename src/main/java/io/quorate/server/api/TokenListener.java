@@ -1,7 +1,7 @@
 package io.quorate.server.api;
 
 import io.quorate.node.LoginListener;
-import io.quorate.server.auth.TokenProvider;
+import io.quorate.server.login.TokenProvider;
 
 /** Tells a {@link TokenProvider} of the logins of all members. */
 public record TokenListener(TokenProvider tokens) implements LoginListener {

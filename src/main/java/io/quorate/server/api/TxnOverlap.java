@@ -2,8 +2,8 @@ package io.quorate.server.api;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
-import io.quorate.mvcc.KeyRange;
-import io.quorate.mvcc.KvOp;
+import io.quorate.core.mvcc.KeyRange;
+import io.quorate.core.mvcc.KvOp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

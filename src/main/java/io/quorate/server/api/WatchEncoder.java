@@ -2,12 +2,12 @@ package io.quorate.server.api;
 
 import com.google.protobuf.CodedOutputStream;
 import io.quorate.base.Bytes;
-import io.quorate.mvcc.Event;
-import io.quorate.mvcc.MvccKeyValue;
+import io.quorate.core.mvcc.Event;
+import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.watch.Delivery;
+import io.quorate.net.grpc.FramedMessage;
 import io.quorate.node.MemberFacts;
 import io.quorate.proto.etcd.WatchResponse;
-import io.quorate.server.grpc.FramedMessage;
-import io.quorate.watch.Delivery;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashMap;

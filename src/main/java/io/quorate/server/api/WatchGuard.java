@@ -1,7 +1,7 @@
 package io.quorate.server.api;
 
-import io.quorate.mvcc.KeyRange;
-import io.quorate.server.grpc.RequestContext;
+import io.quorate.core.mvcc.KeyRange;
+import io.quorate.net.grpc.RequestContext;
 
 /**
  * The permissions of clients on watches. The connection's thread calls it, so it must not block.

@@ -1,10 +1,10 @@
 package io.quorate.server.api;
 
+import io.quorate.core.watch.Delivery;
+import io.quorate.core.watch.WatchSink;
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.grpc.ResponseStream;
 import io.quorate.proto.etcd.WatchResponse;
-import io.quorate.server.grpc.FramedMessage;
-import io.quorate.server.grpc.ResponseStream;
-import io.quorate.watch.Delivery;
-import io.quorate.watch.WatchSink;
 import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

@@ -4,20 +4,20 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdException;
-import io.quorate.mvcc.KeyRange;
+import io.quorate.core.mvcc.KeyRange;
+import io.quorate.core.watch.Delivery;
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.grpc.RequestContext;
+import io.quorate.net.grpc.ResponseStream;
+import io.quorate.net.grpc.StreamHandler;
+import io.quorate.net.grpc.StreamMethod;
 import io.quorate.node.MemberFacts;
 import io.quorate.node.ReadAccess;
 import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.watch.WatchActor;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchRequest;
-import io.quorate.server.auth.CertificateLogin;
-import io.quorate.server.grpc.FramedMessage;
-import io.quorate.server.grpc.RequestContext;
-import io.quorate.server.grpc.ResponseStream;
-import io.quorate.server.grpc.StreamHandler;
-import io.quorate.server.grpc.StreamMethod;
-import io.quorate.watch.Delivery;
+import io.quorate.server.login.CertificateLogin;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -198,7 +198,7 @@ public final class WatchService implements StreamMethod {
         }
       }
       var options =
-          new io.quorate.watch.WatchRequest.Options(
+          new io.quorate.core.watch.WatchRequest.Options(
               request.getFiltersList().contains(WatchCreateRequest.FilterType.NOPUT),
               request.getFiltersList().contains(WatchCreateRequest.FilterType.NODELETE),
               request.getPrevKv(),
@@ -207,7 +207,7 @@ public final class WatchService implements StreamMethod {
       tell(
           new WatchActor.Create(
               id,
-              new io.quorate.watch.WatchRequest(
+              new io.quorate.core.watch.WatchRequest(
                   request.getWatchId(), range, request.getStartRevision(), options)));
     }
 

@@ -1,14 +1,14 @@
 package io.quorate.server.api;
 
-import io.quorate.apply.CommandResponse;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
-import io.quorate.mvcc.KeyRange;
-import io.quorate.mvcc.KvOpResult;
-import io.quorate.mvcc.PairMeter;
+import io.quorate.core.mvcc.KeyRange;
+import io.quorate.core.mvcc.KvOpResult;
+import io.quorate.core.mvcc.PairMeter;
+import io.quorate.core.statemachine.CommandResponse;
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.grpc.UnaryReply;
 import io.quorate.node.request.Completion;
-import io.quorate.server.grpc.FramedMessage;
-import io.quorate.server.grpc.UnaryReply;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,9 @@
 package io.quorate.server.bootstrap;
 
-import io.quorate.apply.ClusterMember;
 import io.quorate.base.Dialling;
 import io.quorate.base.EtcdException;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.net.tls.TlsContext;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.members.JoinInquiry;
 import io.quorate.node.members.MemberGoneException;
@@ -12,7 +13,6 @@ import io.quorate.server.config.GoText;
 import io.quorate.server.config.UrlComparison;
 import io.quorate.server.datadir.DataDir;
 import io.quorate.server.datadir.MemberIdentity;
-import io.quorate.tls.TlsContext;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;

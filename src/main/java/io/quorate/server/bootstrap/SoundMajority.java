@@ -1,8 +1,8 @@
 package io.quorate.server.bootstrap;
 
-import io.quorate.apply.ClusterMember;
 import io.quorate.base.EtcdException;
 import io.quorate.base.Incarnation;
+import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.store.StoppedStore;
 import io.quorate.server.config.ConfigException;

@@ -1,11 +1,11 @@
 package io.quorate.server.config;
 
-import io.quorate.server.discovery.DiscoveredPeer;
-import io.quorate.server.discovery.DiscoveryException;
-import io.quorate.server.discovery.DiscoverySettings;
-import io.quorate.server.discovery.LocalPeerUrl;
-import io.quorate.server.discovery.PekkoDiscovery;
-import io.quorate.server.discovery.SrvDiscovery;
+import io.quorate.net.discovery.DiscoveredPeer;
+import io.quorate.net.discovery.DiscoveryException;
+import io.quorate.net.discovery.DiscoverySettings;
+import io.quorate.net.discovery.LocalPeerUrl;
+import io.quorate.net.discovery.PekkoDiscovery;
+import io.quorate.net.discovery.SrvDiscovery;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

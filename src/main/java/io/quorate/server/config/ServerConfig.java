@@ -1,6 +1,6 @@
 package io.quorate.server.config;
 
-import io.quorate.tls.TlsContext;
+import io.quorate.net.tls.TlsContext;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

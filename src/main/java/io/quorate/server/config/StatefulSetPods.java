@@ -1,6 +1,6 @@
 package io.quorate.server.config;
 
-import io.quorate.server.discovery.PodOrdinals;
+import io.quorate.net.discovery.PodOrdinals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;

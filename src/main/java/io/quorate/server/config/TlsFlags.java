@@ -1,7 +1,7 @@
 package io.quorate.server.config;
 
-import io.quorate.tls.SelfSignedCertificate;
-import io.quorate.tls.TlsContext;
+import io.quorate.net.tls.SelfSignedCertificate;
+import io.quorate.net.tls.TlsContext;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

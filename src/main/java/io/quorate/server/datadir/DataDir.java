@@ -1,8 +1,8 @@
 package io.quorate.server.datadir;
 
-import io.quorate.files.ProcessLock;
 import io.quorate.node.integrity.SuspectMark;
 import io.quorate.node.store.DurableFile;
+import io.quorate.platform.files.ProcessLock;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.DataDirLayout;
 import io.quorate.server.config.TlsFlags;

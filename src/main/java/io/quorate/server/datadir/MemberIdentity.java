@@ -1,7 +1,7 @@
 package io.quorate.server.datadir;
 
-import io.quorate.apply.ClusterMember;
-import io.quorate.apply.MemberIds;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.core.statemachine.MemberIds;
 import io.quorate.server.config.EtcdUrl;
 import io.quorate.server.config.ServerConfig;
 import java.util.ArrayList;

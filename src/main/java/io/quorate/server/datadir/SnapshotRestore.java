@@ -1,10 +1,9 @@
 package io.quorate.server.datadir;
 
-import io.quorate.apply.MemberIds;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.FormatVersions;
-import io.quorate.lmdb.BadSnapshotException;
+import io.quorate.core.statemachine.MemberIds;
 import io.quorate.node.store.DurableFile;
 import io.quorate.node.store.RestoredStore;
 import io.quorate.server.config.ConfigException;
@@ -13,6 +12,7 @@ import io.quorate.server.config.EtcdUrl;
 import io.quorate.server.config.GoText;
 import io.quorate.server.config.InitialCluster;
 import io.quorate.server.config.InitialClusterCheck;
+import io.quorate.storage.lmdb.BadSnapshotException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.quorate.server.datadir;
 
 import io.quorate.base.Bytes;
-import io.quorate.lmdb.SnapshotFile;
+import io.quorate.storage.lmdb.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -18,7 +18,7 @@ public interface StoreSource {
      * Writes the store to {@code dir}, which is empty. Blocks.
      *
      * @return the digest of the source, which is the same for all members of the new cluster
-     * @throws io.quorate.lmdb.BadSnapshotException if the source is damaged
+     * @throws io.quorate.storage.lmdb.BadSnapshotException if the source is damaged
      * @throws IOException if the store cannot be written
      */
     Bytes writeTo(Path dir, Progress progress) throws IOException;
@@ -33,8 +33,8 @@ public interface StoreSource {
   /**
    * Opens the source, and checks all that takes little time.
    *
-   * @throws io.quorate.lmdb.BadSnapshotException if it is no valid source; the message is one line
-   *     for the user
+   * @throws io.quorate.storage.lmdb.BadSnapshotException if it is no valid source; the message is
+   *     one line for the user
    */
   Opened open(Progress progress) throws IOException;
 }

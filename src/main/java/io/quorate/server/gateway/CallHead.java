@@ -2,7 +2,7 @@ package io.quorate.server.gateway;
 
 import io.quorate.base.EtcdError.Code;
 import io.quorate.base.EtcdException;
-import io.quorate.server.transport.RequestHead;
+import io.quorate.net.http.RequestHead;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;

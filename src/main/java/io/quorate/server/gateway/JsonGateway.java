@@ -2,14 +2,14 @@ package io.quorate.server.gateway;
 
 import io.quorate.base.EtcdError.Code;
 import io.quorate.base.EtcdException;
-import io.quorate.server.grpc.Gateway;
-import io.quorate.server.grpc.GrpcLimits;
-import io.quorate.server.grpc.GrpcStatus;
-import io.quorate.server.grpc.MethodTable;
-import io.quorate.server.transport.HttpHandler;
-import io.quorate.server.transport.RequestHead;
-import io.quorate.server.transport.RequestReader;
-import io.quorate.server.transport.Responder;
+import io.quorate.net.grpc.Gateway;
+import io.quorate.net.grpc.GrpcLimits;
+import io.quorate.net.grpc.GrpcStatus;
+import io.quorate.net.grpc.MethodTable;
+import io.quorate.net.http.HttpHandler;
+import io.quorate.net.http.RequestHead;
+import io.quorate.net.http.RequestReader;
+import io.quorate.net.http.Responder;
 
 /**
  * The gateway for JSON: it turns each request into a gRPC call of the same port, and the response

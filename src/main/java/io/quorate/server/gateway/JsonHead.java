@@ -1,8 +1,8 @@
 package io.quorate.server.gateway;
 
 import io.quorate.base.EtcdError.Code;
-import io.quorate.server.grpc.GrpcStatus;
-import io.quorate.server.transport.HeaderFields;
+import io.quorate.net.grpc.GrpcStatus;
+import io.quorate.net.http.HeaderFields;
 import java.util.Map;
 
 /** The heads of responses. */

@@ -1,11 +1,11 @@
 package io.quorate.server.gateway;
 
-import io.quorate.server.grpc.FramedMessage;
-import io.quorate.server.grpc.GrpcStatus;
-import io.quorate.server.transport.BodyPart;
-import io.quorate.server.transport.HeaderFields;
-import io.quorate.server.transport.ResponseBody;
-import io.quorate.server.transport.StreamMemory;
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.grpc.GrpcStatus;
+import io.quorate.net.http.BodyPart;
+import io.quorate.net.http.HeaderFields;
+import io.quorate.net.http.ResponseBody;
+import io.quorate.net.http.StreamMemory;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

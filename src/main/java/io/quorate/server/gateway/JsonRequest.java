@@ -2,11 +2,11 @@ package io.quorate.server.gateway;
 
 import io.quorate.base.EtcdError.Code;
 import io.quorate.base.EtcdException;
-import io.quorate.server.grpc.FramedMessage;
-import io.quorate.server.grpc.GrpcStatus;
-import io.quorate.server.transport.PartialMessage;
-import io.quorate.server.transport.RequestReader;
-import io.quorate.server.transport.Responder;
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.grpc.GrpcStatus;
+import io.quorate.net.http.PartialMessage;
+import io.quorate.net.http.RequestReader;
+import io.quorate.net.http.Responder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -1,13 +1,13 @@
 package io.quorate.server.gateway;
 
 import io.quorate.base.EtcdError.Code;
-import io.quorate.server.grpc.GrpcStatus;
-import io.quorate.server.transport.BodyPart;
-import io.quorate.server.transport.HeaderFields;
-import io.quorate.server.transport.PartialMessage;
-import io.quorate.server.transport.Responder;
-import io.quorate.server.transport.ResponseBody;
-import io.quorate.server.transport.StreamMemory;
+import io.quorate.net.grpc.GrpcStatus;
+import io.quorate.net.http.BodyPart;
+import io.quorate.net.http.HeaderFields;
+import io.quorate.net.http.PartialMessage;
+import io.quorate.net.http.Responder;
+import io.quorate.net.http.ResponseBody;
+import io.quorate.net.http.StreamMemory;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

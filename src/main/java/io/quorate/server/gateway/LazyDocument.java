@@ -1,8 +1,8 @@
 package io.quorate.server.gateway;
 
-import io.quorate.server.grpc.FramedMessage;
-import io.quorate.server.transport.BodyPart;
-import io.quorate.server.transport.StreamMemory;
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.http.BodyPart;
+import io.quorate.net.http.StreamMemory;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,7 +7,7 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.base.EtcdException;
-import io.quorate.server.grpc.FramedMessage;
+import io.quorate.net.grpc.FramedMessage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigInteger;

@@ -1,6 +1,8 @@
 package io.quorate.server.training;
 
-import io.quorate.ports.FreePorts;
+import io.quorate.net.tls.SelfSignedCertificate;
+import io.quorate.net.tls.TlsContext;
+import io.quorate.platform.freeports.FreePorts;
 import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.bootstrap.RunningMember;
 import io.quorate.server.bootstrap.StartMode;
@@ -9,8 +11,6 @@ import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ConfigResolver;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.datadir.DataDir;
-import io.quorate.tls.SelfSignedCertificate;
-import io.quorate.tls.TlsContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -3,10 +3,10 @@ package io.quorate.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.apply.StoreMeta;
 import io.quorate.base.Membership;
-import io.quorate.lmdb.LmdbStore;
-import io.quorate.mvcc.KvStore;
+import io.quorate.core.mvcc.KvStore;
+import io.quorate.core.statemachine.StoreMeta;
+import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

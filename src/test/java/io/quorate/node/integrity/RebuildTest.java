@@ -3,10 +3,10 @@ package io.quorate.node.integrity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
-import io.quorate.lmdb.LmdbDisk;
-import io.quorate.lmdb.Tampering;
-import io.quorate.mvcc.DiskView;
+import io.quorate.core.mvcc.DiskView;
 import io.quorate.server.ReleasedData;
+import io.quorate.storage.lmdb.LmdbDisk;
+import io.quorate.storage.lmdb.Tampering;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchRuntimeException;
 
-import io.quorate.apply.StoreMeta;
 import io.quorate.base.Bytes;
 import io.quorate.base.FormatVersions;
-import io.quorate.lmdb.LmdbStore;
-import io.quorate.lmdb.SnapshotFixtures;
+import io.quorate.core.statemachine.StoreMeta;
+import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.SnapshotFixtures;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.EtcdError;
-import io.quorate.raft.HardState;
+import io.quorate.core.raft.HardState;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 

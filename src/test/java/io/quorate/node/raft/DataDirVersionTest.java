@@ -2,13 +2,13 @@ package io.quorate.node.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.apply.ClusterMember;
-import io.quorate.apply.CommandCodec;
-import io.quorate.apply.MemberChange;
-import io.quorate.apply.StateMachineCommand;
 import io.quorate.base.Bytes;
-import io.quorate.raft.ConfChange;
-import io.quorate.raft.LogEntry;
+import io.quorate.core.raft.ConfChange;
+import io.quorate.core.raft.LogEntry;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.core.statemachine.CommandCodec;
+import io.quorate.core.statemachine.MemberChange;
+import io.quorate.core.statemachine.StateMachineCommand;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

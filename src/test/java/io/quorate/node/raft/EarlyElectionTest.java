@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Membership;
 import io.quorate.base.SeededRandom;
-import io.quorate.raft.HardState;
-import io.quorate.raft.LogSource;
-import io.quorate.raft.RaftConfig;
-import io.quorate.raft.RaftCore;
-import io.quorate.raft.RaftLog;
+import io.quorate.core.raft.HardState;
+import io.quorate.core.raft.LogSource;
+import io.quorate.core.raft.RaftConfig;
+import io.quorate.core.raft.RaftCore;
+import io.quorate.core.raft.RaftLog;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;

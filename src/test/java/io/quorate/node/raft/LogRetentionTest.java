@@ -2,7 +2,7 @@ package io.quorate.node.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.raft.progress.Progress;
+import io.quorate.core.raft.progress.Progress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

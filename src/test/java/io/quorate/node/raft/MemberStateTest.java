@@ -2,11 +2,11 @@ package io.quorate.node.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.apply.ClusterVersions;
-import io.quorate.apply.StateMachine;
+import io.quorate.core.raft.RoleKind;
+import io.quorate.core.statemachine.ClusterVersions;
+import io.quorate.core.statemachine.StateMachine;
 import io.quorate.node.apply.StateSummary;
 import io.quorate.node.raft.RaftStatus.Condition;
-import io.quorate.raft.RoleKind;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,10 +2,10 @@ package io.quorate.node.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.apply.CommandResponse;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
-import io.quorate.mvcc.PairMeter;
+import io.quorate.core.mvcc.PairMeter;
+import io.quorate.core.statemachine.CommandResponse;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

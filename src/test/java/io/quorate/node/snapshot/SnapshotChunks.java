@@ -1,10 +1,10 @@
 package io.quorate.node.snapshot;
 
 import io.quorate.base.Bytes;
-import io.quorate.lmdb.LmdbStore;
-import io.quorate.lmdb.StoreImport;
-import io.quorate.mvcc.Revision;
+import io.quorate.core.mvcc.Revision;
 import io.quorate.node.store.CompactionHold;
+import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.StoreImport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

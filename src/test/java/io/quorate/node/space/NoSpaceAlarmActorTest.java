@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
-import io.quorate.apply.Alarm;
-import io.quorate.apply.ClusterMember;
-import io.quorate.apply.ClusterVersions;
-import io.quorate.apply.CommandResponse;
-import io.quorate.apply.StateMachineCommand;
 import io.quorate.base.WaitLimit;
+import io.quorate.core.statemachine.Alarm;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.core.statemachine.ClusterVersions;
+import io.quorate.core.statemachine.CommandResponse;
+import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.node.apply.StateSummary;
 import java.time.Duration;
 import java.util.List;

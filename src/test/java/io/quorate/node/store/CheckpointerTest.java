@@ -3,11 +3,11 @@ package io.quorate.node.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
-import io.quorate.lmdb.LmdbDisk;
-import io.quorate.mvcc.KvOp;
-import io.quorate.mvcc.KvStore;
-import io.quorate.mvcc.KvStoreHarness;
+import io.quorate.core.mvcc.KvOp;
+import io.quorate.core.mvcc.KvStore;
+import io.quorate.core.mvcc.KvStoreHarness;
 import io.quorate.node.config.NodeSettings.CompactionPace;
+import io.quorate.storage.lmdb.LmdbDisk;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.quorate.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.mvcc.KeyValueHash;
+import io.quorate.core.mvcc.KeyValueHash;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 

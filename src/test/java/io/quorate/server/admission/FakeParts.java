@@ -1,8 +1,8 @@
 package io.quorate.server.admission;
 
 import io.quorate.base.EtcdError;
-import io.quorate.server.grpc.FramedMessage;
-import io.quorate.server.grpc.ResponseStream;
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.grpc.ResponseStream;
 
 /** A response in parts, which its client reads at once. */
 final class FakeParts implements ResponseStream {

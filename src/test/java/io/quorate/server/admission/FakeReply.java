@@ -1,9 +1,9 @@
 package io.quorate.server.admission;
 
 import io.quorate.base.EtcdError;
-import io.quorate.server.grpc.FramedMessage;
-import io.quorate.server.grpc.ResponseStream;
-import io.quorate.server.grpc.UnaryReply;
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.grpc.ResponseStream;
+import io.quorate.net.grpc.UnaryReply;
 import org.jspecify.annotations.Nullable;
 
 /** The response to one call, whose client reads whatever is sent at once. */

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.quorate.base.EtcdError;
+import io.quorate.net.grpc.TestCall;
 import io.quorate.proto.etcd.AlarmRequest;
 import io.quorate.proto.etcd.AuthEnableRequest;
 import io.quorate.proto.etcd.AuthRoleAddRequest;
@@ -23,7 +24,6 @@ import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
-import io.quorate.server.grpc.TestCall;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.quorate.server.api;
 
 import io.quorate.base.EtcdError;
-import io.quorate.server.grpc.FramedMessage;
-import io.quorate.server.grpc.ResponseStream;
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.grpc.ResponseStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

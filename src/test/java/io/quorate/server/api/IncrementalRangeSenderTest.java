@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.SeededRandom;
-import io.quorate.mvcc.KvOpResult;
-import io.quorate.mvcc.MvccKeyValue;
-import io.quorate.mvcc.RangeReader;
+import io.quorate.core.mvcc.KvOpResult;
+import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.mvcc.RangeReader;
 import io.quorate.proto.etcd.RangeResponse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

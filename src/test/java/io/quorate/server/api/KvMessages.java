@@ -2,9 +2,9 @@ package io.quorate.server.api;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import io.quorate.mvcc.KvOp;
-import io.quorate.mvcc.KvOpResult;
-import io.quorate.mvcc.MvccKeyValue;
+import io.quorate.core.mvcc.KvOp;
+import io.quorate.core.mvcc.KvOpResult;
+import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.DeleteRangeResponse;
 import io.quorate.proto.etcd.KeyValue;

@@ -6,7 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.quorate.mvcc.WriteLimits;
+import io.quorate.core.mvcc.WriteLimits;
+import io.quorate.net.grpc.TestCall;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.DeleteRangeResponse;
@@ -19,7 +20,6 @@ import io.quorate.proto.etcd.RangeStreamResponse;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
-import io.quorate.server.grpc.TestCall;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

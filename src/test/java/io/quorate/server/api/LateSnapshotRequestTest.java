@@ -3,8 +3,8 @@ package io.quorate.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.EtcdError;
+import io.quorate.net.grpc.TestCall;
 import io.quorate.proto.etcd.AuthEnableRequest;
-import io.quorate.server.grpc.TestCall;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

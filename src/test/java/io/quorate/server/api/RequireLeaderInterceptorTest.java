@@ -3,8 +3,8 @@ package io.quorate.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.server.grpc.RequestContext;
-import io.quorate.server.grpc.StreamHandler;
+import io.quorate.net.grpc.RequestContext;
+import io.quorate.net.grpc.StreamHandler;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -3,11 +3,11 @@ package io.quorate.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.EtcdError;
-import io.quorate.lmdb.LmdbStore;
-import io.quorate.lmdb.SnapshotPages;
+import io.quorate.net.grpc.FramedMessage;
 import io.quorate.node.ReadAccess;
 import io.quorate.node.threads.BulkWorkThrottle;
-import io.quorate.server.grpc.FramedMessage;
+import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.SnapshotPages;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,13 +1,13 @@
 package io.quorate.server.api;
 
-import io.quorate.auth.AuthState;
-import io.quorate.auth.Permission;
-import io.quorate.auth.Role;
-import io.quorate.auth.User;
 import io.quorate.base.Bytes;
-import io.quorate.server.auth.TestLogins;
-import io.quorate.server.auth.TokenProvider;
-import io.quorate.server.grpc.RequestContext;
+import io.quorate.core.auth.AuthState;
+import io.quorate.core.auth.Permission;
+import io.quorate.core.auth.Role;
+import io.quorate.core.auth.User;
+import io.quorate.net.grpc.RequestContext;
+import io.quorate.server.login.TestLogins;
+import io.quorate.server.login.TokenProvider;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

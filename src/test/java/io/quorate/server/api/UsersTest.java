@@ -3,9 +3,9 @@ package io.quorate.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.quorate.auth.User;
 import io.quorate.base.EtcdError;
 import io.quorate.base.WaitLimit;
+import io.quorate.core.auth.User;
 import io.quorate.proto.etcd.AuthEnableRequest;
 import io.quorate.proto.etcd.RangeRequest;
 import java.io.IOException;

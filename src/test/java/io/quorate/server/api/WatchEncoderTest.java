@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
-import io.quorate.mvcc.Event;
-import io.quorate.mvcc.MvccKeyValue;
+import io.quorate.core.mvcc.Event;
+import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.watch.Delivery;
 import io.quorate.proto.etcd.WatchResponse;
-import io.quorate.watch.Delivery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

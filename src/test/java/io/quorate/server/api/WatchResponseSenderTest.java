@@ -3,8 +3,8 @@ package io.quorate.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.core.watch.Delivery;
 import io.quorate.proto.etcd.WatchResponse;
-import io.quorate.watch.Delivery;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

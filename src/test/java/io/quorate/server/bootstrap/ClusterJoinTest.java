@@ -3,11 +3,11 @@ package io.quorate.server.bootstrap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.apply.ClusterMember;
 import io.quorate.base.WaitLimit;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.net.tls.TlsContext;
 import io.quorate.server.config.InitialCluster;
 import io.quorate.server.config.UrlComparison;
-import io.quorate.tls.TlsContext;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;

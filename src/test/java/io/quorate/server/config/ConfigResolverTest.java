@@ -3,8 +3,8 @@ package io.quorate.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.net.tls.TlsContext;
 import io.quorate.server.config.ServerConfig.CompactionMode;
-import io.quorate.tls.TlsContext;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;

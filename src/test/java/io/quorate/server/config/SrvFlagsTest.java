@@ -2,7 +2,7 @@ package io.quorate.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.server.discovery.StubDns;
+import io.quorate.net.discovery.StubDns;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.quorate.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.server.discovery.PodOrdinals;
+import io.quorate.net.discovery.PodOrdinals;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

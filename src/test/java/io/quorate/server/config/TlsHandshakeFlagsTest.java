@@ -3,10 +3,10 @@ package io.quorate.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.link.LogCapture;
-import io.quorate.tls.TestAuthority;
-import io.quorate.tls.TestHandshake;
-import io.quorate.tls.TlsContext;
+import io.quorate.net.peer.LogCapture;
+import io.quorate.net.tls.TestAuthority;
+import io.quorate.net.tls.TestHandshake;
+import io.quorate.net.tls.TlsContext;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package io.quorate.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.link.LogCapture;
-import io.quorate.tls.TlsContext;
+import io.quorate.net.peer.LogCapture;
+import io.quorate.net.tls.TlsContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

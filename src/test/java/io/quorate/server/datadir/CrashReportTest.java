@@ -16,7 +16,8 @@ class CrashReportTest {
   private static final String NATIVE =
       "C  [lmdbjava-native-library-4970196413992702598.so+0x5b64]  mdb_xcursor_init1.isra.6+0xf4";
   private static final String COMPILED =
-      "J 3409 c1 io.quorate.lmdb.LmdbView$Revisions.next()Z (46 bytes) @ 0x00007f1d0450eb04";
+      "J 3409 c1 io.quorate.storage.lmdb.LmdbView$Revisions.next()Z (46 bytes)"
+          + " @ 0x00007f1d0450eb04";
   private static final String ELSEWHERE =
       "V  [libjvm.so+0x8c1e5a]  G1ParScanThreadState::trim_queue()+0x5a";
 

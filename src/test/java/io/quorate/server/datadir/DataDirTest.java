@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.FormatVersions;
-import io.quorate.link.LogCapture;
+import io.quorate.net.peer.LogCapture;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.DataDirLayout;
 import io.quorate.server.datadir.MemberIdentity.InitialMember;

@@ -2,7 +2,7 @@ package io.quorate.server.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.apply.MemberIds;
+import io.quorate.core.statemachine.MemberIds;
 import io.quorate.server.config.ConfigResolverTest;
 import io.quorate.server.config.InitialClusterCheck;
 import io.quorate.server.config.ServerConfig;

@@ -2,7 +2,7 @@ package io.quorate.server.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.server.transport.RequestHead;
+import io.quorate.net.http.RequestHead;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.Test;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.http.BodyPart;
 import io.quorate.proto.etcd.AlarmRequest;
 import io.quorate.proto.etcd.AlarmType;
 import io.quorate.proto.etcd.KeyValue;
@@ -14,8 +16,6 @@ import io.quorate.proto.etcd.ResponseOp;
 import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.proto.etcd.TxnResponse;
 import io.quorate.proto.etcd.WatchCreateRequest;
-import io.quorate.server.grpc.FramedMessage;
-import io.quorate.server.transport.BodyPart;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,0 +1,128 @@
+package io.quorate.core.mvcc;
+
+import io.quorate.base.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The port to the rows on disk as of one checkpoint. One thread at a time uses a view and must
+ * close it; until then its rows do not change. Every method throws an {@link IllegalStateException}
+ * when it meets a row with a wrong checksum.
+ */
+public interface DiskView extends AutoCloseable {
+  /**
+   * The newest row of {@code key}, or null when it was never written; without its value when {@code
+   * withValue} is false.
+   */
+  @Nullable RevisionRow newest(Bytes key, boolean withValue);
+
+  /** The newest row of {@code key}, with its value, or null when it was never written. */
+  default @Nullable RevisionRow newest(Bytes key) {
+    return newest(key, true);
+  }
+
+  /** The row of a revision, with its value, or null when there is none. */
+  @Nullable RevisionRow at(Revision revision);
+
+  /**
+   * The revision that the row of {@code revision} supersedes; null if there is none, or no such
+   * row. It may neither read the whole row nor verify its checksum, so it is only a hint.
+   */
+  default @Nullable Revision previousOf(Revision revision) {
+    RevisionRow row = at(revision);
+    return row == null ? null : row.previous();
+  }
+
+  /**
+   * The newest row of each key from {@code from}, inclusive, to {@code to}, exclusive, in key
+   * order.
+   */
+  KeyCursor keys(Bytes from, @Nullable Bytes to);
+
+  /** The rows of {@link #keys} in descending key order. */
+  KeyCursor keysDescending(Bytes from, @Nullable Bytes to);
+
+  /** All rows from {@code from} on, in revision order. */
+  RevisionCursor revisions(Revision from);
+
+  /** All rows from the transaction {@code main} on, in revision order. */
+  default RevisionCursor revisions(long main) {
+    return revisions(Revision.firstOf(main));
+  }
+
+  /**
+   * Passes the rows of a system table whose keys begin with {@code prefix} to {@code visitor}, in
+   * key order, until it returns false.
+   */
+  default void scan(SystemTable table, Bytes prefix, BiPredicate<Bytes, Bytes> visitor) {
+    scanFrom(table, prefix, (key, value) -> key.startsWith(prefix) && visitor.test(key, value));
+  }
+
+  /**
+   * Passes the rows of a system table from the key {@code from} on to {@code visitor}, in key
+   * order, until it returns false.
+   */
+  void scanFrom(SystemTable table, Bytes from, BiPredicate<Bytes, Bytes> visitor);
+
+  /** The value of the row {@code key} of a system table. */
+  default Optional<Bytes> get(SystemTable table, Bytes key) {
+    List<Bytes> found = new ArrayList<>(1);
+    scan(
+        table,
+        key,
+        (first, value) -> {
+          if (first.equals(key)) {
+            found.add(value);
+          }
+          return false;
+        });
+    return found.stream().findFirst();
+  }
+
+  @Override
+  void close();
+
+  /** Iterates over the newest rows of keys; copies a row only when {@link #row} is called. */
+  interface KeyCursor extends AutoCloseable {
+    /** Moves to the next key, at first to the first one; false at the end. */
+    boolean next();
+
+    /** Compares the key under the cursor with {@code other}. */
+    int compareKey(Bytes other);
+
+    /** The main revision of the row under the cursor. */
+    long main();
+
+    /** Whether the row under the cursor is a tombstone. */
+    boolean isTombstone();
+
+    /** The row under the cursor; without its value when {@code withValue} is false. */
+    RevisionRow row(boolean withValue);
+
+    @Override
+    void close();
+  }
+
+  /** Iterates over rows by revision. */
+  interface RevisionCursor extends AutoCloseable {
+    /** Moves to the next row, at first to the first one; false at the end. */
+    boolean next();
+
+    /** The main revision of the row under the cursor. */
+    long main();
+
+    /** The row under the cursor; without its value when {@code withValue} is false. */
+    RevisionRow row(boolean withValue);
+
+    /** The row under the cursor, with its value. */
+    default RevisionRow row() {
+      return row(true);
+    }
+
+    @Override
+    void close();
+  }
+}

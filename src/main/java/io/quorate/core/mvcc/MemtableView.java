@@ -1,0 +1,99 @@
+package io.quorate.core.mvcc;
+
+import io.quorate.base.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A snapshot of the memtables: the active one and, while a checkpoint writes it to disk, the
+ * immutable one below it. A reader joins it with a {@link DiskView} of the same {@link #epoch()}.
+ *
+ * <p>The epoch changes when the active memtable becomes immutable, and when the immutable one is
+ * dropped. A view of the disk that was opened within one epoch holds no row that this snapshot
+ * would place differently: a checkpoint writes only an immutable memtable, and this snapshot holds
+ * that one, too. Both may hold rows above {@link #revision()}, of a transaction that is not
+ * complete. Readers skip these like any other row above the revision that they read.
+ */
+public final class MemtableView {
+  private final long epoch;
+  private final long revision;
+  private final long compacted;
+  private final RowMap.@Nullable Node active;
+  private final RowsByRevision.Snapshot activeByRevision;
+  private final RowMap.@Nullable Node immutable;
+  private final RowsByRevision.Snapshot immutableByRevision;
+
+  MemtableView(
+      long epoch,
+      long revision,
+      long compacted,
+      RowMap.@Nullable Node active,
+      RowsByRevision.Snapshot activeByRevision,
+      RowMap.@Nullable Node immutable,
+      RowsByRevision.Snapshot immutableByRevision) {
+    this.epoch = epoch;
+    this.revision = revision;
+    this.compacted = compacted;
+    this.active = active;
+    this.activeByRevision = activeByRevision;
+    this.immutable = immutable;
+    this.immutableByRevision = immutableByRevision;
+  }
+
+  /** Changes whenever the disk may hold other revisions. */
+  public long epoch() {
+    return epoch;
+  }
+
+  /** The newest revision. */
+  public long revision() {
+    return revision;
+  }
+
+  /** The compact revision, or -1. */
+  public long compacted() {
+    return compacted;
+  }
+
+  /** The newest row of {@code key} in memory, or null. */
+  @Nullable RevisionRow newest(Bytes key) {
+    RevisionRow row = RowMap.get(active, key);
+    return row != null ? row : RowMap.get(immutable, key);
+  }
+
+  /** The row of a revision, or null when it is not in memory. */
+  @Nullable RevisionRow at(Revision revision) {
+    RevisionRow row = activeByRevision.find(revision);
+    return row != null ? row : immutableByRevision.find(revision);
+  }
+
+  RowMap.Cursor active(KeyRange range, boolean descending) {
+    return cursor(active, range, descending);
+  }
+
+  RowMap.Cursor immutable(KeyRange range, boolean descending) {
+    return cursor(immutable, range, descending);
+  }
+
+  private static RowMap.Cursor cursor(
+      RowMap.@Nullable Node rows, KeyRange range, boolean descending) {
+    return descending
+        ? RowMap.Cursor.below(rows, range.to())
+        : new RowMap.Cursor(rows, range.from());
+  }
+
+  RowsByRevision.Snapshot activeByRevision() {
+    return activeByRevision;
+  }
+
+  RowsByRevision.Snapshot immutableByRevision() {
+    return immutableByRevision;
+  }
+
+  /** The revision of the first row in memory; null if there is none. */
+  @Nullable Revision first() {
+    if (immutableByRevision.size() > 0) {
+      return immutableByRevision.get(0).revision();
+    }
+    return activeByRevision.size() > 0 ? activeByRevision.get(0).revision() : null;
+  }
+}

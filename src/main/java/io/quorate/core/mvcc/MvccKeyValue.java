@@ -1,0 +1,65 @@
+package io.quorate.core.mvcc;
+
+import io.quorate.base.ByteWriter;
+import io.quorate.base.Bytes;
+import io.quorate.base.Heap;
+
+/**
+ * One key at one revision, as etcd's {@code mvccpb.KeyValue}. A tombstone has only {@code key} and
+ * {@code modRevision}; the rest is zero or empty.
+ *
+ * @param key the key, never empty
+ * @param createRevision the revision that created this generation of the key
+ * @param modRevision the revision that wrote this version
+ * @param version the number of writes since creation, from 1; 0 for a tombstone
+ * @param value the value, possibly empty
+ * @param lease the id of the attached lease, 0 for none
+ */
+public record MvccKeyValue(
+    Bytes key, long createRevision, long modRevision, long version, Bytes value, long lease) {
+  /** The heap that a pair takes beyond its key and value, in bytes, rounded up. */
+  private static final int HEAP_OVERHEAD_BYTES = 128;
+
+  /** The tombstone of {@code key}, deleted at {@code modRevision}. */
+  public static MvccKeyValue tombstone(Bytes key, long modRevision) {
+    return new MvccKeyValue(key, 0, modRevision, 0, Bytes.EMPTY, 0);
+  }
+
+  /** Whether the key was deleted. */
+  public boolean isTombstone() {
+    return version == 0;
+  }
+
+  /** An estimate of the heap that this pair takes, in bytes. */
+  public long heapBytes() {
+    return HEAP_OVERHEAD_BYTES + Heap.sizeOf(key) + Heap.sizeOf(value);
+  }
+
+  /** This pair with an empty value. */
+  public MvccKeyValue withoutValue() {
+    return value.isEmpty()
+        ? this
+        : new MvccKeyValue(key, createRevision, modRevision, version, Bytes.EMPTY, lease);
+  }
+
+  /** Writes this as etcd does, as a message {@code mvccpb.KeyValue}. */
+  public void writeTo(ByteWriter out) {
+    out.put(0x0a).putBytes(key);
+    if (isTombstone()) {
+      return;
+    }
+    putNumber(out, 0x10, createRevision);
+    putNumber(out, 0x18, modRevision);
+    putNumber(out, 0x20, version);
+    if (!value.isEmpty()) {
+      out.put(0x2a).putBytes(value);
+    }
+    putNumber(out, 0x30, lease);
+  }
+
+  private static void putNumber(ByteWriter out, int tag, long number) {
+    if (number != 0) {
+      out.put(tag).putVarLong(number);
+    }
+  }
+}

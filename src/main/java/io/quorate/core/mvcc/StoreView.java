@@ -1,0 +1,289 @@
+package io.quorate.core.mvcc;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.EtcdError;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A consistent view of the store: the memtables over the rows on disk. It reads at any revision
+ * from {@link #compacted()} on. The row of a key at revision R is the newest one not above R; the
+ * view finds it from the key's newest row, along the links to superseded ones.
+ *
+ * <p>One thread at a time uses it. The caller closes the view of the disk that it has opened.
+ */
+public final class StoreView {
+  /** How many rows a view passes between two calls of its monitor. */
+  private static final int MONITOR_ROWS = 256;
+
+  private final MemtableView memtables;
+  private final DiskView disk;
+  private final Runnable monitor;
+  private int passedRows;
+
+  /** Joins {@code memtables} with a view of the disk that was opened in the same epoch. */
+  public StoreView(MemtableView memtables, DiskView disk) {
+    this(memtables, disk, () -> {});
+  }
+
+  /**
+   * The same with a {@code monitor}, which runs at intervals during long reads, and may throw to
+   * end them.
+   */
+  public StoreView(MemtableView memtables, DiskView disk, Runnable monitor) {
+    this.memtables = memtables;
+    this.disk = disk;
+    this.monitor = monitor;
+  }
+
+  private void passRow() {
+    if (++passedRows % MONITOR_ROWS == 0) {
+      monitor.run();
+    }
+  }
+
+  /** The newest revision. */
+  public long revision() {
+    return memtables.revision();
+  }
+
+  /** The compact revision, or -1. */
+  public long compacted() {
+    return memtables.compacted();
+  }
+
+  /** The newest row of {@code key}, perhaps a tombstone; null when there is none. */
+  @Nullable RevisionRow newest(Bytes key) {
+    RevisionRow row = memtables.newest(key);
+    return row != null ? row : disk.newest(key);
+  }
+
+  /** The live row of {@code key} at {@code revision}, or null. */
+  @Nullable RevisionRow get(Bytes key, long revision) {
+    RevisionRow row = newest(key);
+    return row == null ? null : live(newestUpTo(row, revision));
+  }
+
+  /** The row of a revision, or null when it does not exist or was compacted. */
+  @Nullable RevisionRow at(Revision revision) {
+    RevisionRow row = memtables.at(revision);
+    return row != null ? row : disk.at(revision);
+  }
+
+  /** The newest row of the same key below the revision of {@code row}, perhaps a tombstone. */
+  @Nullable RevisionRow superseded(RevisionRow row) {
+    return newestUpTo(row, row.main() - 1);
+  }
+
+  /** The newest row of the same key not above {@code revision}, perhaps a tombstone. */
+  private @Nullable RevisionRow newestUpTo(RevisionRow newest, long revision) {
+    RevisionRow row = newest.main() > revision ? skipLaterRows(newest, revision) : newest;
+    while (row != null && row.main() > revision) {
+      Revision previous = row.previous();
+      if (previous == null && revision < compacted() && row.main() > revision + 2) {
+        // A hold keeps the rows of a compacted revision. But after a deletion and a compaction a
+        // new row does not link to them, so this key may have existed.
+        throw EtcdError.COMPACTED.exception();
+      }
+      row = previous == null ? null : at(previous);
+    }
+    return row;
+  }
+
+  /**
+   * The oldest row of the same key above {@code revision}. The rows in between may be many and
+   * large, so only their links are read. These are not verified: if they lead astray, the result is
+   * {@code newest}, from which a walk over whole rows finds the damage.
+   */
+  private RevisionRow skipLaterRows(RevisionRow newest, long revision) {
+    Revision reached = null;
+    Revision next = newest.previous();
+    while (next != null && next.main() > revision && (reached == null || next.isBefore(reached))) {
+      passRow();
+      reached = next;
+      RevisionRow inMemory = memtables.at(reached);
+      next = inMemory != null ? inMemory.previous() : disk.previousOf(reached);
+    }
+    RevisionRow row = reached == null ? null : at(reached);
+    return row != null && row.key().equals(newest.key()) ? row : newest;
+  }
+
+  private static @Nullable RevisionRow live(@Nullable RevisionRow row) {
+    return row == null || row.isTombstone() ? null : row;
+  }
+
+  /** Opens a scan of the live keys of {@code range} at {@code revision}, in key order. */
+  Scan scan(KeyRange range, long revision, boolean withValues) {
+    return scan(range, revision, withValues, false);
+  }
+
+  /** {@link #scan(KeyRange, long, boolean)} in either direction. */
+  Scan scan(KeyRange range, long revision, boolean withValues, boolean descending) {
+    return new Scan(range, revision, withValues, descending);
+  }
+
+  /** The pair of {@code row}, which was read from this view without its value. */
+  MvccKeyValue withValue(RevisionRow row) {
+    return Objects.requireNonNull(at(row.revision()), "a key points to a missing revision").kv();
+  }
+
+  /**
+   * Passes the rows from {@code from} on to {@code visitor}, in revision order, until it returns
+   * false. They may lack their values if {@code withValues} is false.
+   */
+  void forEachRow(Revision from, boolean withValues, Predicate<RevisionRow> visitor) {
+    Revision inMemory = memtables.first();
+    if (inMemory == null || from.isBefore(inMemory)) {
+      try (DiskView.RevisionCursor rows = disk.revisions(from)) {
+        while (rows.next()) {
+          passRow();
+          RevisionRow row = rows.row(withValues);
+          if (inMemory != null && !row.revision().isBefore(inMemory)) {
+            break;
+          }
+          if (!visitor.test(row)) {
+            return;
+          }
+        }
+      }
+    }
+    for (var rows : List.of(memtables.immutableByRevision(), memtables.activeByRevision())) {
+      for (int i = rows.firstAtOrAbove(from); i < rows.size(); i++) {
+        passRow();
+        if (!visitor.test(rows.get(i))) {
+          return;
+        }
+      }
+    }
+  }
+
+  DiskView disk() {
+    return disk;
+  }
+
+  /** A scan over the live rows as of one revision, in the order of their keys. Must be closed. */
+  final class Scan implements AutoCloseable {
+    // The bound that the scan approaches; the cursors begin at the other one.
+    private final @Nullable Bytes end;
+    private final long revision;
+    private final boolean withValues;
+    private final int direction;
+    private final RowMap.Cursor active;
+    private final RowMap.Cursor immutable;
+    private final DiskView.KeyCursor keys;
+    private boolean onDisk;
+    private @Nullable RevisionRow row;
+
+    private Scan(KeyRange range, long revision, boolean withValues, boolean descending) {
+      this.end = descending ? range.from() : range.to();
+      this.revision = revision;
+      this.withValues = withValues;
+      this.direction = descending ? -1 : 1;
+      this.active = memtables.active(range, descending);
+      this.immutable = memtables.immutable(range, descending);
+      this.keys =
+          descending
+              ? disk.keysDescending(range.from(), range.to())
+              : disk.keys(range.from(), range.to());
+      this.onDisk = keys.next();
+    }
+
+    /** The current row; valid after {@link #next()} has returned true. */
+    RevisionRow row() {
+      return Objects.requireNonNull(row, "no row under the scan");
+    }
+
+    /** Moves to the next live row; false at the end of the range. */
+    boolean next() {
+      while (true) {
+        passRow();
+        RevisionRow memory = memory();
+        if (memory == null && !onDisk) {
+          return false;
+        }
+        RevisionRow found =
+            memory != null && isFirst(memory) ? takeMemory(memory) : takeDisk(withValues);
+        if (found != null) {
+          row = found;
+          return true;
+        }
+      }
+    }
+
+    /** Counts the live rows from here to the end of the range, without copying any from disk. */
+    long countRest() {
+      long count = 0;
+      while (true) {
+        passRow();
+        RevisionRow memory = memory();
+        if (memory == null && !onDisk) {
+          return count;
+        }
+        if (memory != null && isFirst(memory)) {
+          count += takeMemory(memory) == null ? 0 : 1;
+        } else if (keys.main() <= revision) {
+          count += keys.isTombstone() ? 0 : 1;
+          onDisk = keys.next();
+        } else {
+          count += takeDisk(false) == null ? 0 : 1;
+        }
+      }
+    }
+
+    /** The first row of both memtables; that of the active one where both have the key. */
+    private @Nullable RevisionRow memory() {
+      RevisionRow first = within(active.row());
+      RevisionRow second = within(immutable.row());
+      if (first == null || second == null) {
+        return first != null ? first : second;
+      }
+      return direction * first.key().compareTo(second.key()) <= 0 ? first : second;
+    }
+
+    private @Nullable RevisionRow within(@Nullable RevisionRow candidate) {
+      if (candidate == null || end == null) {
+        return candidate;
+      }
+      return (candidate.key().compareTo(end) < 0) == (direction > 0) ? candidate : null;
+    }
+
+    private boolean isFirst(RevisionRow memory) {
+      return !onDisk || direction * keys.compareKey(memory.key()) >= 0;
+    }
+
+    private @Nullable RevisionRow takeMemory(RevisionRow memory) {
+      Bytes key = memory.key();
+      if (onDisk && keys.compareKey(key) == 0) {
+        onDisk = keys.next();
+      }
+      skip(active, key);
+      skip(immutable, key);
+      return live(newestUpTo(memory, revision));
+    }
+
+    private static void skip(RowMap.Cursor cursor, Bytes key) {
+      RevisionRow row = cursor.row();
+      if (row != null && row.key().equals(key)) {
+        cursor.advance();
+      }
+    }
+
+    private @Nullable RevisionRow takeDisk(boolean values) {
+      RevisionRow taken;
+      if (keys.main() <= revision) {
+        taken = keys.isTombstone() ? null : keys.row(values);
+      } else {
+        taken = live(newestUpTo(keys.row(false), revision));
+      }
+      onDisk = keys.next();
+      return taken;
+    }
+
+    @Override
+    public void close() {
+      keys.close();
+    }
+  }
+}

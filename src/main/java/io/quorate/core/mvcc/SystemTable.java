@@ -1,0 +1,30 @@
+package io.quorate.core.mvcc;
+
+import io.quorate.base.CodedEnum;
+
+/** The tables of the replicated state besides the user's keys; keys and values are bytes. */
+public enum SystemTable implements CodedEnum {
+  /** Lease id (8 bytes, big-endian) to the {@code ReplicatedLease}. */
+  LEASE(1),
+  /** Lease id and key, to nothing: which keys are attached to which lease. */
+  LEASE_KEY(2),
+  /** Member id and alarm type, to whether the quota raised it (1 byte): the active alarms. */
+  ALARM(3),
+  /** Member id to the member's attributes. */
+  MEMBER(4),
+  /** Single values by name. */
+  META(5),
+  /** Users, roles, and whether authentication is enabled; empty until there is a user or role. */
+  AUTH(6);
+
+  private final int code;
+
+  SystemTable(int code) {
+    this.code = code;
+  }
+
+  @Override
+  public int code() {
+    return code;
+  }
+}

@@ -1,0 +1,51 @@
+package io.quorate.core.statemachine;
+
+import io.quorate.base.Bytes;
+import io.quorate.core.mvcc.KvStore;
+import io.quorate.core.mvcc.SystemTable;
+import java.util.function.Predicate;
+
+/**
+ * The rows of {@link SystemTable#LEASE_KEY}. Those of one lease begin with its short keys, in key
+ * order; its long keys follow in the order of their digests.
+ */
+public final class AttachedKeys {
+  private AttachedKeys() {}
+
+  /** The key of the row that attaches {@code key} to {@code lease}. */
+  public static Bytes rowKey(long lease, Bytes key) {
+    return LongKeys.of(Bytes.ofLong(lease), key);
+  }
+
+  /** The value of that row. */
+  public static Bytes rowValue(Bytes key) {
+    return LongKeys.isInline(key) ? Bytes.EMPTY : key;
+  }
+
+  /** The key that a row attaches. */
+  public static Bytes keyIn(Bytes rowKey, Bytes rowValue) {
+    return LongKeys.nameIn(rowKey, Long.BYTES, rowValue);
+  }
+
+  /** Visits the short keys of {@code lease} from {@code from} on, until the visitor declines. */
+  static void forEachShort(KvStore store, long lease, Bytes from, Predicate<Bytes> visitor) {
+    Bytes prefix = LongKeys.inlinePrefix(Bytes.ofLong(lease));
+    forEach(store, prefix, prefix.concat(from), visitor);
+  }
+
+  /** Visits the long keys of {@code lease} in no useful order, until the visitor declines. */
+  static void forEachLong(KvStore store, long lease, Predicate<Bytes> visitor) {
+    Bytes prefix = LongKeys.digestPrefix(Bytes.ofLong(lease));
+    forEach(store, prefix, prefix, visitor);
+  }
+
+  /** Visits all keys of {@code lease}, until the visitor declines. */
+  static void forEach(KvStore store, long lease, Predicate<Bytes> visitor) {
+    forEach(store, Bytes.ofLong(lease), Bytes.ofLong(lease), visitor);
+  }
+
+  private static void forEach(KvStore store, Bytes prefix, Bytes from, Predicate<Bytes> visitor) {
+    store.forEachTableRow(
+        SystemTable.LEASE_KEY, prefix, from, (row, value) -> visitor.test(keyIn(row, value)));
+  }
+}

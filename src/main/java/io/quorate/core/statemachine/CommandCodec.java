@@ -1,0 +1,349 @@
+package io.quorate.core.statemachine;
+
+import io.quorate.base.ByteReader;
+import io.quorate.base.ByteWriter;
+import io.quorate.base.Bytes;
+import io.quorate.base.CodedEnum;
+import io.quorate.base.FormatVersions;
+import io.quorate.core.auth.AuthChange;
+import io.quorate.core.auth.AuthInfo;
+import io.quorate.core.mvcc.KeyRange;
+import io.quorate.core.mvcc.KvOp;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes commands for log entries: a format version, the keyspace, the id of the proposal, the
+ * kind, the body. The log outlives the program that wrote it, so codes and layouts never change; a
+ * new layout gets a new version.
+ */
+public final class CommandCodec {
+  private static final int KEYSPACE = 0;
+
+  /** Not {@code values()}, which makes a copy for each entry of the log. */
+  private static final StateMachineCommand.Kind[] KINDS = StateMachineCommand.Kind.values();
+
+  /** The offset of the kind in a command without a client. */
+  private static final int KIND_AT = 2 + Long.BYTES;
+
+  /** How deep transactions may nest; protobuf has the same limit for messages. */
+  private static final int DEPTH_MAX = 100;
+
+  /**
+   * A command, and the proposal that it came from.
+   *
+   * @param proposalId the id that the proposer waits for
+   * @param client whom the command acts for; null if authentication was disabled, or for a client
+   *     that has not logged in
+   * @param requester who must be root for the command to take effect
+   * @param command the command
+   * @param checksum CRC-32C of the bytes that it came from
+   */
+  public record DecodedCommand(
+      long proposalId,
+      @Nullable AuthInfo client,
+      Requester requester,
+      StateMachineCommand command,
+      int checksum) {
+    /** A command that names no requester. */
+    public DecodedCommand(
+        long proposalId, @Nullable AuthInfo client, StateMachineCommand command, int checksum) {
+      this(proposalId, client, Requester.MEMBER, command, checksum);
+    }
+  }
+
+  private CommandCodec() {}
+
+  private static int checksum(Bytes bytes) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes.unsafeArray(), 0, bytes.size());
+    return (int) crc.getValue();
+  }
+
+  /** Encodes {@code command} as proposal {@code id}, without a client. */
+  public static Bytes encode(long id, StateMachineCommand command) {
+    return encode(id, null, command);
+  }
+
+  /** Encodes {@code command} of {@code client} as proposal {@code id}. */
+  public static Bytes encode(long id, @Nullable AuthInfo client, StateMachineCommand command) {
+    ByteWriter out = new ByteWriter(sizeHint(command));
+    out.put(client == null ? FormatVersions.COMMAND : FormatVersions.COMMAND_WITH_CLIENT)
+        .putVarLong(KEYSPACE)
+        .putLong(id);
+    if (client != null) {
+      out.putText(client.username()).putVarLong(client.revision());
+    }
+    out.put(command.kind().code());
+    putBody(out, command);
+    return out.toBytes();
+  }
+
+  /** Encodes {@code command} as proposal {@code id}, which is refused unless root asked for it. */
+  public static Bytes encodeRequested(long id, Requester requester, StateMachineCommand command) {
+    if (!(requester instanceof Requester.Client client)) {
+      return encode(id, command);
+    }
+    ByteWriter out = new ByteWriter(sizeHint(command));
+    out.put(FormatVersions.COMMAND_WITH_REQUESTER).putVarLong(KEYSPACE).putLong(id);
+    client.writeTo(out);
+    out.put(command.kind().code());
+    putBody(out, command);
+    return out.toBytes();
+  }
+
+  private static void putBody(ByteWriter out, StateMachineCommand command) {
+    switch (command.kind()) {
+      case WRITE -> putOp(out, ((StateMachineCommand.Write) command).op());
+      case COMPACT -> out.putVarLong(((StateMachineCommand.Compact) command).revision());
+      case LEASE_GRANT -> {
+        StateMachineCommand.LeaseGrant grant = (StateMachineCommand.LeaseGrant) command;
+        out.putLong(grant.id()).putVarLong(grant.ttl());
+      }
+      case LEASE_REVOKE -> out.putLong(((StateMachineCommand.LeaseRevoke) command).id());
+      case LEASE_CHECKPOINT -> {
+        List<StateMachineCommand.LeaseCheckpoints.RemainingTtl> leases =
+            ((StateMachineCommand.LeaseCheckpoints) command).checkpoints();
+        out.putVarLong(leases.size());
+        leases.forEach(lease -> out.putLong(lease.id()).putVarLong(lease.seconds()));
+      }
+      case ALARM -> {
+        StateMachineCommand.ChangeAlarm change = (StateMachineCommand.ChangeAlarm) command;
+        out.put(change.raise()).putLong(change.alarm().member()).put(change.alarm().type().code());
+        out.put(change.byQuota());
+      }
+      case PUBLISH -> putMember(out, ((StateMachineCommand.Publish) command).member());
+      case FIRST_PUBLISH -> {
+        StateMachineCommand.FirstPublish first = (StateMachineCommand.FirstPublish) command;
+        putMember(out, first.member());
+        out.putLong(first.incarnation());
+      }
+      case CLUSTER_VERSION ->
+          ((StateMachineCommand.SetClusterVersion) command).version().writeTo(out);
+      case DOWNGRADE ->
+          ClusterVersion.writeOptional(out, ((StateMachineCommand.SetDowngrade) command).target());
+      case AUTH -> ((StateMachineCommand.ChangeAuth) command).change().encode(out);
+      case LOGIN -> {
+        StateMachineCommand.Login login = (StateMachineCommand.Login) command;
+        out.putText(login.user()).putText(login.tokenPrefix());
+      }
+    }
+  }
+
+  /** The proposal id in the data of an entry that {@link #encode} has encoded. */
+  public static long proposalId(Bytes bytes) {
+    ByteReader in = new ByteReader(bytes);
+    in.get();
+    in.getVarLong();
+    return in.getLong();
+  }
+
+  /** The version of the data directory that a log with the command in {@code bytes} needs. */
+  public static int dataDirVersion(Bytes bytes) {
+    return switch (bytes.at(0)) {
+      case FormatVersions.COMMAND -> CodedEnum.ofCode(KINDS, bytes.at(KIND_AT)).dataDirVersion();
+      case FormatVersions.COMMAND_WITH_CLIENT -> FormatVersions.DATA_DIR_WITH_USERS;
+      default -> FormatVersions.DATA_DIR_WITH_REQUESTERS;
+    };
+  }
+
+  /** Decodes the data of an entry; {@link IllegalArgumentException} for anything else. */
+  public static DecodedCommand decode(Bytes bytes) {
+    ByteReader in = new ByteReader(bytes);
+    int version = in.get();
+    if (version < FormatVersions.COMMAND || version > FormatVersions.COMMAND_WITH_REQUESTER) {
+      throw new IllegalArgumentException(
+          "command format "
+              + version
+              + ", expected at most "
+              + FormatVersions.COMMAND_WITH_REQUESTER);
+    }
+    long keyspace = in.getVarLong();
+    if (keyspace != KEYSPACE) {
+      throw new IllegalArgumentException("keyspace " + keyspace + ", expected " + KEYSPACE);
+    }
+    long id = in.getLong();
+    AuthInfo client =
+        version == FormatVersions.COMMAND_WITH_CLIENT
+            ? new AuthInfo(in.getText(), in.getVarLong())
+            : null;
+    Requester requester =
+        version == FormatVersions.COMMAND_WITH_REQUESTER
+            ? Requester.Client.read(in)
+            : Requester.MEMBER;
+    StateMachineCommand command = getBody(in);
+    if (!in.isAtEnd()) {
+      throw new IllegalArgumentException("bytes after the command");
+    }
+    return new DecodedCommand(id, client, requester, command, checksum(bytes));
+  }
+
+  private static StateMachineCommand getBody(ByteReader in) {
+    return switch (CodedEnum.ofCode(KINDS, in.get())) {
+      case WRITE -> new StateMachineCommand.Write(getOp(in, 0));
+      case COMPACT -> new StateMachineCommand.Compact(in.getVarLong());
+      case LEASE_GRANT -> new StateMachineCommand.LeaseGrant(in.getLong(), in.getVarLong());
+      case LEASE_REVOKE -> new StateMachineCommand.LeaseRevoke(in.getLong());
+      case LEASE_CHECKPOINT -> new StateMachineCommand.LeaseCheckpoints(getRemaining(in));
+      case ALARM ->
+          new StateMachineCommand.ChangeAlarm(
+              in.getBoolean(),
+              new Alarm(in.getLong(), CodedEnum.ofCode(Alarm.Type.values(), in.get())),
+              in.getBoolean());
+      case PUBLISH -> new StateMachineCommand.Publish(getMember(in));
+      case FIRST_PUBLISH -> new StateMachineCommand.FirstPublish(getMember(in), in.getLong());
+      case AUTH -> new StateMachineCommand.ChangeAuth(AuthChange.decode(in));
+      case LOGIN -> new StateMachineCommand.Login(in.getText(), in.getText());
+      case CLUSTER_VERSION -> new StateMachineCommand.SetClusterVersion(ClusterVersion.read(in));
+      case DOWNGRADE -> new StateMachineCommand.SetDowngrade(ClusterVersion.readOptional(in));
+    };
+  }
+
+  private static void putMember(ByteWriter out, ClusterMember member) {
+    out.putLong(member.id()).putBytes(member.encode());
+  }
+
+  private static ClusterMember getMember(ByteReader in) {
+    return ClusterMember.decode(in.getLong(), in.getBytes());
+  }
+
+  private static int sizeHint(StateMachineCommand command) {
+    if (command instanceof StateMachineCommand.Write write && write.op() instanceof KvOp.Put put) {
+      return 40 + put.key().size() + put.value().size();
+    }
+    return 128;
+  }
+
+  private static List<StateMachineCommand.LeaseCheckpoints.RemainingTtl> getRemaining(
+      ByteReader in) {
+    List<StateMachineCommand.LeaseCheckpoints.RemainingTtl> leases = new ArrayList<>();
+    for (int left = in.getVarInt(); left > 0; left--) {
+      leases.add(
+          new StateMachineCommand.LeaseCheckpoints.RemainingTtl(in.getLong(), in.getVarLong()));
+    }
+    return leases;
+  }
+
+  private static void putOp(ByteWriter out, KvOp op) {
+    out.put(op.kind().code());
+    switch (op.kind()) {
+      case RANGE -> putRange(out, (KvOp.Range) op);
+      case PUT -> {
+        KvOp.Put put = (KvOp.Put) op;
+        int flags =
+            (put.prevKv() ? 1 : 0) | (put.ignoreValue() ? 2 : 0) | (put.ignoreLease() ? 4 : 0);
+        out.putBytes(put.key()).putBytes(put.value()).putVarLong(put.lease()).put(flags);
+      }
+      case DELETE_RANGE -> {
+        KvOp.DeleteRange delete = (KvOp.DeleteRange) op;
+        putKeys(out, delete.keys());
+        out.put(delete.prevKv());
+      }
+      case TXN -> {
+        KvOp.Txn txn = (KvOp.Txn) op;
+        out.putVarLong(txn.compares().size());
+        txn.compares().forEach(compare -> putCompare(out, compare));
+        out.putVarLong(txn.success().size());
+        txn.success().forEach(each -> putOp(out, each));
+        out.putVarLong(txn.failure().size());
+        txn.failure().forEach(each -> putOp(out, each));
+      }
+    }
+  }
+
+  private static KvOp getOp(ByteReader in, int depth) {
+    if (depth > DEPTH_MAX) {
+      throw new IllegalArgumentException("transactions nested deeper than " + DEPTH_MAX);
+    }
+    return switch (CodedEnum.ofCode(KvOp.Kind.values(), in.get())) {
+      case RANGE -> getRange(in);
+      case PUT -> {
+        Bytes key = in.getBytes();
+        Bytes value = in.getBytes();
+        long lease = in.getVarLong();
+        int flags = in.get();
+        yield new KvOp.Put(key, value, lease, (flags & 1) != 0, (flags & 2) != 0, (flags & 4) != 0);
+      }
+      case DELETE_RANGE -> new KvOp.DeleteRange(getKeys(in), in.getBoolean());
+      case TXN -> {
+        List<KvOp.Compare> compares = new ArrayList<>();
+        for (int left = in.getVarInt(); left > 0; left--) {
+          compares.add(getCompare(in));
+        }
+        yield new KvOp.Txn(compares, getOps(in, depth + 1), getOps(in, depth + 1));
+      }
+    };
+  }
+
+  private static List<KvOp> getOps(ByteReader in, int depth) {
+    List<KvOp> ops = new ArrayList<>();
+    for (int left = in.getVarInt(); left > 0; left--) {
+      ops.add(getOp(in, depth));
+    }
+    return ops;
+  }
+
+  private static void putRange(ByteWriter out, KvOp.Range range) {
+    putKeys(out, range.keys());
+    out.putVarLong(range.limit())
+        .putVarLong(range.revision())
+        .put(range.sort().order().code())
+        .put(range.sort().target().code())
+        .put((range.keysOnly() ? 1 : 0) | (range.countOnly() ? 2 : 0))
+        .putVarLong(range.bounds().minMod())
+        .putVarLong(range.bounds().maxMod())
+        .putVarLong(range.bounds().minCreate())
+        .putVarLong(range.bounds().maxCreate());
+  }
+
+  private static KvOp.Range getRange(ByteReader in) {
+    KeyRange keys = getKeys(in);
+    long limit = in.getVarLong();
+    long revision = in.getVarLong();
+    KvOp.Sort sort =
+        new KvOp.Sort(
+            CodedEnum.ofCode(KvOp.SortOrder.values(), in.get()),
+            CodedEnum.ofCode(KvOp.SortTarget.values(), in.get()));
+    int flags = in.get();
+    KvOp.RevisionBounds bounds =
+        new KvOp.RevisionBounds(in.getVarLong(), in.getVarLong(), in.getVarLong(), in.getVarLong());
+    return new KvOp.Range(keys, limit, revision, sort, (flags & 1) != 0, (flags & 2) != 0, bounds);
+  }
+
+  private static void putCompare(ByteWriter out, KvOp.Compare compare) {
+    putKeys(out, compare.keys());
+    out.put(compare.target().code()).put(compare.relation().code()).putVarLong(compare.number());
+    putOptional(out, compare.value());
+  }
+
+  private static KvOp.Compare getCompare(ByteReader in) {
+    return new KvOp.Compare(
+        getKeys(in),
+        CodedEnum.ofCode(KvOp.Target.values(), in.get()),
+        CodedEnum.ofCode(KvOp.Relation.values(), in.get()),
+        in.getVarLong(),
+        getOptional(in));
+  }
+
+  private static void putKeys(ByteWriter out, KeyRange keys) {
+    out.putBytes(keys.from());
+    putOptional(out, keys.to());
+  }
+
+  private static KeyRange getKeys(ByteReader in) {
+    return new KeyRange(in.getBytes(), getOptional(in));
+  }
+
+  private static void putOptional(ByteWriter out, @Nullable Bytes bytes) {
+    out.put(bytes != null);
+    if (bytes != null) {
+      out.putBytes(bytes);
+    }
+  }
+
+  private static @Nullable Bytes getOptional(ByteReader in) {
+    return in.getBoolean() ? in.getBytes() : null;
+  }
+}

@@ -1,0 +1,64 @@
+package io.quorate.core.watch;
+
+import io.quorate.core.mvcc.EventReader;
+import io.quorate.core.mvcc.KeyRange;
+import io.quorate.core.mvcc.StoreView;
+import java.util.Collection;
+import java.util.Optional;
+
+/** A request of the hub to the store, which unsynced watches need to catch up. */
+public sealed interface HistoryRead {
+  /** The first revision that is needed. */
+  long fromRevision();
+
+  /** Begins to execute the request. */
+  Execution begin();
+
+  /** A request that is being executed, in steps that are short enough for one view each. */
+  interface Execution {
+    /**
+     * Executes a step on {@code view}, whose revision is not below {@link #fromRevision}; returns
+     * the result after the last one.
+     */
+    Optional<HistorySlice> proceed(StoreView view);
+  }
+
+  /**
+   * A request for a slice of events.
+   *
+   * @param fromRevision the first revision, inclusive
+   * @param toRevision the end, exclusive; above {@code fromRevision}
+   * @param bytesMax how much to read, in bytes of the heap; a single revision may exceed it
+   * @param revisionBytesMax the size above which a revision is not read
+   */
+  record Events(long fromRevision, long toRevision, int bytesMax, long revisionBytesMax)
+      implements HistoryRead {
+    @Override
+    public Execution begin() {
+      return view -> Optional.of(read(view));
+    }
+
+    private HistorySlice read(StoreView view) {
+      if (fromRevision < view.compacted()) {
+        return new HistorySlice.Compacted(view.compacted());
+      }
+      long to = Math.min(toRevision - 1, view.revision());
+      EventReader.Slice slice =
+          EventReader.read(view, fromRevision, to, bytesMax, revisionBytesMax);
+      return slice.next() == fromRevision
+          ? new HistorySlice.TooLarge()
+          : new HistorySlice.Events(RevisionEvents.split(slice.events()), slice.next());
+    }
+  }
+
+  /**
+   * A request to locate the events of {@code ranges} in a revision that is too large for memory, in
+   * one pass over its keys.
+   */
+  record Locate(long fromRevision, Collection<KeyRange> ranges) implements HistoryRead {
+    @Override
+    public Execution begin() {
+      return new EventLocator(fromRevision, ranges);
+    }
+  }
+}

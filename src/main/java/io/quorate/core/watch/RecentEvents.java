@@ -1,0 +1,82 @@
+package io.quorate.core.watch;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The newest events, bounded in bytes: all events from revision {@link #from} on. A watch that is
+ * only a little behind catches up from here, without a read of history; and a watch that has caught
+ * up from history finds here what was applied meanwhile.
+ */
+final class RecentEvents {
+  /**
+   * The list refers to dropped events until they have this share of the bytes. To remove each at
+   * once would move all others every time.
+   */
+  private static final int DROPPED_DIVISOR = 4;
+
+  private final long bytesMax;
+  private final List<RevisionEvents> changes = new ArrayList<>();
+  // Elements before this index are dropped.
+  private int head;
+  private long droppedBytes;
+  private long bytes;
+  private long from;
+
+  RecentEvents(long bytesMax, long from) {
+    this.bytesMax = bytesMax;
+    this.from = from;
+  }
+
+  /** All events from this revision on are here. */
+  long from() {
+    return from;
+  }
+
+  void add(RevisionEvents change) {
+    changes.add(change);
+    bytes += change.sizeBytes();
+    while (bytes > bytesMax) {
+      RevisionEvents dropped = changes.get(head++);
+      bytes -= dropped.sizeBytes();
+      droppedBytes += dropped.sizeBytes();
+      from = dropped.revision() + 1;
+    }
+    if (droppedBytes > bytesMax / DROPPED_DIVISOR) {
+      changes.subList(0, head).clear();
+      head = 0;
+      droppedBytes = 0;
+    }
+  }
+
+  void reset(long revision) {
+    changes.clear();
+    head = 0;
+    droppedBytes = 0;
+    bytes = 0;
+    from = revision;
+  }
+
+  /**
+   * The events from {@code revision} on, of at least one revision if there is any, up to about
+   * {@code readBytesMax}.
+   */
+  List<RevisionEvents> read(long revision, long readBytesMax) {
+    int low = head;
+    int high = changes.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (changes.get(middle).revision() < revision) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    int end = low;
+    long readBytes = 0;
+    while (end < changes.size() && readBytes < readBytesMax) {
+      readBytes += changes.get(end++).sizeBytes();
+    }
+    return changes.subList(low, end);
+  }
+}

@@ -1,0 +1,446 @@
+package io.quorate.core.watch;
+
+import io.quorate.base.Check;
+import io.quorate.base.EtcdError;
+import io.quorate.core.mvcc.Event;
+import io.quorate.core.mvcc.KeyRange;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All watches of one store. Each watch gets exactly the events of its range and filters from its
+ * start revision on: in order, once, and those of one revision together. This ends only when the
+ * watch is cancelled, of which its stream is notified.
+ *
+ * <p>A watch is synced (it has seen everything up to {@link #revision}), future (its start revision
+ * is yet to come), unsynced (it has seen everything below its next revision, and catches up in
+ * slices, from recent events or from history), or a victim (unsynced, and its stream is full).
+ * After each call that may leave work to do, the owner of the hub calls {@link #catchUp} and {@link
+ * #nextRead}.
+ *
+ * <p>Example: at revision 7 a client creates a watch from revision 5 on. The watch is unsynced,
+ * with next revision 5. Revisions 8 and 9 are applied. The read of history returns 5 to 7, which
+ * the stream gets in one response, and the next revision is 8. The recent events begin at or below
+ * 8, so the next {@link #catchUp} delivers 8 and 9 from there, and the watch is synced. If the
+ * stream is full after 7, the watch becomes a victim with next revision 8 instead, and is unsynced
+ * again after {@link #onWritable}, whatever the revision of the store is by then.
+ *
+ * <p>A revision that is too large for memory reaches no watch through the hub. All watches become
+ * unsynced; one pass over its keys locates the events of each range; and the streams that have some
+ * read them from the store, see {@link Delivery.Stored}.
+ *
+ * <p>Not thread-safe. Reads no clock: the owner passes times in nanoseconds.
+ */
+public final class WatchHub {
+  private static final String EMPTY_RANGE = "mvcc: watcher range is empty";
+  private static final String DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream";
+  private static final String NO_ROOM =
+      "no memory for another watch: the others take the %d bytes that they may have";
+  private static final int JITTER_SHARE = 10;
+
+  private final WatchLimits limits;
+  private final LongUnaryOperator jitter;
+  private final RecentEvents recent;
+  private final Map<Long, WatchStream> streams = new LinkedHashMap<>();
+  private final WatcherStates states = new WatcherStates();
+  private final EventSender sender = new EventSender();
+  private final CatchUp catchUp;
+  private final TreeSet<WatchStream> progressDue =
+      new TreeSet<>(
+          Comparator.comparingLong((WatchStream stream) -> stream.progressDueNanos)
+              .thenComparingLong(stream -> stream.id));
+
+  // The memory of all watches that streams keep: also of those that are gone, but keep their ids.
+  private long watchersBytes;
+  private long revision;
+  private long compactRevision;
+  private @Nullable HistoryRead reading;
+  // The revision that the last read has found too large; 0 for none.
+  private long tooLarge;
+  // Reads alternate between the watches that are nearest to the newest revision and a sweep from
+  // the oldest one on, so that neither group waits for all of the other.
+  private boolean sweep;
+  private long sweepRevision;
+
+  /**
+   * A hub without streams.
+   *
+   * @param limits its bounds
+   * @param revision the revision of the store; {@link #onApplied} starts with the next one
+   * @param compactRevision the compact revision of the store, 0 for none
+   * @param jitter returns a random number from 0, inclusive, to its argument, exclusive
+   */
+  public WatchHub(
+      WatchLimits limits, long revision, long compactRevision, LongUnaryOperator jitter) {
+    this.limits = limits;
+    this.revision = revision;
+    this.compactRevision = compactRevision;
+    this.jitter = jitter;
+    this.catchUp = new CatchUp(states, sender, limits.catchUpWatchersMax());
+    this.recent = new RecentEvents(limits.recentBytesMax(), revision + 1);
+  }
+
+  /** The newest revision that the hub was told of. */
+  public long revision() {
+    return revision;
+  }
+
+  /** The numbers for metrics. */
+  public WatchStats stats() {
+    return new WatchStats(streams.size(), states.watchers(), states.slow(), sender.events());
+  }
+
+  /** Opens a stream with an unused id. */
+  public void open(long streamId, WatchSink sink, long nowNanos) {
+    long interval = limits.progressIntervalNanos();
+    interval += jitter.applyAsLong(interval / JITTER_SHARE);
+    WatchStream stream = new WatchStream(streamId, sink, interval);
+    Check.that(streams.put(streamId, stream) == null, "stream %d is open", streamId);
+    stream.progressDueNanos = nowNanos + interval;
+    progressDue.add(stream);
+  }
+
+  /** Closes a stream and all its watches; ignored when it is not open. */
+  public void close(long streamId) {
+    WatchStream stream = streams.remove(streamId);
+    if (stream != null) {
+      progressDue.remove(stream);
+      for (Watcher watcher : stream.watchers.values()) {
+        states.move(watcher, Watcher.SyncState.GONE, 0);
+        watchersBytes -= watcher.sizeBytes();
+      }
+    }
+  }
+
+  /**
+   * Creates a watch, or refuses it, and notifies the stream. Ignored when the stream is not open.
+   */
+  public void create(long streamId, WatchRequest request) {
+    WatchStream stream = streams.get(streamId);
+    if (stream == null) {
+      return;
+    }
+    if (request.startRevision() < 0) {
+      refuse(stream, EtcdError.COMPACTED.text());
+    } else if (isEmpty(request.range())) {
+      refuse(stream, EMPTY_RANGE);
+    } else if (request.watchId() != WatchRequest.AUTO_ID
+        && stream.watchers.containsKey(request.watchId())) {
+      refuse(stream, DUPLICATE_ID);
+    } else if (watchersBytes >= limits.watchersBytesMax()) {
+      refuse(stream, NO_ROOM.formatted(limits.watchersBytesMax()));
+    } else {
+      boolean auto = request.watchId() == WatchRequest.AUTO_ID;
+      add(stream, auto ? stream.takeId() : request.watchId(), request);
+    }
+  }
+
+  /** Notifies the stream that a watch was refused for {@code reason}. */
+  public void refuse(long streamId, String reason) {
+    WatchStream stream = streams.get(streamId);
+    if (stream != null) {
+      refuse(stream, reason);
+    }
+  }
+
+  /** Cancels a watch and notifies the stream; ignored when there is no such watch, as in etcd. */
+  public void cancel(long streamId, long watchId) {
+    WatchStream stream = streams.get(streamId);
+    Watcher watcher = stream == null ? null : stream.watchers.remove(watchId);
+    if (watcher != null) {
+      watchersBytes -= watcher.sizeBytes();
+      end(watcher, new Delivery.Canceled(watchId, revision));
+    }
+  }
+
+  /**
+   * A stream could not send {@code stored}, so its watch ends, unless it already has.
+   *
+   * @param last the response that says why
+   */
+  public void onUndelivered(long streamId, Delivery.Stored stored, Delivery last) {
+    WatchStream stream = streams.get(streamId);
+    Watcher watcher = stream == null ? null : stream.watchers.get(stored.watchId());
+    if (watcher != null
+        && stored.equals(watcher.stored)
+        && watcher.state != Watcher.SyncState.GONE) {
+      end(watcher, last);
+    }
+  }
+
+  /**
+   * Sends a progress notification for all watches of the stream, if it has any, all are synced and
+   * the stream is not full. Otherwise the request is dropped, as in etcd: the client asks again.
+   */
+  public void requestProgress(long streamId) {
+    WatchStream stream = streams.get(streamId);
+    if (stream != null
+        && stream.synced > 0
+        && stream.unready == 0
+        && stream.sink.writableBytes() > 0) {
+      stream.sink.send(new Delivery.Progress(Delivery.NO_ID, revision));
+    }
+  }
+
+  /** A stream that was full is writable again. */
+  public void onWritable(long streamId) {
+    WatchStream stream = streams.get(streamId);
+    if (stream != null) {
+      states.onWritable(stream);
+    }
+  }
+
+  /**
+   * Entries were applied that changed keys.
+   *
+   * @param changes the events by revision, all above {@link #revision}, none left out
+   */
+  public void onApplied(List<RevisionEvents> changes) {
+    int from = 0;
+    while (from < changes.size()) {
+      long first = changes.get(from).revision();
+      Check.that(first > revision, "revision %d comes after %d", first, revision);
+      states.startFuture(first, Watcher.SyncState.SYNCED);
+      long next = states.nextStart();
+      int to = from;
+      long bytes = 0;
+      do {
+        bytes += changes.get(to).sizeBytes();
+        recent.add(changes.get(to));
+        to++;
+      } while (to < changes.size()
+          && changes.get(to).revision() < next
+          && bytes < limits.responseBytesMax());
+      List<RevisionEvents> batch = changes.subList(from, to);
+      revision = changes.get(to - 1).revision();
+      if (!states.synced().isEmpty()) {
+        deliver(batch);
+      }
+      from = to;
+    }
+  }
+
+  /**
+   * The store was compacted. Watches that still need older events are cancelled when their turn
+   * comes, unless those are among the recent events.
+   */
+  public void onCompacted(long compacted) {
+    compactRevision = Math.max(compactRevision, compacted);
+  }
+
+  /**
+   * A snapshot has replaced the store; watches read the events up to its revision from its history.
+   */
+  public void onRestored(long restoredRevision, long restoredCompactRevision) {
+    Check.that(restoredRevision >= revision, "restored to %d below %d", restoredRevision, revision);
+    onCompacted(restoredCompactRevision);
+    if (restoredRevision > revision) {
+      onStored(restoredRevision);
+    }
+  }
+
+  /** The store has reached {@code stored}; watches read the events up to there from its history. */
+  public void onStored(long stored) {
+    Check.that(stored > revision, "revision %d comes after %d", stored, revision);
+    long next = revision + 1;
+    revision = stored;
+    recent.reset(revision + 1);
+    states.startFuture(revision, Watcher.SyncState.UNSYNCED);
+    for (WatchStream stream : streams.values()) {
+      for (Watcher watcher : stream.synced == 0 ? List.<Watcher>of() : stream.watchers.values()) {
+        if (watcher.state == Watcher.SyncState.SYNCED) {
+          states.move(watcher, Watcher.SyncState.UNSYNCED, next);
+        }
+      }
+    }
+  }
+
+  /** When {@link #tick} is due next; {@link Long#MAX_VALUE} for never. */
+  public long nextTickNanos() {
+    return progressDue.isEmpty() ? Long.MAX_VALUE : progressDue.first().progressDueNanos;
+  }
+
+  /** Sends the progress notifications that are due, to idle watches that asked for them. */
+  public void tick(long nowNanos) {
+    while (!progressDue.isEmpty() && progressDue.first().progressDueNanos <= nowNanos) {
+      WatchStream stream = progressDue.first();
+      progressDue.remove(stream);
+      stream.progressDueNanos = nowNanos + stream.progressIntervalNanos;
+      progressDue.add(stream);
+      for (Watcher watcher : stream.progressNotified) {
+        if (isIdle(watcher) && stream.sink.writableBytes() > 0) {
+          stream.sink.send(new Delivery.Progress(watcher.id, revision));
+        }
+        watcher.progressAt = sender.deliveries();
+      }
+    }
+  }
+
+  /**
+   * Delivers one slice of the recent events to unsynced watches that need nothing older.
+   *
+   * @return whether there is more to do at once
+   */
+  public boolean catchUp() {
+    states.releaseVictims();
+    Long position = states.unsynced().ceilingKey(recent.from());
+    if (position == null) {
+      return false;
+    }
+    List<RevisionEvents> changes = recent.read(position, limits.historyBytesMax());
+    long end = changes.isEmpty() ? revision + 1 : changes.get(changes.size() - 1).revision() + 1;
+    catchUp.serve(position, changes, end, revision);
+    return states.mayReleaseVictims() || states.unsynced().ceilingKey(recent.from()) != null;
+  }
+
+  /**
+   * The next read of history; null when none is needed, or one is in flight. The owner answers each
+   * with {@link #onHistory} or {@link #onHistoryFailed}.
+   */
+  public @Nullable HistoryRead nextRead() {
+    if (reading != null) {
+      return null;
+    }
+    cancelCompacted();
+    long large = tooLarge;
+    tooLarge = 0;
+    if (states.unsynced().containsKey(large)) {
+      reading = catchUp.locate(large);
+      return reading;
+    }
+    NavigableMap<Long, Set<Watcher>> behind = states.unsynced().headMap(recent.from(), false);
+    while (!behind.isEmpty()) {
+      Long position = sweep ? behind.ceilingKey(sweepRevision) : behind.lastKey();
+      if (position == null) {
+        position = behind.firstKey();
+      }
+      states.moveFullToVictims(position);
+      if (behind.containsKey(position)) {
+        sweep = !sweep;
+        reading =
+            new HistoryRead.Events(
+                position, recent.from(), limits.historyBytesMax(), limits.revisionBytesMax());
+        return reading;
+      }
+    }
+    return null;
+  }
+
+  /** The result of the read in flight. */
+  public void onHistory(HistoryRead read, HistorySlice slice) {
+    Check.that(read.equals(reading), "%s is not in flight", read);
+    reading = null;
+    long from = read.fromRevision();
+    if (slice instanceof HistorySlice.Compacted compacted) {
+      Check.that(compacted.compactRevision() > from, "%s for revision %d", compacted, from);
+      onCompacted(compacted.compactRevision());
+    } else if (slice instanceof HistorySlice.Events events) {
+      long end = events.nextRevision();
+      Check.that(end > from && end <= recent.from(), "%s ended at %d", read, end);
+      sweepRevision = end;
+      catchUp.serve(from, events.changes(), end, revision);
+    } else if (slice instanceof HistorySlice.Located located) {
+      sweepRevision = from + 1;
+      catchUp.serve((HistoryRead.Locate) read, located.spans(), revision);
+    } else {
+      tooLarge = from;
+    }
+  }
+
+  /**
+   * The read in flight failed for a reason that may be temporary; {@link #nextRead} returns it
+   * again.
+   */
+  public void onHistoryFailed(HistoryRead read) {
+    Check.that(read.equals(reading), "%s is not in flight", read);
+    reading = null;
+  }
+
+  private static boolean isEmpty(KeyRange range) {
+    return range.to() != null && range.from().compareTo(range.to()) >= 0;
+  }
+
+  private void refuse(WatchStream stream, String reason) {
+    stream.sink.send(new Delivery.Refused(revision, reason));
+  }
+
+  private void add(WatchStream stream, long id, WatchRequest request) {
+    Watcher watcher = new Watcher(stream, id, request);
+    watcher.progressAt = sender.deliveries();
+    stream.watchers.put(id, watcher);
+    watchersBytes += watcher.sizeBytes();
+    stream.sink.send(new Delivery.Created(id, revision));
+    long start = request.startRevision();
+    if (start > 0 && start < compactRevision) {
+      stream.sink.send(new Delivery.Compacted(id, compactRevision));
+      return;
+    }
+    if (watcher.progressNotify) {
+      stream.progressNotified.add(watcher);
+    }
+    if (start == 0) {
+      states.move(watcher, Watcher.SyncState.SYNCED, 0);
+    } else {
+      states.move(
+          watcher, start > revision ? Watcher.SyncState.FUTURE : Watcher.SyncState.UNSYNCED, start);
+    }
+  }
+
+  private boolean isIdle(Watcher watcher) {
+    if (watcher.state != Watcher.SyncState.SYNCED || watcher.equivalents == null) {
+      return false;
+    }
+    return Math.max(watcher.eventsAt, watcher.equivalents.eventsAt) <= watcher.progressAt;
+  }
+
+  private void deliver(List<RevisionEvents> batch) {
+    List<Watcher> missed = new ArrayList<>();
+    for (RangeWatchers group : states.synced().match(batch)) {
+      for (EquivalentWatchers equivalents : group.equivalents()) {
+        List<Event> matched = group.matched(equivalents.flags);
+        if (matched.isEmpty()) {
+          continue;
+        }
+        long[] ids = equivalents.ids();
+        int sent = sender.send(equivalents, ids, matched, revision);
+        if (sent > 0) {
+          equivalents.eventsAt = sender.deliveries();
+        }
+        if (sent < ids.length) {
+          missed.addAll(List.copyOf(equivalents.watchers()).subList(sent, ids.length));
+        }
+      }
+      group.clearMatched();
+    }
+    // They got nothing of this batch, and everything before it.
+    long next = batch.get(0).revision();
+    for (Watcher watcher : missed) {
+      states.move(watcher, Watcher.SyncState.VICTIM, next);
+    }
+  }
+
+  private void cancelCompacted() {
+    long lost = Math.min(compactRevision, recent.from());
+    while (!states.unsynced().isEmpty() && states.unsynced().firstKey() < lost) {
+      long position = states.unsynced().firstKey();
+      states.moveFullToVictims(position);
+      for (Watcher watcher : states.unsyncedAt(position)) {
+        end(watcher, new Delivery.Compacted(watcher.id, compactRevision));
+      }
+    }
+  }
+
+  private void end(Watcher watcher, Delivery last) {
+    states.move(watcher, Watcher.SyncState.GONE, 0);
+    watcher.stream.progressNotified.remove(watcher);
+    watcher.stream.sink.send(last);
+  }
+}

@@ -1,0 +1,68 @@
+package io.quorate.core.watch;
+
+import io.quorate.base.Heap;
+import io.quorate.core.mvcc.WriteLimits;
+
+/**
+ * The limits of a {@link WatchHub}.
+ *
+ * @param recentBytesMax how many bytes of recent events to keep in memory, from which watches catch
+ *     up
+ * @param responseBytesMax a response of this many bytes takes no further revision
+ * @param historyBytesMax how many bytes one read of history returns
+ * @param revisionBytesMax the size above which a revision is sent from the store, in parts
+ * @param watchersBytesMax how much memory watches may take until further ones are refused
+ * @param catchUpWatchersMax how many watches one slice of history is delivered to
+ * @param progressIntervalNanos how long a watch is idle until it gets a progress notification; each
+ *     stream adds a random part of up to a tenth
+ */
+public record WatchLimits(
+    int recentBytesMax,
+    int responseBytesMax,
+    int historyBytesMax,
+    long revisionBytesMax,
+    long watchersBytesMax,
+    int catchUpWatchersMax,
+    long progressIntervalNanos) {
+  private static final int MIB = 1 << 20;
+  private static final long PROGRESS_NANOS_MIN = 100_000_000L;
+  private static final long PROGRESS_NANOS = 600_000_000_000L;
+
+  /**
+   * The limits of a server, with any number of watches; progress notifications every ten minutes,
+   * as by default in etcd.
+   */
+  public static final WatchLimits DEFAULT =
+      new WatchLimits(
+          (int) Heap.scaled(4L * MIB),
+          MIB / 16,
+          MIB,
+          WriteLimits.DEFAULT.eventBytes(),
+          Long.MAX_VALUE,
+          4096,
+          PROGRESS_NANOS);
+
+  /** These limits, with {@code bytes} of the heap for all watches. */
+  public WatchLimits withMemory(long bytes) {
+    return new WatchLimits(
+        recentBytesMax,
+        responseBytesMax,
+        historyBytesMax,
+        revisionBytesMax,
+        bytes,
+        catchUpWatchersMax,
+        progressIntervalNanos);
+  }
+
+  /** These limits with another interval; a shorter one than 100 ms becomes 100 ms, as in etcd. */
+  public WatchLimits withProgressInterval(long nanos) {
+    return new WatchLimits(
+        recentBytesMax,
+        responseBytesMax,
+        historyBytesMax,
+        revisionBytesMax,
+        watchersBytesMax,
+        catchUpWatchersMax,
+        Math.max(nanos, PROGRESS_NANOS_MIN));
+  }
+}

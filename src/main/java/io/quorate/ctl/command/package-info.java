@@ -1,8 +1,0 @@
-/**
- * The commands of {@code quorate ctl}. Names, flags, messages and output are those of {@code
- * etcdctl} 3.7.3.
- */
-@NullMarked
-package io.quorate.ctl.command;
-
-import org.jspecify.annotations.NullMarked;

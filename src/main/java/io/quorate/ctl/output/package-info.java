@@ -1,5 +1,0 @@
-/** What commands print, in the output formats of {@code etcdctl}. */
-@NullMarked
-package io.quorate.ctl.output;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** One run of {@code quorate ctl}: its command, its global flags and its connections. */
-@NullMarked
-package io.quorate.ctl.session;
-
-import org.jspecify.annotations.NullMarked;

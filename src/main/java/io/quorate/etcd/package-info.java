@@ -1,5 +1,0 @@
-/** The store of etcd on disk, and how it becomes one of Quorate and back. */
-@NullMarked
-package io.quorate.etcd;
-
-import org.jspecify.annotations.NullMarked;

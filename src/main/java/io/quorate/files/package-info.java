@@ -1,5 +1,0 @@
-/** What files of several packages have in common. */
-@NullMarked
-package io.quorate.files;
-
-import org.jspecify.annotations.NullMarked;

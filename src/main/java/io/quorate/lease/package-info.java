@@ -1,9 +1,0 @@
-/**
- * The expiry of leases: when a lease expires, and when its remaining TTL is replicated. {@link
- * io.quorate.lease.Lessor} is a deterministic state machine owned by one thread. Which leases
- * exist, and which keys are attached to them, is replicated state of package {@code apply}.
- */
-@NullMarked
-package io.quorate.lease;
-
-import org.jspecify.annotations.NullMarked;

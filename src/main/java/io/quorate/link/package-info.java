@@ -1,9 +1,0 @@
-/**
- * The TCP connections between members: Raft messages, requests with responses, and bulk transfers,
- * each on separate connections so that none delays another. This package does not interpret
- * requests and transfers.
- */
-@NullMarked
-package io.quorate.link;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The store on disk, in LMDB: one writer, many readers, each commit synced. No type of LMDB leaves
- * this package; its buffers are copied before their transaction ends.
- */
-@NullMarked
-package io.quorate.lmdb;
-
-import org.jspecify.annotations.NullMarked;

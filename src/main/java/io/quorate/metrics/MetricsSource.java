@@ -1,8 +1,0 @@
-package io.quorate.metrics;
-
-/** Has metrics to expose, as a collector of Prometheus. */
-@FunctionalInterface
-public interface MetricsSource {
-  /** Writes the current values. Any thread; must not block. */
-  void writeTo(MetricsText page);
-}

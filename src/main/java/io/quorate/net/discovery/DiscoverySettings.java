@@ -1,0 +1,38 @@
+package io.quorate.net.discovery;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/**
+ * The settings of discovery besides flags: those of {@code quorate-discovery.conf}, which system
+ * properties override.
+ *
+ * @param dns how names are looked up
+ * @param timeout how long to wait for the expected members
+ * @param interval the interval between lookups
+ * @param config the complete configuration, with the settings of Pekko
+ */
+public record DiscoverySettings(
+    DnsSettings dns, Duration timeout, Duration interval, Config config) {
+  /** Reads the settings. Blocks. */
+  public static DiscoverySettings load() {
+    ConfigFactory.invalidateCaches(); // system properties may have changed since the last read
+    ClassLoader loader = DiscoverySettings.class.getClassLoader();
+    return of(
+        ConfigFactory.defaultOverrides()
+            .withFallback(ConfigFactory.parseResources(loader, "quorate-discovery.conf"))
+            .withFallback(ConfigFactory.defaultReferenceUnresolved(loader))
+            .resolve());
+  }
+
+  static DiscoverySettings of(Config all) {
+    Config own = all.getConfig("quorate.discovery");
+    return new DiscoverySettings(
+        new DnsSettings(own.getString("dns-server"), Path.of(own.getString("resolv-conf"))),
+        own.getDuration("within"),
+        own.getDuration("every"),
+        all);
+  }
+}

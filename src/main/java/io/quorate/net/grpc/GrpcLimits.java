@@ -1,0 +1,75 @@
+package io.quorate.net.grpc;
+
+import io.quorate.base.Check;
+import io.quorate.net.http.ConnectionPolicy;
+import java.time.Duration;
+
+/**
+ * The limits of the gRPC transport.
+ *
+ * @param requestBytesMax the largest request message, compressed or not: etcd's {@code
+ *     --max-request-bytes} plus its fixed overhead
+ * @param httpBodyBytesMax the largest body of a plain HTTP request
+ * @param outboundBytesMax how many bytes one stream may queue
+ * @param outboundBytesLow the low-water mark: when a full queue has fallen to it, its producer is
+ *     called
+ * @param unaryCallMax the longest duration of a unary call, unless its method may wait
+ * @param connections what the port allows its connections
+ */
+public record GrpcLimits(
+    int requestBytesMax,
+    int httpBodyBytesMax,
+    long outboundBytesMax,
+    long outboundBytesLow,
+    Duration unaryCallMax,
+    ConnectionPolicy connections) {
+  /** What etcd adds to {@code --max-request-bytes} for everything besides keys and values. */
+  public static final int REQUEST_OVERHEAD_BYTES = 512 * 1024;
+
+  /** etcd's default of {@code --max-request-bytes}. */
+  public static final int DEFAULT_MAX_REQUEST_BYTES = 1536 * 1024;
+
+  public GrpcLimits {
+    Check.that(requestBytesMax > 0, "request limit of %d bytes", requestBytesMax);
+    Check.that(
+        0 <= outboundBytesLow && outboundBytesLow < outboundBytesMax,
+        "low-water mark of %d bytes, limit of %d",
+        outboundBytesLow,
+        outboundBytesMax);
+  }
+
+  /** The limits that follow from etcd's {@code --max-request-bytes}. */
+  public static GrpcLimits ofMaxRequestBytes(int maxRequestBytes) {
+    int request =
+        (int) Math.min(Integer.MAX_VALUE, (long) maxRequestBytes + REQUEST_OVERHEAD_BYTES);
+    return new GrpcLimits(
+        request,
+        (int) Math.min(Integer.MAX_VALUE, 2L * request),
+        4 << 20,
+        1 << 20,
+        Duration.ofMinutes(10),
+        ConnectionPolicy.DEFAULT);
+  }
+
+  /** These limits with another policy for connections. */
+  public GrpcLimits withConnections(ConnectionPolicy policy) {
+    return new GrpcLimits(
+        requestBytesMax,
+        httpBodyBytesMax,
+        outboundBytesMax,
+        outboundBytesLow,
+        unaryCallMax,
+        policy);
+  }
+
+  /** These limits with another largest body of plain HTTP requests. */
+  GrpcLimits withHttpBodyMax(int bytes) {
+    return new GrpcLimits(
+        requestBytesMax, bytes, outboundBytesMax, outboundBytesLow, unaryCallMax, connections);
+  }
+
+  /** The limits of a server without flags. */
+  public static GrpcLimits defaults() {
+    return ofMaxRequestBytes(DEFAULT_MAX_REQUEST_BYTES);
+  }
+}

@@ -1,0 +1,106 @@
+package io.quorate.net.grpc;
+
+import io.quorate.net.http.HttpServer;
+import java.io.IOException;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Cancellable;
+import org.jspecify.annotations.Nullable;
+
+/** A server for gRPC and plain HTTP on one port, over HTTP/2 and HTTP/1.1. */
+public final class GrpcServer {
+  private final HttpServer server;
+  private final RequestDispatcher.ServerState shared;
+  private final Cancellable sweeper;
+  private final ActorSystem system;
+  private @Nullable CompletionStage<Void> stopped;
+
+  private GrpcServer(
+      HttpServer server,
+      RequestDispatcher.ServerState shared,
+      Cancellable sweeper,
+      ActorSystem system) {
+    this.server = server;
+    this.shared = shared;
+    this.sweeper = sweeper;
+    this.system = system;
+  }
+
+  /**
+   * Listens at {@code at}, without TLS for HTTP/2 by prior knowledge.
+   *
+   * @throws IOException if the address cannot be bound
+   */
+  public static GrpcServer bind(
+      ActorSystem system,
+      HttpServer.Endpoint at,
+      MethodTable methods,
+      HttpRoutes routes,
+      GrpcLimits limits)
+      throws IOException {
+    RequestDispatcher.ServerState shared = new RequestDispatcher.ServerState(limits);
+    RequestDispatcher dispatcher = new RequestDispatcher(methods, routes, shared);
+    HttpServer server = HttpServer.bind(system, at, dispatcher, limits.connections());
+    return new GrpcServer(server, shared, sweep(system, shared), system);
+  }
+
+  private static Cancellable sweep(ActorSystem system, RequestDispatcher.ServerState shared) {
+    Duration interval = Duration.ofMillis(PendingCalls.SWEEP_MILLIS);
+    return system
+        .scheduler()
+        .scheduleWithFixedDelay(
+            interval,
+            interval,
+            () -> shared.pending().sweep(System.nanoTime()),
+            system.dispatcher());
+  }
+
+  /** The address that the server listens at. */
+  public SocketAddress address() {
+    return server.address();
+  }
+
+  /**
+   * The number of unary calls that wait for a response, and of streams that wait for a connection
+   * or a deadline.
+   */
+  public int pendingCalls() {
+    return shared.pending().size();
+  }
+
+  /** The number of open streams. */
+  public int openStreams() {
+    return shared.streams().size();
+  }
+
+  /**
+   * Stops gracefully: accepts no new connections and calls, ends every stream with "server stopped"
+   * and sends GOAWAY. Calls that still run after {@code grace} get the same status. The stage
+   * completes when the last connection is closed, at the latest a second after {@code grace}.
+   */
+  public synchronized CompletionStage<Void> stop(Duration grace) {
+    if (stopped == null) {
+      stopped = stopOnce(grace);
+    }
+    return stopped;
+  }
+
+  private CompletionStage<Void> stopOnce(Duration grace) {
+    shared.stopAccepting();
+    shared.stopStreams();
+    Cancellable stopPending =
+        system.scheduler().scheduleOnce(grace, () -> shared.pending().stop(), system.dispatcher());
+    return server
+        .stop(grace)
+        .handle(
+            (done, error) -> {
+              stopPending.cancel();
+              sweeper.cancel();
+              shared.stopStreams();
+              shared.pending().stop();
+              return null;
+            });
+  }
+}

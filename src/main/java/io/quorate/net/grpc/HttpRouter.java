@@ -1,0 +1,275 @@
+package io.quorate.net.grpc;
+
+import io.netty.handler.codec.http.QueryStringDecoder;
+import io.quorate.net.http.BodyPart;
+import io.quorate.net.http.HeaderFields;
+import io.quorate.net.http.HttpHandler;
+import io.quorate.net.http.PartialMessage;
+import io.quorate.net.http.RequestHead;
+import io.quorate.net.http.RequestReader;
+import io.quorate.net.http.Responder;
+import io.quorate.net.http.ResponseBody;
+import io.quorate.net.http.StreamMemory;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The router that dispatches plain HTTP requests to the handlers of {@link HttpRoutes}. */
+final class HttpRouter {
+  private static final Logger LOG = LoggerFactory.getLogger(HttpRouter.class);
+  private static final String TEXT = "text/plain; charset=utf-8";
+
+  private static final Map<String, String> NO_SNIFF = Map.of("x-content-type-options", "nosniff");
+
+  private static final Pattern HOST_AND_PORT = Pattern.compile("(?:\\[([^]]*)]|([^:\\[]*)):[^:]*");
+
+  /** The date format of HTTP (RFC 9110, section 5.6.7). */
+  private static final DateTimeFormatter IMF_FIXDATE =
+      DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
+          .withZone(ZoneOffset.UTC);
+
+  private record RoutedRequest(RequestHead head, QueryStringDecoder target)
+      implements HttpRoutes.Request {
+    @Override
+    public String method() {
+      return head.method();
+    }
+
+    @Override
+    public String path() {
+      return target.path();
+    }
+
+    @Override
+    public @Nullable String query(String name) {
+      List<String> all = queryAll(name);
+      return all.isEmpty() ? null : all.get(0);
+    }
+
+    @Override
+    public List<String> queryAll(String name) {
+      return target.parameters().getOrDefault(name, List.of());
+    }
+
+    @Override
+    public RequestContext context() {
+      return RequestContext.of(head, RequestContext.NO_DEADLINE);
+    }
+  }
+
+  /**
+   * @param crossOrigin what the response tells browsers
+   */
+  private record RoutedReply(GrpcLimits limits, Responder exchange, Map<String, String> crossOrigin)
+      implements HttpRoutes.Reply {
+    @Override
+    public void send(int status, String contentType, Map<String, String> headers, byte[] body) {
+      if (!exchange.memory().reserve(body.length)) {
+        send(503, TEXT, utf8("too many responses are not read\n"));
+        return;
+      }
+      exchange.respond(
+          head(status, contentType, headers),
+          body.length == 0 ? null : FramedMessage.raw(body),
+          null);
+    }
+
+    @Override
+    public ResponseStream stream(int status, String contentType, Runnable onCancel) {
+      ResponseQueue queue = new ResponseQueue(limits, exchange.memory(), onCancel::run, false);
+      exchange.stream(head(status, contentType, Map.of()), queue);
+      return queue;
+    }
+
+    private HeaderFields head(int status, String type, Map<String, String> more) {
+      Map<String, String> fields = new LinkedHashMap<>(crossOrigin);
+      more.forEach((name, value) -> fields.put(name.toLowerCase(Locale.ROOT), value));
+      if (!type.isEmpty()) {
+        fields.put("content-type", type);
+      }
+      fields.put("date", IMF_FIXDATE.format(Instant.now()));
+      return HeaderFields.response(status, fields);
+    }
+  }
+
+  /**
+   * Drops the body, which no route needs, and passes the request on at its end: if the server
+   * answered while the client still writes, the client would not see the response.
+   */
+  private final class BodyReader implements RequestReader {
+    private final RequestHead head;
+    private final RoutedReply reply;
+    private final @Nullable String refusedHost;
+    private long bodyBytes;
+
+    /**
+     * @param refusedHost the host that the request names, if it is refused for it
+     */
+    BodyReader(RequestHead head, RoutedReply reply, @Nullable String refusedHost) {
+      this.head = head;
+      this.reply = reply;
+      this.refusedHost = refusedHost;
+    }
+
+    @Override
+    public void onData(byte[] array, int offset, int length) {
+      bodyBytes += length;
+    }
+
+    @Override
+    public void onEnd() {
+      if (refusedHost != null) {
+        reply.send(
+            421,
+            TEXT,
+            NO_SNIFF,
+            utf8("host " + refusedHost + " is not in --host-whitelist; add it, or use TLS\n"));
+      } else if (bodyBytes > limits.httpBodyBytesMax()) {
+        reply.send(413, TEXT, utf8("http: request body too large\n"));
+      } else {
+        HttpRouter.this.handle(head, reply);
+      }
+    }
+
+    @Override
+    public void onCancel() {
+      // A stream that has begun hears of it through its queue.
+    }
+  }
+
+  /** Adds the fields that all responses have. */
+  private record GatewayResponder(Responder out, Map<String, String> fields) implements Responder {
+    @Override
+    public StreamMemory memory() {
+      return out.memory();
+    }
+
+    @Override
+    public PartialMessage partialMessage() {
+      return out.partialMessage();
+    }
+
+    @Override
+    public boolean respond(
+        HeaderFields head, @Nullable BodyPart body, @Nullable HeaderFields trailers) {
+      return out.respond(head.with(head.status(), fields), body, trailers);
+    }
+
+    @Override
+    public boolean stream(HeaderFields head, ResponseBody body) {
+      return out.stream(head.with(head.status(), fields), body);
+    }
+  }
+
+  private final HttpRoutes routes;
+  private final GrpcLimits limits;
+  private final @Nullable HttpHandler gateway;
+
+  /** Serves {@code routes}, and nothing else. */
+  HttpRouter(HttpRoutes routes, GrpcLimits limits) {
+    this(routes, limits, null);
+  }
+
+  /**
+   * Serves {@code routes}.
+   *
+   * @param gateway makes calls of the requests that the gateway of {@code routes} serves
+   */
+  HttpRouter(HttpRoutes routes, GrpcLimits limits, @Nullable HttpHandler gateway) {
+    this.routes = routes;
+    this.limits = limits;
+    this.gateway = gateway;
+  }
+
+  boolean acceptsWebSocket(RequestHead head) {
+    return gatewayOf(head) != null && allowsHost(head);
+  }
+
+  /** Whether a request may name its host. As in etcd, any host may be named with TLS. */
+  private boolean allowsHost(RequestHead head) {
+    return head.tls() != null || routes.access().allowsHost(hostName(head.host()));
+  }
+
+  /** The gateway if it serves a request. */
+  private @Nullable HttpHandler gatewayOf(RequestHead head) {
+    Gateway calls = routes.gateway();
+    return calls != null
+            && calls.serves(head.decodedPath())
+            && !head.method().equals("OPTIONS")
+            && CleanPath.of(head.path()).equals(head.path())
+        ? gateway
+        : null;
+  }
+
+  RequestReader handle(RequestHead head, Responder exchange) {
+    HttpAccess access = routes.access();
+    if (!allowsHost(head)) {
+      String host = hostName(head.host());
+      LOG.atWarn().addKeyValue("host", host).log("refused HTTP request for an unknown host");
+      return new BodyReader(head, new RoutedReply(limits, exchange, Map.of()), host);
+    }
+    Map<String, String> crossOrigin = access.headers(head.header("origin"));
+    HttpHandler calls = gatewayOf(head);
+    if (calls != null) {
+      Map<String, String> fields = new LinkedHashMap<>(crossOrigin);
+      fields.put("date", IMF_FIXDATE.format(Instant.now()));
+      return calls.handle(head, new GatewayResponder(exchange, fields));
+    }
+    return new BodyReader(head, new RoutedReply(limits, exchange, crossOrigin), null);
+  }
+
+  /** The host without its port. */
+  private static String hostName(String host) {
+    Matcher split = HOST_AND_PORT.matcher(host);
+    if (!split.matches()) {
+      return host;
+    }
+    String bracketed = split.group(1);
+    return bracketed == null ? split.group(2) : bracketed;
+  }
+
+  private void handle(RequestHead head, RoutedReply reply) {
+    if (head.method().equals("OPTIONS")) {
+      reply.send(200, "", new byte[0]);
+      return;
+    }
+    String clean = CleanPath.of(head.path());
+    if (!clean.equals(head.path())) {
+      String query = head.target().substring(head.path().length());
+      reply.send(307, "", Map.of("location", clean + query), new byte[0]);
+      return;
+    }
+    QueryStringDecoder target = new QueryStringDecoder(head.target(), StandardCharsets.UTF_8);
+    HttpRoutes.Handler route;
+    try {
+      route = routes.find(target.path());
+    } catch (IllegalArgumentException e) {
+      reply.send(400, TEXT, utf8("400 Bad Request"));
+      return;
+    }
+    if (route == null) {
+      reply.send(404, TEXT, NO_SNIFF, utf8("404 page not found\n"));
+      return;
+    }
+    try {
+      route.handle(new RoutedRequest(head, target), reply);
+    } catch (Exception e) {
+      LOG.warn("request failed unexpectedly: {}", head.target(), e);
+      reply.send(500, TEXT, utf8("Internal Server Error\n"));
+    }
+  }
+
+  private static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+}

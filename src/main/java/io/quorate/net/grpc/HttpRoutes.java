@@ -1,0 +1,109 @@
+package io.quorate.net.grpc;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The paths that a port serves besides gRPC, over HTTP/1.1 and HTTP/2. */
+@FunctionalInterface
+public interface HttpRoutes {
+  /** Answers 404 to every path, with the text of Go's {@code ServeMux}. */
+  HttpRoutes NONE = path -> null;
+
+  /** The handler of {@code path} (decoded, without the query), or null for a 404. */
+  @Nullable Handler find(String path);
+
+  /** What serves calls that are not gRPC, or null. */
+  default @Nullable Gateway gateway() {
+    return null;
+  }
+
+  /** Who may use the routes. */
+  default HttpAccess access() {
+    return HttpAccess.OPEN;
+  }
+
+  /** These routes for those whom {@code access} allows. */
+  default HttpRoutes withAccess(HttpAccess access) {
+    HttpRoutes all = this;
+    return new HttpRoutes() {
+      @Override
+      public @Nullable Handler find(String path) {
+        return all.find(path);
+      }
+
+      @Override
+      public @Nullable Gateway gateway() {
+        return all.gateway();
+      }
+
+      @Override
+      public HttpAccess access() {
+        return access;
+      }
+    };
+  }
+
+  /** These routes, and {@code calls} for those that are not gRPC. */
+  default HttpRoutes withGateway(Gateway calls) {
+    HttpRoutes all = this;
+    return new HttpRoutes() {
+      @Override
+      public @Nullable Handler find(String path) {
+        return all.find(path);
+      }
+
+      @Override
+      public Gateway gateway() {
+        return calls;
+      }
+
+      @Override
+      public HttpAccess access() {
+        return all.access();
+      }
+    };
+  }
+
+  /** The handler of one route. It runs on the default dispatcher and must not block. */
+  @FunctionalInterface
+  interface Handler {
+    /** Answers through {@code reply}, before it returns or later from any thread. */
+    void handle(Request call, Reply reply) throws Exception;
+  }
+
+  /** An HTTP request. */
+  interface Request {
+    /** The method in capitals, for instance GET. */
+    String method();
+
+    /** The decoded path. */
+    String path();
+
+    /** The first value of a query parameter, which is empty if the parameter has no value. */
+    @Nullable String query(String name);
+
+    /** All values of a query parameter, in order. */
+    List<String> queryAll(String name);
+
+    /** The headers, deadline and peer, as for an RPC. */
+    RequestContext context();
+  }
+
+  /** Takes the response. Only the first one is sent. Thread-safe. */
+  interface Reply {
+    /** Sends a response. */
+    default void send(int status, String contentType, byte[] body) {
+      send(status, contentType, Map.of(), body);
+    }
+
+    /** Sends a response with additional headers. */
+    void send(int status, String contentType, Map<String, String> headers, byte[] body);
+
+    /**
+     * Starts a response with a streamed body: parts made by {@link FramedMessage#raw}, until {@link
+     * ResponseStream#close()}. {@code onCancel} runs if the client disconnects before that.
+     */
+    ResponseStream stream(int status, String contentType, Runnable onCancel);
+  }
+}

@@ -1,0 +1,112 @@
+package io.quorate.net.grpc;
+
+import io.quorate.net.http.RequestHead;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/** The metadata, deadline and peer of a call. Immutable. */
+public final class RequestContext {
+  /** The deadline of a call that has none. */
+  public static final long NO_DEADLINE = Long.MAX_VALUE;
+
+  /** The metadata of a request, looked up on demand. */
+  private interface Metadata {
+    /** The first value of a header; {@code name} is in lower case. */
+    @Nullable String header(String name);
+
+    /** The client. */
+    Peer peer();
+  }
+
+  /**
+   * A client.
+   *
+   * @param address its address and port
+   * @param tls the TLS session of its connection, if there is one
+   */
+  public record Peer(String address, @Nullable SSLSession tls) {}
+
+  private record FixedMetadata(Map<String, String> headers, Peer peer) implements Metadata {
+    @Override
+    public @Nullable String header(String name) {
+      return headers.get(name);
+    }
+  }
+
+  private record HeadMetadata(RequestHead head) implements Metadata {
+    @Override
+    public @Nullable String header(String name) {
+      return head.headers().first(name);
+    }
+
+    @Override
+    public Peer peer() {
+      return new Peer(head.peer(), head.tls());
+    }
+  }
+
+  private final String path;
+  private final long deadlineNanos;
+  private final Metadata metadata;
+
+  private RequestContext(String path, long deadlineNanos, Metadata source) {
+    this.path = path;
+    this.deadlineNanos = deadlineNanos;
+    this.metadata = source;
+  }
+
+  /** The context of a request. */
+  static RequestContext of(RequestHead head, long deadlineNanos) {
+    return new RequestContext(head.target(), deadlineNanos, new HeadMetadata(head));
+  }
+
+  /** A context without a connection: for handlers that are called directly. */
+  public static RequestContext of(String path, Map<String, String> metadata) {
+    return of(path, metadata, new Peer("", null));
+  }
+
+  /** The same with a client. */
+  public static RequestContext of(String path, Map<String, String> metadata, Peer peer) {
+    Map<String, String> byName = new TreeMap<>();
+    metadata.forEach((name, value) -> byName.put(name.toLowerCase(Locale.ROOT), value));
+    return new RequestContext(path, NO_DEADLINE, new FixedMetadata(byName, peer));
+  }
+
+  /** The path of the call, {@code /package.Service/Method}. */
+  public String path() {
+    return path;
+  }
+
+  /**
+   * The first value of a metadata entry, for instance {@code token}; {@code name} is in lower case.
+   */
+  public @Nullable String metadata(String name) {
+    return metadata.header(name);
+  }
+
+  /**
+   * The deadline on the clock of {@link System#nanoTime}, or {@link #NO_DEADLINE}. Check {@link
+   * #hasDeadline} and then compare by subtraction.
+   */
+  public long deadlineNanos() {
+    return deadlineNanos;
+  }
+
+  /** Whether the call has a deadline. */
+  public boolean hasDeadline() {
+    return deadlineNanos != NO_DEADLINE;
+  }
+
+  /** Whether the deadline has passed at {@code nowNanos}. */
+  boolean isExpired(long nowNanos) {
+    return hasDeadline() && nowNanos - deadlineNanos >= 0;
+  }
+
+  /** The client. */
+  public Peer peer() {
+    return metadata.peer();
+  }
+}

@@ -1,0 +1,261 @@
+package io.quorate.net.grpc;
+
+import io.quorate.base.EtcdError;
+import io.quorate.base.EtcdError.Code;
+import io.quorate.base.EtcdException;
+import io.quorate.net.http.HeaderFields;
+import io.quorate.net.http.Responder;
+import io.quorate.net.http.StreamMemory;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A unary call. Its response is sent in one of three ways: as a whole; as headers only, for an
+ * error; or in parts.
+ */
+final class UnaryServerCall extends PendingCalls.Entry
+    implements UnaryReply, ResponseQueue.Listener {
+  /** After how long without progress a response in parts is reset. */
+  static final Duration STALL_MAX = Duration.ofSeconds(60);
+
+  /**
+   * The error for a response that was not admitted. The call may have written, and this error
+   * leaves that open.
+   */
+  private static final EtcdError NO_MEMORY = EtcdError.TIMEOUT;
+
+  private final RequestDispatcher.ServerState shared;
+  private final Responder exchange;
+  private final RequestContext context;
+  private final String type;
+  private final MethodMetrics metrics;
+  private final boolean mayWait;
+  private final long startNanos;
+  private volatile boolean settled;
+  private @Nullable Runnable doneCallback;
+  // For a response in parts: its queue, its callback, and its progress at the last tick.
+  private volatile @Nullable ResponseQueue parts;
+  private @Nullable Runnable drainedCallback;
+  private long drainedBytes;
+  private long drainedNanos;
+
+  /**
+   * @param type the content type of the response
+   * @param method the method, which says whether the call may last however long
+   */
+  UnaryServerCall(
+      RequestDispatcher.ServerState shared,
+      Responder exchange,
+      RequestContext context,
+      String type,
+      MethodTable.Method method) {
+    this.shared = shared;
+    this.exchange = exchange;
+    this.context = context;
+    this.type = type;
+    this.metrics = method.metrics();
+    this.mayWait = method.mayWait();
+    this.startNanos = System.nanoTime();
+    metrics.started();
+  }
+
+  /** Adds the call to those that wait, so that its deadline is checked. */
+  void addToPending() {
+    shared.pending().add(this);
+  }
+
+  /** Counts the client's message of {@code bytes}. */
+  void received(int bytes) {
+    metrics.received(bytes);
+  }
+
+  RequestContext context() {
+    return context;
+  }
+
+  /** Settles the call; false if it has settled before. */
+  private boolean settle() {
+    Runnable callback;
+    synchronized (this) {
+      if (settled) {
+        return false;
+      }
+      settled = true;
+      callback = doneCallback;
+    }
+    if (callback != null) {
+      callback.run();
+    }
+    return true;
+  }
+
+  @Override
+  public void ok(FramedMessage message) {
+    if (!settle()) {
+      return;
+    }
+    if (exchange.memory().reserve(message.length())) {
+      // Counted before it is sent, so that a client with a response finds it in the metrics.
+      metrics.sent(message.length() - FramedMessage.PREFIX_BYTES);
+      metrics.handled(Code.OK, startNanos);
+      exchange.respond(GrpcResponses.head(type), message, GrpcResponses.OK);
+    } else {
+      Code code = NO_MEMORY.code();
+      refuse(code, GrpcResponses.trailersOnly(type, 200, code, NO_MEMORY.text()));
+    }
+    shared.pending().remove(this);
+  }
+
+  @Override
+  public ResponseStream stream(Runnable onDrained) {
+    if (!settle()) {
+      onDrained.run();
+      ResponseQueue closed =
+          new ResponseQueue(shared.limits(), StreamMemory.untracked(), () -> {}, true);
+      closed.cancel();
+      return closed;
+    }
+    ResponseQueue queue = new ResponseQueue(shared.limits(), exchange.memory(), this, true);
+    synchronized (this) {
+      drainedCallback = onDrained;
+      drainedNanos = System.nanoTime();
+    }
+    parts = queue;
+    exchange.stream(GrpcResponses.head(type), queue);
+    shared.pending().add(this);
+    return queue;
+  }
+
+  @Override
+  public void fail(Code code, String text) {
+    fail(code, GrpcResponses.trailersOnly(type, 200, code, text));
+  }
+
+  @Override
+  public void pushBack(EtcdError error, long comeBackMillis) {
+    HeaderFields refusal = GrpcResponses.trailersOnly(type, 200, error.code(), error.text());
+    fail(error.code(), GrpcResponses.pushBack(refusal, comeBackMillis));
+  }
+
+  private void fail(Code code, HeaderFields refusal) {
+    if (settle()) {
+      refuse(code, refusal);
+      shared.pending().remove(this);
+    }
+  }
+
+  private void refuse(Code code, HeaderFields refusal) {
+    metrics.sent(0);
+    metrics.handled(code, startNanos);
+    exchange.respond(refusal, null, null);
+  }
+
+  @Override
+  public void fail(Throwable error) {
+    EtcdException status = GrpcResponses.statusOf(error, true);
+    if (status != error) {
+      shared.logUnexpected(context.path(), error);
+    }
+    fail(status.code(), status.text());
+  }
+
+  /** The client has reset the stream or disconnected; nothing happens if the call has settled. */
+  void cancel() {
+    if (settle()) {
+      metrics.handled(Code.CANCELLED, startNanos);
+      shared.pending().remove(this);
+    }
+  }
+
+  @Override
+  public boolean isDone() {
+    return settled;
+  }
+
+  @Override
+  public void onDone(Runnable action) {
+    synchronized (this) {
+      if (!settled) {
+        doneCallback = action;
+        return;
+      }
+    }
+    action.run();
+  }
+
+  @Override
+  boolean isSettled() {
+    return settled && parts == null;
+  }
+
+  @Override
+  void onTick(long nowNanos) {
+    ResponseQueue queue = parts;
+    if (queue != null) {
+      checkStalled(queue, nowNanos);
+    } else if (context.isExpired(nowNanos)
+        || (!mayWait && nowNanos - startNanos >= shared.limits().unaryCallMax().toNanos())) {
+      fail(Code.DEADLINE_EXCEEDED, RequestDispatcher.DEADLINE_TEXT);
+    }
+  }
+
+  private void checkStalled(ResponseQueue queue, long nowNanos) {
+    boolean stalled;
+    synchronized (this) {
+      long bytes = queue.drainedBytes();
+      if (bytes != drainedBytes) {
+        drainedBytes = bytes;
+        drainedNanos = nowNanos;
+      }
+      stalled = nowNanos - drainedNanos >= STALL_MAX.toNanos();
+    }
+    if (context.isExpired(nowNanos)) {
+      queue.close(Code.DEADLINE_EXCEEDED, RequestDispatcher.DEADLINE_TEXT);
+    }
+    if (stalled) {
+      queue.abort();
+    }
+  }
+
+  @Override
+  void stop() {
+    ResponseQueue queue = parts;
+    if (queue != null) {
+      queue.close(RequestDispatcher.STOPPED);
+    } else {
+      fail(RequestDispatcher.STOPPED.code(), RequestDispatcher.STOPPED.text());
+    }
+  }
+
+  // ---- events of the queue
+
+  @Override
+  public void onQueued(int bytes) {
+    metrics.sentBytes(bytes);
+  }
+
+  @Override
+  public void onClosed(Code code) {
+    metrics.sent(0); // Its bytes were counted by onQueued.
+    metrics.handled(code, startNanos);
+  }
+
+  @Override
+  public void onCancelled() {
+    // onDrained follows.
+  }
+
+  @Override
+  public void onDrained() {
+    Runnable callback;
+    synchronized (this) {
+      callback = drainedCallback;
+      drainedCallback = null;
+    }
+    parts = null;
+    shared.pending().remove(this);
+    if (callback != null) {
+      callback.run();
+    }
+  }
+}

@@ -1,0 +1,25 @@
+package io.quorate.net.http;
+
+import java.util.function.Supplier;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the handlers of a connection share.
+ *
+ * @param handler handles the requests
+ * @param ready the exchanges that have something to send
+ * @param memory counts what the responses hold
+ * @param requests counts what has arrived of requests
+ * @param peer the client's address and port
+ * @param tls the TLS session, if there is one, once a request has arrived
+ * @param policy what the port allows
+ */
+record ConnectionContext(
+    HttpHandler handler,
+    ReadyExchanges ready,
+    ConnectionMemory memory,
+    PartialRequests requests,
+    String peer,
+    Supplier<@Nullable SSLSession> tls,
+    ConnectionPolicy policy) {}

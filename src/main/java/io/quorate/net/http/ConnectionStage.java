@@ -1,0 +1,291 @@
+package io.quorate.net.http;
+
+import io.quorate.net.tls.TlsContext;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.FlowShape;
+import org.apache.pekko.stream.Inlet;
+import org.apache.pekko.stream.Outlet;
+import org.apache.pekko.stream.stage.AbstractInOutHandler;
+import org.apache.pekko.stream.stage.AsyncCallback;
+import org.apache.pekko.stream.stage.GraphStage;
+import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.apache.pekko.stream.stage.TimerGraphStageLogic;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The stage of one connection: the client's bytes go in, those of the responses come out. It owns a
+ * {@link CodecChannel}, and its actor is the connection's thread.
+ */
+final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>> {
+  /**
+   * A client that does not read, and still makes the server queue this many bytes of frames other
+   * than DATA, is cut off.
+   */
+  private static final long UNSENT_BYTES_MAX = 16 << 20;
+
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectionStage.class);
+
+  private enum Timer {
+    /** Pings a client that has been silent since the last time. */
+    PING,
+    /** A client that has been silent since its ping counts as dead. */
+    PING_TIMEOUT,
+    /** A client that has not begun a request is sent away. */
+    FIRST_REQUEST
+  }
+
+  /** Messages of other threads. */
+  private enum Signal {
+    READY,
+    SHUT_DOWN,
+    ABORT
+  }
+
+  /** What a server sees of its connections. Thread-safe. */
+  interface Registry {
+    /** A connection was opened. */
+    void opened(Control control);
+
+    /** A connection was closed. */
+    void closed(Control control);
+  }
+
+  /** Ends a connection from outside. */
+  static final class Control {
+    private final AsyncCallback<Signal> signals;
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+    private Control(AsyncCallback<Signal> signals) {
+      this.signals = signals;
+    }
+
+    /** Closes the connection once its exchanges are complete. */
+    void shutDown() {
+      signals.invoke(Signal.SHUT_DOWN);
+    }
+
+    /** Closes the connection at once. */
+    void abort() {
+      signals.invoke(Signal.ABORT);
+    }
+
+    CompletableFuture<Void> closed() {
+      return closed;
+    }
+  }
+
+  private final Inlet<ByteString> in = Inlet.create("fromClient");
+  private final Outlet<ByteString> out = Outlet.create("toClient");
+  private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
+  private final HttpHandler handler;
+  private final ResponseMemory memory;
+  private final RequestMemory requests;
+  private final String remote;
+  private final Supplier<@Nullable SSLSession> tls;
+  private final ConnectionPolicy policy;
+  private final Registry registry;
+
+  /**
+   * @param remote the client's address and port
+   * @param tls the TLS session, if there is one, once the client has sent a request
+   */
+  ConnectionStage(
+      HttpHandler handler,
+      ResponseMemory memory,
+      RequestMemory requests,
+      String remote,
+      Supplier<@Nullable SSLSession> tls,
+      ConnectionPolicy policy,
+      Registry registry) {
+    this.handler = handler;
+    this.memory = memory;
+    this.requests = requests;
+    this.remote = remote;
+    this.tls = tls;
+    this.policy = policy;
+    this.registry = registry;
+  }
+
+  @Override
+  public FlowShape<ByteString, ByteString> shape() {
+    return shape;
+  }
+
+  @Override
+  public GraphStageLogic createLogic(Attributes attributes) throws Exception {
+    return new Logic();
+  }
+
+  private final class Logic extends TimerGraphStageLogic implements CodecChannel.Socket {
+    private final AsyncCallback<Signal> signals = createAsyncCallback(this::onSignal);
+    private final Control control = new Control(signals);
+    private final ConnectionMemory held = memory.open(remote, control::abort);
+    private final PartialRequests partial = new PartialRequests(requests, control::abort);
+    private final ReadyExchanges ready = new ReadyExchanges(() -> signals.invoke(Signal.READY));
+    private final CodecChannel channel;
+    private boolean isSilent;
+    private boolean isPinged;
+
+    Logic() throws Exception {
+      super(shape);
+      channel =
+          new CodecChannel(
+              this,
+              new ProtocolSelector(
+                  new ConnectionContext(handler, ready, held, partial, remote, tls, policy)));
+      setHandlers(in, out, new Handler());
+    }
+
+    @Override
+    public void preStart() {
+      registry.opened(control);
+      Duration interval = policy.pings().interval();
+      if (!interval.isZero()) {
+        scheduleWithFixedDelay(Timer.PING, interval, interval);
+      }
+      scheduleOnce(Timer.FIRST_REQUEST, policy.firstRequest());
+      pull(in);
+    }
+
+    @Override
+    public void postStop() {
+      ready.stayAwake(); // nobody is woken any more
+      var unused = channel.close();
+      memory.close(held);
+      partial.decoded();
+      registry.closed(control);
+      control.closed.complete(null);
+    }
+
+    @Override
+    public boolean isWritable() {
+      return isAvailable(out);
+    }
+
+    @Override
+    public void write(ByteString bytes) {
+      push(out, bytes);
+    }
+
+    private void onSignal(Signal signal) {
+      HttpConnection connection = channel.connection();
+      switch (signal) {
+        case READY -> {}
+        case SHUT_DOWN -> {
+          if (connection == null) {
+            var unused = channel.close();
+          } else {
+            connection.shutDown();
+          }
+        }
+        case ABORT -> {
+          failStage(new StalledReaderException());
+          return;
+        }
+      }
+      takeTurns();
+    }
+
+    /** Sends what is ready, and reads on. */
+    private void takeTurns() {
+      do {
+        ready.stayAwake();
+        ready.send();
+        channel.flush();
+      } while (!ready.endTurn());
+      if (channel.isOver()) {
+        completeStage();
+      } else if (channel.unsentBytes() > UNSENT_BYTES_MAX) {
+        failStage(new StalledReaderException());
+      } else {
+        readOn();
+      }
+    }
+
+    private void readOn() {
+      HttpConnection connection = channel.connection();
+      boolean isReading = connection == null || connection.isReading();
+      if (isReading && !hasBeenPulled(in) && !isClosed(in)) {
+        pull(in);
+      }
+    }
+
+    @Override
+    public void onTimer(Object key) {
+      if (key == Timer.PING_TIMEOUT) {
+        if (isPinged) {
+          failStage(new StalledReaderException());
+        }
+        return;
+      }
+      HttpConnection connection = channel.connection();
+      if (key == Timer.FIRST_REQUEST) {
+        if (connection == null) {
+          completeStage();
+        }
+        return;
+      }
+      if (connection != null && isSilent && !isPinged) {
+        isPinged = connection.ping();
+        if (isPinged) {
+          scheduleOnce(Timer.PING_TIMEOUT, policy.pings().timeout());
+        }
+        takeTurns();
+      }
+      isSilent = true;
+    }
+
+    private final class Handler extends AbstractInOutHandler {
+      @Override
+      public void onPush() {
+        isSilent = false;
+        isPinged = false;
+        ready.stayAwake();
+        ByteString bytes = grab(in);
+        partial.received(bytes.size());
+        channel.receive(bytes);
+        takeTurns();
+      }
+
+      @Override
+      public void onPull() {
+        takeTurns();
+      }
+
+      @Override
+      public void onUpstreamFinish() {
+        HttpConnection connection = channel.connection();
+        if (connection == null) {
+          completeStage();
+        } else {
+          connection.onInputClosed();
+          takeTurns();
+        }
+      }
+
+      @Override
+      public void onUpstreamFailure(Throwable error) {
+        if (error instanceof SSLException) {
+          LOG.atWarn()
+              .addKeyValue("remote-addr", remote)
+              .addKeyValue("error", TlsContext.describeFailure(error))
+              .log("rejected connection on client endpoint");
+        }
+        completeStage();
+      }
+
+      @Override
+      public void onDownstreamFinish(Throwable cause) {
+        completeStage();
+      }
+    }
+  }
+}

@@ -1,0 +1,19 @@
+package io.quorate.net.http;
+
+/** What a connection's stage tells the handler of its protocol, on the connection's thread. */
+interface HttpConnection {
+  /** Ends the connection once its exchanges are complete. */
+  void shutDown();
+
+  /** The client sends nothing more. */
+  void onInputClosed();
+
+  /**
+   * Nothing has arrived for a while: asks the client for a sign of life. Returns false if the
+   * protocol has no ping.
+   */
+  boolean ping();
+
+  /** Whether the client is to send more. */
+  boolean isReading();
+}

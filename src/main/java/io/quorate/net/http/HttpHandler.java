@@ -1,0 +1,20 @@
+package io.quorate.net.http;
+
+/** Handles the requests of a port. */
+@FunctionalInterface
+public interface HttpHandler {
+  /**
+   * Begins with a request, whose body the returned reader gets. Called on the connection's thread,
+   * so it must not block. Answer through {@code out}, at once or later from any thread.
+   */
+  RequestReader handle(RequestHead head, Responder out);
+
+  /**
+   * Whether a request that asks for a web socket gets one. {@link #handle} then reads the client's
+   * messages as lines, and each line of the response becomes a message. Otherwise the wish is
+   * ignored, as HTTP demands.
+   */
+  default boolean acceptsWebSocket(RequestHead head) {
+    return false;
+  }
+}

@@ -1,0 +1,54 @@
+package io.quorate.net.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpServerExpectContinueHandler;
+import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
+import java.util.List;
+
+/**
+ * Recognises HTTP/2 by its preface (RFC 9113, section 3.4); everything else is HTTP/1. A request to
+ * upgrade to HTTP/2 is answered over HTTP/1.1, as etcd does.
+ */
+final class ProtocolSelector extends ByteToMessageDecoder {
+  /** The beginning of the preface. No method of HTTP/1 has this name. */
+  private static final byte[] PREFACE = {'P', 'R', 'I', ' '};
+
+  private final ConnectionContext context;
+
+  ProtocolSelector(ConnectionContext context) {
+    this.context = context;
+  }
+
+  @Override
+  protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+    for (int i = 0; i < PREFACE.length; i++) {
+      if (i == in.readableBytes()) {
+        return;
+      }
+      if (in.getByte(in.readerIndex() + i) != PREFACE[i]) {
+        selectHttp1(ctx.pipeline());
+        return;
+      }
+    }
+    ctx.pipeline().addLast(Http2ServerHandler.create(context)).remove(this);
+  }
+
+  private void selectHttp1(ChannelPipeline pipeline) {
+    HttpDecoderConfig limits =
+        new HttpDecoderConfig()
+            .setMaxInitialLineLength(Http1ServerHandler.HEAD_BYTES_MAX)
+            .setMaxHeaderSize(Http1ServerHandler.HEAD_BYTES_MAX);
+    pipeline
+        .addLast(
+            new HttpServerCodec(limits),
+            new HttpServerKeepAliveHandler(),
+            new HttpServerExpectContinueHandler(),
+            new Http1ServerHandler(context))
+        .remove(this);
+  }
+}

@@ -1,0 +1,34 @@
+package io.quorate.net.http;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the response to a request, from any thread. Only the first one is sent. Its memory is freed
+ * when the exchange is over.
+ */
+public interface Responder {
+  /** The memory that the response holds. */
+  StreamMemory memory();
+
+  /**
+   * Holds one message of the request after the other until it is complete. For the reader of the
+   * request.
+   */
+  PartialMessage partialMessage();
+
+  /**
+   * Sends a whole response.
+   *
+   * @param body null if it is empty; its length was reserved in {@link #memory}
+   * @param trailers null if there are none
+   * @return whether it is the first answer; if not, it is ignored
+   */
+  boolean respond(HeaderFields head, @Nullable BodyPart body, @Nullable HeaderFields trailers);
+
+  /**
+   * Starts a response whose body follows.
+   *
+   * @return whether it is the first answer; if not, {@code body} is cancelled
+   */
+  boolean stream(HeaderFields head, ResponseBody body);
+}

@@ -1,0 +1,256 @@
+package io.quorate.net.peer;
+
+import io.quorate.base.Bytes;
+import io.quorate.net.sockets.ConnectionBrokenException;
+import io.quorate.net.sockets.ConnectionRefusedException;
+import io.quorate.net.tls.TlsContext;
+import java.net.ConnectException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.SharedKillSwitch;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/** Opens connections to other members. Thread-safe. */
+final class Dialler {
+  private final PeerSockets sockets;
+  private final Materializer materializer;
+  private final LinkTiming timing;
+  private final RefusalLog refusals;
+  private final OpenConnections open;
+  private final ResponseCheck responseCheck;
+
+  /** Judges a member that has accepted a connection. */
+  interface ResponseCheck {
+    /** Throws {@link RefusedException} to close the connection before anything is sent. */
+    void check(long member, long incarnation);
+  }
+
+  Dialler(
+      PeerSockets sockets,
+      Materializer materializer,
+      LinkTiming timing,
+      RefusalLog refusals,
+      OpenConnections open,
+      ResponseCheck responseCheck) {
+    this.sockets = sockets;
+    this.materializer = materializer;
+    this.timing = timing;
+    this.refusals = refusals;
+    this.open = open;
+    this.responseCheck = responseCheck;
+  }
+
+  LinkTiming timing() {
+    return timing;
+  }
+
+  /** One connection, from the attempt to its end. */
+  static final class Attempt {
+    private final SharedKillSwitch kill = KillSwitches.shared("link");
+    private final CompletableFuture<Done> ended = new CompletableFuture<>();
+    private volatile boolean heard;
+    private volatile boolean accepted;
+    private volatile boolean finishedByPeer;
+    private volatile boolean closedHere;
+
+    /**
+     * Completes at the end of the connection; fails with the reason unless one side just closed it.
+     */
+    CompletionStage<Done> ended() {
+      return ended;
+    }
+
+    /**
+     * Whether the other side has sent anything. Until then it may be a proxy, or a load balancer,
+     * that accepts connections for a process that does not run.
+     */
+    boolean hasHeard() {
+      return heard;
+    }
+
+    /** Whether the other side accepted the connection. */
+    boolean wasAccepted() {
+      return accepted;
+    }
+
+    /**
+     * Whether the other side closed the connection, rather than this side or a timeout. Valid after
+     * the end.
+     */
+    boolean wasClosedByPeer(@Nullable Throwable error) {
+      return !closedHere && (finishedByPeer || isReset(error));
+    }
+
+    /** Whether this side closed the connection. */
+    boolean wasClosedHere() {
+      return closedHere;
+    }
+
+    /** Closes the connection; data written before is still sent. */
+    void close() {
+      closedHere = true;
+      kill.shutdown();
+    }
+  }
+
+  /**
+   * Connects to {@code url} and sends {@code preface}. When the other side accepts, {@code then}
+   * creates the flow that reads frames, with their lengths, and writes bytes.
+   */
+  Attempt dial(PeerUrl url, Preface preface, Supplier<Flow<ByteString, ByteString, ?>> then) {
+    Attempt attempt = new Attempt();
+    Flow<ByteString, ByteString, NotUsed> flow =
+        Flow.of(ByteString.class)
+            .via(new PrefaceStage(timing, false, () -> attempt.finishedByPeer = true))
+            .flatMapPrefix(
+                1,
+                first -> {
+                  responseCheck.check(preface.receiver(), readResponse(first));
+                  attempt.accepted = true;
+                  return Frames.split(preface.type().payloadBytesMax()).via(then.get());
+                })
+            .prepend(Source.single(Frames.of(preface.encode())))
+            .via(attempt.kill.flow());
+    sockets
+        .dial(url, timing.connectTimeout(), () -> attempt.heard = true)
+        .join(
+            open.track(
+                flow,
+                attempt::close,
+                (done, error) -> {
+                  logRefusal(url, attempt, error);
+                  if (error == null) {
+                    attempt.ended.complete(done);
+                  } else {
+                    attempt.ended.completeExceptionally(error);
+                  }
+                }))
+        .run(materializer);
+    return attempt;
+  }
+
+  /** Logs {@code error} if it says that no connection to {@code url} was established. */
+  void logFailedDial(PeerUrl url, @Nullable Throwable error) {
+    if (isCausedBy(ConnectException.class, error)) {
+      refusals.logFailedDial(url.toString(), text(error), isConnectionRefused(error));
+    }
+  }
+
+  /** Logs why the other side refused a connection. */
+  private void logRefusal(PeerUrl url, Attempt attempt, @Nullable Throwable error) {
+    if (attempt.accepted || attempt.closedHere) {
+      return;
+    }
+    Throwable cause = cause(error);
+    if (cause instanceof RefusedException refused) {
+      refusals.logOutbound(url.toString(), refused);
+    } else if (cause instanceof SSLException) {
+      refusals.logOutbound(
+          url.toString(),
+          new RefusedException(Preface.Refusal.TLS, TlsContext.describeFailure(cause)));
+    } else if (url.tls() && (attempt.finishedByPeer || isReset(error))) {
+      refusals.logOutbound(
+          url.toString(),
+          new RefusedException(
+              Preface.Refusal.TLS,
+              "closed without a response: it speaks no TLS, or refuses our certificate"));
+    }
+  }
+
+  private static long readResponse(List<ByteString> first) {
+    if (first.isEmpty()) {
+      throw new LinkException(LinkException.Reason.UNREACHABLE, "closed without a response");
+    }
+    return Preface.readResponse(Bytes.wrap(first.get(0).toArrayUnsafe()));
+  }
+
+  /**
+   * Tries {@code urls} in turn until one accepts. The stage completes at the end of that
+   * connection, and fails with {@link LinkException} if it broke or none was accepted.
+   */
+  CompletionStage<Done> dialAny(
+      List<PeerUrl> urls, Preface preface, Supplier<Flow<ByteString, ByteString, ?>> then) {
+    if (urls.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          new LinkException(LinkException.Reason.UNREACHABLE, "no such member"));
+    }
+    PeerUrl url = urls.get(0);
+    Attempt attempt = dial(url, preface, then);
+    return attempt
+        .ended()
+        .handle((done, error) -> next(urls, preface, then, new Outcome(attempt, error)))
+        .thenCompose(stage -> stage);
+  }
+
+  private record Outcome(Attempt attempt, @Nullable Throwable error) {}
+
+  private CompletionStage<Done> next(
+      List<PeerUrl> urls,
+      Preface preface,
+      Supplier<Flow<ByteString, ByteString, ?>> then,
+      Outcome outcome) {
+    Throwable error = outcome.error();
+    if (outcome.attempt().wasAccepted()) {
+      return error == null
+          ? CompletableFuture.completedFuture(Done.getInstance())
+          : CompletableFuture.failedFuture(failure(LinkException.Reason.BROKEN, error));
+    }
+    if (urls.size() > 1) {
+      return dialAny(urls.subList(1, urls.size()), preface, then);
+    }
+    return CompletableFuture.failedFuture(
+        error == null
+            ? new LinkException(LinkException.Reason.UNREACHABLE, "closed before it was open")
+            : failure(LinkException.Reason.UNREACHABLE, error));
+  }
+
+  private static LinkException failure(LinkException.Reason reason, Throwable error) {
+    if (error instanceof LinkException known) {
+      return known;
+    }
+    LinkException.Reason better =
+        error instanceof RefusedException ? LinkException.Reason.REFUSED : reason;
+    return new LinkException(better, String.valueOf(error.getMessage()), error);
+  }
+
+  /** Whether the operating system reports a refused connection, since nobody listens. */
+  static boolean isConnectionRefused(@Nullable Throwable error) {
+    return isCausedBy(ConnectionRefusedException.class, error);
+  }
+
+  private static boolean isReset(@Nullable Throwable error) {
+    return isCausedBy(ConnectionBrokenException.class, error);
+  }
+
+  /** The message of {@code error}, without the wrapper that stages add. */
+  static String text(@Nullable Throwable error) {
+    Throwable cause = cause(error);
+    return cause == null ? "" : String.valueOf(cause.getMessage());
+  }
+
+  /** {@code error} without the wrapper that stages add. */
+  static @Nullable Throwable cause(@Nullable Throwable error) {
+    Throwable cause = error == null ? null : error.getCause();
+    return error instanceof CompletionException && cause != null ? cause : error;
+  }
+
+  private static boolean isCausedBy(Class<? extends Throwable> type, @Nullable Throwable error) {
+    for (Throwable e = error; e != null; e = e.getCause()) {
+      if (type.isInstance(e)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

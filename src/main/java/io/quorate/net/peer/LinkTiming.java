@@ -1,0 +1,47 @@
+package io.quorate.net.peer;
+
+import io.quorate.base.Check;
+import java.time.Duration;
+
+/**
+ * The timeouts of peer connections. All are positive.
+ *
+ * @param backoffMin the pause before a broken connection is dialled again; it doubles up to {@code
+ *     backoffMax} while the attempts fail
+ * @param backoffMax the longest pause
+ * @param connectTimeout how long each address of a host may take to accept a TCP connection
+ * @param prefaceTimeout how long the preface of the other side may take
+ * @param keepAlive how long a connection may be idle before a keep-alive is sent
+ * @param idleTimeout how long nothing may arrive before the connection is closed; checked every
+ *     quarter of it
+ * @param probeTimeout how long to probe whether the process of a peer has ended: after the peer has
+ *     closed a connection, it is dialled again at once
+ */
+public record LinkTiming(
+    Duration backoffMin,
+    Duration backoffMax,
+    Duration connectTimeout,
+    Duration prefaceTimeout,
+    Duration keepAlive,
+    Duration idleTimeout,
+    Duration probeTimeout) {
+  /** The timeouts of members. */
+  public static final LinkTiming DEFAULT =
+      new LinkTiming(
+          Duration.ofMillis(50),
+          Duration.ofMillis(500),
+          Duration.ofSeconds(1),
+          Duration.ofSeconds(5),
+          Duration.ofSeconds(1),
+          Duration.ofSeconds(5),
+          Duration.ofMillis(250));
+
+  /** Checks that keep-alives prevent idle timeouts. */
+  public LinkTiming {
+    Check.that(
+        idleTimeout.compareTo(keepAlive) > 0,
+        "idle time-out %s, keep-alive %s",
+        idleTimeout,
+        keepAlive);
+  }
+}

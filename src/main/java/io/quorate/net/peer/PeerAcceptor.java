@@ -1,0 +1,276 @@
+package io.quorate.net.peer;
+
+import io.quorate.base.Bytes;
+import io.quorate.core.raft.Message;
+import io.quorate.net.peer.Preface.Refusal;
+import io.quorate.net.tls.TlsContext;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import javax.net.ssl.SSLException;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.stream.scaladsl.Framing;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Accepts the connections of other members. Thread-safe. */
+final class PeerAcceptor {
+  private static final Logger LOG = LoggerFactory.getLogger(PeerAcceptor.class);
+
+  private final long cluster;
+  private final long member;
+  private final LinkTiming timing;
+  private final LinkListener listener;
+  private final RefusalLog refusals;
+  private final OpenConnections open;
+  private final PeerMetrics metrics;
+  private final LongConsumer onRaftConnection;
+  private final Map<Long, Set<InboundConnection>> connections = new HashMap<>();
+  // Connections without a preface, the oldest first: new ones, and those with HTTP requests.
+  private final Set<InboundConnection> handshaking = new LinkedHashSet<>();
+  private int transfers;
+  private volatile @Nullable HttpFlow http;
+
+  /** An accepted connection. */
+  private static final class InboundConnection {
+    private final SharedKillSwitch kill = KillSwitches.shared("inbound");
+    private @Nullable Preface preface;
+    private PeerTraffic traffic = new PeerTraffic();
+  }
+
+  /**
+   * @param onRaftConnection is told the sender of each Raft connection that is accepted
+   */
+  PeerAcceptor(
+      PeerTransport.Settings settings,
+      LinkListener listener,
+      RefusalLog refusals,
+      OpenConnections open,
+      PeerMetrics metrics,
+      LongConsumer onRaftConnection) {
+    this.cluster = settings.clusterId();
+    this.member = settings.memberId();
+    this.timing = settings.timing();
+    this.listener = listener;
+    this.refusals = refusals;
+    this.open = open;
+    this.metrics = metrics;
+    this.onRaftConnection = onRaftConnection;
+  }
+
+  /** The flow that serves a connection from {@code address}. */
+  Flow<ByteString, ByteString, NotUsed> accept(String address) {
+    HttpFlow served = http;
+    InboundConnection inbound = new InboundConnection();
+    limitHandshakes(address, inbound);
+    Flow<ByteString, ByteString, NotUsed> flow =
+        Flow.of(ByteString.class)
+            .via(new PrefaceStage(timing, served != null, () -> {}))
+            .flatMapPrefix(
+                1,
+                first ->
+                    served != null && !first.isEmpty() && PrefaceStage.isHttp(first.get(0))
+                        ? Flow.of(ByteString.class)
+                            .prepend(Source.single(first.get(0)))
+                            .via(served.accept(address))
+                        : onPreface(address, inbound, first))
+            .via(inbound.kill.flow());
+    return open.track(
+        flow, inbound.kill::shutdown, (done, error) -> ended(address, inbound, error));
+  }
+
+  /** Serves HTTP requests, too, from the next connection on. */
+  void serveHttp(HttpFlow flow) {
+    http = flow;
+  }
+
+  private void limitHandshakes(String address, InboundConnection inbound) {
+    InboundConnection oldest;
+    synchronized (this) {
+      handshaking.add(inbound);
+      oldest =
+          handshaking.size() > LinkLimits.HANDSHAKES_MAX ? handshaking.iterator().next() : null;
+      if (oldest != null) {
+        handshaking.remove(oldest);
+      }
+    }
+    if (oldest != null) {
+      oldest.kill.shutdown();
+      String text = "more than " + LinkLimits.HANDSHAKES_MAX + " connections without a preface";
+      refusals.logInbound(address, new RefusedException(Refusal.OVERLOADED, text));
+    }
+  }
+
+  private synchronized void handshakeEnded(InboundConnection inbound) {
+    handshaking.remove(inbound);
+  }
+
+  private Flow<ByteString, ByteString, NotUsed> onPreface(
+      String address, InboundConnection inbound, List<ByteString> first) {
+    handshakeEnded(inbound);
+    if (first.isEmpty()) {
+      // Port probes close the connection without a byte, and are not logged.
+      return Flow.fromSinkAndSourceCoupled(Sink.ignore(), Source.empty());
+    }
+    Preface preface;
+    try {
+      preface = Preface.decode(Bytes.wrap(first.get(0).toArrayUnsafe()));
+      check(preface);
+      admit(preface, inbound);
+    } catch (RefusedException refused) {
+      refusals.logInbound(address, refused);
+      if (refused.refusal() == Refusal.NOT_A_PEER) {
+        return Flow.fromSinkAndSourceCoupled(Sink.ignore(), Source.empty());
+      }
+      return Flow.fromSinkAndSourceCoupled(
+          Sink.ignore(), Source.single(Frames.of(Preface.refused(refused))));
+    }
+    if (preface.type() == ConnectionType.RAFT) {
+      onRaftConnection.accept(preface.sender());
+    }
+    int bytesMax =
+        preface.isFromNonMember()
+            ? LinkLimits.NON_MEMBER_REQUEST_BYTES_MAX
+            : preface.type().payloadBytesMax();
+    return Frames.split(bytesMax)
+        .via(protocol(preface, inbound.traffic))
+        .prepend(Source.single(Frames.of(Preface.accepted(listener.incarnation()))));
+  }
+
+  private void check(Preface preface) {
+    if (preface.isFromNonMember()) {
+      if (preface.type() != ConnectionType.REQUEST) {
+        throw new RefusedException(
+            Refusal.WRONG_CONNECTION_TYPE, "non-members may only send requests");
+      }
+    } else if (preface.cluster() != cluster) {
+      throw new RefusedException(
+          Refusal.WRONG_CLUSTER,
+          "cluster id is " + hex(cluster) + ", not " + hex(preface.cluster()));
+    } else if (preface.receiver() != member) {
+      throw new RefusedException(
+          Refusal.WRONG_MEMBER, "member id is " + hex(member) + ", not " + hex(preface.receiver()));
+    } else if (!listener.admits(preface.sender())) {
+      throw new RefusedException(
+          Refusal.NOT_A_MEMBER, "not a member of the cluster: " + hex(preface.sender()));
+    }
+  }
+
+  private static String hex(long id) {
+    return Long.toHexString(id);
+  }
+
+  private void admit(Preface preface, InboundConnection inbound) {
+    if (open.count() > LinkLimits.CONNECTIONS_MAX) {
+      throw new RefusedException(
+          Refusal.OVERLOADED, "more than " + LinkLimits.CONNECTIONS_MAX + " connections");
+    }
+    synchronized (this) {
+      if (preface.type() == ConnectionType.BULK_TRANSFER) {
+        if (transfers >= LinkLimits.TRANSFERS_MAX) {
+          throw new RefusedException(Refusal.OVERLOADED, "too many transfers at a time");
+        }
+        transfers++;
+      }
+      inbound.preface = preface;
+      if (!preface.isFromNonMember()) {
+        inbound.traffic = metrics.of(preface.sender());
+      }
+      Set<InboundConnection> ofSender =
+          connections.computeIfAbsent(preface.sender(), id -> new HashSet<>());
+      if (preface.type() == ConnectionType.RAFT) {
+        ofSender.stream()
+            .filter(PeerAcceptor::isRaftConnection)
+            .forEach(old -> old.kill.shutdown());
+      }
+      ofSender.add(inbound);
+    }
+  }
+
+  private static boolean isRaftConnection(InboundConnection inbound) {
+    return inbound.preface != null && inbound.preface.type() == ConnectionType.RAFT;
+  }
+
+  private Flow<ByteString, ByteString, NotUsed> protocol(Preface preface, PeerTraffic traffic) {
+    Duration keepAlive = timing.keepAlive();
+    SendQueue queue = new SendQueue();
+    return switch (preface.type()) {
+      case RAFT ->
+          Frames.through(
+              new PeerConnectionStage(
+                  queue, frame -> onMessage(preface, frame, traffic), keepAlive, traffic));
+      case REQUEST -> {
+        PeerRequestServer server = new PeerRequestServer(preface, listener, queue);
+        yield Frames.through(new PeerConnectionStage(queue, server::onFrame, keepAlive, traffic));
+      }
+      case BULK_TRANSFER -> BulkTransfer.receiver(preface.sender(), listener, keepAlive, traffic);
+    };
+  }
+
+  private void onMessage(Preface preface, ByteString frame, PeerTraffic traffic) {
+    Message message = MessageCodec.decode(Frames.reader(frame));
+    if (message.from() != preface.sender() || message.to() != member) {
+      throw new RefusedException(
+          Refusal.MESSAGE,
+          "message from "
+              + hex(message.from())
+              + " to "
+              + hex(message.to())
+              + " on the connection of "
+              + hex(preface.sender()));
+    }
+    if (message.kind() == Message.Kind.HEARTBEAT_REPLY) {
+      traffic.heartbeatAnswered(System.nanoTime());
+    }
+    listener.onMessage(message);
+  }
+
+  private void ended(String address, InboundConnection inbound, @Nullable Throwable error) {
+    handshakeEnded(inbound);
+    synchronized (this) {
+      Preface preface = inbound.preface;
+      if (preface != null) {
+        Set<InboundConnection> ofSender = connections.get(preface.sender());
+        if (ofSender != null && ofSender.remove(inbound) && ofSender.isEmpty()) {
+          connections.remove(preface.sender());
+        }
+        transfers -= preface.type() == ConnectionType.BULK_TRANSFER ? 1 : 0;
+        if (error != null) {
+          inbound.traffic.receivedFailures.increment();
+        }
+      }
+    }
+    Throwable cause = Dialler.cause(error);
+    if (cause instanceof RefusedException refused) {
+      refusals.logInbound(address, refused);
+    } else if (cause instanceof IllegalArgumentException
+        || cause instanceof Framing.FramingException) {
+      refusals.logInbound(address, new RefusedException(Refusal.MESSAGE, Dialler.text(cause)));
+    } else if (cause instanceof SSLException) {
+      refusals.logInbound(
+          address, new RefusedException(Refusal.TLS, TlsContext.describeFailure(cause)));
+    } else if (cause != null) {
+      LOG.debug("connection from {} ended: {}", address, Dialler.text(cause));
+    }
+  }
+
+  /** Closes the connections that {@code sender} has opened. */
+  synchronized void closeFrom(long sender) {
+    Set<InboundConnection> ofSender = connections.get(sender);
+    if (ofSender != null) {
+      ofSender.forEach(inbound -> inbound.kill.shutdown());
+    }
+  }
+}

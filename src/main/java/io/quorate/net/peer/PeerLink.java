@@ -1,0 +1,318 @@
+package io.quorate.net.peer;
+
+import io.quorate.base.Durations;
+import java.time.Duration;
+import java.util.List;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The Raft connection to one peer: dialled until it is open, and again whenever it breaks. Attempts
+ * run one after the other, so there is never more than one connection. Events are reported in their
+ * order. Thread-safe.
+ */
+final class PeerLink {
+  /** Receives the events of a link. */
+  interface Listener {
+    void onUp(long member);
+
+    void onDown(long member, boolean refused);
+
+    /** The link was stopped: no events follow unless it is started again. */
+    void onStopped(long member);
+  }
+
+  /** The state of a link. */
+  private sealed interface State {}
+
+  /** The link has no URLs. */
+  private record Stopped() implements State {}
+
+  /** The link waits for the next attempt. */
+  private record Waiting(Cancellable timer) implements State {}
+
+  /** The link dials a URL, or is open. */
+  private record Trying(Dialler.Attempt attempt) implements State {}
+
+  private final long member;
+  private final Preface preface;
+  private final ActorSystem system;
+  private final Dialler dialler;
+  private final Listener listener;
+  private final PeerTraffic traffic;
+  private final ListenerCallQueue events = new ListenerCallQueue();
+
+  private State state = new Stopped();
+  private List<PeerUrl> urls = List.of();
+  private int nextUrl;
+  private Duration backoff;
+  private boolean wasOpen;
+  // Whether the present attempt is the one that began when the peer connected.
+  private boolean answering;
+  // How many URLs must still refuse connections until the peer's process counts as ended; 0 without
+  // a probe.
+  private int urlsToProbe;
+  private int probes;
+  private long probedNanos;
+  // For how many more attempts a refusal counts: until each URL was tried again.
+  private int refusalLifetime;
+  private volatile @Nullable Open open;
+
+  /** An open connection. */
+  private record Open(SendQueue queue, long sinceNanos) {}
+
+  PeerLink(
+      long member,
+      Preface preface,
+      ActorSystem system,
+      Dialler dialler,
+      Listener listener,
+      PeerTraffic traffic) {
+    this.member = member;
+    this.preface = preface;
+    this.system = system;
+    this.dialler = dialler;
+    this.probedNanos = System.nanoTime() - probeTimeout().toNanos();
+    this.listener = listener;
+    this.traffic = traffic;
+    this.backoff = dialler.timing().backoffMin();
+  }
+
+  /** The URLs that are tried; none if the link was stopped. */
+  synchronized List<PeerUrl> urls() {
+    return urls;
+  }
+
+  /** Whether the connection is open. */
+  boolean isOpen() {
+    return open != null;
+  }
+
+  /** Whether a process at one of the URLs has answered the last attempt there, and refused it. */
+  synchronized boolean isRefused() {
+    return open == null && refusalLifetime > 0;
+  }
+
+  /** Queues {@code frames} for the open connection; without one they are dropped. */
+  void send(List<SendQueue.MessageFrame> frames) {
+    Open now = open;
+    int taken = now == null ? 0 : now.queue().offer(frames);
+    if (taken < frames.size()) {
+      traffic.sentFailures.add(frames.size() - taken);
+    }
+  }
+
+  /** How long the connection has been open. */
+  Duration connectedFor() {
+    Open now = open;
+    return now == null ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - now.sinceNanos());
+  }
+
+  /**
+   * Dials these URLs from now on; an empty list stops the link. Call {@link #dispatchEvents}
+   * afterwards.
+   */
+  synchronized void connect(List<PeerUrl> newUrls) {
+    if (urls.equals(newUrls)) {
+      return;
+    }
+    urls = newUrls;
+    nextUrl = 0;
+    answering = false;
+    backoff = dialler.timing().backoffMin();
+    if (state instanceof Trying trying) {
+      trying.attempt().close(); // onEnded dials again
+    } else {
+      if (state instanceof Waiting waiting) {
+        waiting.timer().cancel();
+      }
+      scheduleNext(Duration.ZERO);
+    }
+  }
+
+  /** Closes the present connection, if there is one, and dials again. */
+  synchronized void reconnect() {
+    if (state instanceof Trying trying) {
+      trying.attempt().close(); // onEnded dials again
+    }
+  }
+
+  /**
+   * The peer has opened a connection to this member, so its process is running. Dials it now if
+   * this link is not open: ends the pause between two attempts, or an attempt that has heard
+   * nothing.
+   *
+   * <p>For example, a leader dials a new member from the moment that it is added. If there is a
+   * proxy before that member, it accepts the connection, and stays silent even when the process has
+   * started.
+   *
+   * <p>An attempt that began like this is not ended again: two members that dial each other at the
+   * same time would otherwise end each other's attempts for ever. Call {@link #dispatchEvents}
+   * afterwards.
+   *
+   * @return whether the peer is dialled again
+   */
+  synchronized boolean onPeerConnected() {
+    if (state instanceof Waiting waiting) {
+      waiting.timer().cancel();
+      answering = true;
+      attempt();
+      return true;
+    }
+    if (state instanceof Trying trying && !answering && !trying.attempt().hasHeard()) {
+      answering = true;
+      trying.attempt().close(); // onEnded dials again
+      return true;
+    }
+    return false;
+  }
+
+  /** Reports pending events. Do not call this under a lock. */
+  void dispatchEvents() {
+    events.dispatch();
+  }
+
+  private void scheduleNext(Duration delay) {
+    if (urls.isEmpty()) {
+      state = new Stopped();
+      events.add(() -> listener.onStopped(member));
+    } else if (delay.isZero()) {
+      attempt();
+    } else {
+      state =
+          new Waiting(
+              system.scheduler().scheduleOnce(delay, this::onBackoffOver, system.dispatcher()));
+    }
+  }
+
+  private synchronized void onBackoffOver() {
+    if (state instanceof Waiting) {
+      answering = false;
+      attempt();
+    }
+  }
+
+  private void attempt() {
+    PeerUrl url = urls.get(nextUrl);
+    nextUrl = (nextUrl + 1) % urls.size();
+    SendQueue queue = new SendQueue();
+    Dialler.Attempt attempt =
+        dialler.dial(
+            url,
+            preface,
+            () -> {
+              onOpen(queue);
+              return Frames.through(
+                  new PeerConnectionStage(queue, PeerLink::refuse, keepAlive(), traffic));
+            });
+    state = new Trying(attempt);
+    attempt
+        .ended()
+        .whenComplete(
+            (done, error) -> {
+              dialler.logFailedDial(url, error);
+              onEnded(attempt, error);
+              events.dispatch();
+            });
+  }
+
+  private Duration keepAlive() {
+    return dialler.timing().keepAlive();
+  }
+
+  private Duration probeTimeout() {
+    return dialler.timing().probeTimeout();
+  }
+
+  private static void refuse(ByteString frame) {
+    throw new RefusedException(
+        Preface.Refusal.MESSAGE,
+        "unexpected response of " + frame.size() + " bytes on a Raft connection");
+  }
+
+  private void onOpen(SendQueue queue) {
+    synchronized (this) {
+      if (urlsToProbe > 0) {
+        urlsToProbe = 0;
+        events.add(() -> listener.onDown(member, false));
+      }
+      answering = false;
+      wasOpen = true;
+      open = new Open(queue, System.nanoTime());
+      traffic.opened();
+      backoff = dialler.timing().backoffMin();
+      events.add(() -> listener.onUp(member));
+    }
+    events.dispatch();
+  }
+
+  private synchronized void onEnded(Dialler.Attempt attempt, @Nullable Throwable error) {
+    if (attempt.wasAccepted()) {
+      open = null;
+      refusalLifetime = 0;
+      traffic.closed();
+      // A peer that accepts and closes at once must not be dialled repeatedly without a pause.
+      long sinceProbe = System.nanoTime() - probedNanos;
+      if (attempt.wasClosedByPeer(error)
+          && !urls.isEmpty()
+          && sinceProbe >= probeTimeout().toNanos()) {
+        probe();
+      } else {
+        events.add(() -> listener.onDown(member, false));
+        scheduleNext(attempt.wasClosedHere() ? Duration.ZERO : backoff);
+      }
+      return;
+    }
+    refusalLifetime = attempt.hasHeard() ? urls.size() : Math.max(0, refusalLifetime - 1);
+    if (urlsToProbe > 0) {
+      boolean refused = Dialler.isConnectionRefused(error);
+      urlsToProbe--;
+      if (refused && urlsToProbe > 0) {
+        scheduleNext(Duration.ZERO);
+        return;
+      }
+      urlsToProbe = 0;
+      events.add(() -> listener.onDown(member, refused));
+    }
+    Duration delay = attempt.wasClosedHere() ? Duration.ZERO : pauseAfter(attempt, error);
+    Duration longer = Durations.multipliedBy(backoff, 2);
+    Duration longest = dialler.timing().backoffMax();
+    backoff = longer.compareTo(longest) < 0 ? longer : longest;
+    scheduleNext(delay);
+  }
+
+  /**
+   * The pause after an attempt that the peer has not accepted. Before a member that has yet to
+   * start, there may be a proxy that accepts connections, and closes them without a word. It is not
+   * dialled more often than one that stays silent, since the member connects when it has started.
+   */
+  private Duration pauseAfter(Dialler.Attempt attempt, @Nullable Throwable error) {
+    boolean closedSilently = attempt.wasClosedByPeer(error) && !attempt.hasHeard();
+    return closedSilently && !wasOpen ? dialler.timing().prefaceTimeout() : backoff;
+  }
+
+  private void probe() {
+    urlsToProbe = urls.size();
+    probedNanos = System.nanoTime();
+    int probe = ++probes;
+    system
+        .scheduler()
+        .scheduleOnce(
+            probeTimeout(),
+            () -> {
+              onProbeTimeout(probe);
+              events.dispatch();
+            },
+            system.dispatcher());
+    scheduleNext(Duration.ZERO);
+  }
+
+  private synchronized void onProbeTimeout(int probe) {
+    if (urlsToProbe > 0 && probe == probes) {
+      urlsToProbe = 0;
+      events.add(() -> listener.onDown(member, false));
+    }
+  }
+}

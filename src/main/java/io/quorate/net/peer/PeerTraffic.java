@@ -1,0 +1,71 @@
+package io.quorate.net.peer;
+
+import io.quorate.platform.metrics.Counter;
+import io.quorate.platform.metrics.Histogram;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The counters of the traffic between this member and one peer. Thread-safe. */
+final class PeerTraffic {
+  private static final long NO_HEARTBEAT = 0;
+
+  final Counter sentBytes = new Counter();
+  final Counter receivedBytes = new Counter();
+  final Counter sentFailures = new Counter();
+  final Counter receivedFailures = new Counter();
+  final Counter disconnects = new Counter();
+  final Histogram roundTrip = Histogram.exponential(0.0001, 16);
+  final SnapshotCounters sending = new SnapshotCounters();
+  final SnapshotCounters receiving = new SnapshotCounters();
+  private final AtomicLong heartbeatNanos = new AtomicLong(NO_HEARTBEAT);
+  private volatile boolean open;
+
+  /** Snapshots in one direction. */
+  static final class SnapshotCounters {
+    final Counter arrived = new Counter();
+    final Counter failed = new Counter();
+    final AtomicInteger inFlight = new AtomicInteger();
+    final Histogram duration = Histogram.exponential(0.1, 10);
+
+    /** Counts a snapshot until its result, which is returned unchanged. */
+    <T> CompletionStage<T> track(CompletionStage<T> result) {
+      inFlight.incrementAndGet();
+      result.whenComplete(
+          (done, failure) -> {
+            inFlight.decrementAndGet();
+            (failure == null ? arrived : failed).increment();
+          });
+      return duration.timing(result);
+    }
+  }
+
+  /** The Raft connection to the peer was opened. */
+  void opened() {
+    heartbeatNanos.set(NO_HEARTBEAT);
+    open = true;
+  }
+
+  /** The Raft connection to the peer was closed. */
+  void closed() {
+    open = false;
+    disconnects.increment();
+  }
+
+  boolean isOpen() {
+    return open;
+  }
+
+  /** Starts a measurement at a heartbeat, unless an earlier one is still unanswered. */
+  void heartbeatSent(long nowNanos) {
+    heartbeatNanos.compareAndSet(NO_HEARTBEAT, nowNanos == NO_HEARTBEAT ? 1 : nowNanos);
+  }
+
+  /** Ends the measurement at the response to a heartbeat. */
+  void heartbeatAnswered(long nowNanos) {
+    long sent = heartbeatNanos.getAndSet(NO_HEARTBEAT);
+    if (sent != NO_HEARTBEAT) {
+      roundTrip.observeNanos(nowNanos - sent);
+    }
+  }
+}

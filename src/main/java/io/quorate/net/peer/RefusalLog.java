@@ -1,0 +1,73 @@
+package io.quorate.net.peer;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Logs refused connections and failed dials: the same reason for the same address at most once in
+ * {@link #REPEAT_INTERVAL}. Remembers the last {@link #REMEMBERED_MAX} of them. Thread-safe.
+ */
+final class RefusalLog {
+  static final Duration REPEAT_INTERVAL = Duration.ofSeconds(10);
+  static final int REMEMBERED_MAX = 256;
+
+  private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
+
+  private record Cause(String address, Preface.@Nullable Refusal refusal, boolean inbound) {}
+
+  private final Map<Cause, Long> lastLogged = new LinkedHashMap<>();
+  private final LongSupplier nanos;
+
+  /**
+   * @param nanos the clock, in nanoseconds
+   */
+  RefusalLog(LongSupplier nanos) {
+    this.nanos = nanos;
+  }
+
+  /** Logs that this member refused a connection from {@code address}, which has no port. */
+  void logInbound(String address, RefusedException refused) {
+    if (shouldLog(new Cause(address, refused.refusal(), true))) {
+      LOG.warn("refused a peer connection from {}: {}", address, refused.text());
+    }
+  }
+
+  /** Logs that the peer at {@code url} refused a connection. */
+  void logOutbound(String url, RefusedException refused) {
+    if (shouldLog(new Cause(url, refused.refusal(), false))) {
+      LOG.warn("peer connection to {} was refused: {}", url, refused.text());
+    }
+  }
+
+  /**
+   * Logs that no connection to {@code url} was established.
+   *
+   * @param nobodyListens no reason for a warning: it is so whenever members start one by one
+   */
+  void logFailedDial(String url, String reason, boolean nobodyListens) {
+    if (shouldLog(new Cause(url, null, false))) {
+      LOG.atLevel(nobodyListens ? Level.INFO : Level.WARN)
+          .log("cannot connect to the peer at {}: {}", url, reason);
+    }
+  }
+
+  private synchronized boolean shouldLog(Cause cause) {
+    long now = nanos.getAsLong();
+    Long last = lastLogged.get(cause);
+    if (last != null && now - last < REPEAT_INTERVAL.toNanos()) {
+      return false;
+    }
+    lastLogged.remove(cause);
+    if (lastLogged.size() >= REMEMBERED_MAX) {
+      lastLogged.remove(lastLogged.keySet().iterator().next());
+    }
+    lastLogged.put(cause, now);
+    return true;
+  }
+}

@@ -1,0 +1,499 @@
+package io.quorate.net.tls;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLEngineResult.HandshakeStatus;
+import javax.net.ssl.SSLEngineResult.Status;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.BidiShape;
+import org.apache.pekko.stream.Inlet;
+import org.apache.pekko.stream.Outlet;
+import org.apache.pekko.stream.SubscriptionWithCancelException;
+import org.apache.pekko.stream.stage.AbstractInHandler;
+import org.apache.pekko.stream.stage.AbstractOutHandler;
+import org.apache.pekko.stream.stage.AsyncCallback;
+import org.apache.pekko.stream.stage.GraphStage;
+import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.apache.pekko.stream.stage.TimerGraphStageLogic;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+import scala.runtime.BoxedUnit;
+
+/**
+ * A stream stage that encrypts and decrypts a connection with an {@link SSLEngine}. Unlike Pekko's
+ * TLS stage, which has an actor of its own, it runs in the actor of the connection. So a request
+ * with TLS needs no more thread switches than one without. Only the engine's delegated tasks, such
+ * as signatures and the verification of certificates, run on another executor.
+ *
+ * <p>Both directions end together, and with the reason. An alert is sent before a failure is
+ * reported. If the socket cancels one direction, the stage waits for the failure that arrives by
+ * the other.
+ *
+ * <p>Source: RFC 8446; {@link SSLEngine}.
+ */
+public final class TlsStage
+    extends GraphStage<BidiShape<ByteString, ByteString, ByteString, ByteString>> {
+  /** The time-out of a handshake, as in etcd. */
+  public static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
+
+  /** How long the socket stays open after the last data or an alert, so that they are sent. */
+  public static final Duration LINGER = Duration.ofSeconds(1);
+
+  /** The approximate maximum of data that is encrypted or decrypted at once. */
+  private static final int BATCH_BYTES = 64 * 1024;
+
+  /** Additional space for one record of any size. */
+  private static final int RECORD_BYTES = 40 * 1024;
+
+  private static final String TLS_1_2 = "TLSv1.2";
+
+  /** The first byte of every handshake (RFC 8446, section 5.1), and of no request over HTTP. */
+  private static final byte HANDSHAKE_RECORD = 22;
+
+  private static final String HANDSHAKE = "handshake";
+  private static final String END = "end";
+
+  /** One buffer per thread; connections do not keep any between two messages of their actor. */
+  private static final ThreadLocal<ByteBuffer> SCRATCH =
+      ThreadLocal.withInitial(() -> ByteBuffer.allocate(BATCH_BYTES + RECORD_BYTES));
+
+  private final Inlet<ByteString> plainIn = Inlet.create("TlsStage.plainIn");
+  private final Outlet<ByteString> cipherOut = Outlet.create("TlsStage.cipherOut");
+  private final Inlet<ByteString> cipherIn = Inlet.create("TlsStage.cipherIn");
+  private final Outlet<ByteString> plainOut = Outlet.create("TlsStage.plainOut");
+  private final BidiShape<ByteString, ByteString, ByteString, ByteString> shape =
+      BidiShape.of(plainIn, cipherOut, cipherIn, plainOut);
+  private final Supplier<SSLEngine> engines;
+  private final Executor taskExecutor;
+  private final Consumer<SSLSession> onHandshake;
+  private final boolean acceptsPlain;
+
+  /**
+   * A stage for one connection, with plaintext on the first side of its shape and TLS records on
+   * the second.
+   *
+   * @param engines creates the engine, in client or server mode, once the connection exists
+   * @param taskExecutor runs the engine's delegated tasks, which take milliseconds
+   */
+  public TlsStage(Supplier<SSLEngine> engines, Executor taskExecutor) {
+    this(engines, taskExecutor, session -> {}, false);
+  }
+
+  /**
+   * A stage that reports the handshake.
+   *
+   * @param onHandshake gets the session of a complete handshake, before the first plaintext
+   * @param acceptsPlain whether the remote side may go without TLS. If its first byte begins no
+   *     handshake, all bytes pass as they are, and no engine is created
+   */
+  public TlsStage(
+      Supplier<SSLEngine> engines,
+      Executor taskExecutor,
+      Consumer<SSLSession> onHandshake,
+      boolean acceptsPlain) {
+    this.engines = engines;
+    this.taskExecutor = taskExecutor;
+    this.onHandshake = onHandshake;
+    this.acceptsPlain = acceptsPlain;
+  }
+
+  @Override
+  public BidiShape<ByteString, ByteString, ByteString, ByteString> shape() {
+    return shape;
+  }
+
+  @Override
+  public GraphStageLogic createLogic(Attributes attributes) {
+    return new Logic();
+  }
+
+  private final class Logic extends TimerGraphStageLogic {
+    private final AsyncCallback<BoxedUnit> tasksDone = createAsyncCallback(unit -> onTasksDone());
+
+    /** Received bytes that are not decrypted yet; after decryption, less than one record. */
+    private ByteBuffer undecrypted = ByteBuffer.allocate(0);
+
+    /** Records to be sent to the socket. */
+    private ByteString pendingRecords = ByteString.emptyByteString();
+
+    /**
+     * How many of these bytes are replies of the TLS protocol, such as key updates, instead of
+     * application data.
+     */
+    private int controlBytes;
+
+    private boolean isHandshaking = true;
+    private boolean isRunningTasks;
+
+    /** The application has closed its direction. */
+    private boolean isPlainInClosed;
+
+    /** More bytes are needed to complete a record. */
+    private boolean needsInput = true;
+
+    /** The remote side has closed its direction. */
+    private boolean isCipherInClosed;
+
+    private boolean hasReceived;
+
+    private @Nullable SSLException failure;
+    private SSLEngine engine;
+
+    @SuppressWarnings("NullAway.Init") // begin sets the engine, and the handlers that use it
+    Logic() {
+      super(shape);
+      setHandler(cipherIn, new FirstBytes());
+      setHandler(plainIn, eagerTerminateInput());
+      setHandler(cipherOut, eagerTerminateOutput());
+      setHandler(plainOut, eagerTerminateOutput());
+    }
+
+    @Override
+    public void preStart() throws SSLException {
+      scheduleOnce(HANDSHAKE, HANDSHAKE_TIMEOUT);
+      if (acceptsPlain) {
+        pull(cipherIn);
+      } else {
+        begin();
+      }
+    }
+
+    private void begin() throws SSLException {
+      setHandler(plainIn, new PlainInHandler());
+      setHandler(cipherOut, new CipherOutHandler());
+      setHandler(cipherIn, new CipherInHandler());
+      setHandler(plainOut, new PlainOutHandler());
+      engine = engines.get();
+      engine.beginHandshake();
+      pump();
+    }
+
+    /** The remote side speaks no TLS. */
+    private void passThrough(ByteString first) {
+      cancelTimer(HANDSHAKE);
+      setHandlers(cipherIn, plainOut, new PassThrough(this, cipherIn, plainOut));
+      setHandlers(plainIn, cipherOut, new PassThrough(this, plainIn, cipherOut));
+      emit(plainOut, first);
+      if (isAvailable(cipherOut)) {
+        pull(plainIn);
+      }
+    }
+
+    @Override
+    public void onTimer(Object key) {
+      if (key.equals(HANDSHAKE)) {
+        fail(new SSLException("no TLS handshake within " + HANDSHAKE_TIMEOUT.toSeconds() + " s"));
+      } else if (failure != null) {
+        fail(failure);
+      } else {
+        completeStage();
+      }
+    }
+
+    private void onTasksDone() {
+      isRunningTasks = false;
+      pump();
+    }
+
+    /** Makes all progress that is possible without waiting. */
+    private void pump() {
+      if (isRunningTasks) {
+        return;
+      }
+      try {
+        while (failure == null && step()) {
+          // Until it has to wait for a port or for delegated tasks.
+        }
+      } catch (SSLException e) {
+        sendAlert(e);
+      }
+      if (!isRunningTasks) {
+        send();
+        pullInputs();
+        completeIfDone();
+      }
+    }
+
+    /** Makes one step; returns whether another one may be possible. */
+    private boolean step() throws SSLException {
+      if (isPlainInClosed && !isAvailable(plainIn) && !engine.isOutboundDone()) {
+        engine.closeOutbound(); // close_notify follows the last data
+      }
+      return switch (engine.getHandshakeStatus()) {
+        case NEED_TASK -> runDelegatedTasks();
+        case NEED_WRAP -> wrap(hasPlaintext() ? grab(plainIn) : ByteString.emptyByteString());
+        case NEED_UNWRAP, NEED_UNWRAP_AGAIN ->
+            (isHandshaking || canDecrypt()) && !needsInput && unwrap();
+        case FINISHED, NOT_HANDSHAKING -> exchange();
+      };
+    }
+
+    private boolean hasPlaintext() {
+      return !isHandshaking && isAvailable(plainIn);
+    }
+
+    /**
+     * Whether received records may be decrypted. Not while too many protocol replies wait for the
+     * socket, since decryption may cause more of them. Application data may wait meanwhile: the
+     * remote side perhaps reads again only after its own data was read.
+     */
+    private boolean canDecrypt() {
+      return (isAvailable(plainOut) || isClosed(plainOut)) && controlBytes < BATCH_BYTES;
+    }
+
+    private boolean runDelegatedTasks() throws SSLException {
+      if (!isHandshaking && engine.getSession().getProtocol().equals(TLS_1_2)) {
+        throw new SSLException(
+            "TLS renegotiation is not supported"); // a handshake costs more than a request
+      }
+      isRunningTasks = true;
+      taskExecutor.execute(
+          () -> {
+            for (Runnable task = engine.getDelegatedTask();
+                task != null;
+                task = engine.getDelegatedTask()) {
+              task.run();
+            }
+            tasksDone.invoke(BoxedUnit.UNIT);
+          });
+      return false;
+    }
+
+    private boolean exchange() throws SSLException {
+      onHandshakeDone();
+      if (canDecrypt() && !needsInput) {
+        return unwrap();
+      }
+      return isAvailable(plainIn) && wrap(grab(plainIn));
+    }
+
+    private void onHandshakeDone() {
+      if (isHandshaking) {
+        isHandshaking = false;
+        cancelTimer(HANDSHAKE);
+        onHandshake.accept(engine.getSession());
+      }
+    }
+
+    /**
+     * Encrypts {@code plain}, or lets the engine produce a handshake record if it is empty. Returns
+     * whether any record was produced.
+     */
+    private boolean wrap(ByteString plain) throws SSLException {
+      int before = pendingRecords.size();
+      ByteBuffer into = SCRATCH.get().clear();
+      ByteBuffer from = plain.asByteBuffer();
+      boolean isOver = false;
+      do {
+        if (into.remaining() < engine.getSession().getPacketBufferSize()) {
+          appendRecords(into);
+        }
+        SSLEngineResult result = engine.wrap(from, into);
+        if (result.getStatus() == Status.BUFFER_OVERFLOW) {
+          throw new SSLException("a record of more than " + RECORD_BYTES + " bytes");
+        }
+        isOver = result.getStatus() == Status.CLOSED;
+      } while (from.hasRemaining() && !isOver);
+      appendRecords(into);
+      controlBytes += plain.isEmpty() ? pendingRecords.size() - before : 0;
+      return pendingRecords.size() > before && !isOver;
+    }
+
+    private void appendRecords(ByteBuffer into) {
+      if (into.position() > 0) {
+        pendingRecords = pendingRecords.concat(copyOf(into));
+      }
+    }
+
+    private ByteString copyOf(ByteBuffer from) {
+      byte[] bytes = new byte[from.flip().remaining()];
+      from.get(bytes);
+      from.clear();
+      return ByteString.fromArrayUnsafe(bytes);
+    }
+
+    /**
+     * Decrypts records: one during a handshake, and otherwise all available ones up to the batch
+     * size.
+     */
+    private boolean unwrap() throws SSLException {
+      ByteBuffer into = SCRATCH.get().clear();
+      SSLEngineResult result;
+      do {
+        result = engine.unwrap(undecrypted, into);
+      } while (result.getStatus() == Status.OK
+          && result.getHandshakeStatus() == HandshakeStatus.NOT_HANDSHAKING
+          && undecrypted.hasRemaining()
+          && into.position() < BATCH_BYTES);
+      needsInput = result.getStatus() == Status.BUFFER_UNDERFLOW || !undecrypted.hasRemaining();
+      if (into.position() > 0 && !isClosed(plainOut)) {
+        push(plainOut, copyOf(into));
+      }
+      if (result.getStatus() == Status.CLOSED) {
+        needsInput = true;
+        complete(plainOut);
+      }
+      return !needsInput || result.getHandshakeStatus() != HandshakeStatus.NOT_HANDSHAKING;
+    }
+
+    private void receive(ByteString records) {
+      ByteBuffer all = ByteBuffer.allocate(undecrypted.remaining() + records.size());
+      all.put(undecrypted);
+      records.copyToBuffer(all);
+      undecrypted = all.flip();
+      needsInput = false;
+      hasReceived = true;
+      pump();
+    }
+
+    /** Sends pending records to the socket. */
+    private void send() {
+      if (!pendingRecords.isEmpty() && isAvailable(cipherOut)) {
+        push(cipherOut, pendingRecords);
+        pendingRecords = ByteString.emptyByteString();
+        controlBytes = 0;
+      }
+      if (pendingRecords.isEmpty() || isClosed(cipherOut)) {
+        if (failure != null) {
+          fail(failure);
+        } else if (isPlainInClosed && engine.isOutboundDone()) {
+          complete(cipherOut);
+        }
+      }
+    }
+
+    /**
+     * Ends both directions with a failure. Sent records, such as an alert, still reach the socket.
+     */
+    private void fail(SSLException why) {
+      complete(cipherOut);
+      fail(plainOut, why);
+      cancel(plainIn, why);
+      cancel(cipherIn);
+    }
+
+    private void completeIfDone() {
+      if (isCipherInClosed && (needsInput || isClosed(plainOut))) {
+        if (isHandshaking && failure == null && hasReceived) {
+          fail(new SSLException("the other side hung up during the TLS handshake"));
+        } else {
+          completeStage();
+        }
+      }
+    }
+
+    private void pullInputs() {
+      boolean reads = isHandshaking || canDecrypt();
+      if (needsInput
+          && reads
+          && failure == null
+          && !hasBeenPulled(cipherIn)
+          && !isClosed(cipherIn)) {
+        pull(cipherIn);
+      }
+      boolean writes = !isHandshaking && pendingRecords.isEmpty() && failure == null;
+      if (writes && !isClosed(plainIn) && !hasBeenPulled(plainIn) && !isAvailable(plainIn)) {
+        pull(plainIn);
+      }
+    }
+
+    /** Remembers the failure, and encrypts the alert that informs the remote side. */
+    private void sendAlert(SSLException e) {
+      failure = e;
+      scheduleOnce(END, LINGER);
+      try {
+        while (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP
+            && wrap(ByteString.emptyByteString())) {
+          // The engine may have several records to send.
+        }
+      } catch (SSLException again) {
+        e.addSuppressed(again);
+      }
+    }
+
+    /** Waits for the first bytes, which tell whether the remote side speaks TLS. */
+    private final class FirstBytes extends AbstractInHandler {
+      @Override
+      public void onPush() throws SSLException {
+        ByteString first = grab(cipherIn);
+        if (first.head() == HANDSHAKE_RECORD) {
+          begin();
+          receive(first);
+        } else {
+          passThrough(first);
+        }
+      }
+    }
+
+    /** Plaintext from the application. */
+    private final class PlainInHandler extends AbstractInHandler {
+      @Override
+      public void onPush() {
+        pump();
+      }
+
+      @Override
+      public void onUpstreamFinish() {
+        isPlainInClosed = true;
+        pump();
+      }
+    }
+
+    /** Records to the socket. */
+    private final class CipherOutHandler extends AbstractOutHandler {
+      @Override
+      public void onPull() {
+        pump();
+      }
+
+      @Override
+      public void onDownstreamFinish(Throwable cause) {
+        if (!(cause instanceof SubscriptionWithCancelException.NonFailureCancellation)) {
+          failStage(cause);
+        } else if (!isCipherInClosed) {
+          scheduleOnce(END, LINGER); // the failure arrives by the other direction
+        }
+      }
+    }
+
+    /** Records from the socket. */
+    private final class CipherInHandler extends AbstractInHandler {
+      @Override
+      public void onPush() {
+        receive(grab(cipherIn));
+      }
+
+      @Override
+      public void onUpstreamFinish() {
+        isCipherInClosed = true;
+        if (!isRunningTasks) {
+          completeIfDone();
+        }
+      }
+    }
+
+    /** Plaintext to the application. */
+    private final class PlainOutHandler extends AbstractOutHandler {
+      @Override
+      public void onPull() {
+        pump();
+      }
+
+      @Override
+      public void onDownstreamFinish(Throwable cause) {
+        // The remote side may still want the data of the other direction.
+        cancel(cipherIn, cause);
+        if (isClosed(plainIn)) {
+          cancelStage(cause);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * Certificates and keys: how they are read, and whom they admit. Members and the client share it,
+ * so it uses only {@code base} and the JDK.
+ */
+@NullMarked
+package io.quorate.net.x509;
+
+import org.jspecify.annotations.NullMarked;

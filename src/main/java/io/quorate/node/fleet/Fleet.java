@@ -1,0 +1,236 @@
+package io.quorate.node.fleet;
+
+import com.typesafe.config.Config;
+import io.quorate.net.tls.TlsContext;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.setup.ActorSystemSetup;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The fleet of one member: an actor system of its own for Pekko Cluster. It starts some time after
+ * the member is ready, once there are at least two members. If it cannot start, it logs one
+ * warning, and the member continues without it. Any thread; nothing blocks.
+ */
+public final class Fleet {
+  /**
+   * How long the fleet waits for an actor system to terminate. Pekko gives no limit: a stream of
+   * its transport may never complete.
+   */
+  private static final Duration TERMINATION_LIMIT = Duration.ofSeconds(5);
+
+  private static final Logger LOG = LoggerFactory.getLogger(Fleet.class);
+
+  /**
+   * Where a fleet listens.
+   *
+   * @param bindHost the address to bind
+   * @param port the port; {@link #ANY_PORT}, or {@link FleetFacts#NO_PORT} for no fleet
+   * @param tls the TLS context, if members use TLS with each other
+   */
+  public record ListenSettings(String bindHost, int port, Optional<TlsContext> tls) {
+    /** The operating system chooses a free port at each start. */
+    public static final int ANY_PORT = -1;
+
+    /** No fleet. */
+    public static final ListenSettings DISABLED =
+        new ListenSettings("", FleetFacts.NO_PORT, Optional.empty());
+
+    /** Whether this member has no fleet. */
+    boolean isDisabled() {
+      return port == FleetFacts.NO_PORT;
+    }
+
+    /** The port if it is known before the start, else 0. */
+    int fixedPort() {
+      return port == ANY_PORT ? 0 : port;
+    }
+  }
+
+  private final FleetFacts facts;
+  private final ListenSettings listen;
+  private final FleetTiming timing;
+  private volatile FleetView view;
+  private @Nullable ScheduledExecutorService thread;
+  private volatile @Nullable ActorSystem<Void> system;
+  private volatile boolean stopped;
+
+  /**
+   * Creates a fleet without starting it. A fixed port is announced at once, so that others know it
+   * early.
+   */
+  public Fleet(FleetFacts facts, ListenSettings listen) {
+    this(facts, listen, FleetTiming.DEFAULT);
+  }
+
+  Fleet(FleetFacts facts, ListenSettings listen, FleetTiming timing) {
+    this.facts = facts;
+    this.listen = listen;
+    this.timing = timing;
+    this.view = FleetView.none(facts.memberId());
+    facts.announce(listen.fixedPort());
+  }
+
+  /**
+   * Starts the fleet after a delay, once there are at least two members. To be called when the
+   * member is ready.
+   */
+  public synchronized void start() {
+    if (listen.isDisabled() || stopped || thread != null) {
+      return;
+    }
+    thread =
+        Executors.newSingleThreadScheduledExecutor(
+            task -> {
+              Thread created = new Thread(task, "fleet");
+              created.setDaemon(true);
+              return created;
+            });
+    scheduleCheck(timing.startDelay());
+  }
+
+  /** The newest view of all members. */
+  public FleetView view() {
+    return view;
+  }
+
+  /** Stops without leaving Pekko Cluster: the others keep this member until Raft removes it. */
+  public synchronized CompletionStage<Void> stop() {
+    stopped = true;
+    if (thread != null) {
+      thread.shutdown();
+    }
+    ActorSystem<Void> running = system;
+    if (running == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return terminate(running);
+  }
+
+  /** Completes once the system has terminated, or after {@link #TERMINATION_LIMIT}. */
+  private static CompletableFuture<Void> terminate(ActorSystem<Void> system) {
+    system.terminate();
+    return system
+        .getWhenTerminated()
+        .thenApply(done -> true)
+        .toCompletableFuture()
+        .completeOnTimeout(false, TERMINATION_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .thenAccept(
+            terminated -> {
+              if (!terminated) {
+                LOG.warn("the fleet has not ended within {}", TERMINATION_LIMIT);
+              }
+            });
+  }
+
+  private synchronized void scheduleCheck(Duration delay) {
+    if (thread != null && !stopped) {
+      Future<?> unused = thread.schedule(this::check, delay.toMillis(), TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void check() {
+    if (facts.members().size() < 2) {
+      scheduleCheck(timing.checkInterval());
+    } else {
+      open();
+    }
+  }
+
+  // No failure of the fleet may affect the member, not even a missing class.
+  @SuppressWarnings("CatchingUnchecked")
+  private void open() {
+    try {
+      ActorSystem<Void> newSystem = create();
+      synchronized (this) {
+        system = newSystem;
+        if (stopped) {
+          newSystem.terminate();
+          return;
+        }
+      }
+      LOG.atInfo()
+          .addKeyValue("address", FleetActor.contact(newSystem.address()).toString())
+          .addKeyValue("tls", listen.tls().isPresent())
+          .log("the fleet has started");
+      newSystem.getWhenTerminated().thenAccept(done -> ended(newSystem));
+    } catch (Exception | LinkageError e) {
+      giveUp(e);
+    }
+  }
+
+  private void giveUp(Throwable failure) {
+    Throwable root = failure;
+    while (root.getCause() != null) {
+      root = root.getCause();
+    }
+    facts.announce(FleetFacts.NO_PORT);
+    view = FleetView.none(facts.memberId());
+    if (!stopped) {
+      LOG.atWarn()
+          .addKeyValue("port", listen.port())
+          .addKeyValue("reason", String.valueOf(root.getMessage()))
+          .log("serving without a fleet");
+    }
+  }
+
+  private void ended(ActorSystem<Void> terminated) {
+    if (terminated == system) {
+      giveUp(new IllegalStateException("its actor system has terminated"));
+    }
+  }
+
+  private void restart() {
+    ScheduledExecutorService values = thread;
+    if (values != null && !stopped) {
+      values.execute(
+          () -> {
+            ActorSystem<Void> previous = system;
+            system = null;
+            if (previous != null) {
+              terminate(previous).join();
+            }
+            open();
+          });
+    }
+  }
+
+  private String host() {
+    return facts.members().stream()
+        .filter(member -> member.id() == facts.memberId())
+        .flatMap(member -> FleetPlan.host(member).stream())
+        .findFirst()
+        .orElseThrow(() -> new IllegalStateException("this member has no peer URL"));
+  }
+
+  private ActorSystem<Void> create() {
+    Config config = FleetConfig.of(facts.memberId(), host(), listen, timing);
+    FleetEngines engines = new FleetEngines(listen.tls());
+    ActorSystemSetup setup =
+        ActorSystemSetup.create(
+            BootstrapSetup.create(config), SSLEngineProviderSetup.create(any -> engines));
+    String name = "fleet-" + Long.toHexString(facts.clusterId());
+    FleetActor.Owner owner = new FleetActor.Owner(timing, next -> view = next, this::restart);
+    Behavior<Void> guardian =
+        Behaviors.setup(
+            context -> {
+              context.spawn(FleetActor.create(facts, owner), FleetActor.NAME, Props.empty());
+              return Behaviors.empty();
+            });
+    return ActorSystem.create(guardian, name, setup);
+  }
+}

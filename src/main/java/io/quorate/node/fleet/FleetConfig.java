@@ -1,0 +1,57 @@
+package io.quorate.node.fleet;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigObject;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The configuration of a fleet's actor system. Stateless. */
+final class FleetConfig {
+  private static final String SERIALIZERS = "pekko.actor.serializers";
+  private static final String BINDINGS = "pekko.actor.serialization-bindings";
+
+  /**
+   * What can be decoded: reports, Pekko Cluster, the handshake of its transport, and the envelope
+   * of a message to a path. Pekko's libraries register many more serializers, some of which load
+   * the classes that a message names. It replaces {@code java} by one that refuses everything.
+   */
+  private static final Set<String> KNOWN_SERIALIZERS =
+      Set.of("quorate-fleet", "pekko-cluster", "artery", "pekko-containers", "java");
+
+  private FleetConfig() {}
+
+  /** The configuration of the fleet of {@code member}, which others reach at {@code host}. */
+  static Config of(long member, String host, Fleet.ListenSettings listen, FleetTiming timing) {
+    Map<String, Object> values = new HashMap<>(timing.settings());
+    values.put("pekko.remote.artery.canonical.hostname", HostAlias.of(host));
+    values.put("pekko.remote.artery.canonical.port", listen.fixedPort());
+    values.put("pekko.remote.artery.bind.hostname", listen.bindHost());
+    values.put("pekko.remote.artery.advanced.maximum-frame-size", FrameCheck.FRAME_BYTES_MAX);
+    values.put("pekko.cluster.roles", List.of(FleetActor.role(member)));
+    ClassLoader loader = FleetConfig.class.getClassLoader();
+    return withKnownSerializers(
+        ConfigFactory.parseMap(values)
+            .withFallback(ConfigFactory.parseResources(loader, "quorate-fleet.conf"))
+            .withFallback(ConfigFactory.defaultReferenceUnresolved(loader))
+            .resolve());
+  }
+
+  private static Config withKnownSerializers(Config config) {
+    ConfigObject serializers = config.getObject(SERIALIZERS);
+    for (String name : config.getObject(SERIALIZERS).keySet()) {
+      if (!KNOWN_SERIALIZERS.contains(name)) {
+        serializers = serializers.withoutKey(name);
+      }
+    }
+    ConfigObject bindings = config.getObject(BINDINGS);
+    for (Map.Entry<String, Object> each : config.getObject(BINDINGS).unwrapped().entrySet()) {
+      if (!KNOWN_SERIALIZERS.contains(String.valueOf(each.getValue()))) {
+        bindings = bindings.withoutKey(each.getKey());
+      }
+    }
+    return config.withValue(SERIALIZERS, serializers).withValue(BINDINGS, bindings);
+  }
+}

@@ -1,0 +1,69 @@
+package io.quorate.node.fleet;
+
+import io.quorate.base.Durations;
+import java.time.Duration;
+import java.util.Map;
+
+/**
+ * The intervals and time-outs of the fleet; all follow from one. They are long because nothing is
+ * urgent, and because rarely executed code is never well compiled: each message costs a millisecond
+ * of a core.
+ *
+ * @param reportInterval how often a member sends its report; in milliseconds, more than 0
+ */
+record FleetTiming(Duration reportInterval) {
+  static final FleetTiming DEFAULT = new FleetTiming(Duration.ofSeconds(5));
+
+  /** The delay between the member being ready and the start of its fleet: clients come first. */
+  Duration startDelay() {
+    return reportInterval;
+  }
+
+  /** How often the actor examines Raft, Pekko Cluster and the reports. */
+  Duration checkInterval() {
+    return Durations.dividedBy(reportInterval, 4);
+  }
+
+  /** How long a member counts as live after its last report. */
+  Duration livenessTimeout() {
+    return Durations.multipliedBy(reportInterval, 5);
+  }
+
+  /**
+   * How long members wait for the fleet of the leader before they form one around another member.
+   */
+  Duration leaderWait() {
+    return Durations.multipliedBy(reportInterval, 3);
+  }
+
+  /** How often a member that is not live is asked for its port. */
+  Duration portQueryInterval() {
+    return Durations.multipliedBy(reportInterval, 2);
+  }
+
+  /** How long a member must have been in the wrong Pekko cluster before its fleet restarts. */
+  Duration misplacedTimeout() {
+    return Durations.multipliedBy(reportInterval, 8);
+  }
+
+  /** The matching settings of Pekko Cluster. */
+  Map<String, Object> settings() {
+    Duration gossipInterval = Durations.dividedBy(reportInterval, 2);
+    return Map.of(
+        "pekko.cluster.gossip-interval", gossipInterval,
+        "pekko.cluster.leader-actions-interval", gossipInterval,
+        "pekko.cluster.seed-node-timeout", Durations.multipliedBy(reportInterval, 2),
+        "pekko.cluster.retry-unsuccessful-join-after", Durations.multipliedBy(reportInterval, 2),
+        "pekko.cluster.allow-weakly-up-members", reportInterval,
+        "pekko.cluster.failure-detector.heartbeat-interval", reportInterval,
+        // A pause of the garbage collector or of the machine is no failure.
+        "pekko.cluster.failure-detector.acceptable-heartbeat-pause",
+            Durations.multipliedBy(reportInterval, 3),
+        // The interval of attempts to reach a member that is down.
+        "pekko.remote.artery.advanced.outbound-restart-backoff", reportInterval,
+        // Otherwise the first message after a pause costs a handshake. After a restart Pekko does
+        // one anyway.
+        "pekko.remote.artery.advanced.inject-handshake-interval",
+            Durations.multipliedBy(reportInterval, 12));
+  }
+}

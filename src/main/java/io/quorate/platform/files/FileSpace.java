@@ -1,0 +1,109 @@
+package io.quorate.platform.files;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives the space of large files back to the file system, a part at a time. A file system frees all
+ * blocks of a deleted file in one transaction of its journal. Every fsync of another file waits for
+ * that: 0.1 s for 600 MB on ext4.
+ */
+public final class FileSpace {
+  private static final Logger LOG = LoggerFactory.getLogger(FileSpace.class);
+
+  /** How much is freed at once, in bytes. */
+  private static final long PART_BYTES = 16L << 20;
+
+  /**
+   * How many times as long as a part the pause after it is. With four times, a disk that is told of
+   * free blocks (the mount option {@code discard}) still delays other programs by 0.2 s.
+   */
+  private static final int PAUSE_FACTOR = 20;
+
+  /** How long an idle thread stays, in seconds. */
+  private static final long IDLE_SECONDS_MAX = 1;
+
+  /** Frees one file at a time. */
+  private static final ThreadPoolExecutor THREAD =
+      new ThreadPoolExecutor(
+          1,
+          1,
+          IDLE_SECONDS_MAX,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          task -> {
+            Thread thread = new Thread(task, "quorate-file-space");
+            thread.setDaemon(true);
+            return thread;
+          });
+
+  static {
+    THREAD.allowCoreThreadTimeOut(true);
+  }
+
+  private FileSpace() {}
+
+  /** Deletes {@code file}, which nobody has mapped, and frees its space in the background. */
+  public static void delete(Path file) throws IOException {
+    unlink(file).ifPresent(FileSpace::free);
+  }
+
+  /** Deletes {@code file}, which nobody has mapped, and frees its space before it returns. */
+  public static void deleteAndWait(Path file) throws IOException {
+    unlink(file).ifPresent(FileSpace::truncate);
+  }
+
+  /**
+   * Deletes {@code file}, and returns it for {@link #free}, which its last user calls. Empty if it
+   * is a link, since its content then belongs to another name as well.
+   */
+  public static Optional<FileChannel> unlink(Path file) throws IOException {
+    if (hasOtherName(file)) {
+      Files.delete(file);
+      return Optional.empty();
+    }
+    FileChannel open = FileChannel.open(file, StandardOpenOption.WRITE);
+    try {
+      Files.delete(file);
+      return Optional.of(open);
+    } catch (IOException e) {
+      open.close();
+      throw e;
+    }
+  }
+
+  private static boolean hasOtherName(Path file) throws IOException {
+    boolean countsLinks = file.getFileSystem().supportedFileAttributeViews().contains("unix");
+    return Files.isSymbolicLink(file)
+        || (countsLinks && (int) Files.getAttribute(file, "unix:nlink") > 1);
+  }
+
+  /** Frees the space of a deleted file in the background. Nobody may have mapped it. */
+  public static void free(FileChannel deleted) {
+    THREAD.execute(() -> truncate(deleted));
+  }
+
+  private static void truncate(FileChannel deleted) {
+    try (deleted) {
+      for (long bytes = deleted.size(); bytes > PART_BYTES; bytes -= PART_BYTES) {
+        long begin = System.nanoTime();
+        deleted.truncate(bytes - PART_BYTES);
+        deleted.force(true);
+        LockSupport.parkNanos(PAUSE_FACTOR * (System.nanoTime() - begin));
+      }
+    } catch (IOException e) {
+      // Closing the file frees the rest at once.
+      LOG.warn("cannot free the space of a deleted file: {}", e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,77 @@
+package io.quorate.platform.files;
+
+import com.sun.nio.file.ExtendedOpenOption;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * Reads a large file past the page cache (O_DIRECT), if its file system can do that. The cache then
+ * keeps what others read, and the kernel need not free it again, for which every fsync waits. Not
+ * thread-safe; blocks.
+ */
+public final class UncachedFile implements AutoCloseable {
+  /** The size of a read, in bytes. */
+  public static final int BLOCK_BYTES = 1 << 20;
+
+  private final FileChannel channel;
+  private final ByteBuffer block;
+
+  private UncachedFile(FileChannel channel, int alignmentBytes) {
+    this.channel = channel;
+    this.block =
+        ByteBuffer.allocateDirect(BLOCK_BYTES + alignmentBytes)
+            .alignedSlice(alignmentBytes)
+            .slice(0, BLOCK_BYTES);
+  }
+
+  /** Opens {@code path}, which is not empty. */
+  public static UncachedFile open(Path path) throws IOException {
+    long alignmentBytes = Files.getFileStore(path).getBlockSize();
+    if (alignmentBytes <= BLOCK_BYTES && Long.bitCount(alignmentBytes) == 1) {
+      try {
+        return openDirect(path, (int) alignmentBytes);
+      } catch (IOException | UnsupportedOperationException e) {
+        // The file system keeps files in memory, for instance.
+      }
+    }
+    return new UncachedFile(FileChannel.open(path, StandardOpenOption.READ), 1);
+  }
+
+  private static UncachedFile openDirect(Path path, int alignmentBytes) throws IOException {
+    FileChannel channel =
+        FileChannel.open(path, StandardOpenOption.READ, ExtendedOpenOption.DIRECT);
+    try {
+      UncachedFile file = new UncachedFile(channel, alignmentBytes);
+      // Some file systems refuse only this.
+      file.read(0);
+      return file;
+    } catch (IOException e) {
+      channel.close();
+      throw e;
+    }
+  }
+
+  /**
+   * Reads {@link #BLOCK_BYTES} from {@code at} on, a multiple of them, or up to the end of the
+   * file. The next call overwrites the result.
+   */
+  public ByteBuffer read(long at) throws IOException {
+    // Before the read, since the file may grow at any time.
+    long expected = Math.min(BLOCK_BYTES, channel.size() - at);
+    int read = channel.read(block.clear(), at);
+    if (Math.max(0, read) < expected) {
+      throw new EOFException("the file ends at " + (at + Math.max(0, read)));
+    }
+    return block.flip();
+  }
+
+  @Override
+  public void close() throws IOException {
+    channel.close();
+  }
+}

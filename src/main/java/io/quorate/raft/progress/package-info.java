@@ -1,5 +1,0 @@
-/** The replication progress of each follower, and the flow control of appends. */
-@NullMarked
-package io.quorate.raft.progress;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Logins: who a request acts for, by password, token or certificate. */
-@NullMarked
-package io.quorate.server.auth;
-
-import org.jspecify.annotations.NullMarked;

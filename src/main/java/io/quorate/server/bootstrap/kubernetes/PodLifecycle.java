@@ -1,0 +1,260 @@
+package io.quorate.server.bootstrap.kubernetes;
+
+import io.quorate.base.Bytes;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.net.discovery.PodOrdinals;
+import io.quorate.net.discovery.StatefulSetApi;
+import io.quorate.net.tls.TlsContext;
+import io.quorate.node.members.ClusterMembers;
+import io.quorate.node.members.MemberGoneException;
+import io.quorate.node.members.NodeCluster;
+import io.quorate.node.raft.MemberState;
+import io.quorate.node.request.EtcdExceptions;
+import io.quorate.node.threads.MemberThreads;
+import io.quorate.server.bootstrap.ClusterJoin;
+import io.quorate.server.config.EtcdUrl;
+import io.quorate.server.config.StatefulSetPods;
+import io.quorate.server.datadir.MemberIdentity;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The duties of a member that is a pod of a StatefulSet. On a scale-down it leaves the cluster
+ * before it stops. As leader it removes pods that were scaled down and could not leave. It exits if
+ * the other pods belong to another cluster. Thread-safe.
+ */
+public final class PodLifecycle {
+  /** How often it checks the replicas and the other pods. */
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+
+  /** How long a pod beyond the replicas must be unreachable before the leader removes it. */
+  private static final Duration UNREACHABLE_MIN = Duration.ofSeconds(30);
+
+  /**
+   * How long a member tries to leave; the termination grace period of the pod is a little longer.
+   */
+  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(45);
+
+  /** The pause after a refused removal. */
+  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+
+  /** With no replicas the cluster is stopped, and keeps its members. */
+  private static final PodOrdinals NOBODY_LEAVES = new PodOrdinals(0, 0);
+
+  private static final Logger LOG = LoggerFactory.getLogger(PodLifecycle.class);
+
+  private final StatefulSetPods pods;
+  private final StatefulSetApi api;
+  private final MemberState state;
+  private final MemberThreads threads;
+  private final NodeCluster cluster;
+  private final ClusterMembers.CallOptions options;
+  private final CompletableFuture<Throwable> otherCluster = new CompletableFuture<>();
+
+  /** Since when members beyond the replicas have been unreachable, by id. */
+  private final Map<Long, Long> unreachableSince = new HashMap<>();
+
+  /**
+   * The lifecycle of one member.
+   *
+   * @param tls for peers with {@code https} URLs
+   */
+  public PodLifecycle(
+      StatefulSetPods pods,
+      StatefulSetApi api,
+      MemberState state,
+      MemberThreads threads,
+      NodeCluster cluster,
+      TlsContext tls) {
+    this.pods = pods;
+    this.api = api;
+    this.state = state;
+    this.threads = threads;
+    this.cluster = cluster;
+    this.options = new ClusterMembers.CallOptions(tls, ClusterJoin.PEER_TIMEOUT);
+  }
+
+  /** Starts the periodic checks, which end with the member. */
+  public void start() {
+    threads.scheduleRepeatedly(POLL_INTERVAL, this::poll);
+  }
+
+  /** Completes with the reason when this member and the other pods belong to different clusters. */
+  public CompletionStage<Throwable> failed() {
+    return otherCluster;
+  }
+
+  private void poll() {
+    if (!state.hasLeader()) {
+      findOtherCluster();
+    } else if (state.isLeader()) {
+      api.ordinals()
+          .thenAccept(
+              wanted -> {
+                removeScaledDown(wanted);
+                findLargerCluster(wanted);
+              })
+          .exceptionally(
+              failure -> {
+                LOG.debug("cannot read the replicas", failure);
+                return null;
+              });
+    }
+  }
+
+  private void findOtherCluster() {
+    List<String> urls =
+        state.members().stream()
+            .filter(member -> member.id() != state.memberId())
+            .flatMap(member -> member.peerUrls().stream())
+            .toList();
+    ClusterMembers.ask(Adapter.toClassic(threads.system()), options, urls, Bytes.EMPTY)
+        .thenAccept(answers -> answers.forEach(this::checkCluster));
+  }
+
+  private void checkCluster(ClusterMembers members) {
+    if (members.id() == state.clusterId() || !members.hasStartedMember()) {
+      return;
+    }
+    // Only a member without any data may start anew.
+    otherCluster.complete(
+        state.isBlank() ? MemberGoneException.otherCluster(members.id()) : mismatch(members));
+  }
+
+  private IllegalStateException mismatch(ClusterMembers other) {
+    return new IllegalStateException(
+        "the data directory belongs to cluster "
+            + MemberIdentity.hex(state.clusterId())
+            + ", but the other members to "
+            + (other.id() == state.clusterId()
+                ? "another incarnation of it"
+                : "cluster " + MemberIdentity.hex(other.id())));
+  }
+
+  /**
+   * Ends this leader if most pods belong to another cluster. One of the two was bootstrapped or
+   * restored while the other was down, and both clusters would serve behind one Service.
+   */
+  private void findLargerCluster(PodOrdinals wanted) {
+    long own = 1 + state.members().stream().filter(m -> cluster.isReachable(m.id())).count();
+    if (own > wanted.replicas() / 2) {
+      return;
+    }
+    List<String> urls =
+        IntStream.range(wanted.first(), wanted.end())
+            .filter(ordinal -> ordinal != pods.ordinal())
+            .mapToObj(ordinal -> EtcdUrl.texts(pods.urls(ordinal)).get(0))
+            .toList();
+    long incarnation = state.summary().incarnation();
+    ClusterMembers.ask(Adapter.toClassic(threads.system()), options, urls, Bytes.EMPTY)
+        .thenAccept(
+            answers -> {
+              List<ClusterMembers> foreign =
+                  answers.stream()
+                      .filter(
+                          each ->
+                              each.hasStartedMember()
+                                  && !each.mayBe(state.clusterId(), incarnation))
+                      .toList();
+              if (foreign.size() > wanted.replicas() / 2) {
+                otherCluster.complete(mismatch(foreign.get(0)));
+              }
+            });
+  }
+
+  /**
+   * Removes members with higher ordinals than the StatefulSet is to have. Those with lower ones may
+   * be pods of another StatefulSet, from which the cluster is moving.
+   */
+  private synchronized void removeScaledDown(PodOrdinals wanted) {
+    long now = System.nanoTime();
+    for (ClusterMember member : state.members()) {
+      OptionalInt ordinal = pods.ordinalOf(member.peerUrls());
+      boolean scaledDown =
+          wanted.replicas() > 0 && ordinal.isPresent() && ordinal.getAsInt() >= wanted.end();
+      boolean unreachable =
+          member.id() != state.memberId() && cluster.connectedFor(member.id()).isZero();
+      if (!scaledDown || !unreachable) {
+        unreachableSince.remove(member.id());
+      } else if (now - unreachableSince.computeIfAbsent(member.id(), id -> now)
+          >= UNREACHABLE_MIN.toNanos()) {
+        LOG.atInfo()
+            .addKeyValue("member-id", MemberIdentity.hex(member.id()))
+            .addKeyValue("replicas", wanted.replicas())
+            .log("removing an unreachable member beyond the replicas");
+        cluster.changes().remove(member.id());
+      }
+    }
+  }
+
+  /** Leaves the cluster after a scale-down; see {@link RunningMember#leave}. */
+  public CompletionStage<Void> leave() {
+    return api.ordinals()
+        .exceptionally(
+            failure -> {
+              LOG.atWarn()
+                  .addKeyValue("reason", failure.getMessage())
+                  .log("cannot read the replicas; stays a member");
+              return NOBODY_LEAVES;
+            })
+        .thenCompose(wanted -> isScaledDown(wanted) ? leave(wanted.replicas()) : done());
+  }
+
+  private boolean isScaledDown(PodOrdinals wanted) {
+    return wanted.replicas() > 0 && !wanted.contains(pods.ordinal());
+  }
+
+  private static CompletionStage<Void> done() {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  private CompletionStage<Void> leave(int size) {
+    LOG.atInfo().addKeyValue("replicas", size).log("scaled down; leaving the cluster");
+    CompletableFuture<Boolean> left = new CompletableFuture<>();
+    AtomicReference<@Nullable String> refusal = new AtomicReference<>("no answer");
+    state.failed().thenAccept(cause -> left.complete(true));
+    cluster.transferLeadership().thenAccept(transferee -> tryToLeave(left, refusal));
+    return left.completeOnTimeout(false, LEAVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .thenAccept(
+            told -> {
+              String reason = refusal.get();
+              if (!told && reason != null) {
+                LOG.atWarn()
+                    .addKeyValue("reason", reason)
+                    .log(
+                        "cannot leave the cluster; a remaining majority removes this member later");
+              }
+            });
+  }
+
+  private void tryToLeave(
+      CompletableFuture<Boolean> left, AtomicReference<@Nullable String> refusal) {
+    cluster
+        .changes()
+        .remove(state.memberId())
+        .whenComplete(
+            (answer, refused) -> {
+              if (refused == null) {
+                // This member runs until it applies its own removal. If one of two members remains,
+                // it may need an acknowledgement of this one to commit that removal.
+                LOG.info("left the cluster");
+                refusal.set(null);
+              } else if (!left.isDone()) {
+                refusal.set(String.valueOf(EtcdExceptions.of(refused).getMessage()));
+                threads.schedule(RETRY_DELAY, () -> tryToLeave(left, refusal));
+              }
+            });
+  }
+}

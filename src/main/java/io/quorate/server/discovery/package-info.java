@@ -1,8 +1,0 @@
-/**
- * Discovery of the members of a new cluster, by DNS SRV records as in etcd or by Pekko Discovery,
- * and the client of the Kubernetes API. Loaded only if a flag needs it.
- */
-@NullMarked
-package io.quorate.server.discovery;
-
-import org.jspecify.annotations.NullMarked;

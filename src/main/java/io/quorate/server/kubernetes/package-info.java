@@ -1,5 +1,0 @@
-/** What a member does because it is a pod of a StatefulSet. */
-@NullMarked
-package io.quorate.server.kubernetes;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Log events as lines with the fields of etcd's log, written on a thread of their own. */
-@NullMarked
-package io.quorate.server.log;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,152 @@
+package io.quorate.server.login;
+
+import io.quorate.base.EtcdError;
+import io.quorate.base.EtcdException;
+import io.quorate.core.auth.AuthInfo;
+import io.quorate.server.config.ConfigException;
+import io.quorate.server.config.LoginSettings.Tokens;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
+import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.jwt.JwtClaims;
+import org.jose4j.jwt.MalformedClaimException;
+import org.jose4j.jwt.NumericDate;
+import org.jose4j.jwt.consumer.InvalidJwtException;
+import org.jose4j.jwt.consumer.JwtConsumerBuilder;
+import org.jose4j.lang.JoseException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * JSON web tokens (RFC 7519) with the claims of etcd: {@code username}, {@code revision} and {@code
+ * exp}. Whoever has the private key can issue them. They stay valid until they expire, but their
+ * revision is old after any change of users and roles. Members remember the tokens that they have
+ * verified, since a signature costs more than most requests.
+ */
+final class JwtTokens implements TokenProvider {
+  /** The most verified tokens that are remembered; a further one replaces the least used. */
+  static final int VERIFIED_MAX = 10_000;
+
+  private static final String USERNAME = "username";
+  private static final String REVISION = "revision";
+
+  /** Three parts in Base64 for URLs, without padding (RFC 7515, section 2). */
+  private static final Pattern COMPACT = Pattern.compile("[\\w-]++\\.[\\w-]++\\.[\\w-]++");
+
+  private record Verified(AuthInfo user, long endMillis) {}
+
+  private final JwtKeys keys;
+  private final Duration ttl;
+  private final Clock clock;
+  private final Map<String, Verified> verified =
+      new LinkedHashMap<>(16, 0.75f, true) {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, Verified> eldest) {
+          return size() > VERIFIED_MAX;
+        }
+      };
+
+  JwtTokens(JwtKeys keys, Duration ttl, Clock clock) {
+    this.keys = keys;
+    this.ttl = ttl;
+    this.clock = clock;
+  }
+
+  /** Reads the keys, and checks by a token that they belong together. */
+  static JwtTokens open(Tokens.Signed settings, Clock clock) throws ConfigException {
+    JwtKeys keys = JwtKeys.read(settings);
+    if (keys.signing() != null) {
+      JwtTokens probe = new JwtTokens(keys, Duration.ofHours(1), clock);
+      String token;
+      try {
+        token = probe.issue("", 0, new AuthInfo("", 1));
+      } catch (EtcdException e) {
+        throw JwtKeys.refusal("the key does not fit " + keys.method());
+      }
+      if (probe.verify(token, 0) == null) {
+        throw JwtKeys.refusal("public and private keys don't match");
+      }
+    }
+    return new JwtTokens(keys, settings.ttl(), clock);
+  }
+
+  @Override
+  public String issue(String prefix, long index, AuthInfo user) {
+    if (keys.signing() == null) {
+      throw new EtcdException(
+          EtcdError.Code.UNKNOWN, "auth: token signing attempted with verify-only key");
+    }
+    JwtClaims claims = new JwtClaims();
+    claims.setClaim(USERNAME, user.username());
+    claims.setClaim(REVISION, user.revision());
+    claims.setExpirationTime(NumericDate.fromMilliseconds(clock.millis() + ttl.toMillis()));
+    JsonWebSignature signature = new JsonWebSignature();
+    signature.setHeader("typ", "JWT");
+    signature.setAlgorithmHeaderValue(keys.method());
+    signature.setKey(keys.signing());
+    signature.setDoKeyValidation(keys.isCurve());
+    signature.setPayload(claims.toJson());
+    try {
+      return signature.getCompactSerialization();
+    } catch (JoseException e) {
+      throw new EtcdException(EtcdError.Code.UNKNOWN, "auth: cannot sign the token with this key");
+    }
+  }
+
+  @Override
+  public @Nullable AuthInfo verify(String token, long revision) {
+    long now = clock.millis();
+    synchronized (verified) {
+      Verified known = verified.get(token);
+      if (known != null && now < known.endMillis()) {
+        return known.user();
+      }
+    }
+    Verified read = read(token, now);
+    if (read == null) {
+      return null;
+    }
+    synchronized (verified) {
+      verified.put(token, read);
+    }
+    return read.user();
+  }
+
+  private @Nullable Verified read(String token, long now) {
+    if (!COMPACT.matcher(token).matches()) {
+      return null;
+    }
+    try {
+      JwtClaims claims =
+          new JwtConsumerBuilder()
+              .setVerificationKey(keys.verifying())
+              .setJwsCustomizer((signature, outer) -> signature.setDoKeyValidation(keys.isCurve()))
+              .setJwsAlgorithmConstraints(ConstraintType.PERMIT, keys.method())
+              // As in etcd, no claims but these four have a prescribed type or meaning.
+              .setSkipAllDefaultValidators()
+              .build()
+              .processToClaims(token);
+      String username = claims.getClaimValue(USERNAME, String.class);
+      Number revision = claims.getClaimValue(REVISION, Number.class);
+      long begin = millis(claims, "nbf", Long.MIN_VALUE);
+      long end = millis(claims, "exp", Long.MAX_VALUE);
+      return username == null || revision == null || now < begin || now >= end
+          ? null
+          : new Verified(new AuthInfo(username, revision.longValue()), end);
+    } catch (InvalidJwtException | MalformedClaimException e) {
+      return null;
+    }
+  }
+
+  private static long millis(JwtClaims claims, String name, long absent)
+      throws MalformedClaimException {
+    Number seconds = claims.getClaimValue(name, Number.class);
+    return seconds == null ? absent : TimeUnit.SECONDS.toMillis((long) seconds.doubleValue());
+  }
+}

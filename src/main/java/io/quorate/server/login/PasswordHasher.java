@@ -1,0 +1,149 @@
+package io.quorate.server.login;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.EtcdError;
+import io.quorate.base.EtcdException;
+import io.quorate.server.config.LoginSettings;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.springframework.security.crypto.bcrypt.BCrypt;
+
+/**
+ * Hashes and verifies passwords by bcrypt, which takes tens of milliseconds by design, on threads
+ * of its own. Equal logins that come together are verified once. A right password is remembered for
+ * a short time as a {@link KeyedDigest}, so that programs may log in often. Those who guess are
+ * slowed down by {@link LoginThrottle}. Thread-safe.
+ *
+ * <p>The hashes are those of etcd: {@code $2a$}, cost, salt and hash.
+ */
+public final class PasswordHasher implements AutoCloseable {
+  /** The longest password that can be set, in bytes: bcrypt ignores the rest. */
+  static final int PASSWORD_BYTES_MAX = 72;
+
+  /** How long a right password is remembered after its verification. */
+  static final Duration REMEMBERED = Duration.ofSeconds(30);
+
+  /** The most right passwords that are remembered; others are verified each time. */
+  static final int REMEMBERED_MAX = 10_000;
+
+  /** Whoever may set passwords is no stranger. */
+  private static final String NO_HOST = "";
+
+  /** What etcd reads of a hash that a client has made: not the variant, nor what follows it. */
+  private static final Pattern HASH = Pattern.compile("\\$2[^$]?\\$([0-9]{2}\\$.{53})");
+
+  private final int cost;
+
+  /** Takes as long as a hash of this cost, but no password has it. */
+  private final String nobody;
+
+  private final KeyedDigest digest = new KeyedDigest();
+  private final LoginThrottle throttle = new LoginThrottle();
+  private final HashThreads threads;
+
+  /** The logins under way and those with a right password, by their digest. */
+  private final Map<Bytes, CompletableFuture<Boolean>> logins = new ConcurrentHashMap<>();
+
+  /** Creates a hasher that uses half of the processors, and no thread before it is needed. */
+  public PasswordHasher(int cost) {
+    this(cost, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+  }
+
+  /**
+   * @param cost the cost of new hashes; one more doubles their time
+   */
+  PasswordHasher(int cost, int threadsMax) {
+    if (cost < LoginSettings.COST_MIN || cost > LoginSettings.COST_MAX) {
+      throw new IllegalArgumentException("bcrypt has no cost " + cost);
+    }
+    this.cost = cost;
+    this.nobody = "$2a$" + (cost < 10 ? "0" : "") + cost + "$" + ".".repeat(53);
+    this.threads = new HashThreads(threadsMax);
+  }
+
+  /**
+   * Hashes a new password. Fails with an {@link EtcdException} if it is longer than 72 bytes, or if
+   * too many passwords wait.
+   */
+  public CompletionStage<Bytes> hash(String password) {
+    if (password.getBytes(StandardCharsets.UTF_8).length > PASSWORD_BYTES_MAX) {
+      return CompletableFuture.failedFuture(
+          new EtcdException(EtcdError.Code.UNKNOWN, "bcrypt: password length exceeds 72 bytes"));
+    }
+    return threads.run(NO_HOST, 0, () -> Bytes.utf8(BCrypt.hashpw(password, BCrypt.gensalt(cost))));
+  }
+
+  /**
+   * Returns whether a login has the right password. Fails with an {@link EtcdException} if too many
+   * passwords wait.
+   *
+   * @param hash the hash of the user's password; null if there is no such user, which takes as long
+   * @param host the client's address without its port
+   */
+  public CompletionStage<Boolean> verify(
+      String username, String password, @Nullable Bytes hash, String host) {
+    String expected = hash == null ? nobody : hash.utf8();
+    Bytes login = digest.of(username, password, expected);
+    CompletableFuture<Boolean> answer = new CompletableFuture<>();
+    CompletableFuture<Boolean> known = logins.putIfAbsent(login, answer);
+    if (known != null) {
+      return known.copy();
+    }
+    Bytes guesser = digest.of(username, host);
+    var unused =
+        attempt(guesser, host, password, expected)
+            .whenComplete(
+                (isRight, failure) -> {
+                  if (failure != null) {
+                    logins.remove(login);
+                    answer.completeExceptionally(failure);
+                  } else {
+                    if (isRight) {
+                      throttle.succeeded(guesser);
+                    }
+                    rememberOnlyIf(isRight, login);
+                    answer.complete(isRight);
+                  }
+                });
+    return answer.copy();
+  }
+
+  private CompletableFuture<Boolean> attempt(
+      Bytes guesser, String host, String password, String hash) {
+    long pause = throttle.attempt(guesser, System.nanoTime());
+    return pause == LoginThrottle.REFUSED
+        ? HashThreads.refused()
+        : threads.run(host, pause, () -> matches(password, hash));
+  }
+
+  private boolean matches(String password, String hash) {
+    Matcher parts = HASH.matcher(hash);
+    try {
+      return BCrypt.checkpw(password, parts.lookingAt() ? "$2a$" + parts.group(1) : "");
+    } catch (IllegalArgumentException e) {
+      // An empty password was set, which leaves no hash: nobody can log in, as in etcd.
+      return BCrypt.checkpw(password, nobody);
+    }
+  }
+
+  private void rememberOnlyIf(boolean isRight, Bytes login) {
+    if (isRight && logins.size() <= REMEMBERED_MAX) {
+      threads.runLater(REMEMBERED, () -> logins.remove(login));
+    } else {
+      logins.remove(login);
+    }
+  }
+
+  /** Ends the threads. Passwords that wait get no answer. */
+  @Override
+  public void close() {
+    threads.close();
+  }
+}

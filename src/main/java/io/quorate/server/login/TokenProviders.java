@@ -1,0 +1,40 @@
+package io.quorate.server.login;
+
+import io.quorate.base.EtcdError;
+import io.quorate.core.auth.AuthInfo;
+import io.quorate.server.config.ConfigException;
+import io.quorate.server.config.LoginSettings.Tokens;
+import java.time.Clock;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the provider of the tokens that {@code --auth-token} names. */
+public final class TokenProviders {
+  private TokenProviders() {}
+
+  /**
+   * Creates a provider.
+   *
+   * @throws ConfigException if the keys of signed tokens are missing or do not fit
+   */
+  public static TokenProvider open(Tokens tokens) throws ConfigException {
+    if (tokens instanceof Tokens.Simple simple) {
+      return new SimpleTokens(simple.ttl(), System::nanoTime);
+    }
+    return tokens instanceof Tokens.Signed signed
+        ? JwtTokens.open(signed, Clock.systemUTC())
+        : new NoTokens();
+  }
+
+  /** No login succeeds, and no token is valid. */
+  private static final class NoTokens implements TokenProvider {
+    @Override
+    public String issue(String prefix, long index, AuthInfo user) {
+      throw EtcdError.AUTH_FAILED.exception();
+    }
+
+    @Override
+    public @Nullable AuthInfo verify(String token, long revision) {
+      return null;
+    }
+  }
+}

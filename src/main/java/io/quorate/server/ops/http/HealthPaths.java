@@ -1,0 +1,129 @@
+package io.quorate.server.ops.http;
+
+import io.quorate.base.EtcdException;
+import io.quorate.core.statemachine.Alarm;
+import io.quorate.net.grpc.HttpRoutes;
+import io.quorate.node.integrity.QuarantinedException;
+import io.quorate.platform.metrics.Counter;
+import io.quorate.platform.metrics.MetricsSource;
+import io.quorate.platform.metrics.MetricsText;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The routes {@code /livez}, {@code /readyz} and {@code /health}, with the rules of etcd 3.7.3. A
+ * quarantined member, which etcd does not have, is live, since a restart would interrupt its
+ * repair. It is neither ready nor healthy. Thread-safe.
+ */
+final class HealthPaths implements HttpRoutes, MetricsSource {
+  private final HealthSource facts;
+  private final HealthChecks livez;
+  private final HealthChecks readyz;
+  private final Counter healthy = new Counter();
+  private final Counter unhealthy = new Counter();
+
+  HealthPaths(HealthSource facts) {
+    this.facts = facts;
+    this.livez =
+        new HealthChecks("livez")
+            .with(
+                "serializable_read", () -> facts.isQuarantined() ? completed("") : checkRead(true));
+    this.readyz =
+        new HealthChecks("readyz")
+            .with("data_corruption", this::corruption)
+            .with("serializable_read", () -> checkRead(true))
+            .with("linearizable_read", () -> checkRead(false))
+            .with(
+                "non_learner",
+                () -> completed(facts.isLearner() ? "not supported for learner" : ""));
+  }
+
+  private CompletionStage<String> corruption() {
+    boolean raised = facts.alarms().stream().anyMatch(a -> a.type() == Alarm.Type.CORRUPT);
+    if (raised) {
+      return completed("alarm activated: " + Alarm.Type.CORRUPT);
+    }
+    return completed(facts.isQuarantined() ? QuarantinedException.REFUSAL : "");
+  }
+
+  private CompletionStage<String> checkRead(boolean serializable) {
+    if (facts.isQuarantined()) {
+      return completed(QuarantinedException.REFUSAL);
+    }
+    return outcome(facts.read(serializable));
+  }
+
+  /** Completes with the reason why {@code read} failed, or with an empty string. */
+  private static CompletionStage<String> outcome(CompletionStage<?> read) {
+    return read.handle((done, failure) -> failure == null ? "" : textOf(failure));
+  }
+
+  private static String textOf(Throwable failure) {
+    Throwable cause = failure.getCause();
+    Throwable said = failure instanceof CompletionException && cause != null ? cause : failure;
+    return said instanceof EtcdException known ? known.text() : String.valueOf(said.getMessage());
+  }
+
+  private static CompletionStage<String> completed(String why) {
+    return CompletableFuture.completedFuture(why);
+  }
+
+  @Override
+  public @Nullable Handler find(String path) {
+    if (path.equals("/health")) {
+      return (call, reply) -> HttpReplies.get(call, reply, () -> health(call, reply));
+    }
+    Handler live = livez.find(path);
+    return live != null ? live : readyz.find(path);
+  }
+
+  private void health(Request call, Reply reply) {
+    boolean serializable = "true".equals(call.query("serializable"));
+    List<String> excluded = call.queryAll("exclude");
+    for (Alarm alarm : facts.alarms()) {
+      if (!excluded.contains(alarm.type().name())) {
+        health(reply, "ALARM " + alarm.type());
+        return;
+      }
+    }
+    if (facts.isQuarantined()) {
+      health(reply, "STORE DAMAGED");
+    } else if (!serializable && !facts.hasLeader()) {
+      health(reply, "RAFT NO LEADER");
+    } else {
+      outcome(facts.read(serializable))
+          .thenAccept(why -> health(reply, why.isEmpty() ? "" : "RANGE ERROR:" + why));
+    }
+  }
+
+  private void health(Reply reply, String reason) {
+    boolean passes = reason.isEmpty();
+    (passes ? healthy : unhealthy).increment();
+    String escaped = reason.replace("\\", "\\\\").replace("\"", "\\\"");
+    String body = "{\"health\":\"" + passes + "\",\"reason\":\"" + escaped + "\"}";
+    if (passes) {
+      HttpReplies.send(reply, HttpReplies.TEXT, body);
+    } else {
+      HttpReplies.unavailable(reply, body);
+    }
+  }
+
+  @Override
+  public void writeTo(MetricsText page) {
+    page.counter("etcd_server_health_success", "Answers of /health that were true.", healthy)
+        .counter("etcd_server_health_failures", "Answers of /health that were false.", unhealthy);
+    page.family(
+        "etcd_server_healthcheck",
+        MetricsText.Type.GAUGE,
+        "Whether a check passed when it ran last.");
+    livez.writeGauges(page);
+    readyz.writeGauges(page);
+    page.family(
+        "etcd_server_healthchecks_total", MetricsText.Type.COUNTER, "Checks that ran, by outcome.");
+    livez.writeCounters(page);
+    readyz.writeCounters(page);
+  }
+}

@@ -1,0 +1,5 @@
+/** Log events as lines with the fields of etcd's log, written on a thread of their own. */
+@NullMarked
+package io.quorate.server.ops.log;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** What operators observe: HTTP endpoints, logs and traces. */
+@NullMarked
+package io.quorate.server.ops;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The connections of the client port: HTTP/1.1 and HTTP/2. Pekko's streams own the socket, its TLS
- * layer and the thread; Netty's codecs turn the bytes into requests and responses.
- */
-@NullMarked
-package io.quorate.server.transport;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,74 @@
+package io.quorate.storage.journal;
+
+import io.quorate.base.Check;
+import io.quorate.base.Membership;
+import io.quorate.core.raft.HardState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one Raft group after its log events, without the entries.
+ *
+ * @param group the Raft group
+ * @param hardState the latest hard state
+ * @param lastIndex the index of the last entry
+ * @param lastTerm the term of the last entry
+ * @param membersIndex the index of the entry that set {@code members}
+ * @param members the latest membership, or null if none was recorded
+ */
+record GroupState(
+    int group,
+    HardState hardState,
+    long lastIndex,
+    long lastTerm,
+    long membersIndex,
+    @Nullable Membership members) {
+
+  static GroupState initial(int group) {
+    return new GroupState(group, HardState.INITIAL, 0, 0, 0, null);
+  }
+
+  GroupState after(LogEvent event) {
+    if (event instanceof LogEvent.EntriesAppended appended) {
+      return after(LogEventCodec.AppendHeader.of(appended));
+    } else if (event instanceof LogEvent.MembersChanged changed) {
+      return new GroupState(
+          group, hardState, lastIndex, lastTerm, changed.index(), changed.members());
+    } else if (event instanceof LogEvent.LogReset reset) {
+      return new GroupState(
+          group,
+          reset.hardState(),
+          reset.prevIndex(),
+          reset.prevTerm(),
+          reset.membersIndex(),
+          reset.members());
+    }
+    throw Check.unreachable(event);
+  }
+
+  GroupState after(LogEventCodec.AppendHeader appended) {
+    boolean none = appended.count() == 0;
+    return new GroupState(
+        group,
+        appended.hardState(),
+        none ? lastIndex : appended.lastIndex(),
+        none ? lastTerm : appended.lastTerm(),
+        membersIndex,
+        members);
+  }
+
+  /** Whether {@code appended} only adds entries of the last term, or none. */
+  boolean keepsItsTerm(LogEventCodec.AppendHeader appended) {
+    return appended.count() == 0
+        || (appended.firstIndex() == lastIndex + 1 && appended.lastTerm() == lastTerm);
+  }
+
+  /** This state with a log whose last entry is {@code index} of {@code term}. */
+  GroupState endingAt(long index, long term) {
+    return new GroupState(group, hardState, index, term, membersIndex, members);
+  }
+
+  /** The event that brings an empty log to this state, without its entries. */
+  LogEvent.LogReset toReset() {
+    return new LogEvent.LogReset(group, hardState, lastIndex, lastTerm, membersIndex, members);
+  }
+}

@@ -1,0 +1,102 @@
+package io.quorate.storage.journal;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import org.apache.pekko.actor.AbstractExtensionId;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Extension;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The open journals of an actor system. The log reader, checkpoints, compaction and recovery use
+ * them directly, without the messages of Pekko Persistence. Thread-safe.
+ */
+public final class JournalRegistry implements Extension {
+  private static final Id ID = new Id();
+
+  private final ExtendedActorSystem system;
+  private final ConcurrentMap<Path, SegmentedLog> logs = new ConcurrentHashMap<>();
+  private final ConcurrentMap<String, Recovering> recovering = new ConcurrentHashMap<>();
+  private volatile SegmentedLog.WriteObserver writeObserver = (bytes, writeNanos, syncNanos) -> {};
+
+  /**
+   * What a replay needs to know of the actor that recovers a Raft log.
+   *
+   * @param appliedIndex the replay may skip entries up to it, see {@link LogRecovery#LogRecovery}
+   * @param throttle limits the events that wait in its mailbox
+   */
+  public record Recovering(long appliedIndex, ReplayThrottle throttle) {}
+
+  private static final class Id extends AbstractExtensionId<JournalRegistry> {
+    @Override
+    public JournalRegistry createExtension(ExtendedActorSystem system) {
+      return new JournalRegistry(system);
+    }
+  }
+
+  private JournalRegistry(ExtendedActorSystem system) {
+    this.system = system;
+  }
+
+  /** The registry of {@code system}. */
+  public static JournalRegistry get(ActorSystem system) {
+    return ID.get(system);
+  }
+
+  /**
+   * The journal of the plugin {@code pluginId}, or null if it is not open: before the first
+   * recovery, after a failure to open it, and for a plugin of another class.
+   */
+  public @Nullable SegmentedLog log(String pluginId) {
+    String key = pluginId + ".dir";
+    return system.settings().config().hasPath(key)
+        ? logs.get(keyOf(Path.of(system.settings().config().getString(key))))
+        : null;
+  }
+
+  /** A reader of the entries of {@code group} in the plugin {@code pluginId}; null as above. */
+  public @Nullable LogReader reader(String pluginId, int group) {
+    SegmentedLog log = log(pluginId);
+    return log == null ? null : new LogReader(log, group);
+  }
+
+  /** Reports each write to {@code observer}, for logs that are opened from now on. */
+  public void observeWrites(SegmentedLog.WriteObserver observer) {
+    writeObserver = observer;
+  }
+
+  /** The next replay of {@code persistenceId} is for {@code actor}. */
+  public void beginRecovery(String persistenceId, Recovering actor) {
+    recovering.put(persistenceId, actor);
+  }
+
+  /** Removes {@code actor}, and disables its throttle. */
+  public void endRecovery(String persistenceId, Recovering actor) {
+    recovering.remove(persistenceId, actor);
+    actor.throttle().disable();
+  }
+
+  @Nullable Recovering recovering(String persistenceId) {
+    return recovering.get(persistenceId);
+  }
+
+  SegmentedLog open(JournalSettings settings, JournalDisk disk) throws IOException {
+    SegmentedLog log = SegmentedLog.open(settings, disk);
+    log.observeWrites(
+        (bytes, writeNanos, syncNanos) -> writeObserver.written(bytes, writeNanos, syncNanos));
+    logs.put(keyOf(settings.directory()), log);
+    return log;
+  }
+
+  void close(SegmentedLog log) throws IOException {
+    logs.remove(keyOf(log.settings().directory()), log);
+    log.close();
+  }
+
+  private static Path keyOf(Path directory) {
+    return directory.toAbsolutePath().normalize();
+  }
+}

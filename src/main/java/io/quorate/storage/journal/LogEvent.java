@@ -1,0 +1,71 @@
+package io.quorate.storage.journal;
+
+import io.quorate.base.Membership;
+import io.quorate.core.raft.HardState;
+import io.quorate.core.raft.LogEntry;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An event in the journal of one Raft group. Replay applies events in the order in which they
+ * became durable. A journal can delete only a prefix, so events that append entries also discard a
+ * conflicting suffix.
+ *
+ * <p>Example: {@code append(1, [a b c])}, {@code append(3, [d])}, {@code append(4, [e])} is the log
+ * {@code a b d e}.
+ */
+public sealed interface LogEvent {
+  /** The number of the Raft group; there is only 0. */
+  int group();
+
+  /** The persistence id under which the journal of {@code group} is kept. */
+  static String persistenceId(int group) {
+    return "raft-" + group;
+  }
+
+  /**
+   * Entries were appended, after everything at and above {@code firstIndex} was discarded. Without
+   * entries nothing is discarded and only the hard state has changed.
+   *
+   * @param group the Raft group
+   * @param hardState the whole hard state after this event
+   * @param firstIndex the index of the first of {@code entries}
+   * @param entries consecutive in index
+   */
+  record EntriesAppended(int group, HardState hardState, long firstIndex, List<LogEntry> entries)
+      implements LogEvent {
+    /** Copies the list. */
+    public EntriesAppended {
+      entries = List.copyOf(entries);
+    }
+  }
+
+  /**
+   * The membership that holds once the entry at {@code index} is applied.
+   *
+   * @param group the Raft group
+   * @param index the index of the entry that changed it
+   * @param members the new membership
+   */
+  record MembersChanged(int group, long index, Membership members) implements LogEvent {}
+
+  /**
+   * The log was replaced by a snapshot, or its older part was compacted: it is empty and continues
+   * after {@code prevIndex}.
+   *
+   * @param group the Raft group
+   * @param hardState the whole hard state after this event
+   * @param prevIndex the index before the next entry
+   * @param prevTerm the term of the entry at {@code prevIndex}
+   * @param membersIndex the index of the entry that set {@code members}
+   * @param members the membership, or null if none was recorded
+   */
+  record LogReset(
+      int group,
+      HardState hardState,
+      long prevIndex,
+      long prevTerm,
+      long membersIndex,
+      @Nullable Membership members)
+      implements LogEvent {}
+}

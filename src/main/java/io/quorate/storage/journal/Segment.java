@@ -1,0 +1,144 @@
+package io.quorate.storage.journal;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * One file of the journal. It gets its final name only once its header is durable, so a file of
+ * that name without a complete header is corrupt. {@link #end} may be read by any thread; the rest
+ * is guarded by {@link JournalState}.
+ */
+final class Segment {
+  static final String SUFFIX = ".log";
+
+  /** Files are filled and rewritten in pieces of this size. */
+  private static final int FILL_BYTES = 1 << 20;
+
+  /** Preallocation forces the file to the device after each of so many bytes. */
+  private static final int FORCE_BYTES = 4 << 20;
+
+  private final Path path;
+  private final SegmentHeader header;
+  private final Map<String, Long> lastSequenceNrs = new HashMap<>();
+  private long capacity;
+  private volatile long end;
+
+  Segment(Path path, SegmentHeader header, long capacity, long end) {
+    this.path = path;
+    this.header = header;
+    this.capacity = capacity;
+    this.end = end;
+  }
+
+  static Path pathOf(Path directory, long number) {
+    return directory.resolve(String.format(Locale.ROOT, "%020d", number) + SUFFIX);
+  }
+
+  Path path() {
+    return path;
+  }
+
+  SegmentHeader header() {
+    return header;
+  }
+
+  long number() {
+    return header.segment();
+  }
+
+  /** The length of the file, in bytes: it is filled with zeros, unless it was truncated. */
+  long capacity() {
+    return capacity;
+  }
+
+  /** The end of the last durable record, in bytes. */
+  long end() {
+    return end;
+  }
+
+  void setEnd(long end) {
+    this.end = end;
+  }
+
+  /** Records that the segment contains {@code sequenceNr} of {@code persistenceId}. */
+  void noteSequenceNr(String persistenceId, long sequenceNr) {
+    lastSequenceNrs.put(persistenceId, sequenceNr);
+  }
+
+  /** The last sequence number of each persistence id that has messages here. */
+  Map<String, Long> lastSequenceNrs() {
+    return lastSequenceNrs;
+  }
+
+  /** The state of {@code persistenceId} at the start of the segment; all zero if it was new. */
+  SegmentHeader.PersistenceIdRow stateOf(String persistenceId) {
+    for (SegmentHeader.PersistenceIdRow row : header.persistenceIds()) {
+      if (row.persistenceId().equals(persistenceId)) {
+        return row;
+      }
+    }
+    return new SegmentHeader.PersistenceIdRow(persistenceId, 0, 0, null);
+  }
+
+  /** Creates {@code path} with {@code bytes} zeros that are on the device when this returns. */
+  static JournalDisk.DiskFile createZeroed(JournalDisk disk, Path path, long bytes)
+      throws IOException {
+    JournalDisk.DiskFile file = disk.create(path);
+    try {
+      fillZeros(file, 0, bytes);
+      return file;
+    } catch (IOException | RuntimeException e) {
+      file.close();
+      disk.delete(path);
+      throw e;
+    }
+  }
+
+  /**
+   * Shortens {@code file} to {@link #end}, durably. The next record begins a new segment. Zeros in
+   * place of the removed bytes would not do: if their sync failed, the next process would read
+   * them, although the device still had the removed bytes.
+   */
+  void truncate(JournalDisk.DiskFile file) throws IOException {
+    file.truncate(end);
+    capacity = end;
+  }
+
+  /** Writes the present bytes from {@code from} to {@code to} again, and syncs them. */
+  static void rewrite(JournalDisk.DiskFile file, long from, long to) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocateDirect((int) Math.min(FILL_BYTES, to - from));
+    for (long at = from; at < to; at += bytes.limit()) {
+      bytes.clear().limit((int) Math.min(bytes.capacity(), to - at));
+      while (bytes.hasRemaining()) {
+        if (file.read(bytes, at + bytes.position()) < 0) {
+          throw new EOFException("the file ends before " + to + " bytes");
+        }
+      }
+      file.write(bytes.flip(), at);
+    }
+    file.force();
+  }
+
+  /** Writes zeros from {@code from} to {@code to} and returns once they are on the device. */
+  static void fillZeros(JournalDisk.DiskFile file, long from, long to) throws IOException {
+    ByteBuffer zeros =
+        ByteBuffer.allocateDirect((int) Math.min(FILL_BYTES, Math.max(to - from, 1)));
+    long forced = from;
+    for (long at = from; at < to; ) {
+      zeros.clear().limit((int) Math.min(zeros.capacity(), to - at));
+      int bytes = zeros.remaining();
+      file.write(zeros, at);
+      at += bytes;
+      if (at - forced >= FORCE_BYTES) {
+        file.force();
+        forced = at;
+      }
+    }
+    file.force();
+  }
+}

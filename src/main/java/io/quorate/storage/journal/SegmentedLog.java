@@ -1,0 +1,406 @@
+package io.quorate.storage.journal;
+
+import io.quorate.base.Check;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The files of the journal: one sequence of records in segments, shared by all persistence ids of a
+ * member. At any time at most one record is not durable yet, and it is the last one.
+ *
+ * <p>Writes come from one thread at a time and block until they are durable. All other methods are
+ * thread-safe. After a failed write it is unknown what reached the device, so every later write
+ * fails, too, until the journal is opened again.
+ */
+public final class SegmentedLog implements Closeable {
+  /** The suffix of temporary files, which are deleted after a crash. */
+  static final String TEMPORARY_SUFFIX = ".tmp";
+
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentedLog.class);
+
+  private static final int CAPACITY_GROWTH = 8;
+  private static final long CLOSE_SECONDS_MAX = 10;
+
+  private final JournalSettings settings;
+  private final JournalDisk disk;
+  private final Closeable lockFile;
+  private final JournalState state;
+  private final ExecutorService background;
+  private final @Nullable TornRecord tornRecord;
+
+  private final Object writing = new Object();
+  private final RecordBuffer record;
+  private final RecordBuffer headerRecord;
+  private long nextRecordNumber;
+  private Segment active;
+  private JournalDisk.DiskFile activeFile;
+  private long preallocatedAfter;
+  private @Nullable IOException failure;
+  private boolean closed;
+
+  private final AtomicBoolean preallocating = new AtomicBoolean();
+  private final AtomicReference<@Nullable PreallocatedFile> preallocated = new AtomicReference<>();
+  private final AtomicBoolean savingSyncedOffset = new AtomicBoolean();
+  private volatile WriteObserver writeObserver = (bytes, writeNanos, syncNanos) -> {};
+
+  /** Is told of each record that is written and synced, on the writing thread. */
+  @FunctionalInterface
+  public interface WriteObserver {
+    /** A record of {@code bytes} was written in {@code writeNanos}, and synced. */
+    void written(int bytes, long writeNanos, long syncNanos);
+  }
+
+  private record PreallocatedFile(Path path, JournalDisk.DiskFile file, long capacity) {}
+
+  private SegmentedLog(
+      JournalSettings settings, JournalDisk disk, Closeable lockFile, ExecutorService background)
+      throws IOException {
+    this.settings = settings;
+    this.disk = disk;
+    this.lockFile = lockFile;
+    this.record = new RecordBuffer(settings.recordBytesMax());
+    this.headerRecord = new RecordBuffer(settings.recordBytesMax());
+    JournalOpener.Opened opened = JournalOpener.open(settings, disk);
+    this.state = opened.state();
+    this.nextRecordNumber = opened.nextRecordNumber();
+    this.tornRecord = opened.torn();
+    this.background = background;
+    List<Segment> segments = state.segments();
+    if (segments.isEmpty()) {
+      PreallocatedFile first = preallocate("first", settings.firstSegmentBytes());
+      this.active = activate(first, state.newHeader(1, 0));
+      this.activeFile = first.file();
+    } else {
+      this.active = segments.get(segments.size() - 1);
+      this.activeFile = disk.open(active.path());
+    }
+  }
+
+  /**
+   * Opens the journal in the directory of {@code settings}, creating it when there is none. This
+   * reads the whole journal. Throws {@link CorruptJournalException} if it is damaged, and an {@link
+   * IOException} if another process uses it.
+   */
+  public static SegmentedLog open(JournalSettings settings) throws IOException {
+    return open(settings, JournalDisk.REAL);
+  }
+
+  static SegmentedLog open(JournalSettings settings, JournalDisk disk) throws IOException {
+    return open(settings, disk, Executors.newSingleThreadExecutor(SegmentedLog::backgroundThread));
+  }
+
+  /**
+   * @param background runs tasks that no write waits for; it is shut down with the journal
+   */
+  static SegmentedLog open(JournalSettings settings, JournalDisk disk, ExecutorService background)
+      throws IOException {
+    disk.createDirectories(settings.directory());
+    Closeable lockFile = disk.lock(settings.directory());
+    try {
+      SegmentedLog log = new SegmentedLog(settings, disk, lockFile, background);
+      log.deleteUnneeded();
+      return log;
+    } catch (IOException | RuntimeException e) {
+      lockFile.close();
+      background.shutdown();
+      throw e;
+    }
+  }
+
+  /**
+   * Writes one record and returns once it is on the device. {@code encoder} fills the body and
+   * returns what it wrote; without any write, nothing happens. An exception of {@code encoder}
+   * leaves the journal as it was.
+   */
+  void append(Function<RecordBuffer, List<WriteRecord.AppendedWrite>> encoder) throws IOException {
+    synchronized (writing) {
+      checkUsable();
+      record.clear();
+      List<WriteRecord.AppendedWrite> writes = encoder.apply(record);
+      if (writes.isEmpty()) {
+        return;
+      }
+      long offset = write(RecordBuffer.Type.WRITES);
+      for (WriteRecord.AppendedWrite write : writes) {
+        state.written(active, offset, write);
+      }
+      preallocateNext();
+    }
+  }
+
+  /**
+   * Deletes the events of {@code persistenceId} up to {@code sequenceNr}, or up to the highest. No
+   * reader sees them once this returns. Files are deleted in the background once none of their
+   * events is needed.
+   */
+  void deleteTo(String persistenceId, long sequenceNr) throws IOException {
+    synchronized (writing) {
+      checkUsable();
+      long to = Math.min(sequenceNr, state.highestSequenceNr(persistenceId));
+      if (to <= state.deletedTo(persistenceId)) {
+        return;
+      }
+      record.clear();
+      record.putText(persistenceId);
+      record.ensureCapacity(Long.BYTES).putLong(to);
+      write(RecordBuffer.Type.DELETION);
+      state.deleted(persistenceId, to);
+    }
+    deleteUnneeded();
+  }
+
+  /**
+   * Saves the present end of the journal in the background, since a checkpoint relies on it. From
+   * then on, a journal that ends below this offset is corrupt, and its end is not repaired as a
+   * torn write.
+   */
+  public void saveSyncedOffset() {
+    if (savingSyncedOffset.compareAndSet(false, true)) {
+      inBackground(
+          () -> {
+            savingSyncedOffset.set(false);
+            writeSyncedOffset();
+          });
+    }
+  }
+
+  /**
+   * The last sequence number that may be given to {@code deleteMessages} when entries at and below
+   * {@code index} are no longer needed; 0 if there is no whole segment of them.
+   */
+  public long deletableTo(String persistenceId, long index) {
+    return state.deletableTo(persistenceId, index);
+  }
+
+  /** Reports each write to {@code observer}. */
+  public void observeWrites(WriteObserver observer) {
+    writeObserver = observer;
+  }
+
+  /** Waits for the background tasks submitted so far, at most 10 seconds. */
+  void awaitBackground() throws IOException {
+    try {
+      background.submit(() -> {}).get(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+    } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException e) {
+      throw new IOException("background work of the journal did not end", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
+    }
+  }
+
+  JournalState state() {
+    return state;
+  }
+
+  /** The record that was removed when the log was opened, or null. */
+  @Nullable TornRecord tornRecord() {
+    return tornRecord;
+  }
+
+  JournalSettings settings() {
+    return settings;
+  }
+
+  /** A reader of the durable part of {@code segment} from {@code offset} on. */
+  RecordReader read(Segment segment, long offset) throws IOException {
+    return new RecordReader(
+        disk.openReadOnly(segment.path()),
+        segment.path(),
+        offset,
+        segment.end(),
+        settings.recordBytesMax());
+  }
+
+  @Override
+  public void close() throws IOException {
+    synchronized (writing) {
+      if (closed) {
+        return;
+      }
+      closed = true;
+    }
+    background.shutdown();
+    try {
+      if (!background.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
+        LOG.warn("journal in {} closed before its background tasks ended", settings.directory());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    PreallocatedFile unused = preallocated.getAndSet(null);
+    if (unused != null) {
+      unused.file().close();
+    }
+    activeFile.close();
+    lockFile.close();
+  }
+
+  private void checkUsable() throws IOException {
+    if (closed) {
+      throw new IOException("journal in " + settings.directory() + " is closed");
+    }
+    if (failure != null) {
+      throw new IOException(
+          "journal in " + settings.directory() + " failed before: " + failure.getMessage(),
+          failure);
+    }
+  }
+
+  /** Writes and syncs {@link #record}; returns its offset. */
+  private long write(RecordBuffer.Type type) throws IOException {
+    try {
+      if (active.end() + record.recordBytes() > active.capacity()) {
+        roll(record.recordBytes());
+      }
+      ByteBuffer bytes = record.seal(type, nextRecordNumber);
+      int length = bytes.remaining();
+      long offset = active.end();
+      long begin = System.nanoTime();
+      activeFile.write(bytes, offset);
+      long written = System.nanoTime();
+      activeFile.force();
+      writeObserver.written(length, written - begin, System.nanoTime() - written);
+      nextRecordNumber++;
+      active.setEnd(offset + length);
+      return offset;
+    } catch (IOException e) {
+      failure = e;
+      throw e;
+    } catch (RuntimeException e) {
+      failure = new IOException("journal failed: " + e, e);
+      throw e;
+    }
+  }
+
+  private void roll(int recordBytes) throws IOException {
+    SegmentHeader header = state.newHeader(active.number() + 1, active.end());
+    headerRecord.clear();
+    header.encode(headerRecord);
+    long needed = (long) headerRecord.recordBytes() + recordBytes;
+    PreallocatedFile next = preallocated.getAndSet(null);
+    if (next != null && next.capacity() < needed) {
+      next.file().close();
+      next = null;
+    }
+    if (next == null) {
+      next = preallocate("inline", Math.max(needed, settings.firstSegmentBytes()));
+    }
+    Segment segment = activate(next, header);
+    activeFile.close();
+    active = segment;
+    activeFile = next.file();
+    deleteUnneeded();
+  }
+
+  /**
+   * Writes the header of {@code file} before renaming it, so that no segment lacks a header. Closes
+   * the file if that fails.
+   */
+  private Segment activate(PreallocatedFile file, SegmentHeader header) throws IOException {
+    headerRecord.clear();
+    header.encode(headerRecord);
+    ByteBuffer bytes = headerRecord.seal(RecordBuffer.Type.SEGMENT_HEADER, nextRecordNumber);
+    long end = bytes.remaining();
+    Path path = Segment.pathOf(settings.directory(), header.segment());
+    try {
+      file.file().write(bytes, 0);
+      file.file().force();
+      disk.rename(file.path(), path);
+    } catch (IOException e) {
+      file.file().close();
+      throw e;
+    }
+    nextRecordNumber++;
+    Segment segment = new Segment(path, header, file.capacity(), end);
+    state.add(segment);
+    return segment;
+  }
+
+  private PreallocatedFile preallocate(String name, long capacity) throws IOException {
+    Path path = settings.directory().resolve(name + TEMPORARY_SUFFIX);
+    return new PreallocatedFile(path, Segment.createZeroed(disk, path, capacity), capacity);
+  }
+
+  /** Preallocates the next segment in the background once the active one is half full. */
+  private void preallocateNext() {
+    if (active.end() < active.capacity() / 2
+        || preallocatedAfter == active.number()
+        || preallocated.get() != null
+        || !preallocating.compareAndSet(false, true)) {
+      return;
+    }
+    // Only once for each segment: on a nearly full disk, retries would use up the remaining space.
+    preallocatedAfter = active.number();
+    long capacity = Math.min(settings.segmentBytes(), active.capacity() * CAPACITY_GROWTH);
+    inBackground(
+        () -> {
+          try {
+            preallocated.set(preallocate("next", capacity));
+          } catch (IOException e) {
+            LOG.warn("cannot preallocate a segment of {} bytes: {}", capacity, e.toString());
+          } finally {
+            preallocating.set(false);
+          }
+        });
+  }
+
+  private void deleteUnneeded() {
+    List<Segment> unneeded = state.removeUnneeded();
+    if (!unneeded.isEmpty()) {
+      inBackground(() -> unneeded.forEach(this::deleteFile));
+    }
+  }
+
+  private void deleteFile(Segment segment) {
+    try {
+      disk.delete(segment.path());
+    } catch (IOException e) {
+      // It is deleted when the journal is opened again.
+      LOG.warn("cannot delete {}: {}", segment.path(), e.toString());
+    }
+  }
+
+  private void writeSyncedOffset() {
+    List<Segment> segments = state.segments();
+    Segment last = segments.get(segments.size() - 1);
+    try {
+      new SyncedOffset(last.number(), last.end()).write(disk, settings.directory());
+    } catch (IOException e) {
+      LOG.warn("cannot save the synced offset in {}: {}", settings.directory(), e.toString());
+    }
+  }
+
+  private void inBackground(Runnable task) {
+    try {
+      background.execute(task);
+    } catch (RejectedExecutionException e) {
+      Check.that(isClosed(), "background of the journal is gone");
+    }
+  }
+
+  private boolean isClosed() {
+    synchronized (writing) {
+      return closed;
+    }
+  }
+
+  private static Thread backgroundThread(Runnable task) {
+    Thread thread = new Thread(task, "quorate-journal-background");
+    thread.setDaemon(true);
+    return thread;
+  }
+}

@@ -1,0 +1,13 @@
+package io.quorate.storage.lmdb;
+
+import java.io.IOException;
+
+/** A file is not a valid snapshot; the message is one line for the user. */
+public final class BadSnapshotException extends IOException {
+  private static final long serialVersionUID = 1;
+
+  /** An exception with one line that names the file and its fault. */
+  public BadSnapshotException(String message) {
+    super(message);
+  }
+}

@@ -1,0 +1,228 @@
+package io.quorate.storage.lmdb;
+
+import io.quorate.platform.files.FileSpace;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The directories of a store, one for each generation. As in LevelDB, file {@code CURRENT} names
+ * the one in use, and is replaced by a rename.
+ */
+final class GenerationDirs {
+  private static final String CURRENT = "CURRENT";
+  private static final String PREFIX = "gen-";
+
+  /** Version 1 of the data directory may have such a copy, made for a snapshot. */
+  private static final String SNAPSHOT_COPY = "copy-";
+
+  private static final String IMPORT = "import-";
+
+  /** Commit f7fd05d removes it at its start, since it could not resume the import. */
+  private static final String PARTIAL = IMPORT + "partial";
+
+  /** An incomplete import of commit f7fd05d. */
+  private static final String OLD_PARTIAL = "partial";
+
+  /** The name that LMDB gives its file. */
+  private static final String DATA = "data.mdb";
+
+  private GenerationDirs() {}
+
+  /**
+   * The directory of the current generation, created when there is none. Removes left-overs, but
+   * neither other generations nor an incomplete import, which may be resumed.
+   *
+   * @throws CorruptStoreException if it is not known which generation is the current one
+   */
+  static Path openCurrent(Path dir) throws IOException {
+    // The last process may have ended between a rename and its sync. The name of a new generation
+    // must be durable before the old one is removed, and before the log relies on it.
+    fsync(dir);
+    freeAll(dir, SNAPSHOT_COPY, dir);
+    freeAll(dir, IMPORT, dir.resolve(PARTIAL));
+    freeAll(dir, OLD_PARTIAL, dir);
+    boolean named = hasCurrent(dir);
+    Path current = named ? current(dir) : dir.resolve(PREFIX + 1);
+    if (!Files.exists(dataFile(current))) {
+      // Only the first start may find no file. Otherwise another generation may be the store.
+      boolean first = current.equals(dir.resolve(PREFIX + 1));
+      if (!first || !others(dir, PREFIX, current).isEmpty()) {
+        throw new CorruptStoreException(dir.resolve(CURRENT) + " does not name a generation");
+      }
+      Files.createDirectories(current);
+    }
+    if (!named) {
+      makeCurrent(dir, current);
+    }
+    return current;
+  }
+
+  /**
+   * The {@code current} generation could be opened: makes the name of its file durable, and only
+   * then removes the other ones.
+   */
+  static void opened(Path dir, Path current) throws IOException {
+    fsync(current);
+    removeOthers(dir, current);
+  }
+
+  /** Whether a generation was ever made the current one. */
+  static boolean hasCurrent(Path dir) {
+    return Files.exists(dir.resolve(CURRENT));
+  }
+
+  /** The directory of the current generation, which exists. */
+  static Path current(Path dir) throws IOException {
+    return dir.resolve(Files.readString(dir.resolve(CURRENT)).strip());
+  }
+
+  /**
+   * Creates the directory of the first generation in {@code dir}, which is empty; returns the path
+   * for its file.
+   */
+  static Path createFirst(Path dir) throws IOException {
+    return Files.createDirectory(dir.resolve(PREFIX + 1)).resolve(DATA);
+  }
+
+  /** The file of {@code generation}. */
+  static Path dataFile(Path generation) {
+    return generation.resolve(DATA);
+  }
+
+  /** Removes all generations. */
+  static void discard(Path dir) throws IOException {
+    Files.deleteIfExists(dir.resolve(CURRENT));
+    fsync(dir);
+    for (Path generation : others(dir, PREFIX, dir)) {
+      remove(generation);
+    }
+  }
+
+  /** Creates the empty directory of the generation after {@code current}. */
+  static Path createNext(Path dir, Path current) throws IOException {
+    Path next = dir.resolve(PREFIX + (number(current) + 1));
+    free(next);
+    return Files.createDirectories(next);
+  }
+
+  /** Creates the directory for an import; an incomplete one is removed. */
+  static Path createImport(Path dir) throws IOException {
+    Path partial = dir.resolve(PARTIAL);
+    free(partial);
+    return Files.createDirectory(partial);
+  }
+
+  /** The directory of an incomplete import; null if there is none. */
+  static @Nullable Path partialImport(Path dir) {
+    Path partial = dir.resolve(PARTIAL);
+    return Files.exists(partial.resolve(DATA)) ? partial : null;
+  }
+
+  /** Removes an incomplete import. */
+  static void removePartial(Path dir) throws IOException {
+    free(dir.resolve(PARTIAL));
+  }
+
+  /** Renames a complete import, so that it is never taken for one to resume. */
+  static Path completeImport(Path partial) throws IOException {
+    Path whole = Files.createTempDirectory(partial.resolveSibling(""), IMPORT);
+    return Files.move(partial, whole, StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  /** Renames a complete import to the generation after {@code current}. */
+  static Path adopt(Path dir, Path imported, Path current) throws IOException {
+    Path next = dir.resolve(PREFIX + (number(current) + 1));
+    free(next);
+    Files.move(imported, next, StandardCopyOption.ATOMIC_MOVE);
+    fsync(dir);
+    return next;
+  }
+
+  private static long number(Path generation) {
+    return Long.parseLong(generation.getFileName().toString().substring(PREFIX.length()));
+  }
+
+  /** Moves all generations, and the file that names the current one, durably. */
+  static void moveAll(Path from, Path to) throws IOException {
+    for (String prefix : List.of(PREFIX, CURRENT)) {
+      for (Path each : others(from, prefix, from)) {
+        Files.move(each, to.resolve(each.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+      }
+    }
+    fsync(to);
+    fsync(from);
+  }
+
+  /** Makes {@code generation}, whose file is synced, the current one, durably. */
+  static void makeCurrent(Path dir, Path generation) throws IOException {
+    // LMDB syncs the content of its file, but not its name.
+    fsync(generation);
+    fsync(dir);
+    Path fresh = dir.resolve(CURRENT + ".new");
+    Files.writeString(
+        fresh,
+        generation.getFileName() + "\n",
+        StandardCharsets.UTF_8,
+        StandardOpenOption.CREATE,
+        StandardOpenOption.TRUNCATE_EXISTING,
+        StandardOpenOption.WRITE,
+        StandardOpenOption.DSYNC);
+    Files.move(fresh, dir.resolve(CURRENT), StandardCopyOption.ATOMIC_MOVE);
+    fsync(dir);
+  }
+
+  static void removeOthers(Path dir, Path current) throws IOException {
+    freeAll(dir, PREFIX, current);
+  }
+
+  private static void freeAll(Path dir, String prefix, Path except) throws IOException {
+    for (Path other : others(dir, prefix, except)) {
+      free(other);
+    }
+  }
+
+  private static List<Path> others(Path dir, String prefix, Path except) throws IOException {
+    try (Stream<Path> all = Files.list(dir)) {
+      return all.filter(path -> path.getFileName().toString().startsWith(prefix))
+          .filter(path -> !path.equals(except))
+          .toList();
+    }
+  }
+
+  /** Removes a generation, which may be open. A large file takes seconds; see {@link #free}. */
+  static void remove(Path generation) throws IOException {
+    if (!Files.exists(generation)) {
+      return;
+    }
+    List<Path> files;
+    try (Stream<Path> all = Files.list(generation)) {
+      files = all.toList();
+    }
+    for (Path file : files) {
+      Files.delete(file);
+    }
+    Files.delete(generation);
+  }
+
+  /** Removes a generation that is not open, and frees its space in the background. */
+  static void free(Path generation) throws IOException {
+    if (Files.exists(dataFile(generation))) {
+      FileSpace.delete(dataFile(generation));
+    }
+    remove(generation);
+  }
+
+  static void fsync(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+      channel.force(true);
+    }
+  }
+}

@@ -1,0 +1,284 @@
+package io.quorate.storage.lmdb;
+
+import static org.lmdbjava.DbiFlags.MDB_CREATE;
+import static org.lmdbjava.EnvFlags.MDB_NOLOCK;
+import static org.lmdbjava.EnvFlags.MDB_NOMETASYNC;
+import static org.lmdbjava.EnvFlags.MDB_NORDAHEAD;
+import static org.lmdbjava.EnvFlags.MDB_NOSUBDIR;
+import static org.lmdbjava.EnvFlags.MDB_NOSYNC;
+import static org.lmdbjava.EnvFlags.MDB_NOTLS;
+import static org.lmdbjava.EnvFlags.MDB_RDONLY_ENV;
+
+import io.quorate.platform.files.FileSpace;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.lmdbjava.Dbi;
+import org.lmdbjava.Env;
+import org.lmdbjava.EnvFlags;
+import org.lmdbjava.EnvInfo;
+import org.lmdbjava.Txn;
+
+/**
+ * One LMDB environment with its tables and its pool of read transactions. Defragmentation replaces
+ * a generation by a smaller one; the old one closes with its last reader.
+ */
+final class LmdbGeneration {
+  /** The most views that may be open at once. */
+  static final int READERS_MAX = 126;
+
+  /** The most snapshots that may be read at once. */
+  static final int SNAPSHOTS_MAX = 16;
+
+  private static final String REVS = "revs";
+
+  /** The key of table {@code revs} in LMDB's table of tables. */
+  private static final ByteBuffer REVS_KEY =
+      ByteBuffer.allocateDirect(REVS.length()).put(REVS.getBytes(StandardCharsets.US_ASCII)).flip();
+
+  /** Reader slots of LMDB for compaction, for a defragmentation, and for the search for damage. */
+  private static final int SPARE_READERS = 3;
+
+  /** LMDB alternates between two meta pages. */
+  private static final int META_PAGES = 2;
+
+  private final Path dir;
+  private final Env<ByteBuffer> env;
+  private final int pageBytes;
+  private final Dbi<ByteBuffer> tables;
+  private final Dbi<ByteBuffer> keys;
+  private final Dbi<ByteBuffer> revs;
+  private final Dbi<ByteBuffer> longKeys;
+  private final Dbi<ByteBuffer> systemTables;
+  private final ConcurrentLinkedDeque<LmdbView> idle = new ConcurrentLinkedDeque<>();
+  private final Semaphore slots = new Semaphore(READERS_MAX);
+  private final Semaphore snapshotSlots = new Semaphore(SNAPSHOTS_MAX);
+  private final AtomicInteger references = new AtomicInteger(1); // the store itself holds one
+  // The deleted file, once another generation has replaced this one.
+  private volatile @Nullable FileChannel replaced;
+
+  /** Opens a generation in which each commit is durable when it returns. */
+  LmdbGeneration(Path dir, long mapBytes) {
+    this(dir, mapBytes, MDB_NOTLS, MDB_NORDAHEAD);
+  }
+
+  /** Opens a generation for an import: a crash may lose the last commit, and no more. */
+  static LmdbGeneration openForImport(Path dir, long mapBytes) {
+    return new LmdbGeneration(dir, mapBytes, MDB_NOTLS, MDB_NORDAHEAD, MDB_NOMETASYNC);
+  }
+
+  /** Opens a generation that nobody uses before a final sync. */
+  static LmdbGeneration openForBuild(Path dir, long mapBytes) {
+    return new LmdbGeneration(dir, mapBytes, MDB_NOTLS, MDB_NORDAHEAD, MDB_NOSYNC);
+  }
+
+  /** Opens a single file read-only; nobody may write it. */
+  static LmdbGeneration openReadOnly(Path file, long mapBytes) {
+    return new LmdbGeneration(
+        file, mapBytes, MDB_NOTLS, MDB_NORDAHEAD, MDB_RDONLY_ENV, MDB_NOLOCK, MDB_NOSUBDIR);
+  }
+
+  private LmdbGeneration(Path dir, long mapBytes, EnvFlags... flags) {
+    NativeLibraries.load(dir.toAbsolutePath().resolveSibling(""));
+    this.dir = dir;
+    this.env =
+        AddressSpace.open(
+            mapBytes,
+            GenerationDirs.dataFile(dir).toFile().length(),
+            size ->
+                Env.create(BufferProxies.proxy())
+                    .setMapSize(size)
+                    .setMaxDbs(4)
+                    .setMaxReaders(READERS_MAX + SNAPSHOTS_MAX + SPARE_READERS)
+                    .open(dir.toFile(), flags));
+    this.pageBytes = env.stat().pageSize;
+    boolean opened = false;
+    // One transaction for all, since each commit is synced.
+    try (Txn<ByteBuffer> txn = env.isReadOnly() ? env.txnRead() : env.txnWrite()) {
+      if (!env.isReadOnly()) {
+        confirm(GenerationDirs.dataFile(dir));
+      }
+      env.readerCheck();
+      this.tables = env.openDbi(txn, (byte[]) null, null, false);
+      this.keys = openDbi(txn, "keys");
+      this.revs = openDbi(txn, REVS);
+      this.longKeys = openDbi(txn, "long");
+      this.systemTables = openDbi(txn, "small");
+      txn.commit();
+      opened = true;
+    } finally {
+      if (!opened) {
+        env.close();
+      }
+    }
+  }
+
+  /**
+   * Brings to the device what the last process may have left only in the page cache, because it
+   * ended before a sync or because of a failed one. No other sync would write that.
+   *
+   * <ul>
+   *   <li>The meta pages are written again. All pages that they refer to were synced before them.
+   *   <li>The pages after the last one in use are cut off. If a write to new blocks fails, ext4
+   *       reads these blocks as zeros after a loss of power, even if a later write to the same
+   *       pages was synced. New pages get new blocks.
+   * </ul>
+   *
+   * <p>Pages in use and free pages before the last one stay. The latter have the same problem if
+   * LMDB has never written them, which is rare.
+   */
+  private void confirm(Path file) {
+    byte[] metaPages = new byte[META_PAGES * pageBytes];
+    try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+      open.readFully(metaPages);
+      open.seek(0);
+      open.write(metaPages);
+      if (open.length() > fileBytes()) {
+        open.setLength(fileBytes());
+      }
+      open.getFD().sync();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Dbi<ByteBuffer> openDbi(Txn<ByteBuffer> txn, String name) {
+    byte[] bytes = name.getBytes(StandardCharsets.US_ASCII);
+    return txn.isReadOnly()
+        ? env.openDbi(txn, bytes, null, false)
+        : env.openDbi(txn, bytes, null, false, MDB_CREATE);
+  }
+
+  Path dir() {
+    return dir;
+  }
+
+  Env<ByteBuffer> env() {
+    return env;
+  }
+
+  Dbi<ByteBuffer> keys() {
+    return keys;
+  }
+
+  Dbi<ByteBuffer> revs() {
+    return revs;
+  }
+
+  Dbi<ByteBuffer> longKeys() {
+    return longKeys;
+  }
+
+  /** All system tables; the first byte of a key is the code of its table. */
+  Dbi<ByteBuffer> systemTables() {
+    return systemTables;
+  }
+
+  /** LMDB's own record of table {@code revs}; valid until {@code txn} reads again. */
+  ByteBuffer revsRecord(Txn<ByteBuffer> txn) {
+    return Objects.requireNonNull(tables.get(txn, REVS_KEY), "the table is open");
+  }
+
+  /** The file with all pages. */
+  Path file() {
+    return env.isReadOnly() ? dir : GenerationDirs.dataFile(dir);
+  }
+
+  /** The size of a page, in bytes. */
+  int pageBytes() {
+    return pageBytes;
+  }
+
+  /** The size of the file, without space that LMDB has never used, in bytes. */
+  long fileBytes() {
+    EnvInfo info = env.info();
+    return (info.lastPageNumber + 1) * (long) pageBytes;
+  }
+
+  /** Takes a reference, which keeps this generation open; false when it is closed already. */
+  boolean retain() {
+    while (true) {
+      int now = references.get();
+      if (now == 0) {
+        return false;
+      }
+      if (references.compareAndSet(now, now + 1)) {
+        return true;
+      }
+    }
+  }
+
+  /** Releases a reference; the last one closes the environment. */
+  void release() {
+    if (references.decrementAndGet() == 0) {
+      for (LmdbView view = idle.poll(); view != null; view = idle.poll()) {
+        view.dispose();
+      }
+      env.close();
+      FileChannel file = replaced;
+      if (file != null) {
+        FileSpace.free(file);
+      }
+    }
+  }
+
+  /**
+   * Deletes this generation, which another one has replaced, and releases the reference of the
+   * store. Readers keep the file until the last one has finished.
+   */
+  void replaced() throws IOException {
+    replaced = FileSpace.unlink(file()).orElse(null);
+    GenerationDirs.remove(dir);
+    release();
+  }
+
+  /**
+   * A view of the newest commit. It releases a reference that the caller has taken, also if LMDB
+   * cannot open it.
+   */
+  LmdbView view() {
+    slots.acquireUninterruptibly();
+    boolean opened = false;
+    try {
+      LmdbView view = idle.poll();
+      if (view == null) {
+        view = new LmdbView(this);
+      } else {
+        view.renew();
+      }
+      opened = true;
+      return view;
+    } finally {
+      if (!opened) {
+        slots.release();
+        release();
+      }
+    }
+  }
+
+  /** One permit for each snapshot that may be opened. */
+  Semaphore snapshotSlots() {
+    return snapshotSlots;
+  }
+
+  /** How many views are open. */
+  int openViews() {
+    return READERS_MAX - slots.availablePermits();
+  }
+
+  /** Returns a view to the pool. */
+  void returnView(LmdbView view) {
+    idle.push(view);
+    slots.release();
+    release();
+  }
+}

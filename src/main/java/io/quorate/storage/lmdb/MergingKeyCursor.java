@@ -1,0 +1,66 @@
+package io.quorate.storage.lmdb;
+
+import io.quorate.base.Bytes;
+import io.quorate.core.mvcc.DiskView.KeyCursor;
+import io.quorate.core.mvcc.RevisionRow;
+
+/** Merges two cursors, which have no key in common, in their order. */
+final class MergingKeyCursor implements KeyCursor {
+  private final KeyCursor first;
+  private final LongKeyCursor second;
+  private final boolean descending;
+  private boolean started;
+  private boolean hasFirst;
+  private boolean hasSecond;
+  private KeyCursor current;
+
+  MergingKeyCursor(KeyCursor first, LongKeyCursor second, boolean descending) {
+    this.first = first;
+    this.second = second;
+    this.descending = descending;
+    this.current = first;
+  }
+
+  @Override
+  public boolean next() {
+    if (!started) {
+      started = true;
+      hasFirst = first.next();
+      hasSecond = second.next();
+    } else if (current == first) {
+      hasFirst = first.next();
+    } else {
+      hasSecond = second.next();
+    }
+    boolean takesSecond =
+        hasSecond && (!hasFirst || (first.compareKey(second.key()) > 0) != descending);
+    current = takesSecond ? second : first;
+    return hasFirst || hasSecond;
+  }
+
+  @Override
+  public int compareKey(Bytes other) {
+    return current.compareKey(other);
+  }
+
+  @Override
+  public long main() {
+    return current.main();
+  }
+
+  @Override
+  public boolean isTombstone() {
+    return current.isTombstone();
+  }
+
+  @Override
+  public RevisionRow row(boolean withValue) {
+    return current.row(withValue);
+  }
+
+  @Override
+  public void close() {
+    first.close();
+    second.close();
+  }
+}

@@ -1,0 +1,170 @@
+package io.quorate.storage.lmdb;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.lmdbjava.Meta;
+
+/**
+ * Loads the native libraries of lmdbjava and jffi, once in a process. Both unpack theirs to a file
+ * and delete it at an orderly exit, which a member that a signal ends does not have. Here they
+ * unpack to a new folder, which is deleted as soon as they are loaded.
+ *
+ * <p>The folder is in {@code lmdbjava.extract.dir}, by default {@code java.io.tmpdir}. If that is
+ * read-only, full or mounted {@code noexec}, it is beside the store.
+ */
+public final class NativeLibraries {
+  /** The name prefix of the folders. */
+  static final String PREFIX = "quorate-native-";
+
+  private static final String LMDB_DIR = "lmdbjava.extract.dir";
+  private static final String LMDB_FILE = "lmdbjava.native.lib";
+  private static final String JFFI_DIR = "jffi.extract.dir";
+
+  /** What Java calls the processors for which lmdbjava has a library. */
+  private static final List<String> PROCESSORS = List.of("amd64", "x86_64", "aarch64");
+
+  /** More than both libraries need, on each platform. */
+  private static final int UNPACKED_BYTES_MAX = 1 << 20;
+
+  /** A process that was killed between unpacking and loading has left an older folder. */
+  private static final Duration ABANDONED_AFTER = Duration.ofMinutes(1);
+
+  private static boolean loaded;
+
+  private NativeLibraries() {}
+
+  /**
+   * Begins to {@link #load}, which takes a third of a member's start, while the caller prepares
+   * other things. Who needs the libraries waits for them, and tries again if this has failed.
+   *
+   * @param existing a folder where the caller may write
+   */
+  public static void loadAhead(Path existing) {
+    var unused = CompletableFuture.runAsync(() -> load(existing));
+  }
+
+  /**
+   * Loads the libraries unless this process has done so.
+   *
+   * @param store a folder where the caller may write, in case that there is no better one
+   * @throws UncheckedIOException if they can be unpacked nowhere, or are for other processors
+   */
+  public static synchronized void load(Path store) {
+    if (loaded) {
+      return;
+    }
+    Path temporary = Path.of(System.getProperty(LMDB_DIR, System.getProperty("java.io.tmpdir")));
+    try {
+      if (System.getProperty(LMDB_FILE) == null) {
+        checkProcessor(System.getProperty("os.arch"));
+      }
+      Path folder = createFolder(List.of(temporary, store));
+      try {
+        loadFrom(folder);
+      } finally {
+        remove(folder);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    loaded = true;
+  }
+
+  static void checkProcessor(String name) throws IOException {
+    if (!PROCESSORS.contains(name)) {
+      throw new IOException("LMDB is bundled for amd64 and aarch64, but the processor is " + name);
+    }
+  }
+
+  /**
+   * Creates a folder in the first of {@code parents} that has space and allows to execute files.
+   *
+   * @throws IOException if none does; it says why
+   */
+  static Path createFolder(List<Path> parents) throws IOException {
+    StringBuilder reasons = new StringBuilder();
+    for (Path parent : parents) {
+      try {
+        removeAbandoned(parent);
+        Path folder = Files.createTempDirectory(parent, PREFIX);
+        if (mayExecute(folder)) {
+          return folder;
+        }
+        reasons.append("; ").append(parent).append(" is mounted noexec");
+      } catch (IOException e) {
+        reasons.append("; ").append(e);
+      }
+    }
+    throw new IOException("no folder can hold the native library of LMDB" + reasons);
+  }
+
+  /** Tries it with a file of the size of the libraries. Removes {@code folder} if it cannot. */
+  private static boolean mayExecute(Path folder) throws IOException {
+    boolean may = false;
+    try {
+      Path probe = Files.write(folder.resolve("probe"), new byte[UNPACKED_BYTES_MAX]);
+      File file = probe.toFile();
+      may = file.setExecutable(true) && file.canExecute();
+      Files.delete(probe);
+      return may;
+    } finally {
+      if (!may) {
+        remove(folder);
+      }
+    }
+  }
+
+  /** The properties are those of the whole JVM, so they are restored. */
+  private static void loadFrom(Path folder) {
+    String lmdb = System.getProperty(LMDB_DIR);
+    String jffi = System.getProperty(JFFI_DIR);
+    set(LMDB_DIR, folder.toString());
+    set(JFFI_DIR, folder.toString());
+    try {
+      Meta.version();
+    } finally {
+      set(LMDB_DIR, lmdb);
+      set(JFFI_DIR, jffi);
+    }
+  }
+
+  private static void set(String property, @Nullable String value) {
+    if (value == null) {
+      System.clearProperty(property);
+    } else {
+      System.setProperty(property, value);
+    }
+  }
+
+  private static void removeAbandoned(Path parent) {
+    Instant before = Instant.now().minus(ABANDONED_AFTER);
+    try (DirectoryStream<Path> folders = Files.newDirectoryStream(parent, PREFIX + "*")) {
+      for (Path folder : folders) {
+        if (Files.getLastModifiedTime(folder).toInstant().isBefore(before)) {
+          remove(folder);
+        }
+      }
+    } catch (IOException | DirectoryIteratorException e) {
+      // Another member may remove the same folders.
+    }
+  }
+
+  /** A file that cannot be deleted does no harm: it may be that of another user. */
+  private static void remove(Path folder) {
+    try {
+      GenerationDirs.remove(folder);
+    } catch (IOException e) {
+      // The next start tries it again.
+    }
+  }
+}

@@ -1,0 +1,124 @@
+package io.quorate.storage.lmdb;
+
+import io.quorate.base.Bytes;
+import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.Revision;
+import io.quorate.core.mvcc.RevisionRow;
+import io.quorate.core.mvcc.SystemTable;
+import io.quorate.core.statemachine.AttachedKeys;
+import io.quorate.core.statemachine.StoreMeta;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.lmdbjava.Cursor;
+import org.lmdbjava.Txn;
+
+/**
+ * Removes the rows above the revision of a checkpoint. They belong to an entry that the process did
+ * not finish; no reader has seen them, and the log still has the entry. Each row gives its key, and
+ * the key's lease, back to the row that it superseded. The last row goes first, so the store is
+ * consistent after each step, and a crash between two of them changes nothing.
+ */
+final class Rollback {
+  /** What the rows of one transaction count, in bytes. */
+  private static final long STEP_BYTES_MAX = 8L << 20;
+
+  /** The rows that one step of a compaction removes; no client waits yet. */
+  private static final int COMPACTION_ROWS_MAX = 50_000;
+
+  private final LmdbStore store;
+  private final LmdbGeneration generation;
+  private final LmdbWriter writer;
+  private final RowCodec codec = new RowCodec();
+  private final LmdbKeys keys = new LmdbKeys();
+
+  Rollback(LmdbStore store) {
+    this.store = store;
+    this.generation = store.generation();
+    this.writer = new LmdbWriter(generation);
+  }
+
+  /** Removes all such rows; returns what the others count against the quota, in bytes. */
+  long run() {
+    StoreMeta state = store.meta();
+    if (state == null || !isUnfinished()) {
+      return store.diskBytes();
+    }
+    // A row does not link to a compacted tombstone, which therefore could not get its key back.
+    while (store.compactionProgress().finished() < state.compacted()) {
+      store.compact(state.compacted(), COMPACTION_ROWS_MAX);
+    }
+    long diskBytes = store.diskBytes();
+    while (isUnfinished()) {
+      diskBytes = step(state, diskBytes);
+    }
+    return diskBytes;
+  }
+
+  private boolean isUnfinished() {
+    try (DiskView view = store.openView()) {
+      return Objects.requireNonNull(LmdbStore.stateOf(view)).unfinished();
+    }
+  }
+
+  /** Removes some rows in one synced transaction; returns what is left of {@code diskBytes}. */
+  private long step(StoreMeta state, long diskBytes) {
+    long removedBytes = 0;
+    try (Txn<ByteBuffer> txn = generation.env().txnWrite()) {
+      for (RevisionRow row = last(txn);
+          row != null && row.main() > state.revision() && removedBytes < STEP_BYTES_MAX;
+          row = last(txn)) {
+        undo(txn, row);
+        removedBytes += row.countedBytes();
+      }
+      writer.putState(txn, state);
+      writer.putMeta(txn, LmdbStore.META_DISK_BYTES, Bytes.ofLong(diskBytes - removedBytes));
+      txn.commit();
+    }
+    return diskBytes - removedBytes;
+  }
+
+  private @Nullable RevisionRow last(Txn<ByteBuffer> txn) {
+    try (Cursor<ByteBuffer> cursor = generation.revs().openCursor(txn)) {
+      return cursor.last() ? codec.decode(cursor.key(), cursor.val()) : null;
+    }
+  }
+
+  private void undo(Txn<ByteBuffer> txn, RevisionRow row) {
+    RevisionRow before = superseded(txn, row);
+    writer.removeRevisions(txn, List.of(row));
+    attach(txn, row, false);
+    if (before == null) {
+      writer.removeKey(txn, row);
+    } else {
+      writer.putKey(txn, before);
+      attach(txn, before, true);
+    }
+  }
+
+  private @Nullable RevisionRow superseded(Txn<ByteBuffer> txn, RevisionRow row) {
+    Revision previous = row.previous();
+    if (previous == null) {
+      return null;
+    }
+    ByteBuffer key = keys.ofRevision(previous);
+    ByteBuffer found = generation.revs().get(txn, key);
+    if (found == null) {
+      throw new CorruptStoreException(
+          "revision " + row.revision() + " supersedes " + previous + ", which is not there");
+    }
+    return codec.decode(key, found);
+  }
+
+  private void attach(Txn<ByteBuffer> txn, RevisionRow row, boolean attached) {
+    long lease = row.kv().lease();
+    if (lease != 0) {
+      writer.putTable(
+          txn,
+          SystemTable.LEASE_KEY,
+          AttachedKeys.rowKey(lease, row.key()),
+          attached ? AttachedKeys.rowValue(row.key()) : null);
+    }
+  }
+}

@@ -1,0 +1,216 @@
+package io.quorate.storage.lmdb;
+
+import io.quorate.base.Bytes;
+import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.mvcc.Revision;
+import io.quorate.core.mvcc.RevisionRow;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes the rows of tables {@code keys} and {@code revs}.
+ *
+ * <pre>
+ * flags (1) | main | sub | create | version | prevMain | prevSub   varints
+ *           | lease (8, if there is one)
+ *           | key length | key                     in revs, and in keys for a long key
+ *           | value length | value                 if the row contains its value
+ *           | CRC-32C (4) over the LMDB key and all bytes before
+ * </pre>
+ *
+ * <p>Not thread-safe: the checksum is a field.
+ */
+final class RowCodec {
+  /** The largest value that is stored in {@code keys}, too, in bytes. */
+  static final int VALUE_INLINE_BYTES_MAX = 512;
+
+  private static final int TOMBSTONE = 1;
+  private static final int HAS_VALUE = 2;
+  private static final int HAS_LEASE = 4;
+  private static final int HAS_KEY = 8;
+  private static final int FIELDS_BEFORE_PREVIOUS = 4;
+  private static final int FIXED_BYTES_MAX = 1 + 6 * 10 + 8 + 5 + 5 + 4;
+
+  private final CRC32C crc = new CRC32C();
+  private ByteBuffer out = ByteBuffer.allocateDirect(4096);
+  private int at;
+
+  /** Encodes {@code row} under LMDB key {@code lmdbKey}; valid until the next call. */
+  ByteBuffer encode(ByteBuffer lmdbKey, RevisionRow row, boolean withKey, boolean withValue) {
+    MvccKeyValue kv = row.kv();
+    clear(FIXED_BYTES_MAX + kv.key().size() + kv.value().size());
+    int flags =
+        (kv.isTombstone() ? TOMBSTONE : 0)
+            | (withValue ? HAS_VALUE : 0)
+            | (kv.lease() != 0 ? HAS_LEASE : 0)
+            | (withKey ? HAS_KEY : 0);
+    out.put((byte) flags);
+    putVarLong(kv.modRevision());
+    putVarLong(row.sub());
+    putVarLong(kv.createRevision());
+    putVarLong(kv.version());
+    putVarLong(row.storedPrevious().main());
+    putVarLong(row.storedPrevious().sub());
+    if (kv.lease() != 0) {
+      out.putLong(kv.lease());
+    }
+    if (withKey) {
+      putBytes(kv.key());
+    }
+    if (withValue) {
+      putBytes(kv.value());
+    }
+    out.putInt(checksum(lmdbKey, out.duplicate().flip()));
+    return out.flip();
+  }
+
+  /** {@code value} as it is, in memory that LMDB can read; valid until the next call. */
+  ByteBuffer unencoded(Bytes value) {
+    clear(value.size());
+    return out.put(value.unsafeArray()).flip();
+  }
+
+  private void clear(int neededBytes) {
+    if (out.capacity() < neededBytes) {
+      out = ByteBuffer.allocateDirect(Math.max(out.capacity() * 2, neededBytes));
+    }
+    out.clear();
+  }
+
+  /** Whether the row in {@code in} is a tombstone. */
+  static boolean isTombstone(ByteBuffer in) {
+    return (in.get(in.position()) & TOMBSTONE) != 0;
+  }
+
+  /** Whether the row in {@code in} contains its value, or is a tombstone, which has none. */
+  static boolean isComplete(ByteBuffer in) {
+    return (in.get(in.position()) & (HAS_VALUE | TOMBSTONE)) != 0;
+  }
+
+  /** The main revision of the row in {@code in}. */
+  long main(ByteBuffer in) {
+    at = in.position() + 1;
+    return getVarLong(in);
+  }
+
+  /** Where the value of a row of the table of keys is; null if the row is complete. */
+  @Nullable Revision revisionOfValue(ByteBuffer lmdbKey, ByteBuffer in) {
+    verify(lmdbKey, in);
+    return isComplete(in) ? null : revision(in);
+  }
+
+  /** The revision of the row in {@code in}. */
+  Revision revision(ByteBuffer in) {
+    long main = main(in);
+    return new Revision(main, (int) getVarLong(in));
+  }
+
+  /** The superseded revision of the row in {@code in}, unverified; null if it cannot be read. */
+  @Nullable Revision previous(ByteBuffer in) {
+    try {
+      at = in.position() + 1;
+      for (int field = 0; field < FIELDS_BEFORE_PREVIOUS; field++) {
+        getVarLong(in);
+      }
+      return RevisionRow.previousOf(getVarLong(in), (int) getVarLong(in));
+    } catch (IndexOutOfBoundsException damaged) {
+      return null;
+    }
+  }
+
+  /**
+   * Decodes a row of the table of keys, whose key the caller knows; without its value when {@code
+   * withValue} is false or the row does not contain it.
+   */
+  RevisionRow decode(ByteBuffer lmdbKey, ByteBuffer in, Bytes key, boolean withValue) {
+    verify(lmdbKey, in);
+    return decode(in, key, withValue);
+  }
+
+  /** Decodes a row of {@code revs}, which contains its key. */
+  RevisionRow decode(ByteBuffer lmdbKey, ByteBuffer in) {
+    verify(lmdbKey, in);
+    return decode(in, Bytes.EMPTY, true);
+  }
+
+  /** Decodes a row of {@code revs}, and leaves its value empty. */
+  RevisionRow decodeWithoutValue(ByteBuffer lmdbKey, ByteBuffer in) {
+    return decode(lmdbKey, in, Bytes.EMPTY, false);
+  }
+
+  private RevisionRow decode(ByteBuffer in, Bytes knownKey, boolean withValue) {
+    int flags = in.get(in.position());
+    at = in.position() + 1;
+    long main = getVarLong(in);
+    int sub = (int) getVarLong(in);
+    long create = getVarLong(in);
+    long version = getVarLong(in);
+    long prevMain = getVarLong(in);
+    int prevSub = (int) getVarLong(in);
+    long lease = 0;
+    if ((flags & HAS_LEASE) != 0) {
+      lease = in.getLong(at);
+      at += Long.BYTES;
+    }
+    Bytes key = (flags & HAS_KEY) != 0 ? getBytes(in) : knownKey;
+    Bytes value = withValue && (flags & HAS_VALUE) != 0 ? getBytes(in) : Bytes.EMPTY;
+    return new RevisionRow(
+        new MvccKeyValue(key, create, main, version, value, lease),
+        sub,
+        RevisionRow.previousOf(prevMain, prevSub));
+  }
+
+  private void verify(ByteBuffer lmdbKey, ByteBuffer in) {
+    int end = in.limit() - Integer.BYTES;
+    if (end <= in.position()) {
+      throw new CorruptStoreException("row of " + in.remaining() + " bytes");
+    }
+    int expected = in.getInt(end);
+    int actual = checksum(lmdbKey, in.duplicate().limit(end));
+    if (expected != actual) {
+      throw new CorruptStoreException(
+          String.format("row checksum is %08x, expected %08x", actual, expected));
+    }
+  }
+
+  private int checksum(ByteBuffer lmdbKey, ByteBuffer row) {
+    crc.reset();
+    crc.update(lmdbKey.duplicate());
+    crc.update(row);
+    return (int) crc.getValue();
+  }
+
+  private void putBytes(Bytes bytes) {
+    putVarLong(bytes.size());
+    out.put(bytes.unsafeArray());
+  }
+
+  private Bytes getBytes(ByteBuffer in) {
+    int size = (int) getVarLong(in);
+    byte[] bytes = new byte[size];
+    in.get(at, bytes);
+    at += size;
+    return Bytes.wrap(bytes);
+  }
+
+  private void putVarLong(long value) {
+    long rest = value;
+    while ((rest & ~0x7fL) != 0) {
+      out.put((byte) (rest | 0x80));
+      rest >>>= 7;
+    }
+    out.put((byte) rest);
+  }
+
+  private long getVarLong(ByteBuffer in) {
+    long value = 0;
+    for (int shift = 0; ; shift += 7) {
+      byte next = in.get(at++);
+      value |= (next & 0x7fL) << shift;
+      if (next >= 0) {
+        return value;
+      }
+    }
+  }
+}

@@ -1,0 +1,160 @@
+package io.quorate.storage.lmdb;
+
+import io.quorate.base.Bytes;
+import io.quorate.core.mvcc.DiskView.KeyCursor;
+import io.quorate.core.mvcc.Memtable;
+import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.mvcc.RevisionRow;
+import io.quorate.core.statemachine.StoreMeta;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.lmdbjava.Env;
+import org.lmdbjava.LmdbException;
+import org.lmdbjava.LmdbNativeException;
+import org.lmdbjava.Txn;
+
+/**
+ * Builds a new store from the history of another program, in the order of its revisions. It finds
+ * out itself which revision each one supersedes. Nothing is durable before {@link #finish}, so a
+ * crash leaves a directory that nobody may use. Not thread-safe; blocks.
+ */
+public final class StoreBuilder implements AutoCloseable {
+  /**
+   * The bounds of one transaction, in rows and in bytes. Each row changes a few pages of 4 KiB
+   * anywhere in the table of keys, and LMDB keeps these in memory until it commits.
+   */
+  private static final int BATCH_ROWS_MAX = 20_000;
+
+  private static final long BATCH_BYTES_MAX = 32L << 20;
+
+  /** The error of the operating system if the disk is full. */
+  private static final int ENOSPC = 28;
+
+  /** What LMDB returns if only a part of a write had room, and for failing devices. */
+  private static final int EIO = 5;
+
+  /** Receives keys; may add rows of system tables meanwhile. */
+  public interface KeySink {
+    /** Takes the newest revision of a key. */
+    void take(MvccKeyValue kv) throws IOException;
+  }
+
+  private final Path dir;
+  private final LmdbGeneration generation;
+  private final LmdbWriter writer;
+  private final List<RevisionRow> batch = new ArrayList<>();
+  private long batchBytes;
+  private long countedBytes;
+
+  /**
+   * Begins a store in {@code dir}, which is empty.
+   *
+   * @param mapBytes the address space to reserve, in bytes
+   */
+  public StoreBuilder(Path dir, long mapBytes) throws IOException {
+    this.dir = dir;
+    Path data = GenerationDirs.createFirst(dir);
+    this.generation = LmdbGeneration.openForBuild(data.resolveSibling(""), mapBytes);
+    this.writer = new LmdbWriter(generation);
+  }
+
+  /**
+   * Adds a revision; revisions ascend.
+   *
+   * @param sub the position within the transaction, from 0
+   * @throws IOException if the disk is full or fails
+   */
+  public void add(MvccKeyValue kv, int sub) throws IOException {
+    RevisionRow row = new RevisionRow(kv, sub, null);
+    batch.add(row);
+    batchBytes += row.countedBytes();
+    countedBytes += row.countedBytes();
+    if (batch.size() == BATCH_ROWS_MAX || batchBytes >= BATCH_BYTES_MAX) {
+      flush();
+    }
+  }
+
+  private void flush() throws IOException {
+    write(txn -> writer.linkRows(txn, batch));
+    batch.clear();
+    batchBytes = 0;
+  }
+
+  /** Passes the newest revision of each key that is not deleted to {@code sink}, without values. */
+  public void forEachKey(KeySink sink) throws IOException {
+    flush();
+    generation.retain();
+    try (LmdbView view = generation.view();
+        KeyCursor keys = view.keys(Bytes.EMPTY, null)) {
+      while (keys.next()) {
+        if (!keys.isTombstone()) {
+          sink.take(keys.row(false).kv());
+        }
+      }
+    }
+  }
+
+  /** Adds rows of system tables. */
+  public void add(Memtable tables) throws IOException {
+    write(txn -> writer.putMemtable(txn, tables));
+  }
+
+  /**
+   * Ends the store, which is durable then.
+   *
+   * @param state its metadata
+   * @param finished the revision up to which compaction has removed rows, or {@link
+   *     io.quorate.core.mvcc.KvStore#NEVER_COMPACTED}
+   */
+  public void finish(StoreMeta state, long finished) throws IOException {
+    flush();
+    write(
+        txn -> {
+          writer.putMeta(txn, LmdbStore.META_DISK_BYTES, Bytes.ofLong(countedBytes));
+          writer.putMeta(
+              txn,
+              LmdbStore.META_COMPACTION,
+              LmdbStore.CompactionProgress.finishedAt(finished).encode());
+          writer.putState(txn, state);
+        });
+    try {
+      generation.env().sync(true);
+    } catch (LmdbException e) {
+      throw failed(e);
+    }
+    GenerationDirs.fsync(generation.dir());
+  }
+
+  private void write(Consumer<Txn<ByteBuffer>> change) throws IOException {
+    try (Txn<ByteBuffer> txn = generation.env().txnWrite()) {
+      change.accept(txn);
+      txn.commit();
+    } catch (LmdbException e) {
+      throw failed(e);
+    }
+  }
+
+  private IOException failed(LmdbException e) {
+    boolean full =
+        e instanceof Env.MapFullException
+            || (e instanceof LmdbNativeException error && isFull(error.getResultCode()));
+    String why = full ? "no space left on device" : e.getMessage();
+    IOException failure = new FileSystemException(dir.toString(), null, why);
+    failure.initCause(e);
+    return failure;
+  }
+
+  private boolean isFull(int error) {
+    return error == ENOSPC || (error == EIO && dir.toFile().getUsableSpace() < BATCH_BYTES_MAX);
+  }
+
+  @Override
+  public void close() {
+    generation.release();
+  }
+}

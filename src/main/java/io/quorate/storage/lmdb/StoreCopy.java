@@ -1,0 +1,177 @@
+package io.quorate.storage.lmdb;
+
+import static org.lmdbjava.PutFlags.MDB_APPEND;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.lmdbjava.Cursor;
+import org.lmdbjava.Dbi;
+import org.lmdbjava.SeekOp;
+import org.lmdbjava.Txn;
+
+/**
+ * Copies the newest commit of a store to the next generation, without free pages. It works in
+ * steps, between which its caller may pause: LMDB's own copy writes as fast as the disk can, and
+ * meanwhile every fsync of the log waits.
+ *
+ * <p>Then it catches up with the rows that were written meanwhile. Checkpoints wait while {@link
+ * LmdbStore#finishDefragmentation} copies the rest, so that rest must not grow with the store. If
+ * rows come faster than it copies them, it gives up after as many steps as the tables took. Not
+ * thread-safe; blocks.
+ */
+public final class StoreCopy implements AutoCloseable {
+  /** One step copies about so many bytes. Its sync delays those of other files. */
+  private static final long STEP_BYTES = 1L << 20;
+
+  /** A table, and the one that its rows are copied to. */
+  private record Table(Dbi<ByteBuffer> from, Dbi<ByteBuffer> to) {}
+
+  private final LmdbGeneration source;
+  private final LmdbGeneration target;
+  private final Txn<ByteBuffer> snapshot;
+  private final ReadAhead readAhead = new ReadAhead();
+  private final LmdbWriter writer;
+  private final Iterator<Table> tables;
+  private @Nullable Table table;
+  private @Nullable Cursor<ByteBuffer> rows;
+  private long catchUpStepsLeft = 1;
+  private boolean open = true;
+  private boolean complete;
+
+  private StoreCopy(LmdbGeneration source, LmdbGeneration target) {
+    this.source = source;
+    this.target = target;
+    this.snapshot = source.env().txnRead();
+    this.writer = new LmdbWriter(target);
+    this.tables =
+        List.of(
+                new Table(source.keys(), target.keys()),
+                new Table(source.revs(), target.revs()),
+                new Table(source.longKeys(), target.longKeys()),
+                new Table(source.systemTables(), target.systemTables()))
+            .iterator();
+  }
+
+  /**
+   * Begins a copy in the directory of the next generation.
+   *
+   * @param source has a reference, which the copy releases
+   * @param storeDir the directory of all generations
+   * @param mapBytes the address space to reserve for the copy, in bytes
+   */
+  static StoreCopy begin(LmdbGeneration source, Path storeDir, long mapBytes) throws IOException {
+    Path created = null;
+    LmdbGeneration target = null;
+    try {
+      created = GenerationDirs.createNext(storeDir, source.dir());
+      target = LmdbGeneration.openForImport(created, mapBytes);
+      return new StoreCopy(source, target);
+    } catch (IOException | RuntimeException e) {
+      source.release();
+      if (target != null) {
+        target.release();
+      }
+      if (created != null) {
+        GenerationDirs.remove(created);
+      }
+      throw e;
+    }
+  }
+
+  /** Copies some more rows; returns whether others are left. */
+  public boolean next() {
+    while (rows == null && tables.hasNext()) {
+      table = tables.next();
+      rows = table.from().openCursor(snapshot);
+      if (!rows.seek(SeekOp.MDB_FIRST)) {
+        endTable();
+      }
+    }
+    if (rows != null && table != null) {
+      copy(rows, table);
+    } else if (!catchUp()) {
+      target.env().sync(true);
+      complete = true;
+    }
+    return !complete;
+  }
+
+  private void copy(Cursor<ByteBuffer> from, Table into) {
+    boolean more = true;
+    try (Txn<ByteBuffer> txn = target.env().txnWrite()) {
+      try (Cursor<ByteBuffer> to = into.to().openCursor(txn)) {
+        for (long bytes = 0; more && bytes < STEP_BYTES; more = from.next()) {
+          readAhead.reached(from.key(), from.val());
+          bytes += from.key().remaining() + from.val().remaining();
+          to.put(from.key(), from.val(), MDB_APPEND);
+        }
+      }
+      txn.commit();
+    }
+    catchUpStepsLeft++;
+    if (!more) {
+      endTable();
+    }
+  }
+
+  private void endTable() {
+    if (rows != null) {
+      rows.close();
+      rows = null;
+    }
+  }
+
+  /** Copies rows of later commits; returns whether to go on. */
+  private boolean catchUp() {
+    // Lets the store reuse the pages of the copied commit.
+    snapshot.close();
+    source.retain();
+    try (LmdbView view = source.view()) {
+      return writer.copyNewRows(view, STEP_BYTES) && --catchUpStepsLeft > 0;
+    }
+  }
+
+  /** Copies all rows without a pause; returns {@link #dir}. */
+  public Path run() {
+    try (this) {
+      while (next()) {
+        // Each step copies some rows.
+      }
+    }
+    return dir();
+  }
+
+  /** The directory of the copy. */
+  public Path dir() {
+    return target.dir();
+  }
+
+  private void delete() {
+    try {
+      GenerationDirs.free(dir());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Ends the copy, and deletes it unless it is complete. */
+  @Override
+  public void close() {
+    if (!open) {
+      return;
+    }
+    open = false;
+    endTable();
+    snapshot.close();
+    source.release();
+    target.release();
+    if (!complete) {
+      delete();
+    }
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * The store on disk, in LMDB: one writer, many readers, each commit synced. No type of LMDB leaves
+ * this package; its buffers are copied before their transaction ends.
+ */
+@NullMarked
+package io.quorate.storage.lmdb;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,44 @@
+package io.quorate.tools.backup;
+
+import java.io.IOException;
+
+/** A backup cannot be made, read or used; the message is one line for the user. */
+public class BackupException extends IOException {
+  private static final long serialVersionUID = 1;
+
+  /** An exception with one line that says what failed, and why. */
+  public BackupException(String message) {
+    super(message);
+  }
+
+  /** As {@link #BackupException(String)}, with the cause. */
+  public BackupException(String message, Throwable cause) {
+    super(message, cause);
+  }
+
+  /** A part is not what was written, or not with this key. */
+  static final class Damaged extends BackupException {
+    private static final long serialVersionUID = 1;
+
+    Damaged(String message) {
+      super(message);
+    }
+
+    Damaged(String message, Throwable cause) {
+      super(message, cause);
+    }
+  }
+
+  /** No changes can follow the last part, so that only a new base can contain them. */
+  static final class Discontinued extends BackupException {
+    private static final long serialVersionUID = 1;
+
+    Discontinued(String message) {
+      super(message);
+    }
+
+    Discontinued(String message, Throwable cause) {
+      super(message, cause);
+    }
+  }
+}

@@ -1,0 +1,168 @@
+package io.quorate.tools.backup;
+
+import io.quorate.base.FormatVersions;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The parts in a target, sealed. A part begins with a text that names its format:
+ *
+ * <pre>
+ * "quorate backup 2\n" (17)              | chunks, see {@link SealedOutput}
+ * "quorate cipher 2\n" (17) | salt (32)  | encrypted chunks
+ * </pre>
+ *
+ * <p>The chunks begin with a {@link PartHead}, except in format 1.
+ */
+public final class BackupFiles {
+  private static final String PLAIN = "quorate backup ";
+  private static final String ENCRYPTED = "quorate cipher ";
+  private static final int FORMAT_BYTES = 17;
+
+  /** The longest time in which a part is written. */
+  private static final Duration UNFINISHED_MAX = Duration.ofDays(1);
+
+  private final BackupTarget target;
+  private final Optional<BackupKey> key;
+
+  /** The parts in {@code target}, all of them encrypted with {@code key} if there is one. */
+  public BackupFiles(BackupTarget target, Optional<BackupKey> key) {
+    this.target = target;
+    this.key = key;
+  }
+
+  /** Lists all parts. */
+  public List<BackupPart> list() throws IOException {
+    return target.names().stream().map(BackupPart::parse).flatMap(Optional::stream).toList();
+  }
+
+  /** Adds {@code part}; it is whole and durable when this returns. */
+  void write(BackupPart part, PartHead head, BackupTarget.Content content) throws IOException {
+    target.write(
+        part.name(),
+        out -> {
+          SealedOutput sealed = new SealedOutput(out, begin(part, out));
+          PartReader.write(head.encode(), sealed);
+          content.writeTo(sealed);
+          sealed.finish();
+        });
+  }
+
+  private ChunkSeal begin(BackupPart part, OutputStream out) throws IOException {
+    out.write(format(FormatVersions.BACKUP_WITH_HEAD).getBytes(StandardCharsets.ISO_8859_1));
+    if (key.isEmpty()) {
+      return new ChecksumSeal(part.name());
+    }
+    byte[] salt = key.get().newSalt();
+    out.write(salt);
+    return key.get().seal(part.name(), salt);
+  }
+
+  private String format(int version) {
+    return (key.isEmpty() ? PLAIN : ENCRYPTED) + version + "\n";
+  }
+
+  /** Opens {@code part}, and reads its head. */
+  PartReader read(BackupPart part) throws IOException {
+    InputStream in = target.read(part.name());
+    boolean isOpen = false;
+    try {
+      String format = readFormat(in);
+      checkEncryption(part, format);
+      boolean hasHead = format.equals(format(FormatVersions.BACKUP_WITH_HEAD));
+      if (!hasHead && !format.equals(format(FormatVersions.BACKUP))) {
+        throw new BackupException.Damaged(
+            part.name() + " is not a part of a backup that this version knows");
+      }
+      ChunkSeal seal =
+          key.isEmpty()
+              ? new ChecksumSeal(part.name())
+              : key.get().seal(part.name(), in.readNBytes(BackupKey.SALT_BYTES));
+      PartReader reader =
+          new PartReader(part.name(), new SealedInput(in, seal, part.name()), hasHead);
+      isOpen = true;
+      return reader;
+    } finally {
+      if (!isOpen) {
+        in.close();
+      }
+    }
+  }
+
+  private static String readFormat(InputStream in) throws IOException {
+    return new String(in.readNBytes(FORMAT_BYTES), StandardCharsets.ISO_8859_1);
+  }
+
+  /** An attacker could replace an encrypted part, so with a key all parts must be encrypted. */
+  private void checkEncryption(BackupPart part, String format) throws BackupException {
+    if (format.startsWith(PLAIN) && key.isPresent()) {
+      throw new BackupException(part.name() + " is not encrypted, but there is a key");
+    }
+    if (format.startsWith(ENCRYPTED) && key.isEmpty()) {
+      throw new BackupException(part.name() + " is encrypted, but there is no key");
+    }
+  }
+
+  /** Refuses to add to an encrypted {@code part} without a key, and to a plain one with a key. */
+  void checkEncryption(BackupPart part) throws IOException {
+    try (InputStream in = target.read(part.name())) {
+      checkEncryption(part, readFormat(in));
+    }
+  }
+
+  /** The head of {@code part}; empty in format 1. */
+  Optional<PartHead> head(BackupPart part) throws IOException {
+    try (PartReader reader = read(part)) {
+      return reader.head();
+    }
+  }
+
+  /**
+   * Reads {@code part} to its end, and checks that the changes are complete.
+   *
+   * @return its head; empty in format 1
+   * @throws BackupException.Damaged if it is damaged, or was written with another key
+   */
+  Optional<PartHead> verify(BackupPart part) throws IOException {
+    try (PartReader reader = read(part)) {
+      if (part.isBase()) {
+        reader.copyTo(OutputStream.nullOutputStream());
+      } else {
+        verifyChanges(part, reader);
+      }
+      return reader.head();
+    }
+  }
+
+  private static void verifyChanges(BackupPart part, PartReader changes) throws IOException {
+    long reached = part.after();
+    for (var next = changes.next(); next.isPresent(); next = changes.next()) {
+      if (next.get() instanceof HistoryRecord.Write write) {
+        long revision = write.pair().modRevision();
+        if (revision != reached && revision != reached + 1) {
+          throw new BackupException.Damaged(
+              part.name() + " has revision " + revision + " after revision " + reached);
+        }
+        reached = revision;
+      }
+    }
+    if (reached != part.revision()) {
+      throw new BackupException.Damaged(part.name() + " ends at revision " + reached);
+    }
+  }
+
+  /** Deletes {@code parts}, in their order, and parts that are unfinished for longer than a day. */
+  void delete(Collection<BackupPart> parts, Instant now) throws IOException {
+    for (BackupPart part : parts) {
+      target.delete(part.name());
+    }
+    target.deleteUnfinished(now.minus(UNFINISHED_MAX));
+  }
+}

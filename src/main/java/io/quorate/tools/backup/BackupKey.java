@@ -1,0 +1,79 @@
+package io.quorate.tools.backup;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * The key that encrypts backups. Each part gets a key of its own: the HMAC-SHA-256 of a random salt
+ * at its beginning. Thread-safe.
+ */
+public final class BackupKey {
+  /** The size of a salt, in bytes. */
+  static final int SALT_BYTES = 32;
+
+  private static final int KEY_BYTES = 32;
+  private static final int FILE_BYTES_MAX = 1 << 10;
+  private static final String MAC = "HmacSHA256";
+
+  /** The bytes of a file with a key, without the zeros of UTF-16. */
+  private static final Pattern TEXT =
+      Pattern.compile("(?:\\xef\\xbb\\xbf|\\xff\\xfe|\\xfe\\xff)?\\s*([A-Za-z0-9+/]{43}=?)\\s*");
+
+  private final SecretKeySpec secret;
+  private final SecureRandom random = new SecureRandom();
+
+  private BackupKey(byte[] secret) {
+    this.secret = new SecretKeySpec(secret, MAC);
+  }
+
+  /**
+   * Reads the key in {@code file}: 32 bytes in Base64, as {@code openssl rand -base64 32} prints
+   * them. A byte order mark, UTF-16 and white space do not matter.
+   */
+  public static BackupKey read(Path file) throws BackupException {
+    byte[] content;
+    try (InputStream in = Files.newInputStream(file)) {
+      content = in.readNBytes(FILE_BYTES_MAX);
+    } catch (IOException e) {
+      throw new BackupException("cannot read the key in " + file + ": " + Reason.of(e), e);
+    }
+    Matcher text = TEXT.matcher(new String(content, StandardCharsets.ISO_8859_1).replace("\0", ""));
+    if (content.length < FILE_BYTES_MAX && text.matches()) {
+      return new BackupKey(Base64.getDecoder().decode(text.group(1)));
+    }
+    throw new BackupException(
+        content.length == KEY_BYTES
+            ? file + " has 32 bytes, but the key must be in Base64; encode the file with base64"
+            : file
+                + " does not hold a key: 32 bytes in Base64, as openssl rand -base64 32 prints"
+                + " them");
+  }
+
+  /** A new salt. */
+  byte[] newSalt() {
+    byte[] salt = new byte[SALT_BYTES];
+    random.nextBytes(salt);
+    return salt;
+  }
+
+  /** The seal for the chunks of {@code part}, which begins with {@code salt}. */
+  ChunkSeal seal(String part, byte[] salt) {
+    try {
+      Mac mac = Mac.getInstance(MAC);
+      mac.init(secret);
+      return new CipherSeal(part, new SecretKeySpec(mac.doFinal(salt), "AES"));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has HMAC-SHA-256", e);
+    }
+  }
+}

@@ -1,0 +1,104 @@
+package io.quorate.tools.backup;
+
+import io.quorate.base.Bytes;
+import io.quorate.node.store.RestoredHistory;
+import io.quorate.platform.files.SteadyOutput;
+import io.quorate.server.datadir.SnapshotSource;
+import io.quorate.server.datadir.StoreSource;
+import io.quorate.storage.lmdb.BadSnapshotException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The store at one revision of a chain: the base, and the changes up to that revision. */
+public final class BackupSource implements StoreSource {
+  private final BackupFiles files;
+  private final RestorePoint point;
+  private final List<BackupPart> changes;
+  private final SnapshotSource base;
+  private final Consumer<String> notes;
+
+  /**
+   * The store at {@code point}.
+   *
+   * @param base the file to create for the base
+   * @param notes gets a line that says which users the store has
+   */
+  public BackupSource(
+      BackupFiles files, RestorePoint point, SnapshotSource base, Consumer<String> notes) {
+    this(files, point, point.changes(), base, notes);
+  }
+
+  /** The same by way of {@code changes}, which may include all those without writes. */
+  BackupSource(
+      BackupFiles files,
+      RestorePoint point,
+      List<BackupPart> changes,
+      SnapshotSource base,
+      Consumer<String> notes) {
+    this.files = files;
+    this.point = point;
+    this.changes = changes;
+    this.base = base;
+    this.notes = notes;
+  }
+
+  @Override
+  public Path path() {
+    return base.path();
+  }
+
+  @Override
+  public Opened open(Progress progress) throws IOException {
+    Optional<PartHead> head;
+    try (PartReader reader = files.read(point.chain().base());
+        FileChannel file =
+            FileChannel.open(path(), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+      head = reader.head();
+      reader.copyTo(new SteadyOutput(file));
+    } catch (BackupException e) {
+      throw new BadSnapshotException(String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      throw new BadSnapshotException("cannot write to " + path() + ": " + Reason.of(e));
+    }
+    return new OpenBackup(base.open(progress), head);
+  }
+
+  private final class OpenBackup implements Opened {
+    private final Opened snapshot;
+    private final Optional<PartHead> head;
+
+    OpenBackup(Opened snapshot, Optional<PartHead> head) {
+      this.snapshot = snapshot;
+      this.head = head;
+    }
+
+    /**
+     * The digest also depends on the revision, the keys and the users: members that differ in them
+     * form no cluster.
+     */
+    @Override
+    public Bytes writeTo(Path dir, Progress progress) throws IOException {
+      Bytes digest = snapshot.writeTo(dir, progress).concat(Bytes.ofLong(point.revision()));
+      try (RestoredHistory history = new RestoredHistory(dir)) {
+        ChainReplay replay = new ChainReplay(files, point, history, head);
+        BackupPart users = replay.run(changes);
+        notes.accept(
+            "users and roles are those of %s; authentication is %s"
+                .formatted(users.time(), history.auth().isEnabled() ? "enabled" : "disabled"));
+        return digest.concat(replay.state());
+      } catch (BackupException e) {
+        throw new BadSnapshotException(String.valueOf(e.getMessage()));
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      snapshot.close();
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package io.quorate.tools.backup;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Instant;
+import java.util.List;
+
+/** Where the parts of backups are kept. All methods block. */
+public interface BackupTarget extends AutoCloseable {
+  /** The bytes of a part. */
+  interface Content {
+    /** Writes all bytes. */
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  /** The names of all parts, in any order; those of other files may be among them. */
+  List<String> names() throws IOException;
+
+  /**
+   * Adds a part. It is whole and durable when this returns; after a failure there is no such part.
+   */
+  void write(String name, Content content) throws IOException;
+
+  /** Reads a part from its beginning. */
+  InputStream read(String name) throws IOException;
+
+  /** Deletes a part, if it exists. */
+  void delete(String name) throws IOException;
+
+  /** Deletes what processes have left that were killed while they wrote before {@code since}. */
+  void deleteUnfinished(Instant since) throws IOException;
+
+  @Override
+  void close();
+}

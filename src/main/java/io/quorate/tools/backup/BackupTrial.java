@@ -1,0 +1,43 @@
+package io.quorate.tools.backup;
+
+import io.quorate.server.config.ConfigException;
+import io.quorate.server.datadir.SnapshotRestore;
+import io.quorate.server.datadir.SnapshotSource;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Finds out whether a chain can be restored, by doing it. */
+public final class BackupTrial {
+  private static final String PEER_URL = "http://localhost:2380";
+
+  private BackupTrial() {}
+
+  /**
+   * Restores the last revision of {@code chain} in {@code workDir}, and deletes the result. Reads
+   * every row of the base and every part after it. Blocks.
+   *
+   * @return whether the chain has fingerprints, with which the keys were compared
+   * @throws BackupException if it cannot be restored
+   */
+  public static boolean restore(BackupFiles files, Chain chain, Path workDir) throws IOException {
+    try (ScratchFolder scratch = new ScratchFolder(workDir)) {
+      RestorePoint point = RestorePoint.endOf(chain);
+      SnapshotRestore.restore(
+          new SnapshotRestore.Request(
+              // Then the restore reads every row, and the parts have checksums of their own.
+              new BackupSource(
+                  files,
+                  point,
+                  chain.changes(),
+                  new SnapshotSource(scratch.snapshot(), true),
+                  note -> {}),
+              scratch.dataDir(),
+              new SnapshotRestore.ClusterFlags("trial", "trial=" + PEER_URL, "trial", PEER_URL),
+              0),
+          (bytes, total) -> {});
+      return files.head(chain.base()).isPresent();
+    } catch (ConfigException e) {
+      throw new BackupException(String.valueOf(e.getMessage()), e);
+    }
+  }
+}

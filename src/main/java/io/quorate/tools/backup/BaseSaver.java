@@ -1,0 +1,104 @@
+package io.quorate.tools.backup;
+
+import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.Fingerprint;
+import io.quorate.core.mvcc.KvStore;
+import io.quorate.core.mvcc.StoreView;
+import io.quorate.core.statemachine.StateMachine;
+import io.quorate.core.statemachine.StoreMeta;
+import io.quorate.storage.lmdb.SnapshotFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Saves the snapshot for a base. Any member serves snapshots, even one that lags or has left the
+ * cluster. So a snapshot counts only if it has all that was acknowledged before, and the keys that
+ * the cluster had at its revision. For one thread.
+ */
+public final class BaseSaver {
+  /** How many snapshots are tried; the client takes the members in turn. */
+  private static final int ATTEMPTS_MAX = 5;
+
+  /** Saves snapshots. */
+  public interface Snapshots {
+    /** Saves a snapshot of a member to {@code file}, which does not exist. Blocks. */
+    void save(Path file) throws IOException;
+  }
+
+  /** What a snapshot contains. */
+  record Saved(long revision, long appliedIndex, PartHead head) {}
+
+  private final ClusterHistory cluster;
+  private final Snapshots snapshots;
+  private final Path workDir;
+
+  /**
+   * Saves the {@code snapshots} of {@code cluster}.
+   *
+   * @param workDir an existing folder with room for a snapshot
+   */
+  public BaseSaver(ClusterHistory cluster, Snapshots snapshots, Path workDir) {
+    this.cluster = cluster;
+    this.snapshots = snapshots;
+    this.workDir = workDir;
+  }
+
+  /** A new folder for {@link #save}. */
+  ScratchFolder scratch() throws BackupException {
+    return new ScratchFolder(workDir);
+  }
+
+  /** Saves a snapshot of the present to {@code file}, and verifies its rows. Blocks. */
+  Saved save(Path file) throws IOException {
+    long revision = cluster.revision();
+    long index = cluster.appliedIndex();
+    for (int attempt = 1; ; attempt++) {
+      snapshots.save(file);
+      Saved saved = read(file);
+      Optional<String> fault = fault(saved, revision, index);
+      if (fault.isEmpty()) {
+        return saved;
+      }
+      if (attempt == ATTEMPTS_MAX) {
+        throw new BackupException(
+            "no current snapshot after %d attempts: %s".formatted(attempt, fault.get()));
+      }
+      Files.delete(file);
+    }
+  }
+
+  private static Saved read(Path path) throws IOException {
+    try (SnapshotFile file = SnapshotFile.open(path)) {
+      file.checkFormat();
+      file.verifyRows();
+      return file.read(BaseSaver::describe);
+    }
+  }
+
+  private static Saved describe(StoreMeta meta, DiskView disk) {
+    KvStore memory = new KvStore(meta.revision(), meta.compacted(), 0);
+    Fingerprint keys = Fingerprint.of(new StoreView(memory.memtables(), disk), meta.revision());
+    return new Saved(
+        meta.revision(),
+        meta.appliedIndex(),
+        new PartHead(keys, keys, meta.compacted(), StateMachine.authOn(disk)));
+  }
+
+  private Optional<String> fault(Saved saved, long revision, long index) throws BackupException {
+    if (saved.revision() < revision || saved.appliedIndex() < index) {
+      return Optional.of(
+          "the member lags, at revision %d and index %d of %d and %d"
+              .formatted(saved.revision(), saved.appliedIndex(), revision, index));
+    }
+    try {
+      return cluster.continuation(saved.revision(), saved.head().end(), saved.revision()).isEmpty()
+          ? Optional.of("the member has other keys than the cluster at " + saved.revision())
+          : Optional.empty();
+    } catch (BackupException.Discontinued e) {
+      // A large snapshot may always take longer than the time between two compactions.
+      return Optional.empty();
+    }
+  }
+}

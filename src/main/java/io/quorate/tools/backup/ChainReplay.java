@@ -1,0 +1,153 @@
+package io.quorate.tools.backup;
+
+import io.quorate.base.Bytes;
+import io.quorate.core.auth.AuthCodec;
+import io.quorate.core.auth.AuthState;
+import io.quorate.core.mvcc.Fingerprint;
+import io.quorate.core.mvcc.HistoryProof;
+import io.quorate.core.mvcc.KvStore;
+import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.node.store.RestoredHistory;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Applies the changes of a chain to the store of its base. It compares the keys with the
+ * fingerprints at both ends of each part, and with a scan at the end. A chain in format 1 has no
+ * fingerprints, and only the users of its base. For one thread.
+ */
+final class ChainReplay {
+  /**
+   * The time to live of a lease that no backup has seen alive, in seconds. Only a restore to a
+   * revision before its end needs it.
+   */
+  private static final long ENDED_TTL_SECONDS = 60;
+
+  private final BackupFiles files;
+  private final RestorePoint point;
+  private final RestoredHistory history;
+  // Both are empty in format 1.
+  private Optional<Fingerprint> keys;
+  private Optional<AuthState> auth;
+  private BackupPart authPart;
+  private long compacted = KvStore.NEVER_COMPACTED;
+
+  /**
+   * @param history the store of the base
+   * @param base the head of the base
+   */
+  ChainReplay(
+      BackupFiles files, RestorePoint point, RestoredHistory history, Optional<PartHead> base) {
+    this.files = files;
+    this.point = point;
+    this.history = history;
+    this.keys = base.map(PartHead::end);
+    this.auth = base.map(PartHead::auth);
+    this.authPart = point.chain().base();
+  }
+
+  /** Applies {@code changes} up to the revision of the point; returns whose users the store has. */
+  BackupPart run(List<BackupPart> changes) throws IOException {
+    for (BackupPart part : changes) {
+      try (PartReader reader = files.read(part)) {
+        apply(part, reader);
+      }
+    }
+    if (history.revision() != point.revision()) {
+      throw new BackupException(
+          "the backup ends at revision " + history.revision() + ", not at " + point.revision());
+    }
+    if (auth.isPresent()) {
+      history.set(auth.get());
+      history.renewLeases();
+      // With all revisions since the base, the store could exceed a quota that the cluster kept.
+      history.compact(compacted);
+    }
+    history.checkpoint();
+    if (keys.isPresent() && !keys.get().equals(Fingerprint.of(history.view(), point.revision()))) {
+      throw differs(point.chain().base());
+    }
+    return authPart;
+  }
+
+  /** The fingerprint, the compaction and the users after {@link #run}; empty in format 1. */
+  Bytes state() {
+    return keys.map(Fingerprint::encode)
+        .map(fingerprint -> fingerprint.concat(Bytes.ofLong(compacted)))
+        .orElse(Bytes.EMPTY)
+        .concat(auth.map(AuthCodec::encode).orElse(Bytes.EMPTY));
+  }
+
+  private void apply(BackupPart part, PartReader reader) throws IOException {
+    Optional<PartHead> head = reader.head();
+    if (history.revision() != part.after() || !head.map(PartHead::start).equals(keys)) {
+      throw new BackupException(part.name() + " belongs to another history than the part before");
+    }
+    write(reader);
+    keys =
+        keys.map(
+            start ->
+                HistoryProof.of(history.view(), part.after(), start, history.revision()).end());
+    if (part.revision() <= point.revision() && !head.map(PartHead::end).equals(keys)) {
+      throw differs(part);
+    }
+    compacted = Math.max(compacted, head.map(PartHead::compacted).orElse(compacted));
+    if (head.isPresent() && hasUsersOfPoint(part, head.get())) {
+      auth = Optional.of(head.get().auth());
+      authPart = part;
+    }
+  }
+
+  /**
+   * The users are those of the last backup before the point. But if authentication was enabled by
+   * the next one, the keys of the point may have been written under it, and must not be left open.
+   */
+  private boolean hasUsersOfPoint(BackupPart part, PartHead head) {
+    return part.revision() <= point.before().revision()
+        || (head.auth().isEnabled() && auth.filter(AuthState::isEnabled).isEmpty());
+  }
+
+  private static BackupException differs(BackupPart part) {
+    return new BackupException("the restored keys differ from the fingerprint in " + part.name());
+  }
+
+  /** A known lease may have ended, and its id been granted again with another time to live. */
+  private void grant(long id, long ttl) {
+    boolean isCertain = keys.isPresent() && ttl != HistoryRecord.Lease.ENDED;
+    if (isCertain || !history.hasLease(id)) {
+      history.setLease(id, ttl == HistoryRecord.Lease.ENDED ? ENDED_TTL_SECONDS : ttl);
+    }
+  }
+
+  private void write(PartReader changes) throws IOException {
+    List<MvccKeyValue> pairs = new ArrayList<>();
+    // The record of a lease may come several revisions before its first write.
+    Map<Long, Long> announced = new TreeMap<>();
+    for (var next = changes.next(); next.isPresent(); next = changes.next()) {
+      if (next.get() instanceof HistoryRecord.Lease lease) {
+        announced.put(lease.id(), lease.ttl());
+      } else if (next.get() instanceof HistoryRecord.Write write) {
+        MvccKeyValue pair = write.pair();
+        if (pair.modRevision() > point.revision()) {
+          break;
+        }
+        if (!pairs.isEmpty() && pairs.get(0).modRevision() != pair.modRevision()) {
+          history.write(pairs);
+          pairs = new ArrayList<>();
+        }
+        Long ttl = announced.remove(pair.lease());
+        if (ttl != null) {
+          grant(pair.lease(), ttl);
+        }
+        pairs.add(pair);
+      }
+    }
+    if (!pairs.isEmpty()) {
+      history.write(pairs);
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package io.quorate.tools.backup;
+
+import io.quorate.base.ByteReader;
+import io.quorate.base.ByteWriter;
+import io.quorate.base.Bytes;
+import io.quorate.core.mvcc.MvccKeyValue;
+
+/**
+ * A record of the changes after a base.
+ *
+ * <pre>
+ * 1 | key | value | create, mod revision, version | lease (8)    a write; version 0 for a deletion
+ * 2 | lease (8) | TTL                                            before the first write with it
+ * 3 | time | revision                                            in order
+ * </pre>
+ */
+sealed interface HistoryRecord {
+  /** A write of one key. The writes of a revision follow each other, in their order. */
+  record Write(MvccKeyValue pair) implements HistoryRecord {}
+
+  /**
+   * A lease that some of the next writes name.
+   *
+   * @param id its id
+   * @param ttl its time to live when the part was made, in seconds; or {@link #ENDED}
+   */
+  record Lease(long id, long ttl) implements HistoryRecord {
+    /** The lease had ended, so its time to live is unknown. Format 1 has 60 instead. */
+    static final long ENDED = 0;
+  }
+
+  /**
+   * A time at which the cluster had reached a revision.
+   *
+   * @param millis the time since 1970, in milliseconds
+   * @param revision the revision
+   */
+  record Moment(long millis, long revision) implements HistoryRecord {}
+
+  /** Encodes this record. */
+  default Bytes encode() {
+    if (this instanceof Write write) {
+      MvccKeyValue pair = write.pair();
+      return new ByteWriter(64 + pair.key().size() + pair.value().size())
+          .put(1)
+          .putBytes(pair.key())
+          .putBytes(pair.value())
+          .putVarLong(pair.createRevision())
+          .putVarLong(pair.modRevision())
+          .putVarLong(pair.version())
+          .putLong(pair.lease())
+          .toBytes();
+    }
+    if (this instanceof Lease lease) {
+      return new ByteWriter(32).put(2).putLong(lease.id()).putVarLong(lease.ttl()).toBytes();
+    }
+    Moment moment = (Moment) this;
+    return new ByteWriter(32)
+        .put(3)
+        .putVarLong(moment.millis())
+        .putVarLong(moment.revision())
+        .toBytes();
+  }
+
+  /** Decodes a record; throws {@link IllegalArgumentException} for anything else. */
+  static HistoryRecord decode(Bytes bytes) {
+    ByteReader in = new ByteReader(bytes);
+    int kind = in.get();
+    return switch (kind) {
+      case 1 -> {
+        Bytes key = in.getBytes();
+        Bytes value = in.getBytes();
+        long create = in.getVarLong();
+        long mod = in.getVarLong();
+        yield new Write(new MvccKeyValue(key, create, mod, in.getVarLong(), value, in.getLong()));
+      }
+      case 2 -> new Lease(in.getLong(), in.getVarLong());
+      case 3 -> new Moment(in.getVarLong(), in.getVarLong());
+      default -> throw new IllegalArgumentException("record of kind " + kind);
+    };
+  }
+}

@@ -1,0 +1,33 @@
+package io.quorate.tools.backup;
+
+import io.quorate.node.store.DurableFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+
+/**
+ * A file for the textfile collector of Prometheus' node exporter. Only a good backup writes it, so
+ * its age is that of the last one, whatever happens to this process.
+ */
+public final class MetricsFile {
+  private MetricsFile() {}
+
+  /** Replaces {@code file} after the backup {@code part}. */
+  public static void write(Path file, BackupPart part) throws BackupException {
+    String text =
+        """
+        # HELP quorate_backup_last_success_timestamp_seconds The time of the last good backup.
+        # TYPE quorate_backup_last_success_timestamp_seconds gauge
+        quorate_backup_last_success_timestamp_seconds %d
+        # HELP quorate_backup_last_success_revision The last revision in it.
+        # TYPE quorate_backup_last_success_revision gauge
+        quorate_backup_last_success_revision %d
+        """
+            .formatted(part.time().getEpochSecond(), part.revision());
+    try {
+      DurableFile.replace(file, text.getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw new BackupException("cannot write " + file + ": " + Reason.of(e), e);
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package io.quorate.tools.backup;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * A state that can be restored.
+ *
+ * @param chain a chain that contains it
+ * @param revision the revision
+ * @param before the last part of the chain that was made at this point or before it
+ */
+public record RestorePoint(Chain chain, long revision, BackupPart before) {
+  /**
+   * The end of {@code chain}.
+   *
+   * @throws BackupException if later backups were made, but cannot be restored
+   */
+  public static RestorePoint endOf(Chain chain) throws BackupException {
+    checkComplete(chain);
+    return new RestorePoint(chain, chain.revision(), chain.last());
+  }
+
+  private static void checkComplete(Chain chain) throws BackupException {
+    if (chain.gap().isPresent()) {
+      throw new BackupException(
+          "%s; --backup %s restores the last backup before it"
+              .formatted(chain.gap().get(), chain.last().name()));
+    }
+  }
+
+  /**
+   * A revision, in the newest chain that contains it.
+   *
+   * @throws BackupException if none does
+   */
+  public static RestorePoint ofRevision(List<Chain> chains, long revision) throws BackupException {
+    // An older chain may have another history under the revisions that a newer one has lost.
+    Chain chain =
+        chains.stream()
+            .filter(
+                one ->
+                    one.contains(revision) || (one.gap().isPresent() && revision > one.revision()))
+            .reduce((older, newer) -> newer)
+            .orElseThrow(() -> new BackupException("no backup contains revision " + revision));
+    if (!chain.contains(revision)) {
+      checkComplete(chain);
+    }
+    return new RestorePoint(
+        chain,
+        revision,
+        chain.changes().stream()
+            .filter(part -> part.revision() <= revision)
+            .reduce(chain.base(), (older, newer) -> newer));
+  }
+
+  /**
+   * The last revision that the cluster is known to have reached at {@code moment}.
+   *
+   * @param chains at least one
+   * @throws BackupException if the moment is before the first backup, or its part is missing
+   */
+  public static RestorePoint ofMoment(BackupFiles files, List<Chain> chains, Instant moment)
+      throws IOException {
+    Instant first = chains.get(0).base().time();
+    Chain chain =
+        chains.stream()
+            .filter(one -> !one.base().time().isAfter(moment))
+            .reduce((older, newer) -> newer)
+            .orElseThrow(
+                () -> new BackupException("the first backup is of " + first + ", after " + moment));
+    BackupPart before = chain.base();
+    for (BackupPart part : chain.changes()) {
+      if (part.time().isAfter(moment)) {
+        return new RestorePoint(
+            chain, Math.max(before.revision(), reached(files, part, moment)), before);
+      }
+      before = part;
+    }
+    if (moment.isAfter(before.time())) {
+      checkComplete(chain);
+    }
+    return new RestorePoint(chain, before.revision(), before);
+  }
+
+  /**
+   * The time of the last backup.
+   *
+   * @throws BackupException if there is none
+   */
+  public static Instant end(List<Chain> chains) throws BackupException {
+    return chains.stream()
+        .map(chain -> chain.last().time())
+        .max(Comparator.naturalOrder())
+        .orElseThrow(() -> new BackupException("there is no backup"));
+  }
+
+  /** The last revision in {@code part} at {@code moment}; 0 if the part does not know. */
+  private static long reached(BackupFiles files, BackupPart part, Instant moment)
+      throws IOException {
+    long revision = 0;
+    try (PartReader changes = files.read(part)) {
+      for (var next = changes.next(); next.isPresent(); next = changes.next()) {
+        if (next.get() instanceof HistoryRecord.Moment noted
+            && noted.millis() <= moment.toEpochMilli()) {
+          revision = noted.revision();
+        }
+      }
+    }
+    return revision;
+  }
+
+  /** The changes that a restore reads, in order: those with writes, and that with the users. */
+  List<BackupPart> changes() {
+    return chain.changes().stream()
+        .filter(part -> part.equals(before) || (!part.isIdle() && part.after() < revision))
+        .toList();
+  }
+}

@@ -1,0 +1,69 @@
+package io.quorate.tools.backup.s3;
+
+import io.quorate.tools.backup.BackupException;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The file of {@code --s3-credentials-file}. It has the format of {@code ~/.aws/credentials}, but
+ * needs no heading, and its only profile may have any name. The SDK's parser allows neither.
+ */
+final class KeyFile {
+  private static final Pattern HEADING = Pattern.compile("\\s*\\[\\s*(?:profile\\s+)?(.*?)\\s*].*");
+  private static final String DEFAULT = "default";
+  private static final int BYTE_ORDER_MARK = 0xFEFF;
+
+  private KeyFile() {}
+
+  /**
+   * Reads the properties of one profile: that of the flag, or else the only one, or else that of
+   * {@code AWS_PROFILE}, or else the default one.
+   */
+  static Properties read(Path file, S3Options options) throws BackupException {
+    Map<String, Properties> profiles;
+    try {
+      profiles = profiles(text(file));
+    } catch (IOException | IllegalArgumentException e) {
+      throw new BackupException("cannot read the access key in " + file, e);
+    }
+    String name =
+        S3Options.given(options.keySource().profile())
+            .or(() -> profiles.keySet().stream().filter(only -> profiles.size() == 1).findFirst())
+            .or(() -> options.variable("AWS_PROFILE"))
+            .orElse(DEFAULT);
+    Properties profile = profiles.get(name);
+    if (profile == null) {
+      throw new BackupException(
+          "%s has no profile %s; --s3-profile chooses among %s"
+              .formatted(file, name, profiles.keySet()));
+    }
+    return profile;
+  }
+
+  /** The text of a file, without the byte order mark that editors on Windows write. */
+  static String text(Path file) throws IOException {
+    String text = Files.readString(file);
+    return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
+  }
+
+  private static Map<String, Properties> profiles(String text) throws IOException {
+    Map<String, Properties> profiles = new TreeMap<>();
+    String name = DEFAULT;
+    for (String line : text.lines().toList()) {
+      Matcher heading = HEADING.matcher(line);
+      if (heading.matches()) {
+        name = heading.group(1);
+      } else if (line.strip().startsWith("aws_")) {
+        profiles.computeIfAbsent(name, first -> new Properties()).load(new StringReader(line));
+      }
+    }
+    return profiles;
+  }
+}

@@ -1,0 +1,9 @@
+/**
+ * Backups in a bucket that speaks S3. Only this package loads the AWS SDK, and only for a target in
+ * a bucket. The SDK gets its region, credentials and defaults mode from here, since its own search
+ * for each of them ends at a metadata service.
+ */
+@NullMarked
+package io.quorate.tools.backup.s3;
+
+import org.jspecify.annotations.NullMarked;

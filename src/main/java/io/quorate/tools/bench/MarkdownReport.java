@@ -1,0 +1,23 @@
+package io.quorate.tools.bench;
+
+import java.util.stream.Collectors;
+
+/** The results in Markdown, as in {@code docs/PERFORMANCE.md}. */
+final class MarkdownReport {
+  private MarkdownReport() {}
+
+  static String of(Results results) {
+    String facts =
+        results.facts().stream()
+            .map(each -> "- " + each.name() + ": " + each.value() + "\n")
+            .collect(Collectors.joining());
+    String failures =
+        results.failures().stream().map(each -> "\n" + each + "\n").collect(Collectors.joining());
+    return facts
+        + "\n"
+        + FigureTable.ofCases(results).toMarkdown()
+        + failures
+        + "\n"
+        + FigureTable.ofTotals(results).toMarkdown();
+  }
+}

@@ -1,0 +1,101 @@
+package io.quorate.tools.bench;
+
+import io.quorate.chaos.report.Markup;
+import io.quorate.chaos.report.PageStyle;
+import java.util.List;
+
+/** The results as an HTML page without external resources: plots of each case, and the tables. */
+final class ResultPage {
+  private static final String STYLE =
+      """
+      .cards{display:grid;grid-template-columns:repeat(auto-fill,minmax(330px,1fr));gap:28px 32px;
+      margin:20px 0 40px}
+      .cards h3{margin:0}.cards p{margin:0 0 6px;min-height:3em}
+      .legend{display:flex;gap:24px;margin:18px 0}.legend svg{width:14px;height:14px}
+      .legend span{display:flex;align-items:center;gap:7px}
+      .curve0,.curve1{fill:none;stroke-width:2;stroke-linejoin:round}
+      .curve0{stroke:var(--c1)}.curve1{stroke:var(--c0)}
+      .bar0{fill:var(--c1)}.bar1{fill:var(--c0)}
+      .scroll{overflow-x:auto}.scroll td,.scroll th{padding-right:14px}
+      """;
+
+  private final Markup out = new Markup();
+  private final Results results;
+
+  private ResultPage(Results results) {
+    this.results = results;
+  }
+
+  static String of(Results results) {
+    return new ResultPage(results).page();
+  }
+
+  private String page() {
+    String title = results.isComparison() ? String.join(" and ", results.servers()) : "Quorate";
+    out.raw("<!DOCTYPE html>").line();
+    out.open("html", "lang", "en").open("head").line();
+    out.emptyElement("meta", "charset", "utf-8");
+    out.emptyElement(
+        "meta",
+        "http-equiv",
+        "Content-Security-Policy",
+        "content",
+        PageStyle.contentSecurityPolicy());
+    out.emptyElement("meta", "name", "viewport", "content", "width=device-width, initial-scale=1");
+    out.element("title", title + ": rate and latency").line();
+    out.open("style").raw(PageStyle.style()).raw(STYLE).close().close().line();
+    out.open("body").element("h1", title).open("dl");
+    results.facts().forEach(each -> out.element("dt", each.name()).element("dd", each.value()));
+    out.close().line();
+    legend();
+    out.open("div", "class", "cards");
+    results.rows().forEach(each -> new CasePlot(out, each).draw());
+    out.close().line();
+    out.element("h2", "Figures");
+    out.note(
+        "Rate: answers in a second. p50 and p99: latency in ms. CPU: time of all members for a"
+            + " request in µs. Medians of the rounds.");
+    table(FigureTable.ofCases(results));
+    results.failures().forEach(out::note);
+    table(FigureTable.ofTotals(results));
+    return out.close().close().line().page();
+  }
+
+  private void legend() {
+    out.open("div", "class", "legend");
+    for (int i = 0; i < results.servers().size(); i++) {
+      out.open("span").open("svg", "viewBox", "0 0 14 14", "aria-hidden", "true");
+      out.emptyElement(
+          "rect",
+          "width",
+          14,
+          "height",
+          14,
+          "class",
+          CasePlot.style("bar", i, results.servers().size()));
+      out.close().text(results.servers().get(i)).close();
+    }
+    out.close();
+    out.note(
+        "The bars are rates. The curves are latencies, both axes logarithmic: 99 % of all requests"
+            + " were answered within the time above 99 %.");
+  }
+
+  private void table(FigureTable table) {
+    out.open("div", "class", "scroll").open("table").open("thead").open("tr");
+    row("th", table.columns(), table.columns());
+    out.close().close().open("tbody").line();
+    for (List<String> cells : table.rows()) {
+      out.open("tr");
+      row("td", cells, table.columns());
+      out.close().line();
+    }
+    out.close().close().close().line();
+  }
+
+  private void row(String tag, List<String> cells, List<String> columns) {
+    for (int i = 0; i < cells.size(); i++) {
+      out.element(tag, cells.get(i), "class", i == 0 ? "" : "number", "data-name", columns.get(i));
+    }
+  }
+}

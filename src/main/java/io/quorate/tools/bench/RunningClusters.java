@@ -1,0 +1,83 @@
+package io.quorate.tools.bench;
+
+import io.quorate.tools.bench.BenchPlan.Server;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The clusters that run, with their data in one folder. Thread-safe, since a signal may close it at
+ * any time.
+ */
+final class RunningClusters implements AutoCloseable {
+  private final Path folder;
+  private final int members;
+  private final Optional<ServerCertificate> certificate;
+  private final List<MeasuredCluster> running = new ArrayList<>();
+  private int started;
+  private boolean isClosed;
+
+  /**
+   * Creates the folder.
+   *
+   * @param parent the folder in which to create it
+   * @param members the number of members of each cluster
+   * @param isTls whether clients and members use TLS
+   */
+  RunningClusters(Path parent, int members, boolean isTls) throws IOException {
+    this.folder = Files.createTempDirectory(parent, "data-");
+    this.members = members;
+    this.certificate =
+        isTls
+            ? Optional.of(ServerCertificate.create(folder, MeasuredCluster.HOST))
+            : Optional.empty();
+  }
+
+  /** Starts a new cluster, and returns at once. */
+  synchronized MeasuredCluster start(Server server) throws IOException {
+    if (isClosed) {
+      throw new IOException("the run was ended");
+    }
+    Path data = folder.resolve("cluster-" + started++);
+    MeasuredCluster cluster = new MeasuredCluster(server, members, data, certificate);
+    running.add(cluster);
+    return cluster;
+  }
+
+  /** Whether a signal has ended the run. */
+  synchronized boolean isClosed() {
+    return isClosed;
+  }
+
+  /** Stops a cluster and deletes its data. */
+  synchronized void stop(MeasuredCluster cluster) throws IOException {
+    cluster.close();
+    running.remove(cluster);
+    delete(cluster.folder());
+  }
+
+  /** Stops all clusters and deletes their data. */
+  @Override
+  public synchronized void close() throws IOException {
+    isClosed = true;
+    running.forEach(MeasuredCluster::close);
+    running.clear();
+    delete(folder);
+  }
+
+  private static void delete(Path folder) throws IOException {
+    if (!Files.exists(folder)) {
+      return;
+    }
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.deleteIfExists(file);
+      }
+    }
+  }
+}

@@ -1,0 +1,120 @@
+package io.quorate.tools.ctl;
+
+import io.quorate.platform.freeports.FreePorts;
+import io.quorate.tools.ctl.output.Output;
+import io.quorate.tools.ctl.session.Session.Standard;
+import io.quorate.tools.ctl.text.Exit;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The training run for the class archive of {@code quorate ctl}: the frequent commands with a
+ * member in a process of its own, so that the archive contains none of its classes.
+ */
+final class Training {
+  /** The member may start on a busy machine. */
+  private static final String START_WITHIN = "--command-timeout=60s";
+
+  private static final long STOP_SECONDS_MAX = 20;
+
+  private static final List<List<String>> COMMANDS =
+      List.of(
+          List.of("put", "a", "1"),
+          List.of("get", "a"),
+          List.of("get", "", "--prefix", "-w", "json"),
+          List.of("get", "a", "-w", "fields"),
+          List.of("del", "a", "--prev-kv"),
+          List.of("txn"),
+          List.of("lease", "grant", "60"),
+          List.of("member", "list", "-w", "table"),
+          List.of("endpoint", "status"),
+          List.of("endpoint", "health"),
+          List.of("get", "--help"));
+
+  private static final String TXN = "mod(\"a\") > \"0\"\n\nget a\n\nput a 1\n\n";
+
+  private Training() {}
+
+  /** Runs the commands; the member keeps its files in {@code folder}. */
+  static int run(Path folder) {
+    try {
+      List<Integer> ports = FreePorts.find(2);
+      String client = "127.0.0.1:" + ports.get(0);
+      String peer = "http://127.0.0.1:" + ports.get(1);
+      Process member = start(folder, client, peer);
+      try {
+        int exit = execute(client, List.of("get", "ready", START_WITHIN));
+        for (List<String> command : COMMANDS) {
+          exit = Math.max(exit, execute(client, command));
+        }
+        return Math.max(exit, execute("https://" + client, withTls(folder)));
+      } finally {
+        member.destroy();
+        boolean unused = member.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Exit.INTERRUPTED;
+    }
+  }
+
+  /** A request with the certificate that the member has signed itself. */
+  private static List<String> withTls(Path folder) {
+    Path made = folder.resolve("member/fixtures/client");
+    Path certificate = made.resolve("cert.pem");
+    return List.of(
+        "get",
+        "a",
+        "--cacert=" + certificate,
+        "--cert=" + certificate,
+        "--key=" + made.resolve("key.pem"));
+  }
+
+  private static Process start(Path folder, String client, String peer) throws IOException {
+    return new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "--add-opens=java.base/java.nio=ALL-UNNAMED",
+            "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+            "-cp",
+            members(),
+            "io.quorate.server.Main",
+            "--data-dir=" + folder.resolve("member"),
+            "--auto-tls",
+            "--listen-client-urls=http://" + client + ",https://" + client,
+            "--advertise-client-urls=http://" + client,
+            "--listen-peer-urls=" + peer,
+            "--initial-advertise-peer-urls=" + peer,
+            "--initial-cluster=default=" + peer)
+        .redirectErrorStream(true)
+        .redirectOutput(Redirect.DISCARD)
+        .start();
+  }
+
+  /** The jar of members lies beside that of this program. */
+  private static String members() {
+    String own = System.getProperty("java.class.path");
+    return own.endsWith("quorate-ctl.jar")
+        ? Path.of(own).resolveSibling("quorate.jar").toString()
+        : own;
+  }
+
+  private static int execute(String client, List<String> command) {
+    Standard standard =
+        new Standard(
+            new ByteArrayInputStream(TXN.getBytes(StandardCharsets.UTF_8)),
+            new Output(OutputStream.nullOutputStream()),
+            new Output(OutputStream.nullOutputStream()),
+            Map.of("ETCDCTL_ENDPOINTS", client));
+    return CtlMain.execute(standard, command.toArray(String[]::new));
+  }
+}

@@ -1,0 +1,64 @@
+package io.quorate.tools.ctl.command;
+
+import io.quorate.base.GoText;
+import io.quorate.tools.ctl.text.CtlException;
+import io.quorate.tools.ctl.text.Exit;
+import io.quorate.tools.ctl.text.Typed;
+import java.io.File;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.util.List;
+import java.util.Map;
+
+/** Runs a program of the user, with the standard output and error of this process. */
+final class ChildProcess {
+  private static final File NOTHING = new File("/dev/null");
+
+  /** The launcher sets LC_ALL for the JVM, and passes its former value in this property. */
+  private static final String USER_LOCALE = "quorate.locale";
+
+  private ChildProcess() {}
+
+  /**
+   * Runs a program, and waits for its end.
+   *
+   * @param command the program and its arguments
+   * @param variables more environment variables
+   * @return its exit code
+   * @throws CtlException if it cannot be started
+   */
+  static int run(List<String> command, Map<String, String> variables) {
+    command.forEach(word -> Typed.word("an argument of the program", word));
+    ProcessBuilder builder = new ProcessBuilder(command);
+    variables.forEach((name, value) -> builder.environment().put(name, Typed.word(name, value)));
+    restoreLocale(builder.environment());
+    builder.inheritIO().redirectInput(Redirect.from(NOTHING));
+    try {
+      return builder.start().waitFor();
+    } catch (IOException e) {
+      throw new CtlException(Exit.ERROR, reason(command.get(0)));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CtlException(Exit.INTERRUPTED, "interrupted");
+    }
+  }
+
+  private static void restoreLocale(Map<String, String> environment) {
+    String locale = System.getProperty(USER_LOCALE);
+    if (locale != null && locale.isEmpty()) {
+      environment.remove("LC_ALL");
+    } else if (locale != null) {
+      environment.put("LC_ALL", locale);
+    }
+  }
+
+  private static String reason(String program) {
+    if (!program.contains("/")) {
+      return "exec: " + GoText.quote(program) + ": executable file not found in $PATH";
+    }
+    boolean exists = new File(program).exists();
+    return "fork/exec "
+        + program
+        + (exists ? ": permission denied" : ": no such file or directory");
+  }
+}

@@ -1,0 +1,82 @@
+package io.quorate.tools.ctl.command;
+
+import io.quorate.tools.ctl.session.Command;
+import io.quorate.tools.ctl.session.CommandLine;
+import io.quorate.tools.ctl.session.GlobalFlags;
+import java.util.List;
+
+/** All commands. */
+public final class Commands {
+  /** In the order of etcdctl. */
+  private static final List<String> NAMES =
+      List.of(
+          "get",
+          "put",
+          "del",
+          "txn",
+          "compaction",
+          "alarm",
+          "defrag",
+          "endpoint",
+          "move-leader",
+          "watch",
+          "version",
+          "lease",
+          "member",
+          "snapshot",
+          "make-mirror",
+          "lock",
+          "elect",
+          "auth",
+          "user",
+          "role",
+          "check",
+          "completion",
+          "downgrade",
+          "options",
+          "help");
+
+  private Commands() {}
+
+  /** The root of all commands, with the global flags. */
+  public static Command root() {
+    return new Command(
+        CommandLine.PROGRAM,
+        "Reads, writes and looks after a cluster, with the commands of etcdctl.",
+        GlobalFlags.ALL,
+        null,
+        false,
+        new Command.Group(NAMES, Commands::named));
+  }
+
+  private static Command named(String name) {
+    return switch (name) {
+      case "alarm" -> MaintenanceCommands.alarm();
+      case "auth" -> AuthCommands.command();
+      case "check" -> CheckCommands.command();
+      case "compaction" -> MaintenanceCommands.compaction();
+      case "completion" -> InfoCommands.completion();
+      case "defrag" -> MaintenanceCommands.defrag();
+      case "del" -> DeleteCommand.command().withKeys();
+      case "downgrade" -> MaintenanceCommands.downgrade();
+      case "elect" -> ElectCommand.command().withKeys();
+      case "endpoint" -> EndpointCommands.command();
+      case "get" -> GetCommand.command().withKeys();
+      case "help" -> InfoCommands.help();
+      case "lease" -> LeaseCommands.command();
+      case "lock" -> LockCommand.command();
+      case "make-mirror" -> MirrorCommand.command();
+      case "member" -> MemberCommands.command();
+      case "move-leader" -> MaintenanceCommands.moveLeader();
+      case "options" -> InfoCommands.options();
+      case "put" -> PutCommand.command().withKeys();
+      case "role" -> RoleCommands.command();
+      case "snapshot" -> SnapshotCommand.command();
+      case "txn" -> TxnCommand.command();
+      case "user" -> UserCommands.command();
+      case "version" -> InfoCommands.version();
+      case "watch" -> WatchCommand.command().withKeys();
+      default -> throw new IllegalArgumentException("no command " + name);
+    };
+  }
+}

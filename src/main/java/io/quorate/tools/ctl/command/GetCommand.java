@@ -1,0 +1,163 @@
+package io.quorate.tools.ctl.command;
+
+import io.quorate.client.wire.RpcMethod;
+import io.quorate.client.wire.RpcMethod.Idempotency;
+import io.quorate.client.wire.RpcMethods;
+import io.quorate.proto.etcd.RangeRequest;
+import io.quorate.proto.etcd.RangeRequest.SortOrder;
+import io.quorate.proto.etcd.RangeRequest.SortTarget;
+import io.quorate.proto.etcd.RangeResponse;
+import io.quorate.tools.ctl.flags.Flag;
+import io.quorate.tools.ctl.flags.Flags;
+import io.quorate.tools.ctl.output.Fields;
+import io.quorate.tools.ctl.output.Format;
+import io.quorate.tools.ctl.output.KeyValueText;
+import io.quorate.tools.ctl.output.Report;
+import io.quorate.tools.ctl.session.Command;
+import io.quorate.tools.ctl.session.Connection;
+import io.quorate.tools.ctl.session.Session;
+import io.quorate.tools.ctl.text.CtlException;
+import io.quorate.tools.ctl.text.Exit;
+import java.util.List;
+import java.util.Locale;
+
+/** {@code get}. */
+final class GetCommand {
+  private GetCommand() {}
+
+  static Command command() {
+    return Command.of(
+        "get [options] <key> [range_end]",
+        "Gets a key, or a range of keys",
+        GetCommand::run,
+        Flag.text("consistency", "l for linearizable, s for serializable").by("l"),
+        Flag.isSet("count-only", "get only the number of keys"),
+        Flag.isSet("from-key", "get this key and all after it"),
+        Flag.isSet("keys-only", "get only the keys"),
+        Flag.number("limit", "maximum number of keys"),
+        Flag.number("max-create-rev", "maximum revision at which a key was created"),
+        Flag.number("max-mod-rev", "maximum revision at which a key was changed"),
+        Flag.number("min-create-rev", "minimum revision at which a key was created"),
+        Flag.number("min-mod-rev", "minimum revision at which a key was changed"),
+        Flag.text("order", "ASCEND or DESCEND"),
+        Flag.isSet("prefix", "get all keys with this prefix"),
+        Flag.isSet("print-value-only", "print no keys in the output format simple"),
+        Flag.number("rev", "revision to read at; 0 for the latest one"),
+        Flag.text("sort-by", "CREATE, KEY, MODIFY, VALUE or VERSION"),
+        Flag.isSet("stream", "get the keys in parts, by the method RangeStream"));
+  }
+
+  private static void run(Session session, List<String> arguments) {
+    Flags flags = session.flags();
+    RangeRequest request = request(flags, arguments);
+    Connection connection = session.connect();
+    RangeResponse response =
+        flags.isSet("stream")
+            ? RangeStream.read(connection, request, session.timeout())
+            : connection.call(method(request), request);
+    if (flags.isSet("count-only") && session.format() != Format.FIELDS) {
+      throw CtlException.badArguments("--count-only is only for `--write-out=fields`");
+    }
+    boolean isValueOnly = flags.isSet("print-value-only");
+    if (isValueOnly && session.format() != Format.SIMPLE) {
+      throw CtlException.badArguments("print-value-only is only for `--write-out=simple`");
+    }
+    session.print(report(response, new KeyValueText(flags.isSet("hex"), isValueOnly)));
+  }
+
+  /** What a range has found. */
+  static Report report(RangeResponse response, KeyValueText text) {
+    return Report.of(response)
+        .simple(to -> text.print(response, to))
+        .fields(to -> printFields(response, to));
+  }
+
+  /** A member without a leader may serve a serializable read. */
+  static RpcMethod<RangeRequest, RangeResponse> method(RangeRequest request) {
+    return request.getSerializable()
+        ? RpcMethods.RANGE.with(Idempotency.SERIALIZABLE)
+        : RpcMethods.RANGE;
+  }
+
+  static void printFields(RangeResponse response, Fields to) {
+    to.header(response.getHeader());
+    response.getKvsList().forEach(kv -> to.keyValue("", kv));
+    to.plain("More", response.getMore()).plain("Count", response.getCount());
+  }
+
+  /** Reads the request from flags and arguments, also for a transaction. */
+  static RangeRequest request(Flags flags, List<String> arguments) {
+    if (arguments.isEmpty()) {
+      throw CtlException.badArguments(
+          "get command needs one argument as key and an optional argument as range_end");
+    }
+    if (flags.isSet("keys-only") && flags.isSet("count-only")) {
+      throw CtlException.badArguments(
+          "`--keys-only` and `--count-only` cannot be set at the same time, choose one");
+    }
+    boolean isSerializable = isSerializable(flags);
+    KeyRange range = KeyRange.of(flags, arguments);
+    RangeRequest.Builder request =
+        RangeRequest.newBuilder()
+            .setKey(range.key())
+            .setRangeEnd(range.end())
+            .setSerializable(isSerializable)
+            .setLimit(flags.number("limit"))
+            .setRevision(Math.max(0, flags.number("rev")))
+            .setKeysOnly(flags.isSet("keys-only"))
+            .setCountOnly(flags.isSet("count-only"));
+    sort(flags, request);
+    return request
+        .setMinCreateRevision(Math.max(0, flags.number("min-create-rev")))
+        .setMaxCreateRevision(most(flags, "create-rev", "CreateRev"))
+        .setMinModRevision(Math.max(0, flags.number("min-mod-rev")))
+        .setMaxModRevision(most(flags, "mod-rev", "ModRev"))
+        .build();
+  }
+
+  /** Reads {@code --consistency}. */
+  static boolean isSerializable(Flags flags) {
+    String consistency = flags.text("consistency");
+    if (!consistency.equals("l") && !consistency.equals("s")) {
+      throw unsupported("unknown consistency flag \"" + consistency + "\"");
+    }
+    return consistency.equals("s");
+  }
+
+  private static void sort(Flags flags, RangeRequest.Builder request) {
+    String order = flags.text("order");
+    SortOrder sortOrder =
+        switch (order.toUpperCase(Locale.ROOT)) {
+          case "ASCEND" -> SortOrder.ASCEND;
+          case "DESCEND" -> SortOrder.DESCEND;
+          case "" -> SortOrder.NONE;
+          default -> throw unsupported("bad sort order " + order);
+        };
+    String by = flags.text("sort-by");
+    SortTarget target =
+        switch (by.toUpperCase(Locale.ROOT)) {
+          case "CREATE" -> SortTarget.CREATE;
+          case "KEY", "" -> SortTarget.KEY;
+          case "MODIFY" -> SortTarget.MOD;
+          case "VALUE" -> SortTarget.VALUE;
+          case "VERSION" -> SortTarget.VERSION;
+          default -> throw unsupported("bad sort target " + by);
+        };
+    // Members return keys in order anyway, as etcd's client knows.
+    boolean isKeyOrder = target == SortTarget.KEY && sortOrder == SortOrder.ASCEND;
+    request.setSortOrder(isKeyOrder ? SortOrder.NONE : sortOrder).setSortTarget(target);
+  }
+
+  private static long most(Flags flags, String revision, String label) {
+    long least = flags.number("min-" + revision);
+    long most = Math.max(0, flags.number("max-" + revision));
+    if (most > 0 && least > most) {
+      throw unsupported("getMin" + label + "(=" + least + ") > getMax" + label + "(=" + most + ")");
+    }
+    return most;
+  }
+
+  private static CtlException unsupported(String why) {
+    return new CtlException(Exit.BAD_FEATURE, why);
+  }
+}

@@ -1,0 +1,69 @@
+package io.quorate.tools.ctl.command;
+
+import io.quorate.tools.ctl.session.Connection;
+import io.quorate.tools.ctl.text.CtlException;
+import io.quorate.tools.ctl.text.Exit;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Flow.Subscriber;
+import java.util.concurrent.Flow.Subscription;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles what a publisher sends, one item at a time, on the thread of the command, where it may
+ * block. At most one item waits.
+ *
+ * @param <T> the type of items
+ */
+final class Items<T> implements Subscriber<T> {
+  private final BlockingQueue<Optional<T>> waiting = new LinkedBlockingQueue<>();
+  private @Nullable Subscription subscription;
+  private volatile @Nullable Throwable failure;
+
+  @Override
+  public void onSubscribe(Subscription given) {
+    subscription = given;
+    given.request(1);
+  }
+
+  @Override
+  public void onNext(T item) {
+    waiting.add(Optional.of(item));
+  }
+
+  @Override
+  public void onError(Throwable why) {
+    failure = why;
+    waiting.add(Optional.empty());
+  }
+
+  @Override
+  public void onComplete() {
+    waiting.add(Optional.empty());
+  }
+
+  /**
+   * Handles all items until the publisher ends.
+   *
+   * @throws CtlException if it fails
+   */
+  void forEach(Consumer<T> handler) {
+    try {
+      for (Optional<T> next = waiting.take(); next.isPresent(); next = waiting.take()) {
+        handler.accept(next.get());
+        Subscription from = subscription;
+        if (from != null) {
+          from.request(1);
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    Throwable why = failure;
+    if (why != null) {
+      throw new CtlException(Exit.ERROR, Connection.text(why));
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package io.quorate.tools.ctl.command;
+
+import com.google.protobuf.ByteString;
+import io.quorate.base.GoNumbers;
+import io.quorate.client.wire.RpcMethods;
+import io.quorate.proto.etcd.PutRequest;
+import io.quorate.proto.etcd.PutResponse;
+import io.quorate.tools.ctl.flags.Flag;
+import io.quorate.tools.ctl.flags.Flags;
+import io.quorate.tools.ctl.output.Fields;
+import io.quorate.tools.ctl.output.Report;
+import io.quorate.tools.ctl.session.Command;
+import io.quorate.tools.ctl.session.Session;
+import io.quorate.tools.ctl.text.CtlException;
+import io.quorate.tools.ctl.text.Typed;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** {@code put}. */
+final class PutCommand {
+  private static final String MISSING =
+      "put command needs 1 argument and input from stdin or 2 arguments";
+
+  private PutCommand() {}
+
+  static Command command() {
+    return Command.of(
+        "put [options] <key> <value> (<value> can also be given from stdin)",
+        "Writes a key; a value that begins with a dash follows --",
+        PutCommand::run,
+        Flag.isSet("ignore-lease", "keep the lease of the key"),
+        Flag.isSet("ignore-value", "keep the value of the key"),
+        Flag.text("lease", "id of the lease to attach, in hexadecimal").by("0"),
+        Flag.isSet("prev-kv", "print the key as it was before"));
+  }
+
+  private static void run(Session session, List<String> arguments) {
+    PutRequest request = request(session.flags(), arguments, session.in()::all);
+    PutResponse response = session.connect().call(RpcMethods.PUT, request);
+    session.print(
+        Report.of(response)
+            .simple(to -> session.keyValueText().print(response, to))
+            .fields(to -> printFields(response, to)));
+  }
+
+  static void printFields(PutResponse response, Fields to) {
+    to.header(response.getHeader());
+    if (response.hasPrevKv()) {
+      to.keyValue("Prev", response.getPrevKv());
+    }
+  }
+
+  /**
+   * Reads the request from flags and arguments, also for a transaction.
+   *
+   * @param input the value if it is not an argument
+   */
+  static PutRequest request(Flags flags, List<String> arguments, Supplier<byte[]> input) {
+    if (arguments.isEmpty()) {
+      throw CtlException.badArguments(MISSING);
+    }
+    boolean keepsValue = flags.isSet("ignore-value");
+    if (keepsValue && arguments.size() > 1) {
+      throw CtlException.badArguments(
+          "put command needs only 1 argument when 'ignore-value' is set");
+    }
+    ByteString value = ByteString.EMPTY;
+    if (arguments.size() > 1) {
+      value = Typed.bytes(arguments.get(1));
+    } else if (!keepsValue) {
+      value = ByteString.copyFrom(input.get());
+      if (value.isEmpty()) {
+        throw CtlException.badArguments(MISSING);
+      }
+    }
+    return PutRequest.newBuilder()
+        .setKey(Typed.bytes(arguments.get(0)))
+        .setValue(value)
+        .setLease(lease(flags.text("lease")))
+        .setPrevKv(flags.isSet("prev-kv"))
+        .setIgnoreValue(keepsValue)
+        .setIgnoreLease(flags.isSet("ignore-lease"))
+        .build();
+  }
+
+  private static long lease(String id) {
+    try {
+      return GoNumbers.parse(id, 16);
+    } catch (NumberFormatException e) {
+      throw CtlException.badArguments("bad lease ID (" + e.getMessage() + "), expecting ID in Hex");
+    }
+  }
+}

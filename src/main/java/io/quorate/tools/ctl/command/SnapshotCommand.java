@@ -1,0 +1,75 @@
+package io.quorate.tools.ctl.command;
+
+import io.quorate.client.ClientBuilder;
+import io.quorate.client.wire.RpcMethods;
+import io.quorate.proto.etcd.StatusRequest;
+import io.quorate.proto.etcd.StatusResponse;
+import io.quorate.tools.ctl.session.Command;
+import io.quorate.tools.ctl.session.Connection;
+import io.quorate.tools.ctl.session.Session;
+import io.quorate.tools.ctl.text.CtlException;
+import io.quorate.tools.ctl.text.Exit;
+import io.quorate.tools.ctl.text.Typed;
+import io.quorate.tools.utl.ProgressBar;
+import io.quorate.tools.utl.SnapshotSave;
+import io.quorate.tools.utl.UtlException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/** {@code snapshot}. */
+final class SnapshotCommand {
+  private SnapshotCommand() {}
+
+  static Command command() {
+    return Command.group(
+        "snapshot <subcommand>",
+        "Saves snapshots; quorate utl inspects and restores them",
+        List.of("save"),
+        name ->
+            Command.of("save <filename>", "Saves a snapshot of one member", SnapshotCommand::save));
+  }
+
+  private static void save(Session session, List<String> arguments) {
+    if (arguments.size() != 1) {
+      throw CtlException.badArguments("snapshot save expects one argument <filename>");
+    }
+    List<String> endpoints = session.endpoints();
+    if (endpoints.size() != 1) {
+      throw new CtlException(
+          Exit.INTERRUPTED,
+          "snapshot must be requested to one selected node, not multiple ["
+              + String.join(" ", endpoints)
+              + "]");
+    }
+    // The time-out of short commands counts only if somebody has set it.
+    Duration limit =
+        session.flags().isGiven("command-timeout") ? session.timeout() : ClientBuilder.TIMEOUT_MAX;
+    Path file = Typed.path("the name of the file", arguments.get(0));
+    PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
+    ProgressBar bar = ProgressBar.of(err, "saving");
+    StatusResponse status;
+    try (Connection connection = session.connect()) {
+      status = connection.call(RpcMethods.STATUS, StatusRequest.getDefaultInstance());
+    } catch (CtlException e) {
+      throw e.exit() == Exit.ERROR ? e.with(Exit.INTERRUPTED) : e;
+    }
+    try (Connection connection = session.connect(endpoints, limit)) {
+      SnapshotSave.save(
+          connection.client().maintenance().snapshot(),
+          file,
+          limit,
+          bytes -> bar.show(bytes, status.getDbSize()));
+    } catch (UtlException e) {
+      throw new CtlException(Exit.INTERRUPTED, String.valueOf(e.getMessage()));
+    } finally {
+      bar.end();
+    }
+    session.out().line("Snapshot saved at " + file);
+    if (!status.getStorageVersion().isEmpty()) {
+      session.out().line("Server version " + status.getStorageVersion());
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package io.quorate.tools.ctl.output;
+
+import io.quorate.tools.ctl.text.CtlException;
+import io.quorate.tools.ctl.text.Exit;
+import java.util.Locale;
+
+/** The output formats of {@code --write-out}. */
+public enum Format {
+  SIMPLE,
+  FIELDS,
+  JSON,
+  PROTOBUF,
+  TABLE;
+
+  /**
+   * Finds a format by its name.
+   *
+   * @throws CtlException if there is none
+   */
+  public static Format named(String name) {
+    for (Format format : values()) {
+      if (format.label().equals(name)) {
+        return format;
+      }
+    }
+    throw new CtlException(Exit.BAD_FEATURE, "unsupported output format");
+  }
+
+  private String label() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** A command that has no output in this format. */
+  CtlException unsupported() {
+    return new CtlException(Exit.BAD_FEATURE, label() + " not supported as output format");
+  }
+}

@@ -1,0 +1,120 @@
+package io.quorate.tools.ctl.output;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import io.quorate.base.RawText;
+import io.quorate.tools.ctl.text.CtlException;
+import io.quorate.tools.ctl.text.Exit;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Pipe;
+import java.util.Objects;
+
+/**
+ * Standard output or standard error: texts in UTF-8, and keys and values byte for byte. Buffered
+ * until {@link #flush}. Several watches may print at once, so each report is printed under the lock
+ * of its output.
+ */
+public final class Output {
+  private static final int BUFFER_BYTES = 64 * 1024;
+
+  /** The exit code that shells report when nobody reads the output any more. */
+  private static final int BROKEN_PIPE = 141;
+
+  private static final String DIGITS = "0123456789abcdef";
+
+  private final OutputStream to;
+  private boolean isBroken;
+
+  /** Writes to {@code to}. */
+  public Output(OutputStream to) {
+    this.to = new BufferedOutputStream(to, BUFFER_BYTES);
+  }
+
+  /** Prints a text, which may be a {@link RawText}. */
+  public Output print(String text) {
+    return write(RawText.bytes(text));
+  }
+
+  /** Prints a text and a line feed. */
+  public Output line(String text) {
+    return print(text).print("\n");
+  }
+
+  /** Prints bytes and a line feed. */
+  public Output line(ByteString bytes) {
+    try {
+      if (!isBroken) {
+        bytes.writeTo(to);
+      }
+      return print("\n");
+    } catch (IOException e) {
+      throw broken(e);
+    }
+  }
+
+  /** Prints bytes as {@code \x61\x62} and a line feed. */
+  public Output hexLine(ByteString bytes) {
+    StringBuilder hex = new StringBuilder(bytes.size() * 4 + 1);
+    for (int i = 0; i < bytes.size(); i++) {
+      int b = bytes.byteAt(i) & 0xff;
+      hex.append("\\x").append(DIGITS.charAt(b >> 4)).append(DIGITS.charAt(b & 0xf));
+    }
+    return print(hex.append('\n').toString());
+  }
+
+  /** Writes a message in its binary form. */
+  public Output write(MessageLite message) {
+    return write(message.toByteArray());
+  }
+
+  private Output write(byte[] bytes) {
+    try {
+      if (!isBroken) {
+        to.write(bytes);
+      }
+      return this;
+    } catch (IOException e) {
+      throw broken(e);
+    }
+  }
+
+  /** Writes what is buffered. */
+  public void flush() {
+    try {
+      if (!isBroken) {
+        to.flush();
+      }
+    } catch (IOException e) {
+      throw broken(e);
+    }
+  }
+
+  /** After a failure nothing more is written. The end of {@code head} behind a pipe is none. */
+  private CtlException broken(IOException e) {
+    isBroken = true;
+    if (isBrokenPipe(e)) {
+      return new CtlException(BROKEN_PIPE, "");
+    }
+    return new CtlException(Exit.ERROR, "cannot write the output: " + e.getMessage());
+  }
+
+  /**
+   * Java reports EPIPE only by the message of the C library, which may be translated. So this
+   * breaks a pipe of its own, and compares the messages.
+   */
+  private static boolean isBrokenPipe(IOException failure) {
+    try {
+      Pipe pipe = Pipe.open();
+      try (Pipe.SinkChannel sink = pipe.sink()) {
+        pipe.source().close();
+        sink.write(ByteBuffer.allocate(1));
+      }
+      return false;
+    } catch (IOException broken) {
+      return Objects.equals(broken.getMessage(), failure.getMessage());
+    }
+  }
+}

@@ -1,0 +1,205 @@
+package io.quorate.tools.ctl.session;
+
+import com.google.protobuf.MessageLite;
+import io.quorate.base.EtcdError;
+import io.quorate.client.Client;
+import io.quorate.client.ClientBuilder;
+import io.quorate.client.ClientException;
+import io.quorate.client.wire.ChannelSettings;
+import io.quorate.client.wire.ChannelSettings.Credentials;
+import io.quorate.client.wire.Endpoint;
+import io.quorate.client.wire.GrpcChannel;
+import io.quorate.client.wire.RpcMethod;
+import io.quorate.client.wire.TlsSettings;
+import io.quorate.tools.ctl.text.CtlException;
+import io.quorate.tools.ctl.text.Exit;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * A connection to some endpoints, for requests one after the other. Failures have the texts of
+ * {@code etcdctl}.
+ */
+public final class Connection implements AutoCloseable {
+  /** The text when a command runs out of time. */
+  public static final String DEADLINE = "context deadline exceeded";
+
+  /** For what ends only by itself, or with the process. */
+  public static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
+
+  private final ChannelSettings settings;
+  private final GrpcChannel channel;
+  private final Limits limits;
+  private final Log log;
+  private final List<Client> clients = new ArrayList<>();
+  private String token = "";
+
+  /**
+   * The limits of requests.
+   *
+   * @param timeout the time-out of a request
+   * @param requestBytes the size of the largest request
+   * @param responseBytes the size of the largest response
+   */
+  record Limits(Duration timeout, long requestBytes, long responseBytes) {}
+
+  private Connection(ChannelSettings settings, Limits limits, Log log) {
+    this.settings = settings;
+    this.channel = GrpcChannel.open(settings);
+    this.limits = limits;
+    this.log = log;
+  }
+
+  /** Starts to connect. */
+  static Connection open(ChannelSettings settings, Limits limits, Log log) {
+    try {
+      return new Connection(settings, limits, log);
+    } catch (IllegalArgumentException e) {
+      throw CtlException.badArguments(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * Uses a token, or logs in if there is a user.
+   *
+   * @param issued the token; empty for none
+   * @param within the time-out of the login
+   */
+  void authenticate(String issued, Duration within) {
+    token = issued;
+    if (!issued.isEmpty()) {
+      channel.useToken(issued);
+      return;
+    }
+    try {
+      await(channel.login(), within);
+    } catch (CtlException e) {
+      throw e.with(Exit.BAD_CONNECTION);
+    }
+  }
+
+  /** The channel, for streams. */
+  public GrpcChannel channel() {
+    return channel;
+  }
+
+  /** Opens a client with the same settings, for watches, locks and elections. */
+  public Client client() {
+    ClientBuilder builder =
+        Client.at(settings.endpoints().stream().map(Endpoint::toString).toList())
+            .withoutMemberSync()
+            .callTimeout(settings.timeouts().call())
+            .attemptTimeout(settings.timeouts().attempt())
+            .token(token);
+    TlsSettings tls = settings.tls();
+    if (tls.trusted().isPresent()) {
+      builder = builder.trusting(tls.trusted().get());
+    }
+    if (tls.identity().isPresent()) {
+      TlsSettings.Identity own = tls.identity().get();
+      builder = builder.showing(own.certificate(), own.key());
+    }
+    if (tls.serverName().isPresent()) {
+      builder = builder.expecting(tls.serverName().get());
+    }
+    if (!tls.verifies()) {
+      builder = builder.trustingEveryone();
+    }
+    if (settings.credentials().isPresent()) {
+      Credentials who = settings.credentials().get();
+      builder = builder.user(who.user(), who.password());
+    }
+    Client client = builder.open();
+    clients.add(client);
+    return client;
+  }
+
+  /**
+   * Sends a request, and waits for the response.
+   *
+   * @throws CtlException if there is none
+   */
+  public <Q extends MessageLite, A extends MessageLite> A call(RpcMethod<Q, A> method, Q request) {
+    int bytes = request.getSerializedSize();
+    if (bytes > limits.requestBytes()) {
+      throw tooLarge("trying to send message larger than max", bytes, limits.requestBytes());
+    }
+    A response = await(channel.call(method, request, answer -> answer), limits.timeout());
+    if (response.getSerializedSize() > limits.responseBytes()) {
+      throw tooLarge(
+          "grpc: received message larger than max",
+          response.getSerializedSize(),
+          limits.responseBytes());
+    }
+    return response;
+  }
+
+  private static CtlException tooLarge(String what, long bytes, long most) {
+    return new CtlException(
+        Exit.ERROR, rpcError("ResourceExhausted", what + " (" + bytes + " vs. " + most + ")"));
+  }
+
+  /**
+   * Waits for a result.
+   *
+   * @throws CtlException if it fails, or is not there in time
+   */
+  public <T> T await(CompletionStage<T> result, Duration within) {
+    long begin = System.nanoTime();
+    try {
+      return result.toCompletableFuture().get(within.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException e) {
+      log.warn("no response in time", "error", channel.describeFailures());
+      throw new CtlException(Exit.ERROR, DEADLINE);
+    } catch (ExecutionException | CompletionException e) {
+      Throwable cause = e.getCause() == null ? e : e.getCause();
+      if (cause instanceof CtlException own) {
+        throw own;
+      }
+      boolean isLate = System.nanoTime() - begin >= within.toNanos();
+      if (isLate && !(cause instanceof ClientException.Refused)) {
+        log.warn("no response in time", "error", String.valueOf(cause.getMessage()));
+        throw new CtlException(Exit.ERROR, DEADLINE);
+      }
+      throw new CtlException(Exit.ERROR, text(cause));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CtlException(Exit.INTERRUPTED, "context canceled");
+    }
+  }
+
+  /** The text of a failure: that of etcd, or the gRPC status as Go prints it. */
+  public static String text(Throwable failure) {
+    String message = String.valueOf(failure.getMessage());
+    if (failure instanceof ClientException.Refused refused) {
+      return refused.error().isPresent() ? message : rpcError(name(refused.code()), message);
+    }
+    return failure instanceof ClientException ? rpcError("Unavailable", message) : message;
+  }
+
+  private static String rpcError(String code, String message) {
+    return "rpc error: code = " + code + " desc = " + message;
+  }
+
+  /** The name of a status code in Go: {@code InvalidArgument} for {@code INVALID_ARGUMENT}. */
+  private static String name(EtcdError.Code code) {
+    StringBuilder name = new StringBuilder();
+    for (String word : code.name().toLowerCase(Locale.ROOT).split("_", -1)) {
+      name.append(Character.toUpperCase(word.charAt(0))).append(word, 1, word.length());
+    }
+    return name.toString();
+  }
+
+  @Override
+  public void close() {
+    clients.forEach(Client::close);
+    channel.close();
+  }
+}

@@ -1,0 +1,45 @@
+package io.quorate.tools.ctl.session;
+
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Lets a command clean up when SIGINT or SIGTERM ends the process, and choose the exit code.
+ * Without it the JVM ends with 130 or 143.
+ */
+public final class Interruption {
+  private Interruption() {}
+
+  /**
+   * Does some work. Does not return after an interruption, since the cleanup ends the process, and
+   * nobody should read that the work has failed.
+   *
+   * @param cleanup runs on a thread of its own if the process is interrupted meanwhile, and returns
+   *     the exit code
+   */
+  public static <T> T during(Supplier<T> work, IntSupplier cleanup) {
+    Thread hook = new Thread(() -> Runtime.getRuntime().halt(cleanup.getAsInt()), "interruption");
+    Runtime.getRuntime().addShutdownHook(hook);
+    try {
+      return work.get();
+    } finally {
+      remove(hook);
+    }
+  }
+
+  private static void remove(Thread hook) {
+    try {
+      Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException e) {
+      awaitEnd(hook);
+    }
+  }
+
+  private static void awaitEnd(Thread hook) {
+    try {
+      hook.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

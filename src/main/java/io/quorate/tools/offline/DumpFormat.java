@@ -1,0 +1,93 @@
+package io.quorate.tools.offline;
+
+import io.quorate.base.Bytes;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** How a line of a dump is printed: what it is about, and its fields. */
+public enum DumpFormat {
+  /** For people: ids in hexadecimal, and long values shortened. */
+  SIMPLE {
+    @Override
+    String line(String type, Map<String, Object> fields) {
+      return type + " " + fieldsOf(fields);
+    }
+
+    private String fieldsOf(Map<?, ?> fields) {
+      return fields.entrySet().stream()
+          .map(field -> field.getKey() + "=" + value(field.getValue()))
+          .collect(Collectors.joining(" "));
+    }
+
+    @Override
+    String value(Object value) {
+      if (value instanceof Map<?, ?> fields) {
+        return "{" + fieldsOf(fields) + "}";
+      }
+      if (value instanceof Collection<?> all) {
+        return all.stream().map(this::value).collect(Collectors.joining(",", "[", "]"));
+      }
+      if (value instanceof RecordTree.Id id) {
+        return Long.toHexString(id.value());
+      }
+      if (value instanceof Bytes bytes) {
+        return bytes.size() <= BYTES_SHOWN_MAX
+            ? "\"" + bytes + "\""
+            : "\"" + bytes.slice(0, BYTES_SHOWN_MAX) + "\"...(" + bytes.size() + " bytes)";
+      }
+      return value.toString();
+    }
+  },
+
+  /** One JSON object a line: ids as unsigned numbers, and bytes in base64, as etcd has them. */
+  JSON {
+    @Override
+    String line(String type, Map<String, Object> fields) {
+      String rest = value(fields).substring(1);
+      return "{\"type\":" + quote(type) + (fields.isEmpty() ? "" : ",") + rest;
+    }
+
+    @Override
+    String value(Object value) {
+      if (value instanceof Map<?, ?> fields) {
+        return fields.entrySet().stream()
+            .map(field -> quote(field.getKey().toString()) + ":" + value(field.getValue()))
+            .collect(Collectors.joining(",", "{", "}"));
+      }
+      if (value instanceof Collection<?> all) {
+        return all.stream().map(this::value).collect(Collectors.joining(",", "[", "]"));
+      }
+      if (value instanceof RecordTree.Id id) {
+        return Long.toUnsignedString(id.value());
+      }
+      if (value instanceof Bytes bytes) {
+        return quote(Base64.getEncoder().encodeToString(bytes.unsafeArray()));
+      }
+      return value instanceof String text ? quote(text) : value.toString();
+    }
+
+    private String quote(String text) {
+      StringBuilder quoted = new StringBuilder("\"");
+      text.chars()
+          .forEach(
+              c -> {
+                if (c < ' ' || c == '"' || c == '\\') {
+                  quoted.append(String.format("\\u%04x", c));
+                } else {
+                  quoted.append((char) c);
+                }
+              });
+      return quoted.append('"').toString();
+    }
+  };
+
+  /** The most bytes of a key or value that people see. */
+  private static final int BYTES_SHOWN_MAX = 100;
+
+  /** A line about a thing of {@code type}. */
+  abstract String line(String type, Map<String, Object> fields);
+
+  abstract String value(Object value);
+}

@@ -1,0 +1,180 @@
+package io.quorate.tools.offline;
+
+import io.quorate.node.integrity.Quarantine;
+import io.quorate.node.store.InitialStore;
+import io.quorate.node.store.StoppedStore;
+import io.quorate.server.config.ConfigException;
+import io.quorate.server.config.DataDirLayout;
+import io.quorate.server.datadir.DataDir;
+import io.quorate.server.datadir.MemberIdentity;
+import io.quorate.storage.journal.LogFiles;
+import io.quorate.storage.journal.RaftRecovery;
+import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.SnapshotFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The data directory of a stopped member, locked so that it does not start meanwhile. Not
+ * thread-safe; blocks.
+ */
+public final class MemberFiles implements AutoCloseable {
+  private final DataDir dir;
+
+  private MemberFiles(DataDir dir) {
+    this.dir = dir;
+  }
+
+  /**
+   * Opens {@code root}.
+   *
+   * @throws ConfigException with one line if there is no member, or it is running
+   */
+  public static MemberFiles open(Path root) throws ConfigException {
+    if (!DataDirLayout.isInitialized(root)) {
+      DataDir.refuseEtcd(root);
+      throw ConfigException.start(
+          "stat "
+              + root.resolve(DataDirLayout.MEMBER).resolve(DataDirLayout.IDENTITY)
+              + ": no such file or directory");
+    }
+    return new MemberFiles(DataDir.open(root));
+  }
+
+  /** The member that the directory belongs to. */
+  public DataDir.Owner owner() throws ConfigException {
+    return dir.owner().orElseThrow();
+  }
+
+  /** The directory of the log. */
+  public Path log() throws IOException, ConfigException {
+    return dir.journal(Optional.empty());
+  }
+
+  /** The directory of the store. */
+  public Path store() throws IOException {
+    return dir.store();
+  }
+
+  /** The file of the store, which has the format of a snapshot without its digest. */
+  public Path storeFile() throws IOException {
+    return LmdbStore.file(dir.store());
+  }
+
+  /**
+   * Opens the store with all that the member would have applied after a start: applies the log to
+   * it.
+   *
+   * @param warnings receives a line if entries of the log are left out
+   * @throws ConfigException with one line if the log or the store is damaged, or if they do not
+   *     belong together
+   */
+  public StoppedStore openCaughtUp(Consumer<String> warnings) throws ConfigException {
+    try {
+      if (Quarantine.isIn(dir.store())) {
+        throw new IOException("the store is damaged, and waits for the snapshot of another member");
+      }
+      long last = lastEntryToApply();
+      StoppedStore store = StoppedStore.open(dir.store());
+      try {
+        if (last > store.appliedIndex()) {
+          store.catchUp(log());
+        }
+        if (last > store.appliedIndex()) {
+          warnings.accept(leftOut(store.appliedIndex() + 1, last, memberId()));
+        }
+        return store;
+      } catch (IOException | ConfigException | RuntimeException e) {
+        store.close();
+        throw e;
+      }
+    } catch (IOException e) {
+      throw ConfigException.start(
+          "cannot read data directory " + dir.root() + ": " + e.getMessage());
+    }
+  }
+
+  /** The warning for entries at the end of the log of {@code member} that are not applied. */
+  public static String leftOut(long first, long last, String member) {
+    return "entries %d to %d are left out, since member %s does not know whether they are committed"
+            .formatted(first, last, member)
+        + "; they may be acknowledged writes, so prefer a snapshot of the cluster";
+  }
+
+  /** The last entry of the log, which must continue the store; 0 if a snapshot has replaced it. */
+  private long lastEntryToApply() throws IOException, ConfigException {
+    LogFiles log = LogFiles.open(log());
+    Diagnosis.StoreFacts store = Diagnosis.facts(store());
+    if (store == null) {
+      throw new IOException("store " + store() + " is empty");
+    }
+    Diagnosis diagnosis = new Diagnosis(log, null, store, "", false);
+    String contradiction = diagnosis.contradiction();
+    if (!contradiction.isEmpty()) {
+      throw new IOException(contradiction);
+    }
+    if (diagnosis.reset() != null) {
+      return 0;
+    }
+    long applied = store.meta().appliedIndex();
+    if (log.firstIndex() > applied + 1) {
+      throw new IOException(
+          "journal begins at %d, but the store ends at entry %d"
+              .formatted(log.firstIndex(), applied));
+    }
+    return log.content(applied).lastIndex();
+  }
+
+  /** Why {@link #storeFile} may lack writes of this member, in one line. Changes nothing. */
+  public Optional<String> missingInStoreFile() throws IOException {
+    if (Quarantine.isIn(store())) {
+      return Optional.of("the store is damaged, and waits for the snapshot of another member");
+    }
+    long applied;
+    try (SnapshotFile file = SnapshotFile.open(storeFile())) {
+      file.checkFormat();
+      applied = file.read((meta, disk) -> meta.appliedIndex());
+    }
+    String ends = "the store ends at entry " + applied;
+    try {
+      long last = dir.hasJournal() ? LogFiles.open(log()).content(0).lastIndex() : 0;
+      return Math.max(last, RaftRecovery.BOOTSTRAP_INDEX) == applied
+          ? Optional.empty()
+          : Optional.of(ends + ", and the log at " + last + ": later writes are left out");
+    } catch (IOException | ConfigException e) {
+      return Optional.of(ends + ", and later writes are unknown: " + e.getMessage());
+    }
+  }
+
+  /**
+   * The sizes of the store.
+   *
+   * @param before before the defragmentation, in bytes
+   * @param after after it
+   */
+  public record Defragmented(long before, long after) {}
+
+  /** Copies the store into a file without free pages, which replaces it atomically. */
+  public Defragmented defragment() throws IOException {
+    try (LmdbStore store = new LmdbStore(dir.store(), InitialStore.MAP_BYTES)) {
+      long before = store.fileBytes();
+      store.finishDefragmentation(store.beginDefragmentation().run());
+      return new Defragmented(before, store.fileBytes());
+    } catch (RuntimeException e) {
+      // LMDB reports a full disk and damaged pages like this.
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /** The id of the member, as etcd prints it. */
+  String memberId() throws ConfigException {
+    return MemberIdentity.hex(owner().identity().memberId());
+  }
+
+  @Override
+  public void close() {
+    dir.close();
+  }
+}

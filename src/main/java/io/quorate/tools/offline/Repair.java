@@ -1,0 +1,197 @@
+package io.quorate.tools.offline;
+
+import io.quorate.node.integrity.QuarantineExit;
+import io.quorate.node.integrity.Rebuild;
+import io.quorate.node.integrity.SuspectMark;
+import io.quorate.node.store.DurableFile;
+import io.quorate.node.store.InitialStore;
+import io.quorate.server.config.ConfigException;
+import io.quorate.storage.journal.CorruptJournalException;
+import io.quorate.storage.journal.LogCut;
+import io.quorate.storage.journal.LogFiles;
+import io.quorate.storage.lmdb.LmdbStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * What makes a damaged member start again. It is planned first, and nothing has changed until
+ * {@link #execute}. What is removed from log or store is kept in {@code member/repaired}.
+ *
+ * <p>A member of a cluster gets what it lacks from the others: it must not forget entries that it
+ * has acknowledged. Only a sole member is repaired from its own files, and a member in quarantine,
+ * which may have nobody else to ask. Not thread-safe; blocks.
+ */
+public final class Repair {
+  /** Holds what repairs have removed, beside log and store. */
+  private static final String ASIDE = "repaired";
+
+  private interface Action {
+    void run() throws IOException;
+  }
+
+  private final List<String> steps = new ArrayList<>();
+  private final List<Action> actions = new ArrayList<>();
+  private final MemberFiles files;
+  private final Path aside;
+  private boolean setsAside;
+
+  private Repair(MemberFiles files) throws IOException {
+    this.files = files;
+    this.aside = files.store().resolveSibling(ASIDE);
+  }
+
+  /**
+   * Examines {@code files}, and plans their repair.
+   *
+   * @throws ConfigException if they cannot be repaired, with what to do instead, in one line
+   */
+  public static Repair plan(MemberFiles files) throws IOException, ConfigException {
+    Repair repair = new Repair(files);
+    Diagnosis diagnosis = Diagnosis.of(files);
+    String contradiction = diagnosis.contradiction();
+    if (!contradiction.isEmpty()) {
+      throw cannot(contradiction + "; restore a snapshot");
+    }
+    ReplayTrial replay = diagnosis.replay(files);
+    if (replay != null && replay.failed()) {
+      throw cannot(
+          replay.line()
+              + "; the files are intact: raise QUORATE_HEAP, upgrade, or restore a backup");
+    }
+    boolean isSole = diagnosis.isSole(files.owner().identity().memberId(), files);
+    CorruptJournalException logDamage = diagnosis.logDamage();
+    if (logDamage != null) {
+      repair.planLog(logDamage, diagnosis, isSole);
+    }
+    if (diagnosis.quarantined()) {
+      repair.planQuarantine(Objects.requireNonNull(diagnosis.log()), diagnosis.storeDamage());
+    } else if (diagnosis.store() == null) {
+      repair.planStore(diagnosis, isSole);
+    } else if (!diagnosis.storeDamage().isEmpty()) {
+      Path log = files.log();
+      repair.plan(
+          "rebuild the keys from their revisions: nothing is lost", () -> repair.rebuild(log));
+    }
+    if (repair.setsAside && Files.exists(repair.aside)) {
+      throw cannot(repair.aside + " holds what an earlier repair has removed; move it away first");
+    }
+    return repair;
+  }
+
+  private static ConfigException cannot(String why) {
+    return ConfigException.start("cannot repair: " + why);
+  }
+
+  /** What {@link #execute} does, one line each; empty if nothing is damaged. */
+  public List<String> steps() {
+    return List.copyOf(steps);
+  }
+
+  /** Does all steps. */
+  public void execute() throws IOException {
+    for (Action action : actions) {
+      action.run();
+    }
+  }
+
+  private void plan(String step, Action action) {
+    steps.add(step);
+    actions.add(action);
+  }
+
+  private void planLog(CorruptJournalException damage, Diagnosis diagnosis, boolean isSole)
+      throws IOException, ConfigException {
+    if (!isSole) {
+      throw cannot(
+          damage.getMessage()
+              + "; the other members have its entries: start this one with --replace-lost-member");
+    }
+    Diagnosis.StoreFacts store = diagnosis.store();
+    if (store == null) {
+      throw cannot(damage.getMessage() + "; the store is damaged, too: restore a snapshot");
+    }
+    setsAside = true;
+    LogCut cut = LogCut.at(damage);
+    long applied = store.meta().appliedIndex();
+    long last = lastIndexAfter(cut, applied);
+    if (last >= applied) {
+      plan(
+          "cut off the log at offset %d of %s: all writes after entry %d are lost"
+              .formatted(cut.offset(), cut.file(), last),
+          () -> cut.execute(aside.resolve("journal")));
+      return;
+    }
+    plan(
+        "begin a new log after entry %d, the last one in the store: all later writes are lost"
+            .formatted(applied),
+        () -> {
+          try (LmdbStore disk = new LmdbStore(files.store(), InitialStore.MAP_BYTES)) {
+            disk.detachFromLog();
+          }
+          LogCut.whole(damage.file().resolveSibling("")).execute(aside.resolve("journal"));
+        });
+  }
+
+  /**
+   * The last entry before {@code cut}; 0 if that part cannot be used alone, since what follows says
+   * that earlier segments were deleted. Then a checkpoint contains its entries.
+   */
+  private static long lastIndexAfter(LogCut cut, long applied) throws IOException {
+    try {
+      return LogFiles.after(cut).content(applied).lastIndex();
+    } catch (CorruptJournalException e) {
+      return 0;
+    }
+  }
+
+  private void planStore(Diagnosis diagnosis, boolean isSole) throws IOException, ConfigException {
+    Path store = files.store();
+    if (!isSole) {
+      plan(
+          "mark the store as damaged: the next start replaces it by a snapshot of another member",
+          () -> SuspectMark.write(store, diagnosis.storeDamage()));
+      return;
+    }
+    LogFiles log = diagnosis.log();
+    if (log == null || !QuarantineExit.isWhole(log)) {
+      throw cannot(
+          "store is corrupt: "
+              + store
+              + ": "
+              + diagnosis.storeDamage()
+              + "; the log no longer has all writes: restore a snapshot");
+    }
+    setsAside = true;
+    plan(
+        "move the store to " + aside + ": the next start builds it again from the log",
+        () -> {
+          Files.createDirectories(aside);
+          Files.move(store, aside.resolve("store"));
+          DurableFile.syncName(store);
+        });
+  }
+
+  private void planQuarantine(LogFiles log, String damage) throws IOException, ConfigException {
+    Path store = files.store();
+    QuarantineExit exit = QuarantineExit.find(store, log).orElse(null);
+    if (exit == null || exit == QuarantineExit.SALVAGE) {
+      String salvage = exit == null ? "" : ", or with --force-new-cluster to read the intact rows";
+      throw cannot(
+          "store is corrupt: %s: %s; start this member while another one leads%s"
+                  .formatted(store, damage, salvage)
+              + "; or restore a snapshot");
+    }
+    plan(exit.step(), () -> exit.take(store));
+  }
+
+  private void rebuild(Path log) throws IOException {
+    Rebuild.request(files.store());
+    try (LmdbStore disk = new LmdbStore(files.store(), InitialStore.MAP_BYTES)) {
+      Rebuild.runIfDue(files.store(), log, disk);
+    }
+  }
+}

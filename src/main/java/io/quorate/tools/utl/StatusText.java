@@ -1,0 +1,55 @@
+package io.quorate.tools.utl;
+
+import io.quorate.storage.lmdb.SnapshotFile;
+import java.util.List;
+
+/** Formats the output of {@code snapshot status} exactly like {@code etcdutl}. */
+final class StatusText {
+  private static final List<String> HEADERS =
+      List.of("HASH", "REVISION", "TOTAL KEYS", "TOTAL SIZE", "VERSION");
+
+  private StatusText() {}
+
+  /**
+   * Formats {@code facts}, without a final line feed.
+   *
+   * @param format {@code simple}, {@code json}, {@code fields} or {@code table}
+   * @param version the storage version
+   */
+  static String of(SnapshotFile.SnapshotStatus facts, String version, String format)
+      throws UtlException {
+    List<String> row =
+        List.of(
+            Long.toHexString(facts.hash()),
+            Long.toString(facts.revision()),
+            Long.toString(facts.keys()),
+            HumanBytes.of(facts.bytes()),
+            version);
+    return switch (format) {
+      case "simple" -> String.join(", ", row);
+      case "json" ->
+          "{\"hash\":%d,\"revision\":%d,\"totalKey\":%d,\"totalSize\":%d,\"version\":\"%s\"}"
+              .formatted(facts.hash(), facts.revision(), facts.keys(), facts.bytes(), version);
+      case "fields" ->
+          "\"Hash\" : %d\n\"Revision\" : %d\n\"Keys\" : %d\n\"Size\" : %d\n\"Version\" : %s"
+              .formatted(facts.hash(), facts.revision(), facts.keys(), facts.bytes(), version);
+      case "table" -> TextTable.of(HEADERS, row);
+      default -> throw unsupported(format);
+    };
+  }
+
+  /** Refuses unsupported formats. */
+  static void check(String format) throws UtlException {
+    if (!List.of("simple", "json", "fields", "table").contains(format)) {
+      throw unsupported(format);
+    }
+  }
+
+  static UtlException unsupported(String format) {
+    return new UtlException(
+        UtlException.Exit.BAD_FEATURE,
+        format.equals("protobuf")
+            ? "protobuf not supported as output format"
+            : "unsupported output format");
+  }
+}

@@ -1,0 +1,127 @@
+package io.quorate.tools.utl;
+
+import ch.qos.logback.classic.Level;
+import io.quorate.platform.process.PlatformText;
+import io.quorate.platform.process.Tools;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** The command {@code quorate utl}. */
+@Command(
+    name = "quorate utl",
+    mixinStandardHelpOptions = true,
+    synopsisSubcommandLabel = "COMMAND",
+    description = {
+      "Saves and backs up a cluster, and restores a cluster from that. Imports a store from etcd,",
+      "and exports one to it. Checks, repairs, defragments and shows the data of stopped members.",
+      ""
+    },
+    subcommands = {
+      SnapshotCommand.class,
+      BackupCommand.class,
+      ImportCommand.class,
+      ExportCommand.class,
+      MigrateCommand.class,
+      HashKvCommand.class,
+      VerifyCommand.class,
+      RepairCommand.class,
+      DumpCommand.class,
+      DefragCommand.class,
+      VersionCommand.class
+    })
+public final class UtlMain implements Runnable {
+  /**
+   * The launcher sets this system property if standard error is a terminal, which then shows the
+   * progress.
+   */
+  static final String TERMINAL = "quorate.terminal";
+
+  private static final int HELP_COLUMNS = 100;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  /** Executes the command, and exits the process. */
+  public static void main(String... args) {
+    PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
+    PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
+    Locale.setDefault(Locale.ROOT);
+    System.exit(
+        refusalOfInput(args)
+            .map(why -> refused(err, why, UtlException.Exit.BAD_ARGS))
+            .orElseGet(() -> execute(out, err, args)));
+  }
+
+  /** Most arguments and variables are paths or names, which must not be changed. */
+  private static Optional<String> refusalOfInput(String... args) {
+    Map<String, String> input = new LinkedHashMap<>();
+    for (int at = 0; at < args.length; at++) {
+      input.put("argument " + (at + 1), args[at]);
+    }
+    System.getenv()
+        .forEach(
+            (name, value) -> {
+              if (name.startsWith("ETCDCTL_") || name.startsWith("AWS_")) {
+                input.put(name, value);
+              }
+            });
+    return PlatformText.refusal(input);
+  }
+
+  /** Executes the command, and returns its exit code. */
+  public static int execute(PrintWriter out, PrintWriter err, String... args) {
+    // The command reports failures itself; warnings of libraries about connections would repeat
+    // them.
+    if (LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)
+        instanceof ch.qos.logback.classic.Logger root) {
+      root.setLevel(Level.ERROR);
+    }
+    CommandLine line = new CommandLine(new UtlMain());
+    line.setUsageHelpWidth(HELP_COLUMNS);
+    line.setOut(out);
+    line.setErr(err);
+    line.setParameterExceptionHandler((e, given) -> refused(err, text(e), UtlException.Exit.ERROR));
+    line.setExecutionExceptionHandler(
+        (e, command, parsed) ->
+            e instanceof UtlException refusal
+                ? refused(err, String.valueOf(e.getMessage()), refusal.exit())
+                : refused(err, e.toString(), UtlException.Exit.ERROR));
+    return Tools.execute(line, args);
+  }
+
+  private static int refused(PrintWriter err, String why, UtlException.Exit exit) {
+    err.println("Error: " + why);
+    err.flush();
+    return exit.code();
+  }
+
+  /** The message for a wrong argument; that of etcd if it has one. */
+  private static String text(ParameterException e) {
+    if (e instanceof UnmatchedArgumentException unmatched) {
+      List<String> arguments = unmatched.getUnmatched();
+      String first = arguments.isEmpty() ? "" : arguments.get(0);
+      String name = e.getCommandLine().getCommandSpec().qualifiedName();
+      return first.startsWith("-")
+          ? "unknown flag: " + first
+          : "unknown command \"" + first + "\" for \"" + name + "\"";
+    }
+    return String.valueOf(e.getMessage());
+  }
+
+  @Override
+  public void run() {
+    spec.commandLine().usage(spec.commandLine().getOut());
+  }
+}

@@ -1,0 +1,140 @@
+package io.quorate.net.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.quorate.base.WaitLimit;
+import io.quorate.net.tls.TestAuthority;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class StatefulSetApiTest {
+  private static final String FAILED = "cannot ask Kubernetes for the replicas of StatefulSet q: ";
+
+  @TempDir Path folder;
+
+  private StubKubernetes kubernetes;
+  private final Map<String, String> env = new HashMap<>();
+
+  @BeforeEach
+  void open() throws Exception {
+    kubernetes = new StubKubernetes(folder);
+    for (String variable : kubernetes.variables()) {
+      String[] parts = variable.split("=");
+      env.put(parts[0], parts[1]);
+    }
+  }
+
+  @AfterEach
+  void close() {
+    kubernetes.close();
+  }
+
+  private StatefulSetApi api() {
+    Map<String, String> properties = new HashMap<>();
+    for (String property : kubernetes.properties()) {
+      String[] parts = property.substring("-D".length()).split("=");
+      properties.put(parts[0], parts[1]);
+    }
+    Config all =
+        ConfigFactory.parseMap(properties)
+            .withFallback(DiscoverySettings.load().config())
+            .resolve();
+    return new StatefulSetApi(DiscoverySettings.of(all), env, "q");
+  }
+
+  private void answers(String json) {
+    kubernetes.answers(
+        "/apis/apps/v1/namespaces/" + StubKubernetes.NAMESPACE + "/statefulsets/q", () -> json);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "{\"spec\":{\"replicas\":3},\"status\":{\"replicas\":1}} | 0 | 3",
+        "{\"spec\":{\"replicas\":0,\"ordinals\":{}}} | 0 | 0",
+        "{\"spec\":{\"replicas\":3,\"ordinals\":{\"start\":5}}} | 5 | 3",
+      })
+  void readsOrdinals(String json, int first, int replicas) {
+    answers(json);
+    assertThat(api().ordinals())
+        .succeedsWithin(WaitLimit.MAX)
+        .isEqualTo(new PodOrdinals(first, replicas));
+  }
+
+  @Test
+  void readsTheScaleIfItMayReadNothingElse() {
+    kubernetes.answers(
+        "/apis/apps/v1/namespaces/" + StubKubernetes.NAMESPACE + "/statefulsets/q/scale",
+        () -> "{\"kind\":\"Scale\",\"spec\":{\"replicas\":3}}");
+    assertThat(api().ordinals()).succeedsWithin(WaitLimit.MAX).isEqualTo(new PodOrdinals(0, 3));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "{} | the response has no replicas",
+        "{\"spec\":{\"replicas\":\"three\"}} | the response has no replicas",
+        "<html> | Unexpected character",
+      })
+  void refusesMalformedAnswers(String json, String text) {
+    answers(json);
+    assertFails(api(), text);
+  }
+
+  private static void assertFails(StatefulSetApi api, String text) {
+    assertThatThrownBy(() -> api.ordinals().toCompletableFuture().join())
+        .hasCauseInstanceOf(DiscoveryException.class)
+        .hasMessageContaining(FAILED + text);
+  }
+
+  @Test
+  void reportsRefusalsAndReadsTheTokenAnew() throws Exception {
+    StatefulSetApi api = api();
+    assertFails(api, "403 {\"kind\":\"Status\",\"message\":\"forbidden\"}");
+    answers("{\"spec\":{\"replicas\":3}}");
+    Path token = folder.resolve("token");
+    String good = Files.readString(token);
+    Files.writeString(token, "old");
+    assertFails(api, "401 ");
+    // Tokens are renewed every hour.
+    Files.writeString(token, good);
+    assertThat(api.ordinals().toCompletableFuture().join().replicas()).isEqualTo(3);
+  }
+
+  @Test
+  void reloadsTheCaAfterAFailure() throws Exception {
+    answers("{\"spec\":{\"replicas\":3}}");
+    Path ca = folder.resolve("ca.crt");
+    String good = Files.readString(ca);
+    new TestAuthority("other").writeTo(ca);
+    StatefulSetApi api = api();
+    assertFails(api, "");
+    Files.writeString(ca, good);
+    assertThat(api.ordinals().toCompletableFuture().join().replicas()).isEqualTo(3);
+  }
+
+  @Test
+  void reportsThatItRunsOutsideAPod() {
+    env.clear();
+    assertFails(api(), "KUBERNETES_SERVICE_HOST is not set; is this process in a pod?");
+  }
+
+  @Test
+  void reportsAnUnreachableApi() {
+    kubernetes.close();
+    assertFails(api(), "");
+  }
+}

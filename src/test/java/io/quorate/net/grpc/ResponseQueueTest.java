@@ -1,0 +1,140 @@
+package io.quorate.net.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.base.EtcdError;
+import io.quorate.net.http.ConnectionPolicy;
+import io.quorate.net.http.StreamMemory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ResponseQueueTest {
+  private static final GrpcLimits LIMITS =
+      new GrpcLimits(1, 1, 200_000, 50_000, Duration.ofSeconds(1), ConnectionPolicy.DEFAULT);
+
+  private final List<String> events = new ArrayList<>();
+  private final ResponseQueue queue =
+      new ResponseQueue(
+          LIMITS,
+          StreamMemory.untracked(),
+          new ResponseQueue.Listener() {
+            @Override
+            public void onCancelled() {
+              events.add("cancelled");
+            }
+
+            @Override
+            public void onClosed(EtcdError.Code code) {
+              events.add("closed");
+            }
+          },
+          true);
+
+  private static FramedMessage bytes(int count) {
+    return FramedMessage.raw(new byte[count]);
+  }
+
+  @Test
+  void putsManyMessagesIntoOneChunkUpToTheBatch() {
+    for (int i = 0; i < 100; i++) {
+      assertThat(queue.offer(bytes(1000))).isTrue();
+    }
+    assertThat(queue.poll().length()).isEqualTo(65_000);
+    assertThat(queue.queuedBytes()).isEqualTo(35_000);
+    assertThat(queue.poll().length()).isEqualTo(35_000);
+    assertThat(queue.poll()).isNull();
+  }
+
+  @Test
+  void sendsALargeMessageAloneAndWithoutACopy() {
+    queue.offer(bytes(10));
+    byte[] large = new byte[100_000];
+    queue.offer(FramedMessage.raw(large));
+    queue.offer(bytes(10));
+    assertThat(queue.poll().length()).isEqualTo(10);
+    assertThat(queue.poll().unsafeArray()).isSameAs(large);
+    assertThat(queue.poll().length()).isEqualTo(10);
+  }
+
+  @Test
+  void refusesMessagesOverItsLimitUnlessEmpty() {
+    assertThat(queue.offer(bytes(300_000))).isTrue();
+    assertThat(queue.offer(bytes(1))).isFalse();
+    assertThat(queue.poll().length()).isEqualTo(300_000);
+    assertThat(queue.offer(bytes(150_000))).isTrue();
+    assertThat(queue.offer(bytes(50_001))).isFalse();
+    assertThat(queue.offer(bytes(50_000))).isTrue();
+  }
+
+  @Test
+  void callsTheProducerOnceAtTheLowWaterMark() {
+    queue.onWritable(() -> events.add("at once"));
+    for (int i = 0; i < 3; i++) {
+      queue.offer(bytes(50_000));
+    }
+    queue.onWritable(() -> events.add("replaced"));
+    queue.onWritable(() -> events.add("low"));
+    queue.poll();
+    assertThat(events).containsExactly("at once");
+    queue.poll();
+    queue.poll();
+    assertThat(events).containsExactly("at once", "low");
+  }
+
+  @Test
+  void wakesTheConnectionOnlyWhenItFoundNothing() {
+    queue.attach(() -> events.add("wake"));
+    queue.offer(bytes(1));
+    assertThat(events).isEmpty();
+    queue.poll();
+    assertThat(queue.poll()).isNull();
+    queue.offer(bytes(1));
+    queue.offer(bytes(1));
+    assertThat(events).containsExactly("wake");
+  }
+
+  @Test
+  void endsAfterAllAcceptedMessages() {
+    queue.offer(bytes(1));
+    queue.close(EtcdError.NO_LEADER);
+    queue.close();
+    assertThat(queue.offer(bytes(1))).isFalse();
+    assertThat(queue.pollStatus()).isNull();
+    assertThat(queue.poll().length()).isEqualTo(1);
+    assertThat(queue.pollStatus())
+        .isEqualTo(new ResponseQueue.Status(EtcdError.Code.UNAVAILABLE, "etcdserver: no leader"));
+    queue.cancel();
+    assertThat(events).containsExactly("closed");
+  }
+
+  @Test
+  void dropsAllWhenTheClientCancels() {
+    queue.offer(bytes(100_000));
+    queue.onWritable(() -> events.add("writable"));
+    queue.cancel();
+    queue.cancel();
+    queue.close();
+    assertThat(queue.queuedBytes()).isZero();
+    assertThat(queue.poll()).isNull();
+    assertThat(queue.isClosed()).isTrue();
+    assertThat(events).containsExactly("cancelled", "closed");
+  }
+
+  @Test
+  void pausesRequestsOnlyWhileItIsOpen() {
+    queue.attach(() -> events.add("wake"));
+    queue.pauseRequests();
+    assertThat(queue.isRequestPaused()).isTrue();
+    queue.resumeRequests();
+    assertThat(queue.isRequestPaused()).isFalse();
+    assertThat(events).containsExactly("wake");
+    queue.pauseRequests();
+    queue.pauseRequests();
+    queue.resumeRequests();
+    assertThat(queue.isRequestPaused()).isTrue();
+    queue.close();
+    assertThat(queue.isRequestPaused()).isFalse();
+  }
+}

@@ -1,0 +1,296 @@
+package io.quorate.storage.lmdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.base.Bytes;
+import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.KeyRange;
+import io.quorate.core.mvcc.KvOp;
+import io.quorate.core.mvcc.KvStoreHarness;
+import io.quorate.core.mvcc.RevisionRow;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CompactionTest {
+  @TempDir Path dir;
+
+  private LmdbDisk disk;
+  private KvStoreHarness harness;
+
+  @BeforeEach
+  void open() {
+    disk = new LmdbDisk(dir);
+    harness = new KvStoreHarness(disk);
+  }
+
+  @AfterEach
+  void close() {
+    disk.close();
+  }
+
+  private static KvOp.Put putOf(String key, String value) {
+    return new KvOp.Put(Bytes.utf8(key), Bytes.utf8(value), 0, false, false, false);
+  }
+
+  private static KvOp.DeleteRange deleteOf(String key) {
+    return new KvOp.DeleteRange(KeyRange.single(Bytes.utf8(key)), false);
+  }
+
+  private void put(String key) {
+    harness.write(putOf(key, "v"));
+  }
+
+  private void delete(String key) {
+    harness.write(deleteOf(key));
+  }
+
+  private void deleteAll(String from, String to) {
+    KeyRange keys = new KeyRange(Bytes.utf8(from), Bytes.utf8(to));
+    harness.write(new KvOp.DeleteRange(keys, false));
+  }
+
+  /** The rows on disk as {@code key@main.sub}, with a dash after a tombstone. */
+  private List<String> rows() {
+    List<String> rows = new ArrayList<>();
+    try (DiskView view = disk.openView();
+        DiskView.RevisionCursor cursor = view.revisions(0)) {
+      while (cursor.next()) {
+        RevisionRow row = cursor.row();
+        rows.add(row.key() + "@" + row.main() + "." + row.sub() + (row.isTombstone() ? "-" : ""));
+      }
+    }
+    return rows;
+  }
+
+  private long recountedBytes() {
+    long bytes = 0;
+    try (DiskView view = disk.openView();
+        DiskView.RevisionCursor cursor = view.revisions(0)) {
+      while (cursor.next()) {
+        bytes += cursor.row().countedBytes();
+      }
+    }
+    return bytes;
+  }
+
+  private boolean hasKey(String key) {
+    try (DiskView view = disk.openView()) {
+      return view.newest(Bytes.utf8(key)) != null;
+    }
+  }
+
+  @Test
+  void removesOnlyWhatNoReadCanReach() {
+    put("a"); // 2
+    put("a"); // 3
+    delete("a"); // 4
+    put("b"); // 5
+    put("c"); // 6
+    put("b"); // 7
+    harness.compact(5);
+    assertThat(harness.removeRows(100)).isTrue();
+    assertThat(rows()).containsExactly("b@5.0", "c@6.0", "b@7.0");
+    assertThat(hasKey("a")).isFalse();
+    assertThat(disk.bytes()).isEqualTo(recountedBytes());
+  }
+
+  @Test
+  void keepsATombstoneAtTheCompactRevisionUntilTheNextCompaction() {
+    put("a"); // 2
+    delete("a"); // 3
+    harness.compact(3);
+    assertThat(harness.removeRows(100)).isTrue();
+    assertThat(rows()).containsExactly("a@3.0-");
+    put("b"); // 4
+    harness.compact(4);
+    assertThat(harness.removeRows(100)).isTrue();
+    assertThat(rows()).containsExactly("b@4.0");
+    assertThat(hasKey("a")).isFalse();
+    assertThat(disk.bytes()).isEqualTo(recountedBytes());
+  }
+
+  @Test
+  void removesATombstoneOfTheLastCompactionThatWasOverwritten() {
+    put("a"); // 2
+    delete("a"); // 3
+    harness.compact(3);
+    harness.removeRows(100);
+    put("a"); // 4
+    put("b"); // 5
+    harness.compact(5);
+    assertThat(harness.removeRows(100)).isTrue();
+    assertThat(rows()).containsExactly("a@4.0", "b@5.0");
+    assertThat(disk.bytes()).isEqualTo(recountedBytes());
+  }
+
+  @Test
+  void keepsAKeyThatIsWrittenAgainAboveTheCompaction() {
+    put("a"); // 2
+    delete("a"); // 3
+    put("b"); // 4
+    put("a"); // 5
+    harness.compact(4);
+    assertThat(harness.removeRows(100)).isTrue();
+    assertThat(rows()).containsExactly("b@4.0", "a@5.0");
+    assertThat(hasKey("a")).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, LmdbKeys.SHORT_BYTES_MAX + 1})
+  void keepsAKeyThatATransactionDeletesAndPutsAgain(int keyBytes) {
+    String key = "k".repeat(keyBytes);
+    put(key); // 2
+    harness.write(
+        txn(new KvOp.DeleteRange(new KeyRange(Bytes.EMPTY, null), false), putOf(key, "new")));
+    put("z"); // 4
+    harness.compact(4);
+    assertThat(harness.removeRows(100)).isTrue();
+    assertThat(harness.range(KvOp.Range.of(KeyRange.single(Bytes.utf8(key)))).kvs())
+        .extracting(kv -> kv.value().utf8())
+        .containsExactly("new");
+    assertThat(disk.bytes()).isEqualTo(recountedBytes());
+  }
+
+  @Test
+  void aStepEndsWithinALargeRevision() {
+    for (int i = 0; i < 10; i++) {
+      put("k" + i);
+    }
+    deleteAll("k", "l");
+    harness.compact(harness.store().revision());
+    assertThat(harness.removeRows(3)).isFalse();
+    assertThat(rows()).hasSize(17);
+  }
+
+  private static KvOp.Txn txn(KvOp... ops) {
+    return new KvOp.Txn(List.of(), List.of(ops), List.of());
+  }
+
+  @Test
+  void aStepIsNotFullOfRowsThatStay() {
+    for (int i = 0; i < 30; i++) {
+      put("new" + i);
+    }
+    put("new0");
+    long at = harness.store().revision();
+    harness.compact(at);
+    assertThat(disk.compact(at, 2)).isTrue();
+    assertThat(rows()).hasSize(30);
+  }
+
+  @Test
+  void aStepEndsAfterFewLargeRows() {
+    String large = "v".repeat((int) Compactor.STEP_BYTES_MAX / 4);
+    for (int i = 0; i < 6; i++) {
+      harness.write(putOf("large" + i, large));
+    }
+    harness.compact(harness.store().revision());
+    assertThat(harness.removeRows(100)).as("scanned all at once").isFalse();
+    assertThat(harness.removeRows(100)).isTrue();
+
+    for (int i = 0; i < 6; i++) {
+      put("large" + i);
+    }
+    harness.compact(harness.store().revision());
+    assertThat(harness.removeRows(100)).as("removed all at once").isFalse();
+    assertThat(harness.removeRows(100)).isTrue();
+    assertThat(rows()).hasSize(6);
+    assertThat(disk.bytes()).isEqualTo(recountedBytes());
+  }
+
+  @Test
+  void goesOnAfterACrashBetweenSlices() {
+    for (int i = 0; i < 20; i++) {
+      put("a");
+      delete("a");
+      put("b");
+    }
+    long at = harness.store().revision();
+    harness.compact(at);
+    int slices = 0;
+    while (!disk.compact(at, 7)) {
+      disk.reopen();
+      assertThat(disk.store().meta().compacted()).isEqualTo(at);
+      assertThat(disk.store().compactionProgress().finished()).isLessThan(at);
+      assertThat(disk.bytes()).isEqualTo(recountedBytes());
+      assertThat(++slices).isLessThan(50);
+    }
+    assertThat(slices).isGreaterThan(3);
+    assertThat(rows()).containsExactly("b@" + at + ".0");
+    assertThat(disk.store().compactionProgress().finished()).isEqualTo(at);
+  }
+
+  @Test
+  void missesNothingWhenTheNextCompactionComesBeforeTheLastIsDone() {
+    put("a"); // 2
+    put("b"); // 3
+    put("c"); // 4
+    deleteAll("a", "z"); // 5
+    harness.compact(5);
+    // A wrong implementation ends behind the first two tombstones, which this compaction must keep.
+    assertThat(harness.removeRows(2)).isFalse();
+    put("d"); // 6
+    put("b"); // 7
+    harness.compact(7);
+    while (!harness.removeRows(2)) {
+      assertThat(rows()).isNotEmpty();
+    }
+    assertThat(rows()).containsExactly("d@6.0", "b@7.0");
+    assertThat(hasKey("a")).isFalse();
+    assertThat(disk.bytes()).isEqualTo(recountedBytes());
+  }
+
+  @Test
+  void readsAllThatIsLeftAtEveryStepOfACompaction() {
+    for (int i = 0; i < 8; i++) {
+      put("a");
+      put("b" + i);
+      delete("b" + (i - 1));
+    }
+    long at = harness.store().revision() - 4;
+    List<Object> before = answersFrom(at);
+    harness.compact(at);
+    boolean all;
+    do {
+      all = harness.removeRows(1);
+      assertThat(answersFrom(at)).isEqualTo(before);
+    } while (!all);
+  }
+
+  private List<Object> answersFrom(long at) {
+    List<Object> answers = new ArrayList<>();
+    for (long revision = at; revision <= harness.store().revision(); revision++) {
+      KvOp.Range now = KvOp.Range.of(new KeyRange(Bytes.EMPTY, null));
+      answers.add(
+          harness.range(
+              new KvOp.Range(now.keys(), 0, revision, now.sort(), false, false, now.bounds())));
+    }
+    return answers;
+  }
+
+  @Test
+  void doesNothingWhenItIsRepeated() {
+    put("a");
+    put("a");
+    harness.compact(3);
+    assertThat(harness.removeRows(100)).isTrue();
+    assertThat(harness.removeRows(100)).isTrue();
+    assertThat(rows()).containsExactly("a@3.0");
+    assertThat(disk.bytes()).isEqualTo(recountedBytes());
+  }
+
+  @Test
+  void refusesToRunAheadOfItsCheckpoint() {
+    put("a");
+    harness.flush();
+    assertThatThrownBy(() -> disk.compact(2, 10)).isInstanceOf(IllegalStateException.class);
+  }
+}

@@ -1,0 +1,61 @@
+package io.quorate.storage.lmdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NativeLibrariesTest {
+  @TempDir Path dir;
+
+  private static String openStore(Path temporary, Path store) throws Exception {
+    return StoreProcess.run(List.of(), temporary, store, LmdbDisk.MAP_BYTES);
+  }
+
+  @Test
+  void namesAProcessorWithoutALibrary() {
+    assertThatThrownBy(() -> NativeLibraries.checkProcessor("s390x"))
+        .hasMessage("LMDB is bundled for amd64 and aarch64, but the processor is s390x");
+  }
+
+  @Test
+  void killedProcessLeavesNoLibrary() throws Exception {
+    Path temporary = Files.createDirectory(dir.resolve("tmp"));
+    Path store = Files.createDirectory(dir.resolve("store"));
+    assertThat(openStore(temporary, store)).contains("done");
+    assertThat(temporary).isEmptyDirectory();
+  }
+
+  @Test
+  void unpacksBesideTheStoreWithoutATemporaryFolder() throws Exception {
+    Path store = Files.createDirectory(dir.resolve("store"));
+    assertThat(openStore(dir.resolve("missing"), store)).contains("done");
+    assertThat(store).isDirectoryNotContaining("glob:**" + NativeLibraries.PREFIX + "*");
+  }
+
+  @Test
+  void saysWhyNoFolderServes() {
+    Path missing = dir.resolve("missing");
+    assertThatThrownBy(() -> NativeLibraries.createFolder(List.of(missing)))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("native library of LMDB")
+        .hasMessageContaining(missing.toString());
+  }
+
+  @Test
+  void removesOnlyOldFoldersOfOthers() throws IOException {
+    Path old = Files.createDirectory(dir.resolve(NativeLibraries.PREFIX + "old"));
+    Files.writeString(old.resolve("library"), "text");
+    Files.setLastModifiedTime(old, FileTime.fromMillis(0));
+    Path loading = Files.createDirectory(dir.resolve(NativeLibraries.PREFIX + "loading"));
+    NativeLibraries.createFolder(List.of(dir));
+    assertThat(old).doesNotExist();
+    assertThat(loading).exists();
+  }
+}

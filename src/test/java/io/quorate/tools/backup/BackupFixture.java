@@ -1,0 +1,86 @@
+package io.quorate.tools.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.Client;
+import io.quorate.embedded.Quorate;
+import io.quorate.tools.utl.UtlMain;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A member, and a folder for its backups. */
+abstract class BackupFixture {
+  @TempDir Path temp;
+  final StringWriter text = new StringWriter();
+  final Client client;
+  final String endpoint;
+  Path backups;
+
+  BackupFixture(Quorate quorate, Client client) {
+    this.client = client;
+    this.endpoint = quorate.endpoints().get(0).toString();
+  }
+
+  @BeforeEach
+  void createFolder() throws IOException {
+    backups = Files.createDirectory(temp.resolve("backups"));
+  }
+
+  int run(String... args) {
+    text.getBuffer().setLength(0);
+    PrintWriter both = new PrintWriter(text);
+    return UtlMain.execute(both, both, args);
+  }
+
+  void backUp(String... more) {
+    List<String> args = new ArrayList<>(List.of("backup", "--target=" + backups));
+    args.add("--endpoints=" + endpoint);
+    args.addAll(List.of(more));
+    assertThat(run(args.toArray(String[]::new))).as("%s", text).isZero();
+  }
+
+  long put(String key, String value) {
+    return client.put(key, value).toCompletableFuture().join().revision();
+  }
+
+  List<String> names() throws IOException {
+    try (Stream<Path> files = Files.list(backups)) {
+      return files.map(file -> file.getFileName().toString()).sorted().toList();
+    }
+  }
+
+  BackupFiles files() throws IOException {
+    return new BackupFiles(new FolderTarget(backups), Optional.empty());
+  }
+
+  BackupPart last() throws IOException {
+    List<Chain> chains = Chain.of(files().list());
+    return chains.get(chains.size() - 1).last();
+  }
+
+  Backup backup(BaseSaver.Snapshots snapshots, Clock clock) throws IOException {
+    ClusterHistory cluster = new ClusterHistory(() -> client);
+    return new Backup(
+        files(),
+        cluster,
+        new BaseSaver(cluster, snapshots, temp),
+        Duration.ofHours(1),
+        clock,
+        note -> {});
+  }
+
+  void save(Path file) {
+    assertThat(run("snapshot", "save", file.toString(), "--endpoints=" + endpoint)).isZero();
+  }
+}

@@ -1,0 +1,325 @@
+package io.quorate.tools.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.base.Bytes;
+import io.quorate.client.Client;
+import io.quorate.client.Op;
+import io.quorate.client.Put;
+import io.quorate.client.Txn;
+import io.quorate.core.auth.AuthState;
+import io.quorate.core.auth.Role;
+import io.quorate.core.mvcc.Fingerprint;
+import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.embedded.Quorate;
+import io.quorate.junit.QuorateTest;
+import io.quorate.server.TestMember;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** What ends a chain, and what a restore takes for the present. */
+@QuorateTest
+class BackupHistoryTest extends BackupFixture {
+  BackupHistoryTest(Quorate quorate, Client client) {
+    super(quorate, client);
+  }
+
+  /** Adds a revision that the cluster has not written, with the fingerprint of {@code claimed}. */
+  private BackupPart addLostWrite(String value, String claimed) throws IOException {
+    BackupPart last = last();
+    PartHead head = files().head(last).orElseThrow();
+    BackupPart lost = last.next(last.revision() + 1, last.time().plusMillis(1));
+    Function<String, MvccKeyValue> pair =
+        text ->
+            new MvccKeyValue(
+                Bytes.utf8("lost"), lost.revision(), lost.revision(), 1, Bytes.utf8(text), 0);
+    Fingerprint added = Fingerprint.of(pair.apply(claimed));
+    Fingerprint end =
+        new Fingerprint(head.end().high() + added.high(), head.end().low() + added.low());
+    files()
+        .write(
+            lost,
+            new PartHead(head.end(), end, -1, head.auth()),
+            out -> PartReader.write(new HistoryRecord.Write(pair.apply(value)).encode(), out));
+    return lost;
+  }
+
+  /** As after {@code --force-new-cluster}, when the last writes were on the lost members. */
+  @Test
+  void makesANewBaseIfTheClusterHasLostItsHistory() throws Exception {
+    put("a", "1");
+    backUp();
+    BackupPart lost = addLostWrite("x", "x");
+    put("a", "2");
+    put("a", "3");
+    backUp();
+    assertThat(text.toString())
+        .startsWith("a new base begins: the cluster does not have the keys of revision ")
+        .contains(lost.name());
+    assertThat(names()).filteredOn(name -> name.endsWith(".base")).hasSize(2);
+    put("a", "4");
+    backUp();
+    assertThat(names()).filteredOn(name -> name.endsWith(".base")).hasSize(2);
+    assertThat(run("backup", "verify", "--target=" + backups)).as("%s", text).isZero();
+  }
+
+  @Test
+  void verifyComparesTheKeysWithTheFingerprints() throws Exception {
+    put("a", "1");
+    backUp();
+    BackupPart wrong = addLostWrite("x", "y");
+    assertThat(run("backup", "verify", "--target=" + backups)).isEqualTo(1);
+    assertThat(text.toString())
+        .contains("not good: the restored keys differ from the fingerprint in " + wrong.name());
+  }
+
+  @Test
+  void verifyComparesABaseWithItsFingerprint() throws Exception {
+    long revision = put("a", "1");
+    save(temp.resolve("snapshot.db"));
+    BackupPart base = BackupPart.base(1, revision, Instant.now());
+    files()
+        .write(
+            base,
+            new PartHead(Fingerprint.EMPTY, Fingerprint.EMPTY, -1, AuthState.INITIAL),
+            out -> Files.copy(temp.resolve("snapshot.db"), out));
+    assertThat(run("backup", "verify", "--target=" + backups)).isEqualTo(1);
+    assertThat(text.toString()).contains("differ from the fingerprint in " + base.name());
+  }
+
+  @Test
+  void aMissingPartIsReportedAndEndsItsChain() throws Exception {
+    backUp();
+    BackupPart base = last();
+    put("a", "1");
+    backUp();
+    BackupPart missing = last();
+    put("a", "2");
+    backUp();
+    Files.delete(backups.resolve(missing.name()));
+    String to = "--target=" + backups;
+    String dir = "--data-dir=" + temp.resolve("data");
+    assertThat(run("backup", "verify", to)).isEqualTo(1);
+    assertThat(run("backup", "restore", to, dir)).isEqualTo(1);
+    assertThat(text.toString()).contains("is missing; --backup " + base.name());
+    assertThat(run("backup", "restore", to, dir, "--backup=" + base.name())).isZero();
+    backUp();
+    assertThat(text.toString()).startsWith("a new base begins: a part before ");
+  }
+
+  @Test
+  void restoresTheNewestBaseAndNamesItForTheOtherMembers() throws Exception {
+    put("a", "1");
+    backUp();
+    BackupPart older = last();
+    backUp("--base-every=1ms");
+    BackupPart newest = last();
+    Files.write(backups.resolve(older.name()), new byte[100]);
+    String to = "--target=" + backups;
+    assertThat(run("backup", "restore", to, "--data-dir=" + temp.resolve("1"))).isZero();
+    assertThat(text.toString())
+        .contains("from the base " + newest.name(), "add --backup " + newest.name());
+    String identity = Files.readString(temp.resolve("1/member/identity"));
+
+    client.auth().addRole("later").toCompletableFuture().join();
+    backUp();
+    assertThat(run("backup", "restore", to, "--data-dir=" + temp.resolve("2"))).isZero();
+    assertThat(temp.resolve("2/member/identity")).content().isNotEqualTo(identity);
+    String named = "--backup=" + newest.name();
+    assertThat(run("backup", "restore", to, named, "--data-dir=" + temp.resolve("3"))).isZero();
+    assertThat(temp.resolve("3/member/identity")).content().isEqualTo(identity);
+  }
+
+  @Test
+  void doesNotTakeTheSnapshotOfALaggingMemberForThePresent() throws Exception {
+    Path old = temp.resolve("old.db");
+    save(old);
+    // This changes no revision.
+    client.auth().addRole("new").toCompletableFuture().join();
+    assertThatThrownBy(backup(file -> Files.copy(old, file), Clock.systemUTC())::run)
+        .hasMessageStartingWith("no current snapshot after 5 attempts: the member lags");
+    assertThat(backups).isEmptyDirectory();
+
+    Deque<BaseSaver.Snapshots> members =
+        new ArrayDeque<>(List.of(file -> Files.copy(old, file), this::save));
+    BackupPart base = backup(file -> members.remove().save(file), Clock.systemUTC()).run();
+    assertThat(files().head(base).orElseThrow().auth().roles())
+        .extracting(Role::name)
+        .contains("new");
+  }
+
+  @Test
+  void makesANewBaseAfterAVeryLargeRevision() throws Exception {
+    Bytes value = Bytes.wrap(new byte[128]);
+    Op[] puts = new Op[100_000];
+    Arrays.setAll(puts, i -> Put.of(Bytes.ofLong(i), value));
+    try (TestMember member =
+            TestMember.start(
+                temp, "--max-request-bytes=" + (16 << 20), "--max-txn-ops=" + puts.length);
+        Client own = Client.at("127.0.0.1:" + member.clients()).open()) {
+      String[] backup = {
+        "backup", "--target=" + backups, "--endpoints=127.0.0.1:" + member.clients()
+      };
+      assertThat(run(backup)).isZero();
+      own.txn(Txn.when().then(puts)).toCompletableFuture().join();
+      assertThat(run(backup)).isZero();
+    }
+    assertThat(text.toString()).startsWith("a new base begins: one revision has more than 24 MiB");
+  }
+
+  @Test
+  void keysThatWereWrittenUnderAuthenticationAreNotRestoredWithoutIt() throws Exception {
+    try (TestMember member = TestMember.start(temp, "--bcrypt-cost=4");
+        Client root = Client.at("127.0.0.1:" + member.clients()).user("root", "a").open();
+        Client other = Client.at("127.0.0.1:" + member.clients()).user("other", "b").open()) {
+      String[] backup = {
+        "backup",
+        "--target=" + backups,
+        "--endpoints=127.0.0.1:" + member.clients(),
+        "--user=root:a"
+      };
+      assertThat(run(backup)).isZero();
+      root.auth()
+          .addUser("root", "a")
+          .thenCompose(done -> root.auth().addUser("other", "b"))
+          .thenCompose(done -> root.auth().grantRole("root", "root"))
+          .thenCompose(done -> root.auth().enable())
+          .thenCompose(done -> root.put("secret", "1"))
+          .thenCompose(done -> root.put("secret", "2"))
+          .toCompletableFuture()
+          .join();
+      assertThat(run(backup)).isZero();
+      assertThatThrownBy(other.maintenance().proof(0, Bytes.EMPTY, 0).toCompletableFuture()::join)
+          .hasMessageEndingWith("permission denied");
+    }
+    for (int revision = 1; revision <= 3; revision++) {
+      String dir = "--data-dir=" + temp.resolve("at-" + revision);
+      assertThat(run("backup", "restore", "--target=" + backups, dir, "--revision=" + revision))
+          .isZero();
+      assertThat(text.toString())
+          .contains("authentication is " + (revision == 1 ? "disabled" : "enabled"));
+    }
+  }
+
+  @Test
+  void doesNotContinueABaseThatCannotBeRead() throws Exception {
+    backUp();
+    BackupPart base = last();
+    backUp();
+    Files.write(backups.resolve(base.name()), new byte[0]);
+    backUp();
+    assertThat(text.toString()).startsWith("a new base begins: " + base.name());
+  }
+
+  @Test
+  void aSlowBaseDoesNotHideTheBackupOfAnotherJob() throws Exception {
+    BaseSaver.Snapshots slow =
+        file -> {
+          save(file);
+          put("a", "later");
+          backUp();
+        };
+    backup(slow, Clock.offset(Clock.systemUTC(), Duration.ofSeconds(1))).run();
+    assertThat(last().revision()).isEqualTo(put("a", "next") - 1);
+  }
+
+  /** A restored cluster has another id, so a client of the former one refuses it. */
+  @Test
+  void repeatedBackupsGoOnWithARestoredCluster() throws Exception {
+    try (TestMember one = TestMember.start(temp, "--data-dir=one");
+        TestMember other = TestMember.start(temp, "--data-dir=other");
+        Client first = Client.at("127.0.0.1:" + one.clients()).open()) {
+      long id = first.cluster().id().toCompletableFuture().join();
+      String both =
+          "--endpoints=127.0.0.1:%d,127.0.0.1:%d".formatted(one.clients(), other.clients());
+      Thread job =
+          new Thread(
+              () ->
+                  run(
+                      "backup",
+                      "--target=" + backups,
+                      both,
+                      "--every=0.2s",
+                      "--command-timeout=3s"));
+      job.start();
+      try {
+        await().until(() -> !files().list().isEmpty());
+        long former = last().cluster();
+        (former == id ? one : other).close();
+        await().until(() -> last().cluster() != former);
+      } finally {
+        job.interrupt();
+        job.join();
+      }
+    }
+  }
+
+  @Test
+  void restoresTheClusterOfTheLastBackup() throws Exception {
+    backUp();
+    BackupPart own = last();
+    BackupPart other = BackupPart.base(own.cluster() + 1, 1, own.time().plusMillis(1));
+    files().write(other, files().head(own).orElseThrow(), out -> {});
+    long revision = put("a", "1");
+    backUp();
+    assertThat(run("backup", "restore", "--target=" + backups, "--data-dir=" + temp.resolve("d")))
+        .isZero();
+    assertThat(text.toString()).endsWith("restored revision " + revision + "\n");
+  }
+
+  @Test
+  void twoJobsShareATarget() throws Exception {
+    backUp();
+    Callable<BackupPart> job =
+        () -> {
+          Backup backup = backup(this::save, Clock.systemUTC());
+          for (int i = 0; i < 10; i++) {
+            put("a", "1");
+            backup.run();
+            backup.deleteObsolete(new Retention(1, Duration.ZERO));
+          }
+          return backup.run();
+        };
+    FutureTask<BackupPart> other = new FutureTask<>(job);
+    new Thread(other).start();
+    long revision = Math.max(job.call().revision(), other.get().revision());
+    assertThat(names()).filteredOn(name -> !name.endsWith(".changes")).hasSize(1);
+    assertThat(last().revision()).isEqualTo(revision);
+    assertThat(run("backup", "verify", "--target=" + backups)).as("%s", text).isZero();
+  }
+
+  @Test
+  void addsNoPlainBaseToEncryptedBackups() throws Exception {
+    backUp("--encryption-key-file=" + Files.writeString(temp.resolve("key"), "A".repeat(43)));
+    assertThat(run("backup", "--target=" + backups, "--endpoints=" + endpoint, "--base-every=1ms"))
+        .isEqualTo(1);
+    assertThat(text.toString()).endsWith(" is encrypted, but there is no key\n");
+    assertThat(names()).hasSize(1);
+  }
+
+  @Test
+  void aClockThatWentBackDoesNotHideTheNewestBackup() throws Exception {
+    backup(this::save, Clock.offset(Clock.systemUTC(), Duration.ofDays(2))).run();
+    put("a", "1");
+    long revision = put("a", "2");
+    client.compact(revision, true).toCompletableFuture().join();
+    backUp();
+    assertThat(text.toString()).contains("in the future; check the clocks");
+    assertThat(last().revision()).isEqualTo(revision);
+    assertThat(run("backup", "list", "--target=" + backups, "--max-age=1h")).isEqualTo(1);
+  }
+}

@@ -1,0 +1,33 @@
+package io.quorate.tools.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Every restore gives a state that the cluster has had. {@code -Dbackup.seeds=1-500} runs other
+ * seeds of {@link BackupScenario}.
+ */
+class BackupPropertyTest {
+  private static final int STEPS = 36;
+
+  static LongStream seeds() {
+    String[] range = System.getProperty("backup.seeds", "1-3").split("-", -1);
+    return LongStream.rangeClosed(
+        Long.parseLong(range[0]), Long.parseLong(range[range.length - 1]));
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void restoresOnlyWhatTheClusterHasHad(long seed, @TempDir Path temp) throws Exception {
+    try (BackupScenario scenario = new BackupScenario(seed, temp)) {
+      List<String> faults = scenario.run(STEPS);
+      assertThat(faults).as("seed %d:%n%s%n", seed, String.join("\n", scenario.steps())).isEmpty();
+    }
+  }
+}

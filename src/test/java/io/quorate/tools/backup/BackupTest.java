@@ -1,0 +1,304 @@
+package io.quorate.tools.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.base.Bytes;
+import io.quorate.client.Client;
+import io.quorate.client.Delete;
+import io.quorate.client.Interval;
+import io.quorate.client.Put;
+import io.quorate.client.Txn;
+import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.RevisionRow;
+import io.quorate.core.mvcc.SystemTable;
+import io.quorate.embedded.Quorate;
+import io.quorate.junit.QuorateTest;
+import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.SnapshotFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+@QuorateTest
+class BackupTest extends BackupFixture {
+  private static final long MAP_BYTES = 1L << 30;
+
+  BackupTest(Quorate quorate, Client client) {
+    super(quorate, client);
+  }
+
+  private Path restore(long revision) {
+    Path dir = temp.resolve("at-" + revision);
+    assertThat(
+            run(
+                "backup",
+                "restore",
+                "--target=" + backups,
+                "--revision=" + revision,
+                "--data-dir=" + dir))
+        .as("%s", text)
+        .isZero();
+    return dir.resolve("member/store");
+  }
+
+  private static List<RevisionRow> rows(Path store, long last) throws IOException {
+    List<RevisionRow> rows = new ArrayList<>();
+    try (LmdbStore disk = new LmdbStore(store, MAP_BYTES);
+        DiskView view = disk.openView();
+        DiskView.RevisionCursor cursor = view.revisions(0)) {
+      while (cursor.next() && cursor.main() <= last) {
+        rows.add(cursor.row());
+      }
+    }
+    return rows;
+  }
+
+  private static List<String> table(Path store, SystemTable table) throws IOException {
+    List<String> rows = new ArrayList<>();
+    try (LmdbStore disk = new LmdbStore(store, MAP_BYTES);
+        DiskView view = disk.openView()) {
+      view.scan(table, Bytes.EMPTY, (key, value) -> rows.add(key + "=" + value));
+    }
+    return rows;
+  }
+
+  /** The store of the running member, as a snapshot has it. */
+  private Path source() throws IOException {
+    Path file = temp.resolve("source.db");
+    assertThat(run("snapshot", "save", file.toString(), "--endpoints=" + endpoint)).isZero();
+    Path store = Files.createDirectory(temp.resolve("source"));
+    try (SnapshotFile snapshot = SnapshotFile.open(file)) {
+      snapshot.copyTo(store, true, bytes -> {});
+    }
+    return store;
+  }
+
+  @Test
+  void restoresEachRevisionFromTheBaseToTheLastBackup() throws Exception {
+    long first = put("a", "1");
+    backUp();
+    long lease = client.leases().grant(Duration.ofHours(1)).toCompletableFuture().join();
+    long held =
+        client.put(Put.of("held", "x").withLease(lease)).toCompletableFuture().join().revision();
+    put("a", "2");
+    backUp();
+    client
+        .txn(Txn.when().then(Put.of("a", "3"), Put.of("b", "1"), Delete.of("held")))
+        .toCompletableFuture()
+        .join();
+    long last = client.delete(Delete.of(Interval.all())).toCompletableFuture().join().revision();
+    backUp();
+
+    assertThat(names()).hasSize(3).satisfiesOnlyOnce(name -> assertThat(name).endsWith(".base"));
+    Path source = source();
+    for (long revision = first; revision <= last; revision++) {
+      Path restored = restore(revision);
+      assertThat(rows(restored, Long.MAX_VALUE)).isEqualTo(rows(source, revision)).isNotEmpty();
+    }
+    Path withLease = temp.resolve("at-" + held).resolve("member/store");
+    assertThat(table(withLease, SystemTable.LEASE)).isEqualTo(table(source, SystemTable.LEASE));
+    assertThat(table(withLease, SystemTable.LEASE_KEY)).hasSize(1);
+  }
+
+  @Test
+  void makesANewBaseIfChangesAreCompacted() throws Exception {
+    put("a", "1");
+    backUp();
+    put("a", "2");
+    long revision = put("a", "3");
+    client.compact(revision, true).toCompletableFuture().join();
+    backUp();
+    assertThat(names()).hasSize(2).allSatisfy(name -> assertThat(name).endsWith(".base"));
+    assertThat(rows(restore(revision), Long.MAX_VALUE)).isNotEmpty();
+  }
+
+  /** With all revisions since its base, a restored store could exceed the quota. */
+  @Test
+  void restoresTheCompaction() throws Exception {
+    backUp();
+    put("a", "1");
+    long compacted = put("a", "2");
+    backUp();
+    client.compact(compacted, true).toCompletableFuture().join();
+    long last = put("a", "3");
+    backUp();
+    try (LmdbStore disk = new LmdbStore(restore(last), MAP_BYTES)) {
+      assertThat(disk.meta().compacted()).isEqualTo(compacted);
+    }
+  }
+
+  @Test
+  void restoresALeaseWhoseIdWasGrantedAgainAndNoLaterOne() throws Exception {
+    long id = 77;
+    client.leases().grant(id, Duration.ofMinutes(30)).toCompletableFuture().join();
+    backUp();
+    client.leases().revoke(id).toCompletableFuture().join();
+    client.leases().grant(id, Duration.ofDays(1)).toCompletableFuture().join();
+    long revision =
+        client.put(Put.of("held", "").withLease(id)).toCompletableFuture().join().revision();
+    List<String> leases = table(source(), SystemTable.LEASE);
+    long later = client.leases().grant(Duration.ofDays(1)).toCompletableFuture().join();
+    client.put(Put.of("held", "").withLease(later)).toCompletableFuture().join();
+    backUp();
+    assertThat(table(restore(revision), SystemTable.LEASE)).isEqualTo(leases);
+    client.leases().revoke(id).toCompletableFuture().join();
+    client.leases().revoke(later).toCompletableFuture().join();
+  }
+
+  @Test
+  void newBaseLeavesNoGap() throws Exception {
+    put("a", "1");
+    backUp();
+    long between = put("a", "2");
+    put("a", "3");
+    backUp("--base-every=0.001s");
+    assertThat(names()).filteredOn(name -> name.endsWith(".base")).hasSize(2);
+    assertThat(rows(restore(between), Long.MAX_VALUE)).isEqualTo(rows(source(), between));
+  }
+
+  /** Time passes only when the test says so. */
+  private static final class ManualClock extends Clock {
+    private Instant now = Instant.parse("2026-12-24T12:00:00Z");
+
+    void advance() {
+      now = now.plusSeconds(10);
+    }
+
+    @Override
+    public Instant instant() {
+      return now;
+    }
+
+    @Override
+    public ZoneId getZone() {
+      return ZoneOffset.UTC;
+    }
+
+    @Override
+    public Clock withZone(ZoneId zone) {
+      return this;
+    }
+  }
+
+  @Test
+  void findsTheRevisionOfAMoment() throws Exception {
+    ManualClock clock = new ManualClock();
+    BackupFiles files = files();
+    Backup backup = backup(this::save, clock);
+    final long base = put("a", "1");
+    final Instant begin = clock.instant();
+    backup.run();
+    clock.advance();
+    long second = put("a", "2");
+    backup.noteMoment();
+    clock.advance();
+    long third = put("a", "3");
+    backup.noteMoment();
+    clock.advance();
+    backup.run();
+
+    List<Chain> chains = Chain.of(files.list());
+    assertThat(RestorePoint.ofMoment(files, chains, begin.plusSeconds(9)).revision())
+        .isEqualTo(base);
+    assertThat(RestorePoint.ofMoment(files, chains, begin.plusSeconds(10)).revision())
+        .isEqualTo(second);
+    assertThat(RestorePoint.ofMoment(files, chains, begin.plusSeconds(19)).revision())
+        .isEqualTo(second);
+    assertThat(RestorePoint.ofMoment(files, chains, begin.plusSeconds(30)).revision())
+        .isEqualTo(third);
+    refused(
+        "the last backup is of 2026-12-24T12:00:30Z, before 2026-12-24T12:00:31Z",
+        "backup",
+        "restore",
+        "--target=" + backups,
+        "--time=2026-12-24T12:00:31Z");
+    assertThatThrownBy(() -> RestorePoint.ofMoment(files, chains, begin.minusSeconds(1)))
+        .hasMessage("the first backup is of 2026-12-24T12:00:00Z, after 2026-12-24T11:59:59Z");
+  }
+
+  @Test
+  void repeatsEncryptedBackupsUntilItIsStopped() throws Exception {
+    Path key = Files.writeString(temp.resolve("key"), "A".repeat(43) + "=\n");
+    Path metrics = temp.resolve("backup.prom");
+    Thread schedule =
+        new Thread(
+            () ->
+                backUp(
+                    "--every=0.2s",
+                    "--base-every=0.5s",
+                    "--keep=1",
+                    "--encryption-key-file=" + key,
+                    "--metrics-file=" + metrics));
+    schedule.start();
+    await().until(() -> text.toString().lines().filter(line -> line.endsWith(".base")).count() > 2);
+    schedule.interrupt();
+    schedule.join();
+    assertThat(text.toString()).containsPattern("^\\d{4}-\\S+Z backed up revision ");
+    assertThat(metrics).content().contains("\nquorate_backup_last_success_timestamp_seconds 1");
+    assertThat(names()).filteredOn(name -> name.endsWith(".base")).hasSizeLessThan(3);
+    assertThat(run("backup", "verify", "--target=" + backups, "--encryption-key-file=" + key))
+        .as("%s", text)
+        .isZero();
+    assertThat(text.toString()).startsWith("revisions ").endsWith(" are good\n");
+  }
+
+  @Test
+  void verifyFindsADamagedPart() throws Exception {
+    put("a", "1");
+    backUp();
+    put("a", "2");
+    backUp();
+    assertThat(run("backup", "list", "--target=" + backups, "--max-age=1h")).isZero();
+    assertThat(text.toString().lines()).hasSize(2);
+    String changes = names().stream().filter(name -> name.endsWith(".changes")).toList().get(0);
+    byte[] damaged = Files.readAllBytes(backups.resolve(changes));
+    damaged[30] ^= 1;
+    Files.write(backups.resolve(changes), damaged);
+    assertThat(run("backup", "verify", "--target=" + backups)).isEqualTo(1);
+    assertThat(text.toString())
+        .contains(" are not good: " + changes + " is damaged: chunk 0 has a wrong checksum\n")
+        .endsWith("Error: 1 of 1 backups cannot be restored\n");
+    Path dir = temp.resolve("data");
+    assertThat(run("backup", "restore", "--target=" + backups, "--data-dir=" + dir)).isEqualTo(1);
+    assertThat(dir).doesNotExist();
+  }
+
+  @Test
+  void refusesBadInputInOneLine() {
+    String to = "--target=" + backups;
+    refused("--target is missing: it says where the backups are", "backup");
+    refused("%s/none does not exist; create it first".formatted(backups), "backup", to + "/none");
+    refused("there is no backup", "backup", "restore", to);
+    refused("there is no backup", "backup", "verify", to);
+    refused("--keep is 0, but must be at least 1", "backup", to, "--keep=0");
+    refused(
+        "--every is \"1x\", but must be a time above 0, such as 90s, 1h30m or 7d",
+        "backup",
+        to,
+        "--every=1x");
+    put("a", "1");
+    backUp();
+    refused("no backup contains revision 99999", "backup", "restore", to, "--revision=99999");
+    refused(
+        "--time is noon, but must be like 2026-12-24T02:00:00Z or +01:00",
+        "backup",
+        "restore",
+        to,
+        "--time=noon");
+  }
+
+  private void refused(String why, String... args) {
+    assertThat(run(args)).isNotZero();
+    assertThat(text).hasToString("Error: " + why + "\n");
+  }
+}

@@ -1,0 +1,210 @@
+package io.quorate.tools.backup.s3;
+
+import static io.quorate.tools.backup.s3.S3TargetTest.PART;
+import static io.quorate.tools.backup.s3.S3TargetTest.read;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorate.base.WaitLimit;
+import io.quorate.client.Client;
+import io.quorate.embedded.Quorate;
+import io.quorate.junit.QuorateTest;
+import io.quorate.platform.freeports.FreePorts;
+import io.quorate.tools.backup.BackupTarget;
+import io.quorate.tools.utl.UtlMain;
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.model.MultipartUpload;
+
+/**
+ * Against SeaweedFS, a real server that speaks S3, if {@code QUORATE_WEED} names its program or the
+ * {@code PATH} has {@code weed}.
+ */
+@Tag("clusters")
+class S3ServerTest {
+  private static final String BUCKET = BucketStandIn.BUCKET;
+  private static final byte[] LARGE = S3TargetTest.random(S3Upload.PART_BYTES + 5);
+
+  @TempDir static Path folder;
+  private static Process server;
+  private static String endpoint;
+  private static Bucket bucket;
+
+  @BeforeAll
+  static void start() throws Exception {
+    Optional<Path> program =
+        Stream.concat(
+                Stream.ofNullable(System.getenv("QUORATE_WEED")).map(Path::of),
+                Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
+                    .map(path -> Path.of(path, "weed")))
+            .filter(Files::isExecutable)
+            .findFirst();
+    assumeTrue(program.isPresent(), "SeaweedFS is not installed");
+    Path identities =
+        Files.writeString(
+            folder.resolve("identities.json"),
+            """
+            {"identities": [{"name": "q", "actions": ["Admin", "Read", "List", "Write"],
+              "credentials": [{"accessKey": "variable", "secretKey": "a/secret+key"}]}]}
+            """);
+    List<String> command = new ArrayList<>(List.of(program.get().toString(), "server", "-s3"));
+    command.addAll(List.of("-dir=" + folder, "-ip=127.0.0.1", "-ip.bind=127.0.0.1"));
+    command.addAll(List.of("-s3.config=" + identities, "-s3.iam=false", "-s3.port.iceberg=0"));
+    command.addAll(List.of("-master.telemetry=false", "-master.volumeSizeLimitMB=64"));
+    command.add("-volume.max=32");
+    List<Integer> ports = FreePorts.find(8);
+    List<String> services = List.of("s3", "master", "volume", "filer");
+    for (int i = 0; i < services.size(); i++) {
+      command.add("-%s.port=%d".formatted(services.get(i), ports.get(2 * i)));
+      command.add("-%s.port.grpc=%d".formatted(services.get(i), ports.get(2 * i + 1)));
+    }
+    endpoint = "http://127.0.0.1:" + ports.get(0);
+    server =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(folder.resolve("log").toFile())
+            .start();
+    bucket = new Bucket(options("").build(), SdkClients.PAUSES);
+    Awaitility.await()
+        .atMost(WaitLimit.MAX)
+        .ignoreExceptions()
+        .until(() -> bucket.call("", s3 -> s3.listBuckets()) != null);
+    // It then keeps each version of an object, as for Object Lock at AWS.
+    bucket.call(
+        "", s3 -> s3.createBucket(to -> to.bucket(BUCKET).objectLockEnabledForBucket(true)));
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    if (server != null) {
+      server.destroyForcibly().waitFor();
+    }
+  }
+
+  private static TestOptions options(String prefix) {
+    TestOptions options = new TestOptions(endpoint, folder).withKey();
+    options.target = "s3://" + BUCKET + "/" + prefix;
+    return options;
+  }
+
+  private static List<String> uploads(String prefix) throws IOException {
+    return bucket
+        .call("", s3 -> s3.listMultipartUploads(of -> of.bucket(BUCKET)))
+        .uploads()
+        .stream()
+        .map(MultipartUpload::key)
+        .filter(key -> key.startsWith(prefix))
+        .toList();
+  }
+
+  @Test
+  void keepsSmallAndLargeObjects() throws Exception {
+    BackupTarget target = S3Target.open(options("a b+ä").build());
+    target.write("small", out -> out.write(LARGE, 0, 100));
+    target.write("large", out -> out.write(LARGE));
+    assertThat(target.names()).containsExactlyInAnyOrder("small", "large");
+    assertThat(read(target, "small")).isEqualTo(Arrays.copyOf(LARGE, 100));
+    assertThat(Arrays.equals(read(target, "large"), LARGE)).isTrue();
+    target.delete("large");
+    assertThat(target.names()).containsExactly("small");
+  }
+
+  @Test
+  void refusesAWrongKeyAndAMissingBucket() throws Exception {
+    assertThatThrownBy(options("").with("AWS_SECRET_ACCESS_KEY", "x").open()::names)
+        .hasMessageContaining("cannot be listed: HTTP status 403 SignatureDoesNotMatch");
+    TestOptions none = options("");
+    none.target = "s3://none";
+    assertThatThrownBy(none.open()::names)
+        .hasMessageContaining("cannot be listed: HTTP status 404 NoSuchBucket");
+  }
+
+  @Test
+  void interruptOfOneJobLeavesNothingAndSparesAnother() throws Exception {
+    BackupTarget first = S3Target.open(options("two").build());
+    BackupTarget second = S3Target.open(options("two").build());
+    BackupTarget.Content interrupted =
+        out -> {
+          out.write(LARGE);
+          assertThat(uploads("two/")).hasSize(2);
+          Thread.currentThread().interrupt();
+        };
+    first.write(
+        PART,
+        out -> {
+          out.write(LARGE);
+          assertThatThrownBy(() -> second.write("other", interrupted)).hasMessage("interrupted");
+          assertThat(Thread.interrupted()).isTrue();
+          second.deleteUnfinished(Instant.now().minus(Duration.ofDays(1)));
+          assertThat(uploads("two/")).containsExactly("two/" + PART);
+        });
+    assertThat(second.names()).containsExactly(PART);
+    assertThat(uploads("two/")).isEmpty();
+  }
+
+  @Test
+  void abortsTheUploadOfAKilledJob() throws Exception {
+    String key = "killed/" + PART;
+    String id =
+        bucket
+            .call("", s3 -> s3.createMultipartUpload(to -> to.bucket(BUCKET).key(key)))
+            .uploadId();
+    bucket.call(
+        "",
+        s3 ->
+            s3.uploadPart(
+                to -> to.bucket(BUCKET).key(key).uploadId(id).partNumber(1),
+                RequestBody.fromString("half")));
+    assertThat(uploads(key)).hasSize(1);
+    S3Target.open(options("killed").build()).deleteUnfinished(Instant.now().plusSeconds(60));
+    assertThat(uploads(key)).isEmpty();
+  }
+
+  @Nested
+  @QuorateTest
+  class WithACluster {
+    private String backup(String... args) throws IOException {
+      String key = "aws_access_key_id = variable\naws_secret_access_key = a/secret+key\n";
+      List<String> all = new ArrayList<>(List.of("backup"));
+      all.addAll(List.of(args));
+      all.addAll(List.of("--target=s3://" + BUCKET + "/cluster", "--s3-endpoint=" + endpoint));
+      all.add("--s3-credentials-file=" + Files.writeString(folder.resolve("key"), key));
+      StringWriter text = new StringWriter();
+      PrintWriter both = new PrintWriter(text, true);
+      assertThat(UtlMain.execute(both, both, all.toArray(String[]::new))).as("%s", text).isZero();
+      return text.toString();
+    }
+
+    @Test
+    void backsUpAndRestores(Quorate quorate, Client client) throws Exception {
+      long revision = 0;
+      for (String value : List.of("base", "changes")) {
+        revision = client.put("k", value).toCompletableFuture().join().revision();
+        assertThat(backup("--endpoints=" + quorate.endpoints().get(0))).contains("." + value);
+      }
+      backup("verify");
+      assertThat(backup("restore", "--data-dir=" + folder.resolve("restored")))
+          .contains("revision " + revision);
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package io.quorate.tools.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.chaos.junit.ClassPathProgram;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Tag("clusters")
+class BenchMainIT {
+  @TempDir Path folder;
+
+  private final StringWriter out = new StringWriter();
+  private final StringWriter err = new StringWriter();
+
+  private int run(String... args) {
+    return BenchMain.execute(new PrintWriter(out), new PrintWriter(err), args);
+  }
+
+  @Test
+  void measuresOneMemberAndLeavesOnlyTheResults() throws IOException {
+    String program = "--program=" + String.join(" ", ClassPathProgram.command());
+    Path results = folder.resolve("results");
+    int status =
+        run(
+            program,
+            "--peers=",
+            "--out=" + results,
+            "--rounds=1",
+            "--scale=0.001",
+            "--only=put-1,list-1000");
+    assertThat(err.toString()).contains("put-1: Quorate ").contains("tables and plots: ");
+    assertThat(status).isZero();
+    assertThat(out.toString().lines())
+        .anyMatch(line -> line.matches("\\| list-1000 \\| [0-9,.]+ \\| .* \\|"))
+        .anyMatch(line -> line.startsWith("| anonymous memory afterwards"));
+    assertThat(Files.readString(results.resolve("results.md"))).isEqualTo(out.toString());
+    try (Stream<Path> files = Files.list(results)) {
+      assertThat(files.map(each -> each.getFileName().toString()))
+          .containsExactlyInAnyOrder("results.md", "results.html");
+    }
+  }
+
+  @Test
+  void failedCaseOfOneServerLeavesTheFiguresOfTheOther() throws IOException {
+    String program = String.join(" ", ClassPathProgram.command());
+    Path results = folder.resolve("results");
+    int status =
+        run(
+            "--program=" + program,
+            "--etcd=" + program + " --max-request-bytes=100",
+            "--out=" + results,
+            "--rounds=1",
+            "--only=young");
+    String failure = "young on other Quorate failed: ";
+    assertThat(err.toString()).contains("quorate bench: " + failure, "request is too large");
+    assertThat(status).isOne();
+    assertThat(Files.readAllLines(results.resolve("results.md")))
+        .anyMatch(line -> line.matches("\\| young \\| – \\| [0-9,]+ \\| – \\| .*"))
+        .anyMatch(line -> line.startsWith(failure));
+    assertThat(Files.readString(results.resolve("results.html"))).contains(failure);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "--members=0 | --members is 1 to 7, not 0",
+        "--rounds=x | Invalid value for option '--rounds': 'x' is not an int",
+        "--scale=NaN | --scale is above 0 and at most 100.0, not NaN",
+        "--only=put-1,pit | --only has pit, which is none of young, put-1,",
+        "--unknown | Unknown option: '--unknown'",
+        "--etcd=/nowhere/etcd | --etcd: Cannot run program \"/nowhere/etcd\"",
+      })
+  void refusesWrongFlagsInOneLine(String flag, String why) {
+    assertThat(run("--program=true", "--peers=", flag)).isEqualTo(2);
+    assertThat(err.toString()).startsWith("quorate bench: " + why).hasLineCount(1);
+    assertThat(out.toString()).isEmpty();
+  }
+}

@@ -1,0 +1,372 @@
+package io.quorate.tools.utl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.base.Membership;
+import io.quorate.client.Client;
+import io.quorate.core.raft.LogEntry;
+import io.quorate.core.statemachine.StateMachine;
+import io.quorate.core.statemachine.StoreMeta;
+import io.quorate.net.peer.LogCapture;
+import io.quorate.server.ReleasedData;
+import io.quorate.server.TestMember;
+import io.quorate.server.datadir.DataDir;
+import io.quorate.storage.journal.FileJournal;
+import io.quorate.storage.journal.LogTails;
+import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.SnapshotFixtures;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.RandomAccessFile;
+import java.io.StringWriter;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The commands for stopped members. Texts of hashkv and defrag were recorded from etcdutl 3.7.3.
+ */
+class OfflineToolsTest {
+  @TempDir Path dir;
+  private final StringWriter out = new StringWriter();
+  private final StringWriter err = new StringWriter();
+
+  private int run(String... args) {
+    out.getBuffer().setLength(0);
+    err.getBuffer().setLength(0);
+    return UtlMain.execute(new PrintWriter(out), new PrintWriter(err), args);
+  }
+
+  private void prints(String text, String... args) {
+    assertThat(run(args)).as(err.toString()).isZero();
+    assertThat(out.toString()).isEqualTo(text);
+  }
+
+  private void refused(String why, String... args) {
+    assertThat(run(args)).isEqualTo(1);
+    assertThat(err.toString()).isEqualTo("Error: " + why + "\n");
+  }
+
+  private String unzipped(String archive) throws IOException {
+    ReleasedData.F7FD05D.unzip(archive, dir);
+    return dir.toString();
+  }
+
+  private TestMember start(String name) throws Exception {
+    return TestMember.start(dir, "--name=" + name, "--data-dir=" + dir);
+  }
+
+  private static Optional<String> get(TestMember member, String key) {
+    try (Client client = Client.at("127.0.0.1:" + member.clients()).open()) {
+      return client.get(key).toCompletableFuture().join().map(kv -> kv.valueText());
+    }
+  }
+
+  private static void put(TestMember member, String key) {
+    try (Client client = Client.at("127.0.0.1:" + member.clients()).open()) {
+      client.put(key, "value").toCompletableFuture().join();
+    }
+  }
+
+  private Path segment() throws IOException {
+    try (Stream<Path> files = Files.list(dir.resolve("member/journal"))) {
+      return files.filter(file -> file.toString().endsWith(".log")).findFirst().orElseThrow();
+    }
+  }
+
+  /** The end of the last record; zeros follow. */
+  private static int end(Path segment) throws IOException {
+    byte[] bytes = Files.readAllBytes(segment);
+    int end = bytes.length;
+    while (bytes[end - 1] == 0) {
+      end--;
+    }
+    return end;
+  }
+
+  private static void overwrite(Path file, long offset, int bytes) throws IOException {
+    try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+      open.seek(offset);
+      open.write("x".repeat(bytes).getBytes(StandardCharsets.US_ASCII));
+    }
+  }
+
+  @Test
+  void hashesASnapshotLikeTheMemberThatSavedIt() throws Exception {
+    String file = unzipped("backup.zip") + "/backup.db";
+    Properties said = ReleasedData.F7FD05D.said("stopped.txt");
+    String newest = said.getProperty("hash.14");
+    prints(newest + ", 14, 11\n", "hashkv", file);
+    assertThat(run("hashkv", file, "--rev", "11")).isZero();
+    assertThat(out.toString()).matches("[0-9]+, 11, 11\n");
+    prints(
+        "{\"hash\":" + newest + ",\"hashRevision\":14,\"compactRevision\":11}\n",
+        "hashkv",
+        file,
+        "-w",
+        "json");
+    prints(
+        "\"Hash\" : " + newest + "\n\"Hash revision\" : 14\n\"Compact revision\" : 11\n",
+        "hashkv",
+        file,
+        "-w=fields");
+    refused("mvcc: required revision has been compacted", "hashkv", file, "--rev=10");
+    refused("mvcc: required revision is a future revision", "hashkv", file, "--rev=15");
+    refused("accepts 1 arg(s), received 0", "hashkv");
+    refused("stat /nope: no such file or directory", "hashkv", "/nope");
+    refused(
+        "invalid argument \"x\" for \"--rev\" flag: strconv.ParseInt: parsing \"x\": invalid"
+            + " syntax",
+        "hashkv",
+        file,
+        "--rev",
+        "x");
+  }
+
+  @Test
+  void reportsAMemberThatRuns() throws Exception {
+    String data = unzipped("stopped.zip");
+    String running =
+        "data directory " + data + " is in use by process " + ProcessHandle.current().pid();
+    DataDir held = DataDir.open(dir);
+    for (List<String> command :
+        List.of(
+            List.of("hashkv", data),
+            List.of("verify", data),
+            List.of("repair", data),
+            List.of("dump", "log", data))) {
+      refused(running, command.toArray(String[]::new));
+    }
+    refused(
+        "Failed to defragment etcd data[" + data + "] (" + running + ")",
+        "defrag",
+        "--data-dir",
+        data);
+    held.close();
+  }
+
+  @Test
+  void defragmentsTheStore() throws Exception {
+    String data = unzipped("stopped.zip");
+    refused("required flag(s) \"data-dir\" not set", "defrag");
+    prints("", "defrag", "--data-dir", data);
+    assertThat(err.toString()).matches("defragmented .*: [0-9.]+ MB before, [0-9.]+ [kM]B after\n");
+    assertThat(dir.resolve("member/store/gen-2/data.mdb")).exists();
+    assertThat(run("verify", data)).as(err.toString()).isZero();
+    refused(
+        "Failed to defragment etcd data[/nope] (stat /nope/member/identity: no such file or"
+            + " directory)",
+        "defrag",
+        "--data-dir=/nope");
+  }
+
+  @Test
+  void showsLogAndStore() throws Exception {
+    String data = unzipped("stopped.zip");
+    assertThat(run("dump", "log", data)).as(err.toString()).isZero();
+    assertThat(out.toString())
+        .startsWith("segment file=" + data)
+        .containsPattern("\nentry index=\\d+ term=\\d+ proposalId=\\w+ command=\\{write=\\{");
+    assertThat(run("dump", "log", data, "-w=json")).isZero();
+    assertThat(out.toString().lines()).allMatch(line -> line.startsWith("{\"type\":\""));
+    assertThat(run("dump", "store", data)).as(err.toString()).isZero();
+    String lease = ReleasedData.F7FD05D.said("stopped.txt").getProperty("lease");
+    assertThat(out.toString())
+        .contains("key=\"leased/kkkkk\" value=\"value\"", "lease=" + lease)
+        .contains("\nlease id=" + lease + " ttl=1000000000\n", "\nmember id=");
+    assertThat(run("dump", "store", data, "-w=json")).isZero();
+    assertThat(out.toString())
+        .contains("{\"type\":\"lease\",\"id\":" + Long.parseUnsignedLong(lease, 16) + ",");
+  }
+
+  @Test
+  void keepsALogUpToItsDamage() throws Exception {
+    try (TestMember member = start("default")) {
+      put(member, "a");
+      put(member, "b");
+    }
+    overwrite(segment(), end(segment()) - 20, 1);
+    assertThat(run("repair", dir.toString())).as(err.toString()).isZero();
+    assertThat(out.toString())
+        .matches(
+            "cut off the log at offset \\d+ of .*: all writes after entry \\d+ are lost\n"
+                + "done\n");
+    try (TestMember member = start("default")) {
+      assertThat(get(member, "a")).contains("value");
+      assertThat(get(member, "b")).isEmpty();
+    }
+  }
+
+  private static void truncate(Path file, long bytes) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      channel.truncate(bytes);
+    }
+  }
+
+  @Test
+  void verifyAndTheNextStartTellOfATruncatedLog() throws Exception {
+    try (TestMember member = start("default")) {
+      put(member, "a");
+      put(member, "b");
+    }
+    truncate(segment(), end(segment()) - 1);
+    assertThat(run("verify", dir.toString())).as(err.toString()).isZero();
+    assertThat(out.toString()).containsPattern("torn record at offset [0-9]+ of " + segment());
+    try (LogCapture log = LogCapture.of(FileJournal.class.getName())) {
+      start("default").close();
+      assertThat(log.lines()).anyMatch(line -> line.startsWith("cut the log at an incomplete"));
+    }
+  }
+
+  @Test
+  void saysWhyAStoreThatWasCutInHalfIsCorrupt() throws Exception {
+    Path snapshot = SnapshotFixtures.save(dir.resolve("store"), dir.resolve("s.db"));
+    Path data = dir.resolve("data");
+    assertThat(run("snapshot", "restore", snapshot.toString(), "--data-dir=" + data)).isZero();
+    Path store = LmdbStore.file(data.resolve("member/store"));
+    truncate(store, Files.size(store) / 2);
+    assertThat(run("verify", data.toString())).isEqualTo(1);
+    assertThat(err.toString()).matches("Error: store is corrupt: \\S+: .*page.*\n");
+  }
+
+  @Test
+  void beginsANewLogAfterTheStore() throws Exception {
+    String data = unzipped("killed.zip");
+    assertThat(run("verify", data)).as(err.toString()).isZero();
+    assertThat(out.toString()).containsPattern("log: entries .*\nstore: revision ");
+    overwrite(segment(), 20_000, 10);
+    assertThat(run("verify", data)).isEqualTo(1);
+    assertThat(err.toString()).contains("journal is corrupt: " + segment() + " at offset ");
+    assertThat(run("repair", "--dry-run", data)).as(err.toString()).isZero();
+    String steps = out.toString();
+    assertThat(steps).startsWith("begin a new log after entry ").endsWith(" are lost\n");
+    assertThat(run("verify", data)).as("nothing has changed").isEqualTo(1);
+    prints(steps + "done\n", "repair", data);
+    prints("nothing is damaged\n", "repair", data);
+    try (TestMember member = start("m1")) {
+      assertThat(get(member, "small/100")).isNotEmpty();
+    }
+    assertThat(dir.resolve("member/repaired/journal")).isNotEmptyDirectory();
+  }
+
+  @Test
+  void rebuildsADamagedStoreFromTheLog() throws Exception {
+    try (TestMember member = start("default")) {
+      put(member, "a");
+    }
+    // Only the two meta pages stay whole.
+    Path store = dir.resolve("member/store/gen-1/data.mdb");
+    overwrite(store, 8192, (int) Files.size(store) - 8192);
+    assertThat(run("verify", dir.toString())).isEqualTo(1);
+    assertThat(err.toString()).startsWith("Error: store is corrupt: " + dir);
+    assertThat(run("repair", dir.toString())).as(err.toString()).isZero();
+    assertThat(out.toString()).contains("builds it again from the log\ndone\n");
+    try (TestMember member = start("default")) {
+      assertThat(get(member, "a")).contains("value");
+    }
+  }
+
+  @Test
+  void restoresKeysThatACompactionHasDropped() throws Exception {
+    ReleasedData.BEFF47E1.unzip("dropped.zip", dir);
+    assertThat(run("verify", dir.toString())).isEqualTo(1);
+    assertThat(err.toString()).contains("app/short", "lacks its row at revision");
+    prints(
+        "rebuild the keys from their revisions: nothing is lost\ndone\n", "repair", dir.toString());
+    assertThat(run("verify", dir.toString())).as(err.toString()).isZero();
+  }
+
+  @Test
+  void endsAQuarantineWhoseStoreAnEarlierReleaseHasDiscarded() throws Exception {
+    ReleasedData.BEFF47E1.unzip("quarantined.zip", dir);
+    prints(
+        "end the quarantine: the next start builds the store again from the log\ndone\n",
+        "repair",
+        dir.toString());
+    try (TestMember member =
+        TestMember.start(dir, "--name=m1", "--data-dir=" + dir, "--force-new-cluster")) {
+      assertThat(get(member, "app/short")).contains("new");
+    }
+  }
+
+  @Test
+  void takesAnIntactStoreBackFromQuarantine(@TempDir Path other) throws Exception {
+    String data = unzipped("stopped.zip");
+    ReleasedData.BEFF47E1.unzip("quarantined.zip", other);
+    Files.copy(other.resolve("member/store/quarantine"), dir.resolve("member/store/quarantine"));
+    prints(
+        "end the quarantine: the revisions of the kept store are intact\ndone\n", "repair", data);
+    try (TestMember member = start("m1")) {
+      assertThat(get(member, "small/100")).isNotEmpty();
+    }
+  }
+
+  @Test
+  void reportsAnEntryThatCannotBeApplied() throws Exception {
+    try (TestMember member = start("default");
+        Client client = Client.at("127.0.0.1:" + member.clients()).open()) {
+      client.cluster().add(List.of("http://127.0.0.1:1"), true).toCompletableFuture().join();
+    }
+    // No membership change may begin in a joint membership.
+    try (LmdbStore store = new LmdbStore(dir.resolve("member/store"), 1 << 30)) {
+      SortedSet<Long> voters = store.meta().membership().voters();
+      Membership joint = new Membership(voters, voters, new TreeSet<>(), new TreeSet<>(), false);
+      store.writeCheckpoint(
+          StateMachine.bootstrapMemtable(List.of()), new StoreMeta(1, 1, 1, -1, 0, joint));
+    }
+    assertThat(run("verify", dir.toString())).isEqualTo(1);
+    assertThat(err.toString()).containsPattern("applying entry \\d+ fails: .*joint already");
+    assertThat(dir.resolve("member/store/trial")).doesNotExist();
+  }
+
+  private LogEntry leaveAnUncommittedEntry() throws Exception {
+    try (TestMember member = start("default")) {
+      put(member, "a");
+    }
+    return LogTails.appendUncommitted(dir.resolve("member/journal"));
+  }
+
+  @Test
+  void verifyPrintsTheTermOfTheLastEntryAndNotThatOfTheMember() throws Exception {
+    LogEntry last = leaveAnUncommittedEntry();
+    assertThat(run("verify", dir.toString())).as(err.toString()).isZero();
+    assertThat(out.toString())
+        .contains(" to %d, term %d at the last entry\n".formatted(last.index(), last.term()));
+  }
+
+  @Test
+  void warnsOfEntriesThatAreLeftOut(@TempDir Path other) throws Exception {
+    long last = leaveAnUncommittedEntry().index();
+    assertThat(run("export", dir.toString(), other + "/e.db")).as(err.toString()).isZero();
+    assertThat(err.toString())
+        .startsWith("Warning: entries %d to %d are left out".formatted(last, last));
+    String behind =
+        "Warning: the store ends at entry %d, and the log at %d".formatted(last - 1, last);
+    assertThat(run("hashkv", dir.toString())).isZero();
+    assertThat(err.toString()).startsWith(behind);
+    assertThat(run("dump", "store", dir.toString())).isZero();
+    assertThat(err.toString()).startsWith(behind);
+  }
+
+  @Test
+  void exportRefusesAStoreWithoutItsLog(@TempDir Path other) throws Exception {
+    String data = unzipped("killed.zip");
+    assertThat(run("export", data, other + "/whole.db")).as(err.toString()).isZero();
+    assertThat(run("hashkv", data)).isZero();
+    assertThat(err.toString()).isEmpty();
+    DataDir.remove(dir.resolve("member/journal"));
+    assertThat(run("export", data, other + "/e.db")).isEqualTo(1);
+    assertThat(err.toString()).contains("journal ends at 0, but the store holds entry ");
+    assertThat(other.resolve("e.db")).doesNotExist();
+  }
+}
