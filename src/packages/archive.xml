@@ -20,8 +20,10 @@
         <include>conf/version.txt</include>
         <include>docs/**</include>
         <include>CHANGELOG.md</include>
+        <include>CONTRIBUTING.md</include>
         <include>LICENSE</include>
         <include>README.md</include>
+        <include>SECURITY.md</include>
       </includes>
       <fileMode>0644</fileMode>
     </fileSet>

@@ -1,8 +1,8 @@
 package io.quorate.base;
 
 /**
- * The versions of everything that members write to disk. {@code docs/DATA.md} says what each has
- * changed. A released version keeps its layout and its meaning forever.
+ * The versions of everything that members write to disk. {@code docs/internals/storage-format.md}
+ * says what each has changed. A released version keeps its layout and its meaning forever.
  *
  * <p>A program reads every version up to the latest one here. A later one is refused before
  * anything is changed. So a new version of any of them needs a new one of the data directory as

@@ -31,6 +31,8 @@ class TidyTest {
           "Dockerfile",
           "README.md",
           "CHANGELOG.md",
+          "CONTRIBUTING.md",
+          "SECURITY.md",
           "pom.xml");
 
   /** Places where every file is text, whatever its name. */

@@ -28,7 +28,9 @@ class ChaosIT {
   private static final int SECONDS = 1;
   private static final String FAULTS = "--faults=kill-leader,pause-leader,one-way,power-cut";
 
-  /** A paused leader of etcd revokes leases that its successor renews: see docs/CHAOS.md. */
+  /**
+   * A paused leader of etcd revokes leases that its successor renews: see docs/develop/chaos.md.
+   */
   private static final String FAULTS_OF_ETCD = "--faults=kill-leader,one-way,power-cut";
 
   @TempDir Path folder;

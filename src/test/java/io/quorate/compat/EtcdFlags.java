@@ -12,9 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The flags of etcd, as {@code docs/FLAGS.md} lists them. */
+/** The flags of etcd, as {@code docs/reference/flags.md} lists them. */
 public final class EtcdFlags {
-  private static final Path PAGE = Path.of("docs/FLAGS.md");
+  private static final Path PAGE = Path.of("docs/reference/flags.md");
   private static final Path TESTS = Path.of("src/test/java");
   private static final Pattern ROW =
       Pattern.compile("\\| `--([a-z0-9-]+)` \\| (.+) \\| `(\\w+)\\.(\\w+)` \\|");

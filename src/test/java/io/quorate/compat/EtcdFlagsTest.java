@@ -16,8 +16,8 @@ import org.junit.platform.commons.annotation.Testable;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * {@code docs/FLAGS.md} is complete and names tests that exist. {@code SeededFlagsCheck} shows that
- * these see the effects.
+ * {@code docs/reference/flags.md} is complete and names tests that exist. {@code SeededFlagsCheck}
+ * shows that these see the effects.
  */
 class EtcdFlagsTest {
   private static final Pattern FLAG = Pattern.compile("`--([a-z0-9-]+)`");
@@ -44,7 +44,7 @@ class EtcdFlagsTest {
 
   @Test
   void compatibilityListsTheOtherFlags() throws Exception {
-    String page = Files.readString(Path.of("docs/COMPATIBILITY.md"));
+    String page = Files.readString(Path.of("docs/reference/etcd-compatibility.md"));
     int begin = page.indexOf("## Quorate's own flags");
     String table = page.substring(begin, page.indexOf("\n## ", begin));
     List<String> listed =

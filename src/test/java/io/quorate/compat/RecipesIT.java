@@ -28,7 +28,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the examples of {@code docs/RECIPES.md} on a real server. */
+/** Runs the examples of {@code docs/develop/recipes.md} on a real server. */
 @Tag("clusters")
 class RecipesIT extends SingleServerFixture {
   private static final Duration WITHIN = Duration.ofSeconds(30);

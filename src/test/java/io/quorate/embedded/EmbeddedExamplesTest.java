@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the examples of docs/EMBEDDED.md. */
+/** Runs the examples of docs/develop/testing.md. */
 class EmbeddedExamplesTest {
   @TempDir Path folder;
 

@@ -17,14 +17,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks {@code docs/CLIENT-AND-JETCD.md}: its numbers of lines match the sources, and the tests
+ * Checks {@code docs/develop/java-client.md}: its numbers of lines match the sources, and the tests
  * that it names exist.
  */
 class TaskLinesTest {
   private static final Path OURS = Path.of("src/test/java/io/quorate/tasks/Tasks.java");
   private static final Path THEIRS =
       Path.of("compat/jetcd/src/main/java/io/quorate/compat/jetcd/Tasks.java");
-  private static final Path TABLE = Path.of("docs/CLIENT-AND-JETCD.md");
+  private static final Path TABLE = Path.of("docs/develop/java-client.md");
   private static final Path TESTS = Path.of("src/test/java");
   private static final int TASKS = 10;
   private static final int NAMED_MIN = 10;

@@ -39,7 +39,7 @@ public record BitFlip(Path file, long offset, int before, int after) {
 
   private record Block(Path file, long offset) {}
 
-  /** Returns the files of a member. docs/DATA.md describes those of Quorate. */
+  /** Returns the files of a member. docs/internals/storage-format.md describes those of Quorate. */
   static List<Path> files(Path dataDir, MemberProgram.Kind kind, Where where) throws IOException {
     Path member = dataDir.resolve("member");
     if (kind == MemberProgram.Kind.ETCD) {

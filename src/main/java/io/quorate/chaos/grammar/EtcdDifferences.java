@@ -15,7 +15,7 @@ import java.util.List;
 
 /**
  * The calls that are not sent to etcd 3.7.3: it exits on them, or answers them in a way that
- * Quorate does not copy. {@code docs/COMPATIBILITY.md} lists each.
+ * Quorate does not copy. {@code docs/reference/etcd-compatibility.md} lists each.
  */
 public final class EtcdDifferences {
   /** The pairs in the first chunk of etcd's {@code RangeStream}. */

@@ -2,7 +2,7 @@ package io.quorate.tools.bench;
 
 import java.util.stream.Collectors;
 
-/** The results in Markdown, as in {@code docs/PERFORMANCE.md}. */
+/** The results in Markdown, as in {@code docs/reference/performance.md}. */
 final class MarkdownReport {
   private MarkdownReport() {}
 

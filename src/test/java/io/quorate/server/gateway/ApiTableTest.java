@@ -22,12 +22,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares the tables of {@code docs/API.md} with the protocol, which {@code
+ * Compares the tables of {@code docs/reference/api.md} with the protocol, which {@code
  * ProtocolDescriptorsTest} compares with that of etcd: each call, field and value has its place,
  * and nothing else has.
  */
 class ApiTableTest {
-  private static final Path PAGE = Path.of("docs/API.md");
+  private static final Path PAGE = Path.of("docs/reference/api.md");
 
   /** The gateway of etcd has no path for it. */
   private static final String WITHOUT_PATH = "KV.RangeStream";
