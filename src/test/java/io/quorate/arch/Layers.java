@@ -118,6 +118,7 @@ final class Layers {
               "net.peer",
               Set.of("base", "core.raft", "net.tls", "net.sockets", "platform.metrics")),
           Map.entry("node", BELOW_NODE),
+          Map.entry("node.commands", Set.of("base", "proto", "core.mvcc", "core.auth")),
           // Sees Raft through an interface of its own, so that consensus never waits for it.
           Map.entry("node.fleet", Set.of("base", "core.statemachine", "net.tls")),
           // HTTP connections, gRPC on them, and the services on that.
@@ -127,7 +128,9 @@ final class Layers {
               "server.admission",
               Set.of("base", "platform.metrics", "proto", "server.config", "net.grpc")),
           Map.entry("server.login", Set.of("base", "core.auth", "net.x509", "server.config")),
-          Map.entry("server.api", with(BELOW_NODE, "node", "proto", "net.grpc", "server.login")),
+          Map.entry(
+              "server.api",
+              with(BELOW_NODE, "node", "node.commands", "proto", "net.grpc", "server.login")),
           // JSON for the services of the gRPC port.
           Map.entry("server.gateway", Set.of("base", "proto", "net.http", "net.grpc")),
           // Plain HTTP is one of the things that the gRPC port serves.
@@ -253,7 +256,7 @@ final class Layers {
                   "tools.offline",
                   "server.config",
                   "server.datadir",
-                  "server.api")),
+                  "node.commands")),
           // The files of stopped members.
           Map.entry("tools.offline", with(BELOW_NODE, "node", "server.config", "server.datadir")),
           // The packages that own the file formats read and write them.

@@ -22,6 +22,7 @@ final class NodePackages {
           Map.entry("threads", Set.of()),
           Map.entry("request", Set.of()),
           Map.entry("fleet", Set.of()),
+          Map.entry("commands", Set.of()),
           Map.entry("store", Set.of("config", "threads")),
           Map.entry("apply", Set.of("config", "threads", "request", "store")),
           Map.entry("raft", Set.of("threads", "request", "apply")),

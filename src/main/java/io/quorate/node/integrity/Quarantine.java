@@ -5,7 +5,7 @@ import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.FormatVersions;
 import io.quorate.node.members.ClusterMembers;
-import io.quorate.node.store.DurableFile;
+import io.quorate.platform.files.DurableFile;
 import io.quorate.storage.lmdb.KeptStore;
 import java.io.IOException;
 import java.nio.file.Files;

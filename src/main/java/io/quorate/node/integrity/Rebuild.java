@@ -1,7 +1,7 @@
 package io.quorate.node.integrity;
 
-import io.quorate.node.store.DurableFile;
 import io.quorate.node.store.StoppedStore;
+import io.quorate.platform.files.DurableFile;
 import io.quorate.storage.lmdb.CorruptStoreException;
 import io.quorate.storage.lmdb.DerivedTables;
 import io.quorate.storage.lmdb.LmdbStore;

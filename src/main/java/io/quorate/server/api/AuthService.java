@@ -20,6 +20,7 @@ import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.UnaryHandler;
 import io.quorate.net.grpc.UnaryReply;
 import io.quorate.node.MemberFacts;
+import io.quorate.node.commands.AuthRequests;
 import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.proto.etcd.AuthEnableResponse;

@@ -15,6 +15,7 @@ import io.quorate.node.MemberFacts;
 import io.quorate.node.Node;
 import io.quorate.node.ReadAccess;
 import io.quorate.node.StoreMaintenance;
+import io.quorate.node.commands.KvRequests;
 import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.members.RootRequests;
 import io.quorate.node.raft.RaftRequests;

@@ -12,6 +12,7 @@ import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.UnaryHandler;
 import io.quorate.net.grpc.UnaryReply;
 import io.quorate.node.MemberFacts;
+import io.quorate.node.commands.AuthRequests;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.proto.etcd.AuthenticateRequest;
 import io.quorate.proto.etcd.AuthenticateResponse;

@@ -12,6 +12,7 @@ import io.quorate.net.grpc.FramedMessage;
 import io.quorate.net.grpc.ResponseStream;
 import io.quorate.net.grpc.StreamHandler;
 import io.quorate.node.ReadAccess;
+import io.quorate.node.commands.KvRequests;
 import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.request.Completion;
 import io.quorate.node.request.ReadConfirmed;

@@ -1,7 +1,7 @@
 package io.quorate.server.datadir;
 
 import io.quorate.node.integrity.SuspectMark;
-import io.quorate.node.store.DurableFile;
+import io.quorate.platform.files.DurableFile;
 import io.quorate.platform.files.ProcessLock;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.DataDirLayout;

@@ -1,7 +1,7 @@
 package io.quorate.server.datadir;
 
 import io.quorate.base.FormatVersions;
-import io.quorate.node.store.DurableFile;
+import io.quorate.platform.files.DurableFile;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.DataDirLayout;
 import io.quorate.server.datadir.MemberIdentity.InitialMember;

@@ -1,6 +1,6 @@
 package io.quorate.server.datadir;
 
-import io.quorate.node.store.DurableFile;
+import io.quorate.platform.files.DurableFile;
 import io.quorate.server.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;

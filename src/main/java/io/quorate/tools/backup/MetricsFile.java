@@ -1,6 +1,6 @@
 package io.quorate.tools.backup;
 
-import io.quorate.node.store.DurableFile;
+import io.quorate.platform.files.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.quorate.tools.etcdformat;
 
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.DiskView;
-import io.quorate.node.store.DurableFile;
 import io.quorate.node.store.StoppedStore;
+import io.quorate.platform.files.DurableFile;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.datadir.DataDir;
 import io.quorate.server.datadir.StoreSource;

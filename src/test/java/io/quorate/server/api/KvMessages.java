@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.KvOpResult;
 import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.node.commands.KvRequests;
 import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.DeleteRangeResponse;
 import io.quorate.proto.etcd.KeyValue;

@@ -29,6 +29,7 @@ import io.quorate.net.grpc.UnaryReply;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.node.Node;
 import io.quorate.node.ReadAccess;
+import io.quorate.node.commands.KvRequests;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.DeleteRangeRequest;

@@ -1,4 +1,4 @@
-package io.quorate.server.api;
+package io.quorate.node.commands;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;

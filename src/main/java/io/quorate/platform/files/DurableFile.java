@@ -1,4 +1,4 @@
-package io.quorate.node.store;
+package io.quorate.platform.files;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
