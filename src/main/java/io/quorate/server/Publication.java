@@ -5,35 +5,92 @@ import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
-import io.quorate.node.request.ReadConfirmed;
+import io.quorate.node.request.EtcdExceptions;
 import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Publishes the name and the client URLs of a member that has started. */
+/**
+ * Publishes the name and the client URLs of a member that has started. As in etcd, it retries until
+ * it succeeds or the member stops, since a majority may return at any time.
+ */
 final class Publication {
-  private Publication() {}
+  private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
-  /**
-   * Proposes the attributes of {@code self}. The stage completes when they are applied here, and
-   * reads are linearizable; it fails if that takes longer than a request may.
-   *
-   * <p>Before the proposal the member catches up. A member that joins, or that was down for long,
-   * gets a snapshot first. If that contained the proposal, the member would never apply its entry,
-   * and would wait until the request timed out. It then knows, too, whether the cluster is new.
-   */
-  static CompletionStage<ReadConfirmed> publish(
-      RaftRequests requests, MemberState state, ClusterMember self) {
-    return requests
-        .readIndex()
-        .thenCompose(caughtUp -> requests.propose(command(state, self)))
-        // If this member leads, the read completes only once it has taken over all duties of a
-        // leader, such as the expiry of leases.
-        .thenCompose(published -> requests.readIndex());
+  /** The interval between warnings. A short failure, as during an election, is not logged. */
+  private static final Duration WARNING_INTERVAL = Duration.ofSeconds(5);
+
+  private static final Logger LOG = LoggerFactory.getLogger(Publication.class);
+
+  private final RaftRequests requests;
+  private final MemberState state;
+  private final ClusterMember self;
+  private final BiConsumer<Duration, Runnable> scheduler;
+  private final BooleanSupplier stopping;
+  private final CompletableFuture<Void> published = new CompletableFuture<>();
+  private volatile long quietSinceNanos = System.nanoTime();
+
+  Publication(
+      RaftRequests requests,
+      MemberState state,
+      ClusterMember self,
+      BiConsumer<Duration, Runnable> scheduler,
+      BooleanSupplier stopping) {
+    this.requests = requests;
+    this.state = state;
+    this.self = self;
+    this.scheduler = scheduler;
+    this.stopping = stopping;
   }
 
-  private static StateMachineCommand command(MemberState state, ClusterMember self) {
+  /** The stage completes when the attributes are applied here and reads are linearizable. */
+  CompletionStage<Void> start() {
+    attempt();
+    return published;
+  }
+
+  /**
+   * The member catches up before it proposes. A member that joins, or that was down for long, gets
+   * a snapshot first. If that contained the proposal, the member would never apply its entry, and
+   * would wait until the request timed out. It then knows, too, whether the cluster is new.
+   */
+  private void attempt() {
+    requests
+        .readIndex()
+        .thenCompose(caughtUp -> requests.propose(command()))
+        // If this member leads, the read completes only once it has taken over all duties of a
+        // leader, such as the expiry of leases.
+        .thenCompose(applied -> requests.readIndex())
+        .whenComplete(
+            (confirmed, failure) -> {
+              if (failure == null) {
+                published.complete(null);
+              } else if (!stopping.getAsBoolean()) {
+                warn(failure);
+                scheduler.accept(RETRY_DELAY, this::attempt);
+              }
+            });
+  }
+
+  private StateMachineCommand command() {
     return state.summary().incarnation() == Incarnation.UNKNOWN
         ? new StateMachineCommand.FirstPublish(self, Incarnation.draw(new SecureRandom()))
         : new StateMachineCommand.Publish(self);
+  }
+
+  private void warn(Throwable failure) {
+    long now = System.nanoTime();
+    if (now - quietSinceNanos >= WARNING_INTERVAL.toNanos()) {
+      quietSinceNanos = now;
+      LOG.atWarn()
+          .addKeyValue("local-member-id", Long.toHexString(self.id()))
+          .addKeyValue("error", EtcdExceptions.of(failure).getMessage())
+          .log("failed to publish local member to cluster through raft");
+    }
   }
 }

@@ -370,9 +370,9 @@ class FlagEffectsTest {
   void unsafeNoFsyncTurnsOffTheSyncsOfTheLog() throws Exception {
     Config overrides = ConfigFactory.parseString("x = 1");
     ServerConfig safe = EmbeddedMember.config(List.of(), List.of(), dir);
-    assertThat(MemberServer.raftLogSettings(safe, overrides)).isSameAs(overrides);
+    assertThat(NodeFlags.raftLogSettings(safe, overrides)).isSameAs(overrides);
     ServerConfig unsafe = EmbeddedMember.config(List.of("--unsafe-no-fsync"), List.of(), dir);
-    Config settings = MemberServer.raftLogSettings(unsafe, overrides);
+    Config settings = NodeFlags.raftLogSettings(unsafe, overrides);
     assertThat(settings.getBoolean("quorate.journal.sync")).isFalse();
     assertThat(settings.getInt("x")).isEqualTo(1);
   }
@@ -388,8 +388,8 @@ class FlagEffectsTest {
                 "--downgrade-check-time=7s"),
             List.of(),
             dir);
-    assertThat(MemberServer.space(config).compaction())
+    assertThat(NodeFlags.space(config).compaction())
         .isEqualTo(new AutoCompaction.Policy(AutoCompaction.Mode.REVISION, 1000));
-    assertThat(MemberServer.timing(config).downgradeCheck()).isEqualTo(Duration.ofSeconds(7));
+    assertThat(NodeFlags.timing(config).downgradeCheck()).isEqualTo(Duration.ofSeconds(7));
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.base.EtcdError;
 import io.quorate.base.Incarnation;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.CommandResponse;
@@ -11,7 +12,7 @@ import io.quorate.node.request.PendingProposals;
 import io.quorate.node.request.PendingReads;
 import io.quorate.node.request.ProposalObserver;
 import io.quorate.node.request.RaftInbox;
-import io.quorate.node.request.ReadConfirmed;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -32,12 +33,38 @@ class PublicationTest {
           () -> true,
           command -> {});
 
+  private final ClusterMember self =
+      new ClusterMember(2, "m2", List.of("http://p:1"), List.of("http://c:1"), false);
+  private final List<Runnable> scheduled = new ArrayList<>();
+  private boolean stopping;
+
+  private CompletableFuture<Void> publish() {
+    return new Publication(
+            requests, state, self, (delay, task) -> scheduled.add(task), () -> stopping)
+        .start()
+        .toCompletableFuture();
+  }
+
+  @Test
+  void retriesAfterAPauseUntilTheMemberStops() {
+    CompletableFuture<Void> published = publish();
+    failProposal();
+    assertThat(reads.nextBatch()).as("no attempt before the pause").isZero();
+    scheduled.remove(0).run();
+    stopping = true;
+    failProposal();
+    assertThat(scheduled).isEmpty();
+    assertThat(published).isNotDone();
+  }
+
+  private void failProposal() {
+    reads.confirmed(reads.nextBatch(), 1, 1);
+    proposals.failed(inbox.take(1, BYTES_MAX).get(0).id(), EtcdError.NO_LEADER.exception());
+  }
+
   @Test
   void proposesOnceTheSnapshotOfAJoiningMemberIsInstalled() {
-    ClusterMember self =
-        new ClusterMember(2, "m2", List.of("http://p:1"), List.of("http://c:1"), false);
-    CompletableFuture<ReadConfirmed> published =
-        Publication.publish(requests, state, self).toCompletableFuture();
+    CompletableFuture<Void> published = publish();
     // The leader has committed up to 9, and its log begins there.
     reads.confirmed(reads.nextBatch(), 9, 1);
     assertThat(inbox.isEmpty()).isTrue();
@@ -47,6 +74,6 @@ class PublicationTest {
     proposals.done(proposed.get(0).id(), new CommandResponse.Done(1));
     assertThat(published).isNotDone();
     reads.confirmed(reads.nextBatch(), 10, 10);
-    assertThat(published).isCompletedWithValue(ReadConfirmed.CONFIRMED);
+    assertThat(published).isCompleted();
   }
 }

@@ -1,0 +1,89 @@
+package io.quorate.server;
+
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.net.discovery.StatefulSetApi;
+import io.quorate.net.tls.TlsContext;
+import io.quorate.server.bootstrap.BootstrapResult;
+import io.quorate.server.bootstrap.ClusterJoin;
+import io.quorate.server.bootstrap.ForcedStart;
+import io.quorate.server.bootstrap.MemberStarter;
+import io.quorate.server.bootstrap.StartMode;
+import io.quorate.server.bootstrap.kubernetes.PodBootstrap;
+import io.quorate.server.bootstrap.registry.RegistryBootstrap;
+import io.quorate.server.config.ConfigException;
+import io.quorate.server.datadir.DataDir;
+import io.quorate.server.datadir.MemberIdentity;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A member that knows its identity and its initial cluster.
+ *
+ * @param identity the member
+ * @param members the members of the cluster that it forms or joins
+ * @param joins whether it joins an existing cluster
+ * @param forcesNew whether it continues its cluster alone
+ */
+record BootstrappedMember(
+    MemberIdentity identity, List<ClusterMember> members, boolean joins, boolean forcesNew) {
+  /**
+   * Finds out the identity of the member, and writes it to the data directory if that is new.
+   * Blocks.
+   */
+  static BootstrappedMember of(
+      MemberStarter.Request request, Optional<StatefulSetApi> api, TlsContext tls)
+      throws ConfigException {
+    boolean replaceLost = request.config().consensus().replaceLostMember();
+    if (request.startMode() instanceof StartMode.ExistingCluster join) {
+      return initializeJoined(request, ClusterJoin.join(join, replaceLost, tls, request.stop()));
+    }
+    DataDir.Owner owner;
+    if (request.startMode() instanceof StartMode.StatefulSetPod pod) {
+      BootstrapResult result =
+          new PodBootstrap(pod, api.orElseThrow(), tls, request.stop()).bootstrap();
+      if (result instanceof ClusterJoin.JoinedMember joined) {
+        return initializeJoined(request, joined);
+      }
+      owner = ((BootstrapResult.NewClusterMember) result).owner();
+      request.dataDir().initialize(owner);
+    } else if (!(request.startMode() instanceof StartMode.Restart)) {
+      owner = newOwner(request);
+      Optional<ClusterJoin.JoinedMember> replaced =
+          ClusterJoin.replaceIfBootstrapped(owner, replaceLost, tls);
+      if (replaced.isPresent()) {
+        return initializeJoined(request, replaced.get());
+      }
+      request.dataDir().initialize(owner);
+    } else {
+      owner = ((StartMode.Restart) request.startMode()).owner();
+      if (forcesNew(request)) {
+        ForcedStart.prepare(request, owner);
+      }
+    }
+    List<ClusterMember> initial =
+        owner.initialMembers().stream().map(MemberIdentity.InitialMember::toMember).toList();
+    boolean isInitial = initial.stream().anyMatch(m -> m.id() == owner.identity().memberId());
+    return new BootstrappedMember(owner.identity(), initial, !isInitial, forcesNew(request));
+  }
+
+  /** The identity of a member of a new cluster. */
+  private static DataDir.Owner newOwner(MemberStarter.Request request) throws ConfigException {
+    if (request.startMode() instanceof StartMode.Founder founder) {
+      return new RegistryBootstrap(
+              founder.registry(), founder.self(), founder.peerUrls(), request.stop())
+          .join();
+    }
+    return ((StartMode.NewCluster) request.startMode()).owner();
+  }
+
+  private static boolean forcesNew(MemberStarter.Request request) {
+    return request.startMode() instanceof StartMode.Restart restart && restart.forceNew();
+  }
+
+  private static BootstrappedMember initializeJoined(
+      MemberStarter.Request request, ClusterJoin.JoinedMember joined) throws ConfigException {
+    // If it restarts before the leader has sent it any state, it finds its peers here.
+    request.dataDir().initialize(new DataDir.Owner(joined.identity(), joined.others()));
+    return new BootstrappedMember(joined.identity(), joined.members(), true, false);
+  }
+}

@@ -1,0 +1,175 @@
+package io.quorate.server;
+
+import static java.util.stream.Collectors.toList;
+
+import io.quorate.net.grpc.CallMetrics;
+import io.quorate.net.grpc.GrpcLimits;
+import io.quorate.net.grpc.GrpcServer;
+import io.quorate.net.grpc.HttpAccess;
+import io.quorate.net.grpc.HttpRoutes;
+import io.quorate.net.grpc.MethodTable;
+import io.quorate.net.grpc.PlainHttp;
+import io.quorate.net.grpc.SlowCallLog;
+import io.quorate.net.http.ConnectionPolicy;
+import io.quorate.net.http.HttpServer;
+import io.quorate.net.tls.TlsContext;
+import io.quorate.node.Node;
+import io.quorate.node.fleet.Fleet;
+import io.quorate.platform.metrics.MetricsSource;
+import io.quorate.server.admission.AdmissionControl;
+import io.quorate.server.api.EtcdServices;
+import io.quorate.server.api.HealthService;
+import io.quorate.server.config.AdmissionSettings;
+import io.quorate.server.config.ConnectionSettings;
+import io.quorate.server.config.EtcdUrl;
+import io.quorate.server.config.HttpSettings;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.gateway.JsonGateway;
+import io.quorate.server.ops.http.EtcdHttp;
+import io.quorate.server.ops.http.PeerHttp;
+import java.io.IOException;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+
+/** The ports at which a member serves gRPC, HTTP and metrics, and the services behind them. */
+final class ClientPorts {
+  private final Node node;
+  private final CallContext callContext;
+  private final Fleet fleet;
+  private final HealthService health;
+  private final List<GrpcServer> servers = new ArrayList<>();
+  private final List<GrpcServer> httpServers = new ArrayList<>();
+
+  ClientPorts(Node node, CallContext callContext, Fleet fleet, HealthService health) {
+    this.node = node;
+    this.callContext = callContext;
+    this.fleet = fleet;
+    this.health = health;
+  }
+
+  /** The addresses that serve gRPC. */
+  List<SocketAddress> addresses() {
+    return servers.stream().map(GrpcServer::address).toList();
+  }
+
+  /** Closes all ports; running calls may continue for {@code grace}. */
+  CompletableFuture<Void> stop(Duration grace) {
+    return CompletableFuture.allOf(
+        Stream.concat(servers.stream(), httpServers.stream())
+            .map(server -> server.stop(grace).toCompletableFuture())
+            .toArray(CompletableFuture[]::new));
+  }
+
+  /** Binds all ports. After a failure the caller stops the node, which releases them. */
+  void bind(ServerConfig config, TlsContext tls) throws IOException {
+    ActorSystem system = Adapter.toClassic(node.threads().system());
+    int requestBytesMax = (int) Math.min(Integer.MAX_VALUE, config.clients().maxRequestBytes());
+    GrpcLimits limits =
+        GrpcLimits.ofMaxRequestBytes(requestBytesMax)
+            .withConnections(policy(config.clients().connections()));
+    CallMetrics calls = new CallMetrics(config.clients().metrics().extensive());
+    Optional<AdmissionControl> admission =
+        config.clients().connections().admission().budgets().map(this::startAdmissionControl);
+    MethodTable table = methods(config, requestBytesMax, limits, calls, admission);
+    List<MetricsSource> sources =
+        new ArrayList<>(List.of(calls, new FeatureMetrics(config.clients().metrics().features())));
+    admission.ifPresent(sources::add);
+    HttpSettings settings = config.clients().connections().http();
+    EtcdHttp http =
+        new EtcdHttp(
+            node,
+            fleet::view,
+            sources,
+            new EtcdHttp.Versions(Version.ETCD, Version.QUORATE),
+            settings.profiled());
+    node.cluster().serveHttp(new PlainHttp(system, new PeerHttp(node, Version.ETCD))::accept);
+    MethodTable none = MethodTable.builder().build();
+    HttpRoutes all = settings.json() ? http.withGateway(new JsonGateway(table, limits)) : http;
+    HttpRoutes routes = all.withAccess(new HttpAccess(settings.origins(), settings.hosts()));
+    HttpRoutes routesOnGrpcPort = settings.listen().isEmpty() ? routes : HttpRoutes.NONE;
+    for (HttpServer.Endpoint at : endpoints(config.urls().listenClient(), tls)) {
+      servers.add(GrpcServer.bind(system, at, table, routesOnGrpcPort, limits));
+    }
+    for (HttpServer.Endpoint at : endpoints(settings.listen(), tls)) {
+      httpServers.add(GrpcServer.bind(system, at, none, routes, limits));
+    }
+    List<EtcdUrl> metrics = config.clients().metrics().listen();
+    for (HttpServer.Endpoint at : endpoints(metrics, tls)) {
+      httpServers.add(GrpcServer.bind(system, at, none, http.metricsRoutes(), limits));
+    }
+  }
+
+  private AdmissionControl startAdmissionControl(AdmissionSettings.Budgets budgets) {
+    AdmissionControl admission = new AdmissionControl(budgets, node.threads());
+    node.threads().scheduleRepeatedly(AdmissionControl.SWEEP, admission::sweep);
+    return admission;
+  }
+
+  /** The methods of gRPC, behind everything that accompanies or delays a call. */
+  private MethodTable methods(
+      ServerConfig config,
+      int requestBytesMax,
+      GrpcLimits limits,
+      CallMetrics calls,
+      Optional<AdmissionControl> admission) {
+    MethodTable services =
+        EtcdServices.of(
+            node,
+            callContext.logins(),
+            health,
+            Version.ETCD,
+            config.clients().maxTxnOps(),
+            requestBytesMax,
+            limits,
+            calls);
+    MethodTable admitted =
+        admission
+            .map(each -> each.interceptor(EtcdServices.users(node, callContext.logins())))
+            .map(services::behind)
+            .orElse(services);
+    return callContext
+        .tracing()
+        .intercept(admitted.behind(new SlowCallLog(config.clients().connections().slowRequest())));
+  }
+
+  /**
+   * Where to listen for clients at {@code urls}. As in etcd, URLs with and without TLS may share an
+   * address.
+   */
+  private static List<HttpServer.Endpoint> endpoints(List<EtcdUrl> urls, TlsContext tls) {
+    return urls.stream()
+        .collect(Collectors.groupingBy(EtcdUrl::address, LinkedHashMap::new, toList()))
+        .entrySet()
+        .stream()
+        .map(
+            same ->
+                new HttpServer.Endpoint(
+                    same.getKey(),
+                    same.getValue().stream().anyMatch(EtcdUrl::isTls)
+                        ? Optional.of(tls::serverEngine)
+                        : Optional.empty(),
+                    !same.getValue().stream().allMatch(EtcdUrl::isTls)))
+        .toList();
+  }
+
+  /** The policy of the client ports. */
+  private static ConnectionPolicy policy(ConnectionSettings settings) {
+    return new ConnectionPolicy(
+        settings.admission().streamsMax(),
+        ConnectionPolicy.FIRST_REQUEST,
+        new ConnectionPolicy.Pings(
+            settings.pings().clientInterval(),
+            settings.pings().interval(),
+            settings.pings().timeout()),
+        settings.reusePort());
+  }
+}
