@@ -1,8 +1,8 @@
 package io.quorate.embedded;
 
-import io.quorate.server.config.ConfigException;
+import io.quorate.node.config.StartException;
+import io.quorate.node.datadir.DataDir;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.datadir.DataDir;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.URI;
@@ -79,7 +79,7 @@ public final class Quorate implements AutoCloseable {
           dir.close();
         }
       }
-    } catch (ConfigException e) {
+    } catch (StartException e) {
       throw new QuorateException(String.valueOf(e.getMessage()), e);
     } catch (IOException e) {
       throw new QuorateException("cannot create the folder of the cluster: " + e, e);
@@ -106,7 +106,7 @@ public final class Quorate implements AutoCloseable {
   }
 
   private static Quorate open(QuorateOptions options, ClusterDir dir, PortAllocator allocator)
-      throws IOException, ConfigException {
+      throws IOException, StartException {
     boolean isNew = !ClusterLayout.existsIn(dir.path());
     for (int tries = 1; ; tries++) {
       ClusterLayout layout =
@@ -115,7 +115,7 @@ public final class Quorate implements AutoCloseable {
       try {
         startMembers(options, dir, layout, isNew, members);
         return new Quorate(options, dir, members);
-      } catch (ConfigException | RuntimeException e) {
+      } catch (StartException | RuntimeException e) {
         stopAll(members, false);
         if (!isNew || tries == PORT_TRIES_MAX || !isPortTaken(e)) {
           throw e;
@@ -132,7 +132,7 @@ public final class Quorate implements AutoCloseable {
       ClusterLayout layout,
       boolean isNew,
       List<QuorateMember> members)
-      throws IOException, ConfigException {
+      throws IOException, StartException {
     List<ServerConfig> configs = new ArrayList<>();
     List<DataDir> dataDirs = new ArrayList<>();
     String token = "--initial-cluster-token=" + UUID.randomUUID();
@@ -168,8 +168,8 @@ public final class Quorate implements AutoCloseable {
   private record PreparedMember(QuorateMember member, ServerConfig config, DataDir dataDir) {}
 
   /** Starts all members at once, so that they find each other without retries. */
-  private static void startAll(List<PreparedMember> prepared) throws ConfigException {
-    List<CompletableFuture<Optional<ConfigException>>> starts =
+  private static void startAll(List<PreparedMember> prepared) throws StartException {
+    List<CompletableFuture<Optional<StartException>>> starts =
         prepared.stream()
             .map(
                 each ->
@@ -178,13 +178,13 @@ public final class Quorate implements AutoCloseable {
                         () -> {
                           try {
                             each.member().start(each.config(), each.dataDir());
-                            return Optional.<ConfigException>empty();
-                          } catch (ConfigException e) {
+                            return Optional.<StartException>empty();
+                          } catch (StartException e) {
                             return Optional.of(e);
                           }
                         }))
             .toList();
-    List<ConfigException> refusals =
+    List<StartException> refusals =
         starts.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList();
     if (!refusals.isEmpty()) {
       throw refusals.get(0);

@@ -1,9 +1,9 @@
 package io.quorate.embedded;
 
+import io.quorate.node.config.StartException;
+import io.quorate.node.datadir.DataDir;
 import io.quorate.server.EmbeddedMember;
-import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.datadir.DataDir;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,7 +47,7 @@ public final class QuorateMember {
       Path workingDir,
       boolean durable,
       Duration timeout) {
-    ServerConfig config() throws ConfigException {
+    ServerConfig config() throws StartException {
       return EmbeddedMember.config(userFlags, memberFlags, workingDir);
     }
   }
@@ -113,7 +113,7 @@ public final class QuorateMember {
       try {
         ServerConfig config = launch.config();
         start(config, DataDir.open(config.dataDir()));
-      } catch (ConfigException e) {
+      } catch (StartException e) {
         throw new QuorateException(String.valueOf(e.getMessage()), e);
       }
     }
@@ -121,7 +121,7 @@ public final class QuorateMember {
   }
 
   /** Starts the member in {@code dataDir}, which is closed if the start fails. */
-  synchronized void start(ServerConfig config, DataDir dataDir) throws ConfigException {
+  synchronized void start(ServerConfig config, DataDir dataDir) throws StartException {
     running = EmbeddedMember.start(config, dataDir, launch.durable());
   }
 

@@ -3,6 +3,9 @@ package io.quorate.server;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.discovery.StatefulSetApi;
 import io.quorate.net.tls.TlsContext;
+import io.quorate.node.config.StartException;
+import io.quorate.node.datadir.DataDir;
+import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.server.bootstrap.BootstrapResult;
 import io.quorate.server.bootstrap.ClusterJoin;
 import io.quorate.server.bootstrap.ForcedStart;
@@ -10,9 +13,6 @@ import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.bootstrap.StartMode;
 import io.quorate.server.bootstrap.kubernetes.PodBootstrap;
 import io.quorate.server.bootstrap.registry.RegistryBootstrap;
-import io.quorate.server.config.ConfigException;
-import io.quorate.server.datadir.DataDir;
-import io.quorate.server.datadir.MemberIdentity;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,7 +32,7 @@ record BootstrappedMember(
    */
   static BootstrappedMember of(
       MemberStarter.Request request, Optional<StatefulSetApi> api, TlsContext tls)
-      throws ConfigException {
+      throws StartException {
     boolean replaceLost = request.config().consensus().replaceLostMember();
     if (request.startMode() instanceof StartMode.ExistingCluster join) {
       return initializeJoined(request, ClusterJoin.join(join, replaceLost, tls, request.stop()));
@@ -67,7 +67,7 @@ record BootstrappedMember(
   }
 
   /** The identity of a member of a new cluster. */
-  private static DataDir.Owner newOwner(MemberStarter.Request request) throws ConfigException {
+  private static DataDir.Owner newOwner(MemberStarter.Request request) throws StartException {
     if (request.startMode() instanceof StartMode.Founder founder) {
       return new RegistryBootstrap(
               founder.registry(), founder.self(), founder.peerUrls(), request.stop())
@@ -81,7 +81,7 @@ record BootstrappedMember(
   }
 
   private static BootstrappedMember initializeJoined(
-      MemberStarter.Request request, ClusterJoin.JoinedMember joined) throws ConfigException {
+      MemberStarter.Request request, ClusterJoin.JoinedMember joined) throws StartException {
     // If it restarts before the leader has sent it any state, it finds its peers here.
     request.dataDir().initialize(new DataDir.Owner(joined.identity(), joined.others()));
     return new BootstrappedMember(joined.identity(), joined.members(), true, false);

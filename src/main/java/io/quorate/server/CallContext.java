@@ -1,13 +1,13 @@
 package io.quorate.server;
 
 import io.quorate.node.Node;
+import io.quorate.node.config.StartException;
+import io.quorate.node.datadir.DataDir;
 import io.quorate.server.api.EtcdServices;
 import io.quorate.server.api.TokenListener;
-import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.LoginSettings;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.TracingSettings;
-import io.quorate.server.datadir.DataDir;
 import io.quorate.server.login.PasswordHasher;
 import io.quorate.server.login.TokenProviders;
 import io.quorate.server.ops.tracing.OpenTelemetryTracing;
@@ -22,7 +22,7 @@ import java.util.Optional;
  */
 record CallContext(EtcdServices.Logins logins, RequestTracing tracing) {
   /** Loads OpenTelemetry only if it is used. */
-  static CallContext of(ServerConfig config) throws ConfigException {
+  static CallContext of(ServerConfig config) throws StartException {
     LoginSettings logins = config.clients().connections().logins();
     Optional<TracingSettings> tracing = config.clients().connections().tracing();
     return new CallContext(

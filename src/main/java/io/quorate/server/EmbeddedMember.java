@@ -2,16 +2,16 @@ package io.quorate.server;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.quorate.node.config.StartException;
+import io.quorate.node.datadir.DataDir;
+import io.quorate.node.datadir.DataDirLayout;
 import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.bootstrap.StartMode;
 import io.quorate.server.config.CommandLine;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ConfigResolver;
-import io.quorate.server.config.DataDirLayout;
 import io.quorate.server.config.FlagTable;
-import io.quorate.server.config.InitialClusterCheck;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.datadir.DataDir;
 import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ public final class EmbeddedMember {
   private MemberServer member;
   private @Nullable CompletableFuture<Void> end;
 
-  private EmbeddedMember(MemberStarter.Request request, Config overrides) throws ConfigException {
+  private EmbeddedMember(MemberStarter.Request request, Config overrides) throws StartException {
     this.request = request;
     this.overrides = overrides;
     this.member = MemberServer.start(request, overrides);
@@ -73,10 +73,10 @@ public final class EmbeddedMember {
    * @param own flags of the caller, which override {@code given}; {@code given} must not contain
    *     flags that concern more than one member
    * @param workingDir the directory that relative paths start from
-   * @throws ConfigException with the message that a process would exit with
+   * @throws StartException with the message that a process would exit with
    */
   public static ServerConfig config(List<String> given, List<String> own, Path workingDir)
-      throws ConfigException {
+      throws StartException {
     CommandLine line = CommandLine.parse(given);
     line.checkNoArguments();
     if (line.isHelp()) {
@@ -92,7 +92,7 @@ public final class EmbeddedMember {
     ServerConfig config =
         new ConfigResolver(CommandLine.parse(all).values(), false, workingDir).resolve();
     if (!DataDirLayout.isInitialized(config.dataDir())) {
-      InitialClusterCheck.check(config);
+      config.checkInitialCluster();
     }
     return config;
   }
@@ -105,11 +105,11 @@ public final class EmbeddedMember {
    *     could not start
    * @param durable whether acknowledged writes must survive a crash of the machine; if not, the log
    *     is not synced
-   * @throws ConfigException when a port is in use, with a {@link java.net.BindException} among its
+   * @throws StartException when a port is in use, with a {@link java.net.BindException} among its
    *     causes, or the data cannot be opened; nothing is left running
    */
   public static EmbeddedMember start(ServerConfig config, DataDir dataDir, boolean durable)
-      throws ConfigException {
+      throws StartException {
     boolean started = false;
     try {
       EmbeddedMember embedded =
@@ -160,7 +160,7 @@ public final class EmbeddedMember {
         member = MemberServer.start(request, overrides);
         observe();
         return;
-      } catch (ConfigException | RuntimeException e) {
+      } catch (StartException | RuntimeException e) {
         end = CompletableFuture.completedFuture(null);
         request.dataDir().close();
         failed.complete(e);

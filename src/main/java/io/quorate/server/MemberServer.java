@@ -6,12 +6,12 @@ import io.quorate.net.discovery.DiscoverySettings;
 import io.quorate.net.discovery.StatefulSetApi;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.node.Node;
+import io.quorate.node.config.StartException;
 import io.quorate.node.fleet.Fleet;
 import io.quorate.server.api.HealthService;
 import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.bootstrap.RunningMember;
 import io.quorate.server.bootstrap.kubernetes.PodLifecycle;
-import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.StatefulSetPods;
 import io.quorate.server.config.TlsFlags;
 import io.quorate.storage.lmdb.NativeLibraries;
@@ -57,8 +57,7 @@ public final class MemberServer implements RunningMember {
    *
    * @param overrides settings that override those of its actor system
    */
-  static MemberServer start(MemberStarter.Request request, Config overrides)
-      throws ConfigException {
+  static MemberServer start(MemberStarter.Request request, Config overrides) throws StartException {
     NativeLibraries.loadAhead(request.config().dataDir());
     TlsContext tls = TlsFlags.openPeers(request.config());
     TlsContext clients = TlsFlags.openClients(request.config());
@@ -88,7 +87,7 @@ public final class MemberServer implements RunningMember {
           .thenCompose(stopped -> callContext.tracing().close())
           .toCompletableFuture()
           .join();
-      throw ConfigException.start("cannot listen for clients: " + e.getMessage(), e);
+      throw new StartException("cannot listen for clients: " + e.getMessage(), e);
     }
     new Publication(
             node.requests(), node.state(), self, node.threads()::schedule, member.stopping::get)
@@ -108,7 +107,7 @@ public final class MemberServer implements RunningMember {
       TlsContext tls,
       CallContext callContext,
       Config overrides)
-      throws ConfigException {
+      throws StartException {
     try {
       return Node.start(
           NodeFlags.settings(request, bootstrapped, tls),
@@ -116,7 +115,7 @@ public final class MemberServer implements RunningMember {
           NodeFlags.raftLogSettings(request.config(), overrides));
     } catch (IOException | RuntimeException e) {
       callContext.tracing().close().toCompletableFuture().join();
-      throw ConfigException.start("cannot open the data: " + e.getMessage(), e);
+      throw new StartException("cannot open the data: " + e.getMessage(), e);
     }
   }
 

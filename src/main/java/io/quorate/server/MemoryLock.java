@@ -1,6 +1,6 @@
 package io.quorate.server;
 
-import io.quorate.server.config.ConfigException;
+import io.quorate.node.config.StartException;
 import java.util.function.IntSupplier;
 import jnr.ffi.LibraryLoader;
 import jnr.ffi.Runtime;
@@ -33,20 +33,20 @@ final class MemoryLock {
   /**
    * Locks the present and all future memory of this process.
    *
-   * @throws ConfigException if the operating system refuses it, as etcd does not start then
+   * @throws StartException if the operating system refuses it, as etcd does not start then
    */
-  static void lock() throws ConfigException {
+  static void lock() throws StartException {
     try {
       CLibrary library = LibraryLoader.create(CLibrary.class).load("c");
       lock(library, Runtime.getRuntime(library)::getLastError);
     } catch (LinkageError e) {
-      throw ConfigException.start("cannot lock memory: " + e, e);
+      throw new StartException("cannot lock memory: " + e, e);
     }
   }
 
-  static void lock(CLibrary library, IntSupplier lastError) throws ConfigException {
+  static void lock(CLibrary library, IntSupplier lastError) throws StartException {
     if (library.mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) != 0) {
-      throw ConfigException.start(
+      throw new StartException(
           "mlock error: "
               + library.strerror(lastError.getAsInt())
               + "; --memory-mlock needs LimitMEMLOCK=infinity (ulimit -l unlimited)");

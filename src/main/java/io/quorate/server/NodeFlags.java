@@ -6,14 +6,14 @@ import io.quorate.core.statemachine.AutoCompaction;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.peer.PeerTransport;
 import io.quorate.net.tls.TlsContext;
+import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.Node;
 import io.quorate.node.config.NodeSettings;
+import io.quorate.node.config.StartException;
+import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.server.bootstrap.MemberStarter;
-import io.quorate.server.config.ConfigException;
-import io.quorate.server.config.EtcdUrl;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.StatefulSetPods;
-import io.quorate.server.datadir.MemberIdentity;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ final class NodeFlags {
 
   static NodeSettings settings(
       MemberStarter.Request request, BootstrappedMember member, TlsContext tls)
-      throws IOException, ConfigException {
+      throws IOException, StartException {
     ServerConfig config = request.config();
     return new NodeSettings(
         new NodeSettings.Cluster(

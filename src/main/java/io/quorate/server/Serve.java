@@ -1,6 +1,10 @@
 package io.quorate.server;
 
 import com.typesafe.config.ConfigFactory;
+import io.quorate.node.config.StartException;
+import io.quorate.node.datadir.DataDir;
+import io.quorate.node.datadir.DataDirLayout;
+import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.integrity.QuarantinedException;
 import io.quorate.node.integrity.RebuildException;
 import io.quorate.node.members.MemberGoneException;
@@ -14,16 +18,12 @@ import io.quorate.server.config.CommandLine;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ConfigException.Kind;
 import io.quorate.server.config.ConfigResolver;
-import io.quorate.server.config.DataDirLayout;
 import io.quorate.server.config.Environment;
 import io.quorate.server.config.FlagTable;
 import io.quorate.server.config.FlagValues;
-import io.quorate.server.config.InitialClusterCheck;
 import io.quorate.server.config.Secrets;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.YamlFile;
-import io.quorate.server.datadir.DataDir;
-import io.quorate.server.datadir.MemberIdentity;
 import io.quorate.server.ops.log.LogFormatter;
 import io.quorate.server.ops.log.LogOutputs;
 import io.quorate.storage.journal.CorruptJournalException;
@@ -121,14 +121,15 @@ public final class Serve {
     LogFormatHolder format = new LogFormatHolder();
     try {
       return serve(args, format);
-    } catch (ConfigException e) {
+    } catch (StartException e) {
       Logs.close(END_MILLIS_MAX);
-      refuse(e, format);
-      return ExitStatus.exit(e.kind().exitCode());
+      Kind kind = e instanceof ConfigException config ? config.kind() : Kind.START;
+      refuse(e, kind, format);
+      return ExitStatus.exit(kind.exitCode());
     }
   }
 
-  private ExitStatus serve(List<String> args, LogFormatHolder format) throws ConfigException {
+  private ExitStatus serve(List<String> args, LogFormatHolder format) throws StartException {
     CommandLine line = CommandLine.parse(args);
     if (line.isHelp()) {
       context.out().print(help());
@@ -149,7 +150,7 @@ public final class Serve {
     LOG.atInfo().addKeyValue("args", Secrets.hide(args)).log("running");
     ServerConfig config = resolver.resolve();
     if (!DataDirLayout.isInitialized(config.dataDir())) {
-      InitialClusterCheck.check(config);
+      config.checkInitialCluster();
     }
     if (config.storage().locksMemory()) {
       MemoryLock.lock();
@@ -164,7 +165,7 @@ public final class Serve {
   }
 
   private ConfigResolver resolver(FlagValues flags, List<Runnable> deferredLogs)
-      throws ConfigException {
+      throws StartException {
     String file = flags.text(FlagTable.CONFIG_FILE);
     if (file.isEmpty()) {
       file = context.env().getOrDefault("ETCD_CONFIG_FILE", "");
@@ -185,12 +186,12 @@ public final class Serve {
   }
 
   /** Refuses paths and names that the encoding of the locale would change. */
-  private static FlagValues checked(FlagValues values) throws ConfigException {
+  private static FlagValues checked(FlagValues values) throws StartException {
     throwIfPresent(PlatformText.refusal(values.given()));
     return values;
   }
 
-  private static void throwIfPresent(Optional<String> refusal) throws ConfigException {
+  private static void throwIfPresent(Optional<String> refusal) throws StartException {
     if (refusal.isPresent()) {
       throw ConfigException.verify(refusal.get());
     }
@@ -219,7 +220,7 @@ public final class Serve {
   }
 
   /** Serves, and restarts the member after a failure from which its peers can repair it. */
-  private ExitStatus serve(MemberStarter.Request first) throws ConfigException {
+  private ExitStatus serve(MemberStarter.Request first) throws StartException {
     MemberStarter.Request request = first;
     while (true) {
       RunningMember member;
@@ -284,10 +285,10 @@ public final class Serve {
    *   <li>A pod whose membership has ended starts as a new member.
    * </ul>
    *
-   * @throws ConfigException when the member cannot restart
+   * @throws StartException when the member cannot restart
    */
   static MemberStarter.Request restartRequest(MemberStarter.Request request, Throwable cause)
-      throws ConfigException {
+      throws StartException {
     ServerConfig config = request.config();
     if (cause instanceof QuarantinedException) {
       LOG.atError()
@@ -299,7 +300,7 @@ public final class Serve {
           .log("store is damaged; starting again to rebuild its keys");
     } else if (isJournalCorruption(cause) && mayBeReplaced(config)) {
       if (!SoundMajority.await(request)) {
-        throw ConfigException.run(
+        throw new MemberFailedException(
             cause + "; the data stays, since no majority of the members runs without this one");
       }
       LOG.atError()
@@ -316,7 +317,7 @@ public final class Serve {
         request.dataDir().setAsideUnused();
       }
     } else {
-      throw ConfigException.run(
+      throw new MemberFailedException(
           cause instanceof MemberGoneException gone
               ? String.valueOf(gone.getMessage())
               : String.valueOf(cause));
@@ -370,21 +371,18 @@ public final class Serve {
     }
   }
 
-  private void refuse(ConfigException e, LogFormatHolder format) {
+  private void refuse(StartException e, Kind kind, LogFormatHolder format) {
     String message = String.valueOf(e.getMessage());
-    if (e.kind() == Kind.USAGE) {
+    if (kind == Kind.USAGE) {
       context.err().println(message);
       context.err().println("Usage: quorate serve [flags], see quorate serve --help");
-    } else if (e.kind() == Kind.PLAIN) {
+    } else if (kind == Kind.PLAIN) {
       context.err().println(message);
     } else {
-      String level = e.kind() == Kind.VERIFY ? "warn" : "fatal";
-      String what =
-          switch (e.kind()) {
-            case VERIFY -> "failed to verify flags";
-            case RUN -> "stopped by a failure";
-            default -> "failed to start";
-          };
+      String level = kind == Kind.VERIFY ? "warn" : "fatal";
+      String fatal =
+          e instanceof MemberFailedException ? "stopped by a failure" : "failed to start";
+      String what = kind == Kind.VERIFY ? "failed to verify flags" : fatal;
       context
           .err()
           .print(LogFormatter.formatFinal(LOG.getName(), level, what, message, format.value));
@@ -400,6 +398,15 @@ public final class Serve {
       return new String(text.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /** A running member has failed, and cannot start again. */
+  private static final class MemberFailedException extends StartException {
+    private static final long serialVersionUID = 1;
+
+    MemberFailedException(String message) {
+      super(message);
     }
   }
 

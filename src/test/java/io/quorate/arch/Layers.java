@@ -70,7 +70,8 @@ final class Layers {
           "server.ops.tracing",
           "net.discovery",
           "server.config",
-          "server.datadir",
+          "node.datadir",
+          "net.urls",
           "server.ops.log",
           "server.bootstrap",
           "server.bootstrap.kubernetes",
@@ -113,6 +114,7 @@ final class Layers {
           // Shared with the client, so it uses nothing but the JDK.
           Map.entry("net.x509", Set.of("base")),
           Map.entry("net.tls", Set.of("base", "net.x509")),
+          Map.entry("net.urls", Set.of("base")),
           Map.entry("net.sockets", Set.of("base")),
           Map.entry(
               "net.peer",
@@ -127,7 +129,8 @@ final class Layers {
           Map.entry(
               "server.admission",
               Set.of("base", "platform.metrics", "proto", "server.config", "net.grpc")),
-          Map.entry("server.login", Set.of("base", "core.auth", "net.x509", "server.config")),
+          Map.entry(
+              "server.login", Set.of("base", "core.auth", "net.x509", "node", "server.config")),
           Map.entry(
               "server.api",
               with(BELOW_NODE, "node", "node.commands", "proto", "net.grpc", "server.login")),
@@ -148,17 +151,19 @@ final class Layers {
                   "net.grpc")),
           Map.entry("net.discovery", Set.of("base", "net.tls")),
           // From flags to a running member: each of these builds on the ones before it.
-          Map.entry("server.config", Set.of("base", "net.tls", "net.discovery")),
-          Map.entry("server.ops.log", Set.of("platform.files", "server.config")),
           Map.entry(
-              "server.datadir",
+              "server.config",
+              Set.of("base", "net.tls", "net.urls", "net.discovery", "node", "node.datadir")),
+          Map.entry("server.ops.log", Set.of("platform.files", "node", "server.config")),
+          Map.entry(
+              "node.datadir",
               Set.of(
                   "base",
                   "platform.files",
                   "core.statemachine",
                   "storage.lmdb",
-                  "node",
-                  "server.config")),
+                  "net.urls",
+                  "node")),
           Map.entry(
               "server.bootstrap",
               Set.of(
@@ -166,8 +171,9 @@ final class Layers {
                   "core.statemachine",
                   "node",
                   "net.tls",
+                  "net.urls",
                   "server.config",
-                  "server.datadir")),
+                  "node.datadir")),
           Map.entry(
               "server.bootstrap.kubernetes",
               Set.of(
@@ -176,20 +182,22 @@ final class Layers {
                   "node",
                   "net.tls",
                   "net.discovery",
+                  "net.urls",
                   "server.config",
-                  "server.datadir",
+                  "node.datadir",
                   "server.bootstrap")),
           // Uses the client of another cluster; loaded only where a flag asks for it.
           Map.entry(
               "server.bootstrap.registry",
-              Set.of("base", "client", "server.config", "server.datadir")),
+              Set.of("base", "client", "net.urls", "node", "server.config", "node.datadir")),
           Map.entry(
               "server.training",
               Set.of(
                   "platform.freeports",
                   "net.tls",
+                  "node",
                   "server.config",
-                  "server.datadir",
+                  "node.datadir",
                   "server.bootstrap")),
           Map.entry(
               "server",
@@ -204,8 +212,9 @@ final class Layers {
                   "platform.files",
                   "platform.freeports",
                   "server",
+                  "node",
                   "server.config",
-                  "server.datadir",
+                  "node.datadir",
                   "server.bootstrap")),
           Map.entry("junit", Set.of("base", "client", "embedded")),
           // Runs in the build, on the jar of all others, and finds settings as a member does.
@@ -235,8 +244,7 @@ final class Layers {
                   "core.statemachine",
                   "storage.lmdb",
                   "node",
-                  "server.config",
-                  "server.datadir")),
+                  "node.datadir")),
           Map.entry(
               "chaos", Set.of("base", "platform.process", "platform.freeports", "proto", "client")),
           // The file format of etcd's store, and what etcd keeps in it.
@@ -254,11 +262,10 @@ final class Layers {
                   "proto",
                   "tools.etcdformat.bbolt",
                   "tools.offline",
-                  "server.config",
-                  "server.datadir",
+                  "node.datadir",
                   "node.commands")),
           // The files of stopped members.
-          Map.entry("tools.offline", with(BELOW_NODE, "node", "server.config", "server.datadir")),
+          Map.entry("tools.offline", with(BELOW_NODE, "node", "node.datadir")),
           // The packages that own the file formats read and write them.
           Map.entry(
               "tools.utl",
@@ -272,8 +279,7 @@ final class Layers {
                   "tools.etcdformat",
                   "tools.offline",
                   "server",
-                  "server.config",
-                  "server.datadir",
+                  "node.datadir",
                   "tools.backup")),
           // In the jar of the chaos harness, whose reports and programs it shares.
           Map.entry(

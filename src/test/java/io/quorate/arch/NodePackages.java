@@ -23,6 +23,7 @@ final class NodePackages {
           Map.entry("request", Set.of()),
           Map.entry("fleet", Set.of()),
           Map.entry("commands", Set.of()),
+          Map.entry("datadir", Set.of("config", "store", "integrity")),
           Map.entry("store", Set.of("config", "threads")),
           Map.entry("apply", Set.of("config", "threads", "request", "store")),
           Map.entry("raft", Set.of("threads", "request", "apply")),

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
-import io.quorate.server.config.ConfigException;
+import io.quorate.node.config.StartException;
+import io.quorate.node.datadir.DataDir;
+import io.quorate.node.datadir.MemberIdentity.InitialMember;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.datadir.DataDir;
-import io.quorate.server.datadir.MemberIdentity.InitialMember;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +49,7 @@ class DiscoveryTokenTest {
     }
   }
 
-  private ServerConfig config(String token, int member) throws ConfigException {
+  private ServerConfig config(String token, int member) throws StartException {
     String url = "http://127.0.0.1:" + member;
     return EmbeddedMember.config(
         List.of(),

@@ -1,12 +1,12 @@
 package io.quorate.server;
 
+import io.quorate.net.urls.EtcdUrl;
+import io.quorate.node.config.StartException;
+import io.quorate.node.datadir.DataDir;
+import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.bootstrap.RunningMember;
 import io.quorate.server.bootstrap.StartMode;
-import io.quorate.server.config.ConfigException;
-import io.quorate.server.config.EtcdUrl;
-import io.quorate.server.datadir.DataDir;
-import io.quorate.server.datadir.MemberIdentity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -31,18 +31,18 @@ final class FakeRunningMember implements RunningMember {
   final MemberStarter.Request request;
   private final ServerSocket socket;
 
-  FakeRunningMember(MemberStarter.Request request) throws ConfigException {
+  FakeRunningMember(MemberStarter.Request request) throws StartException {
     this.request = request;
     mark(request);
     EtcdUrl url = request.config().urls().listenClient().get(0);
     try {
       socket = new ServerSocket(url.port(), 1, InetAddress.getByName(url.host()));
     } catch (IOException e) {
-      throw ConfigException.start("cannot listen on " + url + ": " + e.getMessage());
+      throw new StartException("cannot listen on " + url + ": " + e.getMessage());
     }
   }
 
-  private static void mark(MemberStarter.Request request) throws ConfigException {
+  private static void mark(MemberStarter.Request request) throws StartException {
     if (request.startMode() instanceof StartMode.NewCluster found) {
       request.dataDir().initialize(found.owner());
     } else if (request.startMode() instanceof StartMode.ExistingCluster join) {
@@ -52,7 +52,7 @@ final class FakeRunningMember implements RunningMember {
   }
 
   /** A {@link MemberStarter} whose members are ready at once. */
-  static RunningMember readyAtOnce(MemberStarter.Request request) throws ConfigException {
+  static RunningMember readyAtOnce(MemberStarter.Request request) throws StartException {
     FakeRunningMember member = new FakeRunningMember(request);
     member.ready.complete(null);
     return member;

@@ -3,7 +3,7 @@ package io.quorate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.server.config.ConfigException;
+import io.quorate.node.config.StartException;
 import jnr.ffi.LibraryLoader;
 import org.junit.jupiter.api.Test;
 
@@ -44,7 +44,7 @@ class MemoryLockTest {
   @Test
   void refusalNamesTheLimit() {
     assertThatThrownBy(() -> MemoryLock.lock(new Refusing(-1), () -> ENOMEM))
-        .isInstanceOf(ConfigException.class)
+        .isInstanceOf(StartException.class)
         .hasMessage(
             "mlock error: Cannot allocate memory; --memory-mlock needs LimitMEMLOCK=infinity"
                 + " (ulimit -l unlimited)");

@@ -3,19 +3,19 @@ package io.quorate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.node.config.StartException;
+import io.quorate.node.datadir.DataDir;
+import io.quorate.node.datadir.DataDirLayout;
+import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.members.MemberGoneException;
 import io.quorate.platform.files.UnixListener;
 import io.quorate.server.Serve.ExitStatus;
 import io.quorate.server.Signals.Signal;
 import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.bootstrap.StartMode;
-import io.quorate.server.config.ConfigException;
-import io.quorate.server.config.DataDirLayout;
 import io.quorate.server.config.Flag;
 import io.quorate.server.config.FlagTable;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.datadir.DataDir;
-import io.quorate.server.datadir.MemberIdentity;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.net.InetSocketAddress;
@@ -206,7 +206,7 @@ class ServeTest {
   void refusalByPeersLeavesTheDirectoryUninitialized() throws Exception {
     MemberStarter refusing =
         request -> {
-          throw ConfigException.start("member 1 has already been bootstrapped");
+          throw new StartException("member 1 has already been bootstrapped");
         };
     Serve serve =
         new Serve(

@@ -1,10 +1,10 @@
 package io.quorate.server;
 
+import io.quorate.node.config.StartException;
+import io.quorate.node.datadir.DataDir;
 import io.quorate.server.bootstrap.StartMode;
 import io.quorate.server.bootstrap.registry.RegistryBootstrap;
-import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.datadir.DataDir;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -26,7 +26,7 @@ final class TestFounder {
             return new RegistryBootstrap(
                     founder.registry(), founder.self(), founder.peerUrls(), stop)
                 .join();
-          } catch (ConfigException e) {
+          } catch (StartException e) {
             throw new CompletionException(e);
           }
         },

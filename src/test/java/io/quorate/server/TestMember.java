@@ -1,9 +1,9 @@
 package io.quorate.server;
 
 import io.quorate.base.WaitLimit;
+import io.quorate.node.datadir.DataDir;
 import io.quorate.platform.freeports.FreePorts;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.datadir.DataDir;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.quorate.server.bootstrap;
 
-import io.quorate.server.datadir.DataDir;
+import io.quorate.node.datadir.DataDir;
 
 /**
  * The result of the bootstrap of a pod without data: it is a member of a new cluster, or joins an

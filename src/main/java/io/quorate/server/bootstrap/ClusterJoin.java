@@ -1,18 +1,19 @@
 package io.quorate.server.bootstrap;
 
+import io.quorate.base.BadValueException;
 import io.quorate.base.Dialling;
 import io.quorate.base.EtcdException;
+import io.quorate.base.GoText;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.tls.TlsContext;
+import io.quorate.net.urls.EtcdUrl;
+import io.quorate.net.urls.UrlComparison;
+import io.quorate.node.config.StartException;
+import io.quorate.node.datadir.DataDir;
+import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.members.JoinInquiry;
 import io.quorate.node.members.MemberGoneException;
-import io.quorate.server.config.ConfigException;
-import io.quorate.server.config.EtcdUrl;
-import io.quorate.server.config.GoText;
-import io.quorate.server.config.UrlComparison;
-import io.quorate.server.datadir.DataDir;
-import io.quorate.server.datadir.MemberIdentity;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -95,7 +96,7 @@ public final class ClusterJoin {
    */
   public static JoinedMember join(
       StartMode.ExistingCluster mode, boolean replaceLost, TlsContext tls, CompletionStage<?> stop)
-      throws ConfigException {
+      throws StartException {
     List<String> others = new ArrayList<>();
     mode.cluster()
         .forEach(
@@ -111,7 +112,7 @@ public final class ClusterJoin {
           new MemberIdentity(cluster.id(), self.id(), mode.name()), cluster.members());
     }
     if (!replaceLost) {
-      throw ConfigException.start(text(MemberGoneException.bootstrapped(self.id())));
+      throw new StartException(text(MemberGoneException.bootstrapped(self.id())));
     }
     ClusterMembers.CallOptions options = new ClusterMembers.CallOptions(tls, PEER_TIMEOUT);
     return replace(cluster.id(), self, mode.name(), others, options);
@@ -120,7 +121,7 @@ public final class ClusterJoin {
   /** The first answer of a peer. */
   static ClusterMembers inquire(
       List<String> peerUrls, TlsContext tls, Duration within, CompletionStage<?> stop)
-      throws ConfigException {
+      throws StartException {
     try (JoinInquiry inquiry =
         new JoinInquiry(peerUrls, new ClusterMembers.CallOptions(tls, JOIN_TIMEOUT))) {
       CompletableFuture<ClusterMembers> answer = inquiry.start(within);
@@ -128,14 +129,14 @@ public final class ClusterJoin {
       try {
         return answer.get();
       } catch (ExecutionException timeout) {
-        throw ConfigException.start(
+        throw new StartException(
             "cannot fetch cluster info from peer urls: could not retrieve cluster information from"
                 + " the given URLs ("
                 + inquiry.reasons()
                 + ")");
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw ConfigException.start("interrupted while asking the peers for their cluster");
+        throw new StartException("interrupted while asking the peers for their cluster");
       }
     }
   }
@@ -147,10 +148,10 @@ public final class ClusterJoin {
    */
   static ClusterMember findSelf(
       StartMode.ExistingCluster mode, List<ClusterMember> members, UrlComparison comparison)
-      throws ConfigException {
+      throws StartException {
     String invalid = "error validating peerURLs " + shown(members) + ": ";
     if (members.size() != mode.cluster().size()) {
-      throw ConfigException.start(invalid + "member count is unequal");
+      throw new StartException(invalid + "member count is unequal");
     }
     Map<String, ClusterMember> paired = new HashMap<>();
     pair(mode, members, UrlComparison::areEqual, paired);
@@ -158,7 +159,7 @@ public final class ClusterJoin {
     for (Map.Entry<String, List<EtcdUrl>> listed : mode.cluster().entrySet()) {
       if (!paired.containsKey(listed.getKey())) {
         String urls = GoText.quote(EtcdUrl.join(listed.getValue()));
-        throw ConfigException.start(
+        throw new StartException(
             invalid + "unmatched member while checking PeerURLs (" + urls + ")");
       }
     }
@@ -197,7 +198,7 @@ public final class ClusterJoin {
    * the other initial members, as far as they can be reached. Blocks.
    */
   public static Optional<JoinedMember> replaceIfBootstrapped(
-      DataDir.Owner owner, boolean replaceLost, TlsContext tls) throws ConfigException {
+      DataDir.Owner owner, boolean replaceLost, TlsContext tls) throws StartException {
     ClusterMembers.CallOptions options = new ClusterMembers.CallOptions(tls, PEER_TIMEOUT);
     List<String> others = new ArrayList<>();
     List<String> own = List.of();
@@ -227,15 +228,15 @@ public final class ClusterJoin {
         return Optional.of(replace(cluster.id(), member, owner.identity().name(), others, options));
       }
       if (started && member.id() == self) {
-        throw ConfigException.start(text(MemberGoneException.bootstrapped(self)));
+        throw new StartException(text(MemberGoneException.bootstrapped(self)));
       }
     }
     if (cluster.removed().contains(self)) {
-      throw ConfigException.start(text(MemberGoneException.removed()));
+      throw new StartException(text(MemberGoneException.removed()));
     }
     if (restored) {
       // It would form a second cluster, without the restored data.
-      throw ConfigException.start(
+      throw new StartException(
           "the other members were restored from a snapshot, in cluster "
               + MemberIdentity.hex(cluster.id())
               + ": restore this member from it, too");
@@ -262,7 +263,7 @@ public final class ClusterJoin {
       String name,
       List<String> others,
       ClusterMembers.CallOptions options)
-      throws ConfigException {
+      throws StartException {
     LOG.info(
         "data of member {} is lost; asking the cluster for a replacement",
         MemberIdentity.hex(lost.id()));
@@ -275,7 +276,7 @@ public final class ClusterJoin {
                 .byPeerUrls(lost.peerUrls())
                 .orElseThrow(
                     () ->
-                        ConfigException.start(
+                        new StartException(
                             "the cluster has not added a replacement for this member"));
         return new JoinedMember(
             new MemberIdentity(cluster, replacement.id(), name), updated.members());
@@ -283,7 +284,7 @@ public final class ClusterJoin {
         // The cluster refuses as long as it has no leader, or still has connections to the lost
         // member.
         if (System.nanoTime() - deadline >= 0) {
-          throw ConfigException.start(
+          throw new StartException(
               "cannot replace lost member "
                   + MemberIdentity.hex(lost.id())
                   + ": "
@@ -309,7 +310,7 @@ public final class ClusterJoin {
       List<InetAddress> all = List.of(InetAddress.getAllByName(parsed.host()));
       return Dialling.order(all, Inet6Address.class::isInstance).stream()
           .anyMatch(address -> accepts(new InetSocketAddress(address, parsed.port())));
-    } catch (IOException | GoText.BadValue e) {
+    } catch (IOException | BadValueException e) {
       return false;
     }
   }

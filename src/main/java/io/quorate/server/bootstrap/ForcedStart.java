@@ -1,9 +1,9 @@
 package io.quorate.server.bootstrap;
 
+import io.quorate.node.config.StartException;
+import io.quorate.node.datadir.DataDir;
+import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.integrity.QuarantineExit;
-import io.quorate.server.config.ConfigException;
-import io.quorate.server.datadir.DataDir;
-import io.quorate.server.datadir.MemberIdentity;
 import java.io.IOException;
 
 /** Prepares the data directory of a member that starts with {@code --force-new-cluster}. Blocks. */
@@ -16,7 +16,7 @@ public final class ForcedStart {
    * initial members, which the new identity no longer has.
    */
   public static void prepare(MemberStarter.Request request, DataDir.Owner alone)
-      throws ConfigException {
+      throws StartException {
     DataDir dir = request.dataDir();
     try {
       QuarantineExit.force(
@@ -26,7 +26,7 @@ public final class ForcedStart {
               .map(MemberIdentity.InitialMember::toMember)
               .toList());
     } catch (IOException | RuntimeException e) {
-      throw ConfigException.start("cannot open the data: " + e.getMessage(), e);
+      throw new StartException("cannot open the data: " + e.getMessage(), e);
     }
     dir.initialize(alone);
   }

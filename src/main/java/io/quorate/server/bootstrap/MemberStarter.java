@@ -1,8 +1,8 @@
 package io.quorate.server.bootstrap;
 
-import io.quorate.server.config.ConfigException;
+import io.quorate.node.config.StartException;
+import io.quorate.node.datadir.DataDir;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.datadir.DataDir;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -26,10 +26,10 @@ public interface MemberStarter {
    * Writes the identity to a new data directory (see {@link StartMode}), binds the ports and starts
    * the member. Returns before the member is ready.
    *
-   * @throws ConfigException when a port is in use, the data cannot be opened, or a peer refuses the
+   * @throws StartException when a port is in use, the data cannot be opened, or a peer refuses the
    *     member; nothing is left running
    * @throws java.util.concurrent.CancellationException when {@code stop} completes during the
    *     start; nothing is left running
    */
-  RunningMember start(Request request) throws ConfigException;
+  RunningMember start(Request request) throws StartException;
 }

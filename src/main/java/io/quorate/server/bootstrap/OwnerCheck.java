@@ -1,10 +1,10 @@
 package io.quorate.server.bootstrap;
 
-import io.quorate.server.config.ConfigException;
-import io.quorate.server.config.GoText;
+import io.quorate.base.GoText;
+import io.quorate.node.config.StartException;
+import io.quorate.node.datadir.DataDir;
+import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.datadir.DataDir;
-import io.quorate.server.datadir.MemberIdentity;
 
 /**
  * Refuses the data directory of another member. A process with the wrong volume would vote under an
@@ -22,9 +22,9 @@ final class OwnerCheck {
 
   /** Checks {@code owner} of {@code dataDir}, and records the name that a sole member takes. */
   static void check(ServerConfig config, DataDir dataDir, DataDir.Owner owner)
-      throws ConfigException {
+      throws StartException {
     MemberIdentity stored = owner.identity();
-    MemberIdentity fromFlags = MemberIdentity.of(config);
+    MemberIdentity fromFlags = config.identity();
     if (stored.memberId() == fromFlags.memberId() || stored.name().equals(fromFlags.name())) {
       return;
     }
@@ -32,10 +32,10 @@ final class OwnerCheck {
         "data directory %s belongs to member %s, not to %s"
             .formatted(dataDir.root(), shown(stored), shown(fromFlags));
     if (!isSole(owner) || !dataDir.isUnused()) {
-      throw ConfigException.start(refusal);
+      throw new StartException(refusal);
     }
     if (expectsOthers(config.bootstrap())) {
-      throw ConfigException.start(
+      throw new StartException(
           refusal
               + "; it was restored as a cluster of one: restore it with the --name,"
               + " --initial-cluster and --initial-advertise-peer-urls of this member");

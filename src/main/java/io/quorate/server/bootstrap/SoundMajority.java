@@ -3,11 +3,11 @@ package io.quorate.server.bootstrap;
 import io.quorate.base.EtcdException;
 import io.quorate.base.Incarnation;
 import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.node.config.StartException;
+import io.quorate.node.datadir.DataDir;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.store.StoppedStore;
-import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.TlsFlags;
-import io.quorate.server.datadir.DataDir;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ public final class SoundMajority {
   private SoundMajority() {}
 
   /** Waits until a majority of the voters runs without the stopped member; false if none does. */
-  public static boolean await(MemberStarter.Request stopped) throws ConfigException {
+  public static boolean await(MemberStarter.Request stopped) throws StartException {
     DataDir.Owner owner = stopped.dataDir().owner().orElseThrow();
     ClusterMembers.CallOptions options =
         new ClusterMembers.CallOptions(

@@ -1,12 +1,12 @@
 package io.quorate.server.bootstrap;
 
-import io.quorate.server.config.ConfigException;
-import io.quorate.server.config.EtcdUrl;
+import io.quorate.net.urls.EtcdUrl;
+import io.quorate.node.config.StartException;
+import io.quorate.node.datadir.DataDir;
+import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.server.config.RegistrySettings;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.StatefulSetPods;
-import io.quorate.server.datadir.DataDir;
-import io.quorate.server.datadir.MemberIdentity;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -20,8 +20,8 @@ import java.util.SortedMap;
 public sealed interface StartMode {
 
   /** The mode for {@code config} and the identity in its data directory. */
-  static StartMode of(ServerConfig config, DataDir dataDir) throws ConfigException {
-    MemberIdentity fromFlags = MemberIdentity.of(config);
+  static StartMode of(ServerConfig config, DataDir dataDir) throws StartException {
+    MemberIdentity fromFlags = config.identity();
     Optional<DataDir.Owner> owner = dataDir.owner();
     if (owner.isPresent()) {
       MemberIdentity stored = owner.get().identity();
@@ -42,7 +42,7 @@ public sealed interface StartMode {
     }
     return config.bootstrap().existing()
         ? new ExistingCluster(config.name(), config.bootstrap().initialCluster())
-        : new NewCluster(new DataDir.Owner(fromFlags, MemberIdentity.initialMembers(config)));
+        : new NewCluster(new DataDir.Owner(fromFlags, config.initialMembers()));
   }
 
   private static DataDir.Owner alone(ServerConfig config, MemberIdentity identity) {

@@ -1,5 +1,7 @@
 package io.quorate.server.config;
 
+import io.quorate.base.BadValueException;
+import io.quorate.base.GoText;
 import io.quorate.server.config.ConfigException.Kind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -91,7 +93,7 @@ public final class CommandLine {
   private void set(Flag flag, String value) throws ConfigException {
     try {
       values.put(flag, value);
-    } catch (GoText.BadValue e) {
+    } catch (BadValueException e) {
       String what = flag.isBool() ? "invalid boolean value " : "invalid value ";
       String where = flag.isBool() ? " for -" : " for flag -";
       throw usage(what + GoText.quote(value) + where + flag.name() + ": " + e.getMessage());

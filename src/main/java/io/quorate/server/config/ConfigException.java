@@ -1,10 +1,12 @@
 package io.quorate.server.config;
 
+import io.quorate.node.config.StartException;
+
 /**
- * The process cannot start, or go on, with its configuration. The message is one line for the user.
- * The kind determines how it is printed, and the exit code.
+ * The flags, variables or configuration file are invalid. The kind determines how the message is
+ * printed, and the exit code.
  */
-public final class ConfigException extends Exception {
+public final class ConfigException extends StartException {
   private static final long serialVersionUID = 1;
 
   /** The kind of the error. */
@@ -15,10 +17,8 @@ public final class ConfigException extends Exception {
     PLAIN(2),
     /** Well-formed but contradictory values: logs the message at level warn. */
     VERIFY(1),
-    /** A failure of the start, for example a port in use: logs the message at level fatal. */
-    START(1),
-    /** A failure of a running member: logs the message at level fatal. */
-    RUN(1);
+    /** A value that etcd refuses only while it starts: logs the message at level fatal. */
+    START(1);
 
     private final int exitCode;
 
@@ -49,17 +49,7 @@ public final class ConfigException extends Exception {
     return new ConfigException(Kind.VERIFY, message);
   }
 
-  public static ConfigException run(String message) {
-    return new ConfigException(Kind.RUN, message);
-  }
-
   public static ConfigException start(String message) {
     return new ConfigException(Kind.START, message);
-  }
-
-  public static ConfigException start(String message, Throwable cause) {
-    ConfigException refusal = start(message);
-    refusal.initCause(cause);
-    return refusal;
   }
 }

@@ -1,5 +1,8 @@
 package io.quorate.server.config;
 
+import io.quorate.base.BadValueException;
+import io.quorate.base.GoText;
+import io.quorate.net.urls.EtcdUrl;
 import io.quorate.server.config.ConfigException.Kind;
 import io.quorate.server.config.ServerConfig.CompactionMode;
 import io.quorate.server.config.ServerConfig.LogFormat;
@@ -179,7 +182,7 @@ public final class ConfigResolver {
   private Map<String, Boolean> featureGates() {
     try {
       return FeatureGates.parse(values.text(FlagTable.FEATURE_GATES));
-    } catch (GoText.BadValue e) {
+    } catch (BadValueException e) {
       throw new IllegalStateException("feature gates were not checked", e);
     }
   }
@@ -305,7 +308,7 @@ public final class ConfigResolver {
   private List<EtcdUrl> list(String flag) {
     try {
       return EtcdUrl.parseList(values.text(flag));
-    } catch (GoText.BadValue e) {
+    } catch (BadValueException e) {
       throw new IllegalStateException("flag " + flag + " was not checked", e);
     }
   }
@@ -381,12 +384,12 @@ public final class ConfigResolver {
         long number = Long.parseLong(given);
         return mode == CompactionMode.REVISION ? number : Duration.ofHours(number).toNanos();
       }
-      long nanos = GoText.parseDuration(given).toNanos();
+      long nanos = FlagSyntax.parseDuration(given).toNanos();
       if (nanos < 0) {
         throw ConfigException.start("--auto-compaction-retention is negative: " + given);
       }
       return nanos;
-    } catch (GoText.BadValue e) {
+    } catch (BadValueException e) {
       throw ConfigException.start("error parsing CompactionRetention: " + e.getMessage());
     } catch (ArithmeticException e) {
       throw ConfigException.start("--auto-compaction-retention is too long: " + given);

@@ -1,5 +1,7 @@
 package io.quorate.server.config;
 
+import io.quorate.base.BadValueException;
+import io.quorate.base.GoText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -56,7 +58,7 @@ public final class Environment {
   private static void set(Flag flag, String value, FlagValues values) throws ConfigException {
     try {
       values.put(flag, value);
-    } catch (GoText.BadValue e) {
+    } catch (BadValueException e) {
       throw ConfigException.verify(
           "invalid value "
               + GoText.quote(value)

@@ -1,5 +1,7 @@
 package io.quorate.server.config;
 
+import io.quorate.base.BadValueException;
+import io.quorate.base.GoText;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,7 +54,7 @@ final class FeatureGates {
   /**
    * Parses a list such as {@code LeaseCheckpoint=true,AllBeta=false}, and refuses unknown names.
    */
-  static Map<String, Boolean> parse(String text) throws GoText.BadValue {
+  static Map<String, Boolean> parse(String text) throws BadValueException {
     Map<String, Boolean> gates = new TreeMap<>();
     for (String pair : text.split(",", -1)) {
       if (pair.isEmpty()) {
@@ -61,23 +63,23 @@ final class FeatureGates {
       int equals = pair.indexOf('=');
       String name = (equals < 0 ? pair : pair.substring(0, equals)).strip();
       if (equals < 0) {
-        throw new GoText.BadValue("missing bool value for " + name);
+        throw new BadValueException("missing bool value for " + name);
       }
       gates.put(name, isTrue(name, pair.substring(equals + 1).strip()));
     }
     for (String name : gates.keySet()) {
       if (!NAMES.contains(name)) {
-        throw new GoText.BadValue("unrecognized feature gate: " + name);
+        throw new BadValueException("unrecognized feature gate: " + name);
       }
     }
     return gates;
   }
 
-  private static boolean isTrue(String name, String value) throws GoText.BadValue {
+  private static boolean isTrue(String name, String value) throws BadValueException {
     try {
-      return GoText.parseBool(value);
-    } catch (GoText.BadValue e) {
-      throw new GoText.BadValue(
+      return FlagSyntax.parseBool(value);
+    } catch (BadValueException e) {
+      throw new BadValueException(
           String.format(
               "invalid value of %s=%s, err: strconv.ParseBool: parsing %s: invalid syntax",
               name, value, GoText.quote(value)));

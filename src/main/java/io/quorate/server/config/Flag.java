@@ -1,5 +1,8 @@
 package io.quorate.server.config;
 
+import io.quorate.base.BadValueException;
+import io.quorate.base.GoText;
+import io.quorate.net.urls.EtcdUrl;
 import java.util.Locale;
 import java.util.Set;
 
@@ -36,12 +39,12 @@ public record Flag(String name, Kind kind, String defaultValue, Support support)
         Set.of("write-only", "write-only-skip-check", "write-only-drop-data", "gone");
 
     /** Refuses the values that etcd refuses, with the same message. */
-    public void check(String value) throws GoText.BadValue {
+    public void check(String value) throws BadValueException {
       switch (this) {
-        case BOOL -> GoText.parseBool(value);
-        case UINT -> GoText.parseUnsigned(value);
-        case UINT32 -> GoText.parseUnsigned32(value);
-        case INT -> GoText.parseSigned(value);
+        case BOOL -> FlagSyntax.parseBool(value);
+        case UINT -> FlagSyntax.parseUnsigned(value);
+        case UINT32 -> FlagSyntax.parseUnsigned32(value);
+        case INT -> FlagSyntax.parseSigned(value);
         case DURATION -> checkDuration(value);
         case URLS -> {
           if (!value.isEmpty()) {
@@ -55,14 +58,14 @@ public record Flag(String name, Kind kind, String defaultValue, Support support)
         }
         case STATE -> {
           if (!value.equals("new") && !value.equals("existing")) {
-            throw new GoText.BadValue("invalid value");
+            throw new BadValueException("invalid value");
           }
         }
         case GATES -> FeatureGates.parse(value);
         case STAGES -> checkStages(value);
         case FALLBACK -> {
           if (!value.equals("exit")) {
-            throw new GoText.BadValue(
+            throw new BadValueException(
                 value.equals("proxy") ? "v2 proxy is deprecated" : "invalid value");
           }
         }
@@ -70,19 +73,19 @@ public record Flag(String name, Kind kind, String defaultValue, Support support)
       }
     }
 
-    private static void checkStages(String value) throws GoText.BadValue {
+    private static void checkStages(String value) throws BadValueException {
       for (String stage : value.split(",", -1)) {
         if (!STAGE_NAMES.contains(stage)) {
-          throw new GoText.BadValue("invalid value " + GoText.quote(stage));
+          throw new BadValueException("invalid value " + GoText.quote(stage));
         }
       }
     }
 
-    private static void checkDuration(String value) throws GoText.BadValue {
+    private static void checkDuration(String value) throws BadValueException {
       try {
-        GoText.parseDuration(value);
-      } catch (GoText.BadValue e) {
-        throw new GoText.BadValue("parse error");
+        FlagSyntax.parseDuration(value);
+      } catch (BadValueException e) {
+        throw new BadValueException("parse error");
       }
     }
   }
@@ -119,12 +122,14 @@ public record Flag(String name, Kind kind, String defaultValue, Support support)
     }
     try {
       return switch (kind) {
-        case BOOL -> GoText.parseBool(value) == GoText.parseBool(defaultValue);
-        case UINT, UINT32, INT -> GoText.parseSigned(value) == GoText.parseSigned(defaultValue);
-        case DURATION -> GoText.parseDuration(value).equals(GoText.parseDuration(defaultValue));
+        case BOOL -> FlagSyntax.parseBool(value) == FlagSyntax.parseBool(defaultValue);
+        case UINT, UINT32, INT ->
+            FlagSyntax.parseSigned(value) == FlagSyntax.parseSigned(defaultValue);
+        case DURATION ->
+            FlagSyntax.parseDuration(value).equals(FlagSyntax.parseDuration(defaultValue));
         case STRING, URLS, ORIGINS, STATE, GATES, STAGES, FALLBACK -> false;
       };
-    } catch (GoText.BadValue e) {
+    } catch (BadValueException e) {
       return false;
     }
   }

@@ -1,5 +1,6 @@
 package io.quorate.server.config;
 
+import io.quorate.base.BadValueException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,7 +14,7 @@ public final class FlagValues {
   private final List<String> ignoredKeys = new ArrayList<>();
 
   /** Checks and sets {@code value}; it replaces an earlier one of the same flag. */
-  void put(Flag flag, String value) throws GoText.BadValue {
+  void put(Flag flag, String value) throws BadValueException {
     if (flag.support() != Flag.Support.IGNORED) {
       flag.kind().check(value);
     }
@@ -22,7 +23,7 @@ public final class FlagValues {
   }
 
   /** Sets a list, whose items may be empty or contain commas. */
-  void put(Flag flag, List<String> items) throws GoText.BadValue {
+  void put(Flag flag, List<String> items) throws BadValueException {
     put(flag, String.join(",", items));
     lists.put(flag.name(), List.copyOf(items));
   }
@@ -70,9 +71,9 @@ public final class FlagValues {
   long number(String name) {
     try {
       return FlagTable.get(name).kind() == Flag.Kind.INT
-          ? GoText.parseSigned(text(name))
-          : GoText.parseUnsigned(text(name));
-    } catch (GoText.BadValue e) {
+          ? FlagSyntax.parseSigned(text(name))
+          : FlagSyntax.parseUnsigned(text(name));
+    } catch (BadValueException e) {
       throw unchecked(name, e);
     }
   }
@@ -80,8 +81,8 @@ public final class FlagValues {
   /** The value as a boolean, or the default. */
   public boolean isTrue(String name) {
     try {
-      return GoText.parseBool(text(name));
-    } catch (GoText.BadValue e) {
+      return FlagSyntax.parseBool(text(name));
+    } catch (BadValueException e) {
       throw unchecked(name, e);
     }
   }
@@ -89,8 +90,8 @@ public final class FlagValues {
   /** The value as a duration, or the default. */
   Duration duration(String name) {
     try {
-      return GoText.parseDuration(text(name));
-    } catch (GoText.BadValue e) {
+      return FlagSyntax.parseDuration(text(name));
+    } catch (BadValueException e) {
       throw unchecked(name, e);
     }
   }
@@ -107,7 +108,7 @@ public final class FlagValues {
     return flag.support() == Flag.Support.WITHOUT_EFFECT && !flag.isDefault(value);
   }
 
-  private static IllegalStateException unchecked(String name, GoText.BadValue cause) {
+  private static IllegalStateException unchecked(String name, BadValueException cause) {
     return new IllegalStateException("flag " + name + " was not checked", cause);
   }
 }

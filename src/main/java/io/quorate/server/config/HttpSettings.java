@@ -1,5 +1,7 @@
 package io.quorate.server.config;
 
+import io.quorate.base.BadValueException;
+import io.quorate.net.urls.EtcdUrl;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,7 +36,7 @@ public record HttpSettings(
       return text.equals(ANY)
           ? Set.of(ANY)
           : new LinkedHashSet<>(EtcdUrl.texts(EtcdUrl.parseList(text)));
-    } catch (GoText.BadValue e) {
+    } catch (BadValueException e) {
       throw new IllegalStateException("origins were not checked", e);
     }
   }

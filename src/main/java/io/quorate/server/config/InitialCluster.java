@@ -1,13 +1,16 @@
 package io.quorate.server.config;
 
+import io.quorate.base.BadValueException;
+import io.quorate.base.GoText;
 import io.quorate.net.discovery.DiscoveredPeer;
 import io.quorate.net.discovery.DiscoveryException;
 import io.quorate.net.discovery.DiscoverySettings;
 import io.quorate.net.discovery.LocalPeerUrl;
 import io.quorate.net.discovery.PekkoDiscovery;
 import io.quorate.net.discovery.SrvDiscovery;
+import io.quorate.net.urls.EtcdUrl;
+import io.quorate.node.datadir.DataDirLayout;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -168,25 +171,9 @@ public final class InitialCluster {
 
   private static SortedMap<String, List<EtcdUrl>> parsed(String text) throws ConfigException {
     try {
-      return parse(text);
-    } catch (GoText.BadValue e) {
+      return EtcdUrl.parseCluster(text);
+    } catch (BadValueException e) {
       throw failed(String.valueOf(e.getMessage()));
     }
-  }
-
-  /** Parses {@code name=url,name=url}, and sorts the URLs of each name. */
-  public static SortedMap<String, List<EtcdUrl>> parse(String text) throws GoText.BadValue {
-    SortedMap<String, List<EtcdUrl>> cluster = new TreeMap<>();
-    for (String pair : text.split(",", -1)) {
-      if (pair.isEmpty()) {
-        continue;
-      }
-      int equals = pair.indexOf('=');
-      String name = equals < 0 ? pair : pair.substring(0, equals);
-      EtcdUrl url = EtcdUrl.parse(equals < 0 ? "" : pair.substring(equals + 1).strip());
-      cluster.computeIfAbsent(name, n -> new ArrayList<>()).add(url);
-    }
-    cluster.values().forEach(urls -> urls.sort(EtcdUrl.BY_TEXT));
-    return cluster;
   }
 }

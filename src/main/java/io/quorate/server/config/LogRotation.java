@@ -1,5 +1,6 @@
 package io.quorate.server.config;
 
+import io.quorate.base.GoText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

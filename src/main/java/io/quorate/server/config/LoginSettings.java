@@ -1,5 +1,6 @@
 package io.quorate.server.config;
 
+import io.quorate.base.BadValueException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -116,8 +117,8 @@ public record LoginSettings(Tokens tokens, int bcryptCost) {
           options.getOrDefault(METHOD, ""),
           file(options, PUBLIC_KEY, workingDir),
           file(options, PRIVATE_KEY, workingDir),
-          ttl.isEmpty() ? TTL_DEFAULT : GoText.parseDuration(ttl));
-    } catch (GoText.BadValue | InvalidPathException e) {
+          ttl.isEmpty() ? TTL_DEFAULT : FlagSyntax.parseDuration(ttl));
+    } catch (BadValueException | InvalidPathException e) {
       throw invalid(String.valueOf(e.getMessage()));
     }
   }

@@ -1,6 +1,10 @@
 package io.quorate.server.config;
 
 import io.quorate.net.tls.TlsContext;
+import io.quorate.net.urls.EtcdUrl;
+import io.quorate.node.datadir.DataDirException;
+import io.quorate.node.datadir.InitialClusterCheck;
+import io.quorate.node.datadir.MemberIdentity;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -252,6 +256,25 @@ public record ServerConfig(
     /** A log on standard error. */
     public Logging(LogLevel level, LogFormat format) {
       this(level, format, List.of("default"), Optional.empty());
+    }
+  }
+
+  /** The identity of this member as part of its initial cluster. */
+  public MemberIdentity identity() {
+    return MemberIdentity.of(name, bootstrap.initialCluster(), bootstrap.token());
+  }
+
+  /** The initial cluster, sorted by unsigned id as in etcd. */
+  public List<MemberIdentity.InitialMember> initialMembers() {
+    return MemberIdentity.initialMembers(bootstrap.initialCluster(), bootstrap.token());
+  }
+
+  /** Checks the initial cluster against the other flags. A member that restarts skips this. */
+  public void checkInitialCluster() throws DataDirException {
+    if (bootstrap.existing()) {
+      InitialClusterCheck.checkExisting(name, bootstrap.initialCluster());
+    } else {
+      InitialClusterCheck.checkNew(name, bootstrap.initialCluster(), urls.advertisePeer());
     }
   }
 }

@@ -1,6 +1,8 @@
 package io.quorate.server.config;
 
+import io.quorate.base.GoText;
 import io.quorate.net.discovery.PodOrdinals;
+import io.quorate.net.urls.EtcdUrl;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;

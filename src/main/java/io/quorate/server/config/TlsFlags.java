@@ -1,7 +1,10 @@
 package io.quorate.server.config;
 
+import io.quorate.base.GoText;
 import io.quorate.net.tls.SelfSignedCertificate;
 import io.quorate.net.tls.TlsContext;
+import io.quorate.net.urls.EtcdUrl;
+import io.quorate.node.datadir.DataDirLayout;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.quorate.server.config;
 
+import io.quorate.base.GoText;
 import io.quorate.net.tls.TlsContext;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;

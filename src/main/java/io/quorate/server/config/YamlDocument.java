@@ -1,5 +1,6 @@
 package io.quorate.server.config;
 
+import io.quorate.base.BadValueException;
 import io.quorate.base.RawText;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
@@ -28,7 +29,7 @@ final class YamlDocument {
   private YamlDocument() {}
 
   /** The root of the first document; empty if there is none. */
-  static Optional<Node> parse(byte[] file) throws GoText.BadValue {
+  static Optional<Node> parse(byte[] file) throws BadValueException {
     String text = decode(file);
     text = withoutTabs(text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text);
     LoaderOptions options = new LoaderOptions();
@@ -38,26 +39,26 @@ final class YamlDocument {
       return documents.hasNext() ? Optional.of(documents.next()) : Optional.empty();
     } catch (MarkedYAMLException e) {
       int line = e.getProblemMark() == null ? 0 : e.getProblemMark().getLine() + 1;
-      throw new GoText.BadValue("line " + line + ": " + e.getProblem());
+      throw new BadValueException("line " + line + ": " + e.getProblem());
     } catch (YAMLException e) {
-      throw new GoText.BadValue(String.valueOf(e.getMessage()));
+      throw new BadValueException(String.valueOf(e.getMessage()));
     }
   }
 
-  private static String decode(byte[] file) throws GoText.BadValue {
+  private static String decode(byte[] file) throws BadValueException {
     int start = file.length < 2 ? 0 : Short.toUnsignedInt(ByteBuffer.wrap(file).getShort());
     if (start == 0xfeff || start == 0xfffe) {
       try {
         return StandardCharsets.UTF_16.newDecoder().decode(ByteBuffer.wrap(file)).toString();
       } catch (CharacterCodingException e) {
-        throw new GoText.BadValue("it begins as UTF-16, but is not valid UTF-16");
+        throw new BadValueException("it begins as UTF-16, but is not valid UTF-16");
       }
     }
     String text = RawText.of(file);
     List<String> lines = text.lines().toList();
     for (int at = 0; at < lines.size(); at++) {
       if (!RawText.isUtf8(lines.get(at)) || lines.get(at).indexOf('\0') >= 0) {
-        throw new GoText.BadValue(
+        throw new BadValueException(
             "line " + (at + 1) + ": not valid UTF-8; save the file with this encoding");
       }
     }

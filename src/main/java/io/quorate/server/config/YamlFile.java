@@ -1,5 +1,7 @@
 package io.quorate.server.config;
 
+import io.quorate.base.BadValueException;
+import io.quorate.base.GoText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -82,7 +84,7 @@ public final class YamlFile {
     Node root;
     try {
       root = YamlDocument.parse(bytes(path)).orElse(null);
-    } catch (GoText.BadValue e) {
+    } catch (BadValueException e) {
       throw ConfigException.verify("config file " + path + " is no YAML: " + e.getMessage());
     }
     YamlFile file = new YamlFile(path);
@@ -146,7 +148,7 @@ public final class YamlFile {
       if (!text.isEmpty() || flag.kind() == Flag.Kind.STRING) {
         values.put(flag, text);
       }
-    } catch (GoText.BadValue e) {
+    } catch (BadValueException e) {
       throw flag.kind() == Flag.Kind.URLS
           ? ConfigException.verify("unexpected error setting up " + key + ": " + e.getMessage())
           : refused(key, e);
@@ -160,7 +162,7 @@ public final class YamlFile {
         if (inner.startsWith(ALLOWED) && !YamlValues.isNull(entry.getValue())) {
           YamlValues.strings(entry.getValue());
         }
-      } catch (GoText.BadValue e) {
+      } catch (BadValueException e) {
         throw refused(key + ": " + inner, e);
       }
       String name = key.equals(PEER_SECURITY) ? peerFlag(inner) : clientFlag(inner);
@@ -203,7 +205,7 @@ public final class YamlFile {
   }
 
   /** Allowed names: a list, or outside the sections a text with commas. */
-  private static List<String> names(Node value) throws GoText.BadValue {
+  private static List<String> names(Node value) throws BadValueException {
     if (value instanceof SequenceNode) {
       return YamlValues.strings(value);
     }
@@ -225,12 +227,12 @@ public final class YamlFile {
   private Map<String, Node> section(String key, Node value) throws ConfigException {
     try {
       return YamlValues.mapping(value);
-    } catch (GoText.BadValue e) {
+    } catch (BadValueException e) {
       throw refused(key, e);
     }
   }
 
-  private ConfigException refused(String key, GoText.BadValue why) {
+  private ConfigException refused(String key, BadValueException why) {
     return ConfigException.verify("config file " + path + ": " + key + ": " + why.getMessage());
   }
 
@@ -259,7 +261,7 @@ public final class YamlFile {
   }
 
   /** The value as the command line would have it. */
-  private static String text(Flag flag, Node value) throws GoText.BadValue {
+  private static String text(Flag flag, Node value) throws BadValueException {
     boolean mayBeList = LISTS.contains(flag.name());
     return switch (flag.kind()) {
       case BOOL -> Boolean.toString(YamlValues.bool(value));

@@ -1,6 +1,8 @@
 package io.quorate.server.config;
 
+import io.quorate.base.BadValueException;
 import io.quorate.base.GoNumbers;
+import io.quorate.base.GoText;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,7 +35,7 @@ final class YamlValues {
   }
 
   /** The entries by their keys in lower case. The last value of a key counts. */
-  static Map<String, Node> mapping(Node node) throws GoText.BadValue {
+  static Map<String, Node> mapping(Node node) throws BadValueException {
     if (!(node instanceof MappingNode mapping)) {
       throw expected("a mapping", node);
     }
@@ -46,7 +48,7 @@ final class YamlValues {
     return entries;
   }
 
-  static List<String> strings(Node node) throws GoText.BadValue {
+  static List<String> strings(Node node) throws BadValueException {
     if (!(node instanceof SequenceNode sequence)) {
       throw expected("a list of strings", node);
     }
@@ -61,7 +63,7 @@ final class YamlValues {
   }
 
   /** Refuses a scalar only if etcd and SnakeYAML agree that it is a number or a boolean. */
-  static String string(Node node) throws GoText.BadValue {
+  static String string(Node node) throws BadValueException {
     Tag tag = node.getTag();
     boolean isNumber = (tag.equals(Tag.INT) || tag.equals(Tag.FLOAT)) && number(node).isPresent();
     if (!(node instanceof ScalarNode scalar)
@@ -73,7 +75,7 @@ final class YamlValues {
     return scalar.getValue();
   }
 
-  static boolean bool(Node node) throws GoText.BadValue {
+  static boolean bool(Node node) throws BadValueException {
     String text = unquoted(node, Tag.BOOL);
     if (!TRUE.matcher(text).matches() && !FALSE.matcher(text).matches()) {
       throw expected("true or false", node);
@@ -86,7 +88,7 @@ final class YamlValues {
    *
    * @param what what a refusal calls it
    */
-  static String whole(Node node, String what) throws GoText.BadValue {
+  static String whole(Node node, String what) throws BadValueException {
     return number(node)
         .map(BigDecimal::stripTrailingZeros)
         .filter(number -> number.scale() <= 0)
@@ -117,9 +119,9 @@ final class YamlValues {
         : "";
   }
 
-  private static GoText.BadValue expected(String what, Node node) {
+  private static BadValueException expected(String what, Node node) {
     String other = node instanceof SequenceNode ? "a list" : "a mapping";
     String got = node instanceof ScalarNode scalar ? GoText.quote(scalar.getValue()) : other;
-    return new GoText.BadValue("expected " + what + ", got " + got);
+    return new BadValueException("expected " + what + ", got " + got);
   }
 }

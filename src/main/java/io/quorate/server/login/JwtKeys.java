@@ -1,7 +1,7 @@
 package io.quorate.server.login;
 
 import io.quorate.net.x509.Pem;
-import io.quorate.server.config.ConfigException;
+import io.quorate.node.config.StartException;
 import io.quorate.server.config.LoginSettings.Tokens;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -34,9 +34,9 @@ record JwtKeys(String method, @Nullable Key signing, Key verifying) {
   /**
    * Reads the keys.
    *
-   * @throws ConfigException if there is none, or if one does not fit the method
+   * @throws StartException if there is none, or if one does not fit the method
    */
-  static JwtKeys read(Tokens.Signed settings) throws ConfigException {
+  static JwtKeys read(Tokens.Signed settings) throws StartException {
     String kind = kind(settings.method());
     try {
       byte[] secret = read(settings.privateKey());
@@ -62,7 +62,7 @@ record JwtKeys(String method, @Nullable Key signing, Key verifying) {
     return method.startsWith("ES");
   }
 
-  private static String kind(String method) throws ConfigException {
+  private static String kind(String method) throws StartException {
     if (method.equals("EdDSA")) {
       return method;
     }
@@ -97,7 +97,7 @@ record JwtKeys(String method, @Nullable Key signing, Key verifying) {
     return key;
   }
 
-  static ConfigException refusal(String why) {
-    return ConfigException.start("auth: " + why);
+  static StartException refusal(String why) {
+    return new StartException("auth: " + why);
   }
 }

@@ -3,7 +3,7 @@ package io.quorate.server.login;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.core.auth.AuthInfo;
-import io.quorate.server.config.ConfigException;
+import io.quorate.node.config.StartException;
 import io.quorate.server.config.LoginSettings.Tokens;
 import java.time.Clock;
 import java.time.Duration;
@@ -59,7 +59,7 @@ final class JwtTokens implements TokenProvider {
   }
 
   /** Reads the keys, and checks by a token that they belong together. */
-  static JwtTokens open(Tokens.Signed settings, Clock clock) throws ConfigException {
+  static JwtTokens open(Tokens.Signed settings, Clock clock) throws StartException {
     JwtKeys keys = JwtKeys.read(settings);
     if (keys.signing() != null) {
       JwtTokens probe = new JwtTokens(keys, Duration.ofHours(1), clock);

@@ -2,7 +2,7 @@ package io.quorate.server.login;
 
 import io.quorate.base.EtcdError;
 import io.quorate.core.auth.AuthInfo;
-import io.quorate.server.config.ConfigException;
+import io.quorate.node.config.StartException;
 import io.quorate.server.config.LoginSettings.Tokens;
 import java.time.Clock;
 import org.jspecify.annotations.Nullable;
@@ -14,9 +14,9 @@ public final class TokenProviders {
   /**
    * Creates a provider.
    *
-   * @throws ConfigException if the keys of signed tokens are missing or do not fit
+   * @throws StartException if the keys of signed tokens are missing or do not fit
    */
-  public static TokenProvider open(Tokens tokens) throws ConfigException {
+  public static TokenProvider open(Tokens tokens) throws StartException {
     if (tokens instanceof Tokens.Simple simple) {
       return new SimpleTokens(simple.ttl(), System::nanoTime);
     }

@@ -2,15 +2,15 @@ package io.quorate.server.training;
 
 import io.quorate.net.tls.SelfSignedCertificate;
 import io.quorate.net.tls.TlsContext;
+import io.quorate.node.config.StartException;
+import io.quorate.node.datadir.DataDir;
 import io.quorate.platform.freeports.FreePorts;
 import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.bootstrap.RunningMember;
 import io.quorate.server.bootstrap.StartMode;
 import io.quorate.server.config.CommandLine;
-import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ConfigResolver;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.datadir.DataDir;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -95,7 +95,7 @@ final class TrainingCluster {
   }
 
   /** Starts the other members with {@code starter}. */
-  void start(MemberStarter starter) throws ConfigException {
+  void start(MemberStarter starter) throws StartException {
     for (int i = 1; i < MEMBERS; i++) {
       ServerConfig config =
           new ConfigResolver(CommandLine.parse(args(i)).values(), false, dir).resolve();

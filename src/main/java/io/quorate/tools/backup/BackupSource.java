@@ -1,10 +1,10 @@
 package io.quorate.tools.backup;
 
 import io.quorate.base.Bytes;
+import io.quorate.node.datadir.SnapshotSource;
+import io.quorate.node.datadir.StoreSource;
 import io.quorate.node.store.RestoredHistory;
 import io.quorate.platform.files.SteadyOutput;
-import io.quorate.server.datadir.SnapshotSource;
-import io.quorate.server.datadir.StoreSource;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,8 +1,8 @@
 package io.quorate.tools.backup;
 
-import io.quorate.server.config.ConfigException;
-import io.quorate.server.datadir.SnapshotRestore;
-import io.quorate.server.datadir.SnapshotSource;
+import io.quorate.node.datadir.DataDirException;
+import io.quorate.node.datadir.SnapshotRestore;
+import io.quorate.node.datadir.SnapshotSource;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -36,7 +36,7 @@ public final class BackupTrial {
               0),
           (bytes, total) -> {});
       return files.head(chain.base()).isPresent();
-    } catch (ConfigException e) {
+    } catch (DataDirException e) {
       throw new BackupException(String.valueOf(e.getMessage()), e);
     }
   }

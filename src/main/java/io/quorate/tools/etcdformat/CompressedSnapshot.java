@@ -1,8 +1,8 @@
 package io.quorate.tools.etcdformat;
 
 import io.quorate.base.Bytes;
+import io.quorate.node.datadir.StoreSource;
 import io.quorate.platform.files.Compression;
-import io.quorate.server.datadir.StoreSource;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import java.io.EOFException;
 import java.io.IOException;

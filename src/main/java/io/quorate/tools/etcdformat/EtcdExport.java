@@ -2,11 +2,11 @@ package io.quorate.tools.etcdformat;
 
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.DiskView;
+import io.quorate.node.datadir.DataDir;
+import io.quorate.node.datadir.DataDirException;
+import io.quorate.node.datadir.StoreSource;
 import io.quorate.node.store.StoppedStore;
 import io.quorate.platform.files.DurableFile;
-import io.quorate.server.config.ConfigException;
-import io.quorate.server.datadir.DataDir;
-import io.quorate.server.datadir.StoreSource;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import io.quorate.storage.lmdb.CorruptStoreException;
 import io.quorate.storage.lmdb.SnapshotFile;
@@ -52,15 +52,15 @@ public final class EtcdExport {
    * Writes the file. Blocks.
    *
    * @param warnings receives lines for the user
-   * @throws ConfigException with the reason in one line; there is no new file then
+   * @throws DataDirException with the reason in one line; there is no new file then
    */
-  public void run(Consumer<String> warnings) throws ConfigException {
+  public void run(Consumer<String> warnings) throws DataDirException {
     if (Files.exists(file)) {
-      throw ConfigException.start(file + " exists already");
+      throw new DataDirException(file + " exists already");
     }
     try {
       if (Files.exists(part()) && Files.exists(source) && Files.isSameFile(part(), source)) {
-        throw ConfigException.start(
+        throw new DataDirException(
             "the export is written to " + part() + " first, which is its source: rename one");
       }
       if (Files.isDirectory(source)) {
@@ -69,15 +69,15 @@ public final class EtcdExport {
         exportSnapshot();
       }
     } catch (BadSnapshotException e) {
-      throw ConfigException.start(String.valueOf(e.getMessage()));
+      throw new DataDirException(e.getMessage());
     } catch (CorruptStoreException e) {
-      throw ConfigException.start("the store in " + source + " is damaged: " + e.getMessage());
+      throw new DataDirException("the store in " + source + " is damaged: " + e.getMessage());
     } catch (IOException e) {
-      throw ConfigException.start("cannot write " + file + ": " + DataDir.reason(e));
+      throw new DataDirException("cannot write " + file + ": " + DataDir.reason(e));
     }
   }
 
-  private void exportMember(Consumer<String> warnings) throws IOException, ConfigException {
+  private void exportMember(Consumer<String> warnings) throws IOException, DataDirException {
     try (MemberFiles member = MemberFiles.open(source);
         StoppedStore store = member.openCaughtUp(warnings);
         DiskView disk = store.openView()) {

@@ -2,9 +2,9 @@ package io.quorate.tools.etcdformat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.Bytes;
+import io.quorate.node.datadir.StoreSource;
 import io.quorate.node.store.InitialStore;
 import io.quorate.platform.files.Compression;
-import io.quorate.server.datadir.StoreSource;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import io.quorate.storage.lmdb.SnapshotFile;
 import io.quorate.storage.lmdb.StoreBuilder;

@@ -3,10 +3,10 @@ package io.quorate.tools.offline;
 import io.quorate.base.Membership;
 import io.quorate.core.raft.SnapshotMeta;
 import io.quorate.core.statemachine.StoreMeta;
+import io.quorate.node.datadir.DataDirException;
 import io.quorate.node.integrity.Quarantine;
 import io.quorate.node.integrity.StoreVerifier;
 import io.quorate.node.store.InitialStore;
-import io.quorate.server.config.ConfigException;
 import io.quorate.storage.journal.CorruptJournalException;
 import io.quorate.storage.journal.LogContent;
 import io.quorate.storage.journal.LogFiles;
@@ -46,7 +46,7 @@ record Diagnosis(
   }
 
   /** Examines {@code files}. Blocks until everything is read. */
-  static Diagnosis of(MemberFiles files) throws IOException, ConfigException {
+  static Diagnosis of(MemberFiles files) throws IOException, DataDirException {
     LogFiles log = null;
     CorruptJournalException logDamage = null;
     try {
@@ -104,7 +104,7 @@ record Diagnosis(
   }
 
   /** Tries the entries that the store lacks; null if there are none, or anything is damaged. */
-  @Nullable ReplayTrial replay(MemberFiles files) throws IOException, ConfigException {
+  @Nullable ReplayTrial replay(MemberFiles files) throws IOException, DataDirException {
     if (log == null || store == null || !storeDamage.isEmpty() || !contradiction().isEmpty()) {
       return null;
     }
@@ -117,7 +117,7 @@ record Diagnosis(
   }
 
   /** Whether the member {@code id} is the only one, as far as the intact parts say. */
-  boolean isSole(long id, MemberFiles files) throws IOException, ConfigException {
+  boolean isSole(long id, MemberFiles files) throws IOException, DataDirException {
     if (store != null) {
       return isSole(id, store.meta().membership());
     }

@@ -1,12 +1,12 @@
 package io.quorate.tools.offline;
 
+import io.quorate.node.datadir.DataDir;
+import io.quorate.node.datadir.DataDirException;
+import io.quorate.node.datadir.DataDirLayout;
+import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.integrity.Quarantine;
 import io.quorate.node.store.InitialStore;
 import io.quorate.node.store.StoppedStore;
-import io.quorate.server.config.ConfigException;
-import io.quorate.server.config.DataDirLayout;
-import io.quorate.server.datadir.DataDir;
-import io.quorate.server.datadir.MemberIdentity;
 import io.quorate.storage.journal.LogFiles;
 import io.quorate.storage.journal.RaftRecovery;
 import io.quorate.storage.lmdb.LmdbStore;
@@ -30,12 +30,12 @@ public final class MemberFiles implements AutoCloseable {
   /**
    * Opens {@code root}.
    *
-   * @throws ConfigException with one line if there is no member, or it is running
+   * @throws DataDirException with one line if there is no member, or it is running
    */
-  public static MemberFiles open(Path root) throws ConfigException {
+  public static MemberFiles open(Path root) throws DataDirException {
     if (!DataDirLayout.isInitialized(root)) {
       DataDir.refuseEtcd(root);
-      throw ConfigException.start(
+      throw new DataDirException(
           "stat "
               + root.resolve(DataDirLayout.MEMBER).resolve(DataDirLayout.IDENTITY)
               + ": no such file or directory");
@@ -44,12 +44,12 @@ public final class MemberFiles implements AutoCloseable {
   }
 
   /** The member that the directory belongs to. */
-  public DataDir.Owner owner() throws ConfigException {
+  public DataDir.Owner owner() throws DataDirException {
     return dir.owner().orElseThrow();
   }
 
   /** The directory of the log. */
-  public Path log() throws IOException, ConfigException {
+  public Path log() throws IOException, DataDirException {
     return dir.journal(Optional.empty());
   }
 
@@ -68,10 +68,10 @@ public final class MemberFiles implements AutoCloseable {
    * it.
    *
    * @param warnings receives a line if entries of the log are left out
-   * @throws ConfigException with one line if the log or the store is damaged, or if they do not
+   * @throws DataDirException with one line if the log or the store is damaged, or if they do not
    *     belong together
    */
-  public StoppedStore openCaughtUp(Consumer<String> warnings) throws ConfigException {
+  public StoppedStore openCaughtUp(Consumer<String> warnings) throws DataDirException {
     try {
       if (Quarantine.isIn(dir.store())) {
         throw new IOException("the store is damaged, and waits for the snapshot of another member");
@@ -86,12 +86,12 @@ public final class MemberFiles implements AutoCloseable {
           warnings.accept(leftOut(store.appliedIndex() + 1, last, memberId()));
         }
         return store;
-      } catch (IOException | ConfigException | RuntimeException e) {
+      } catch (IOException | DataDirException | RuntimeException e) {
         store.close();
         throw e;
       }
     } catch (IOException e) {
-      throw ConfigException.start(
+      throw new DataDirException(
           "cannot read data directory " + dir.root() + ": " + e.getMessage());
     }
   }
@@ -104,7 +104,7 @@ public final class MemberFiles implements AutoCloseable {
   }
 
   /** The last entry of the log, which must continue the store; 0 if a snapshot has replaced it. */
-  private long lastEntryToApply() throws IOException, ConfigException {
+  private long lastEntryToApply() throws IOException, DataDirException {
     LogFiles log = LogFiles.open(log());
     Diagnosis.StoreFacts store = Diagnosis.facts(store());
     if (store == null) {
@@ -143,7 +143,7 @@ public final class MemberFiles implements AutoCloseable {
       return Math.max(last, RaftRecovery.BOOTSTRAP_INDEX) == applied
           ? Optional.empty()
           : Optional.of(ends + ", and the log at " + last + ": later writes are left out");
-    } catch (IOException | ConfigException e) {
+    } catch (IOException | DataDirException e) {
       return Optional.of(ends + ", and later writes are unknown: " + e.getMessage());
     }
   }
@@ -169,7 +169,7 @@ public final class MemberFiles implements AutoCloseable {
   }
 
   /** The id of the member, as etcd prints it. */
-  String memberId() throws ConfigException {
+  String memberId() throws DataDirException {
     return MemberIdentity.hex(owner().identity().memberId());
   }
 

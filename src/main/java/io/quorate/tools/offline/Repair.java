@@ -1,11 +1,11 @@
 package io.quorate.tools.offline;
 
+import io.quorate.node.datadir.DataDirException;
 import io.quorate.node.integrity.QuarantineExit;
 import io.quorate.node.integrity.Rebuild;
 import io.quorate.node.integrity.SuspectMark;
 import io.quorate.node.store.InitialStore;
 import io.quorate.platform.files.DurableFile;
-import io.quorate.server.config.ConfigException;
 import io.quorate.storage.journal.CorruptJournalException;
 import io.quorate.storage.journal.LogCut;
 import io.quorate.storage.journal.LogFiles;
@@ -47,9 +47,9 @@ public final class Repair {
   /**
    * Examines {@code files}, and plans their repair.
    *
-   * @throws ConfigException if they cannot be repaired, with what to do instead, in one line
+   * @throws DataDirException if they cannot be repaired, with what to do instead, in one line
    */
-  public static Repair plan(MemberFiles files) throws IOException, ConfigException {
+  public static Repair plan(MemberFiles files) throws IOException, DataDirException {
     Repair repair = new Repair(files);
     Diagnosis diagnosis = Diagnosis.of(files);
     String contradiction = diagnosis.contradiction();
@@ -82,8 +82,8 @@ public final class Repair {
     return repair;
   }
 
-  private static ConfigException cannot(String why) {
-    return ConfigException.start("cannot repair: " + why);
+  private static DataDirException cannot(String why) {
+    return new DataDirException("cannot repair: " + why);
   }
 
   /** What {@link #execute} does, one line each; empty if nothing is damaged. */
@@ -104,7 +104,7 @@ public final class Repair {
   }
 
   private void planLog(CorruptJournalException damage, Diagnosis diagnosis, boolean isSole)
-      throws IOException, ConfigException {
+      throws IOException, DataDirException {
     if (!isSole) {
       throw cannot(
           damage.getMessage()
@@ -148,7 +148,7 @@ public final class Repair {
     }
   }
 
-  private void planStore(Diagnosis diagnosis, boolean isSole) throws IOException, ConfigException {
+  private void planStore(Diagnosis diagnosis, boolean isSole) throws IOException, DataDirException {
     Path store = files.store();
     if (!isSole) {
       plan(
@@ -175,7 +175,7 @@ public final class Repair {
         });
   }
 
-  private void planQuarantine(LogFiles log, String damage) throws IOException, ConfigException {
+  private void planQuarantine(LogFiles log, String damage) throws IOException, DataDirException {
     Path store = files.store();
     QuarantineExit exit = QuarantineExit.find(store, log).orElse(null);
     if (exit == null || exit == QuarantineExit.SALVAGE) {

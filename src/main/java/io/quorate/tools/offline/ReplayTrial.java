@@ -1,8 +1,8 @@
 package io.quorate.tools.offline;
 
+import io.quorate.node.datadir.DataDir;
+import io.quorate.node.datadir.DataDirException;
 import io.quorate.node.store.StoppedStore;
-import io.quorate.server.config.ConfigException;
-import io.quorate.server.datadir.DataDir;
 import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +25,7 @@ record ReplayTrial(String line, boolean failed) {
   private static final long SPARE_BYTES = 256L << 20;
 
   /** Runs the trial for {@code files}, whose log and store are intact. Blocks. */
-  static ReplayTrial of(MemberFiles files) throws IOException, ConfigException {
+  static ReplayTrial of(MemberFiles files) throws IOException, DataDirException {
     Path trial = files.store().resolve(FOLDER);
     DataDir.remove(trial);
     List<Path> segments;

@@ -1,6 +1,6 @@
 package io.quorate.tools.offline;
 
-import io.quorate.server.config.ConfigException;
+import io.quorate.node.datadir.DataDirException;
 import io.quorate.storage.journal.LogContent;
 import io.quorate.storage.journal.LogFiles;
 import io.quorate.storage.lmdb.SnapshotFile;
@@ -24,7 +24,7 @@ public record Verification(List<String> found, List<String> damage) {
   }
 
   /** Checks log and store of a stopped member, and whether they fit together. Blocks. */
-  public static Verification of(MemberFiles files) throws IOException, ConfigException {
+  public static Verification of(MemberFiles files) throws IOException, DataDirException {
     Diagnosis diagnosis = Diagnosis.of(files);
     List<String> found = new ArrayList<>();
     List<String> damage = new ArrayList<>();

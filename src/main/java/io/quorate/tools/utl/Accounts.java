@@ -1,9 +1,9 @@
 package io.quorate.tools.utl;
 
 import io.quorate.base.EtcdError;
+import io.quorate.base.GoText;
 import io.quorate.client.Auth;
 import io.quorate.client.ClientException;
-import io.quorate.server.config.GoText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

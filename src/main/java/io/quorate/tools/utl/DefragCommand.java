@@ -1,6 +1,6 @@
 package io.quorate.tools.utl;
 
-import io.quorate.server.config.ConfigException;
+import io.quorate.node.datadir.DataDirException;
 import io.quorate.tools.offline.MemberFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -43,7 +43,7 @@ final class DefragCommand implements Callable<Integer> {
               .formatted(dataDir, HumanBytes.of(sizes.before()), HumanBytes.of(sizes.after())));
       err.flush();
       return 0;
-    } catch (ConfigException | IOException e) {
+    } catch (DataDirException | IOException e) {
       throw new UtlException(
           UtlException.Exit.ERROR,
           "Failed to defragment etcd data[%s] (%s)".formatted(dataDir, e.getMessage()),

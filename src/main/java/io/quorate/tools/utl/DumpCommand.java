@@ -1,6 +1,6 @@
 package io.quorate.tools.utl;
 
-import io.quorate.server.config.ConfigException;
+import io.quorate.node.datadir.DataDirException;
 import io.quorate.tools.offline.Dump;
 import io.quorate.tools.offline.DumpFormat;
 import io.quorate.tools.offline.MemberFiles;
@@ -60,13 +60,13 @@ final class DumpCommand implements Callable<Integer> {
       }
       out.flush();
       return 0;
-    } catch (ConfigException | IOException e) {
+    } catch (DataDirException | IOException e) {
       out.flush();
       throw new UtlException(UtlException.Exit.ERROR, String.valueOf(e.getMessage()), e);
     }
   }
 
-  private void dumpMember(Dump dump, String what, Path path) throws IOException, ConfigException {
+  private void dumpMember(Dump dump, String what, Path path) throws IOException, DataDirException {
     try (MemberFiles member = MemberFiles.open(path)) {
       if (what.equals("log")) {
         dump.log(member.log());

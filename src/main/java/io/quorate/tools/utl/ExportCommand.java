@@ -1,6 +1,6 @@
 package io.quorate.tools.utl;
 
-import io.quorate.server.config.ConfigException;
+import io.quorate.node.datadir.DataDirException;
 import io.quorate.tools.etcdformat.EtcdExport;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -53,7 +53,7 @@ final class ExportCommand implements Callable<Integer> {
     try {
       new EtcdExport(Path.of(paths.get(0)), skipHashCheck, file, bar::show)
           .run(line -> err.println("Warning: " + line));
-    } catch (ConfigException e) {
+    } catch (DataDirException e) {
       throw new UtlException(UtlException.Exit.ERROR, String.valueOf(e.getMessage()), e);
     } finally {
       bar.end();

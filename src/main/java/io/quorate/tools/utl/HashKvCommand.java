@@ -2,7 +2,7 @@ package io.quorate.tools.utl;
 
 import io.quorate.base.EtcdException;
 import io.quorate.core.mvcc.KeyValueHash;
-import io.quorate.server.config.ConfigException;
+import io.quorate.node.datadir.DataDirException;
 import io.quorate.tools.offline.MemberFiles;
 import io.quorate.tools.offline.StoreHash;
 import java.io.IOException;
@@ -57,12 +57,12 @@ final class HashKvCommand implements Callable<Integer> {
     } catch (EtcdException e) {
       throw new UtlException(
           UtlException.Exit.ERROR, e.text().replaceFirst("^etcdserver: ", ""), e);
-    } catch (ConfigException | IOException e) {
+    } catch (DataDirException | IOException e) {
       throw new UtlException(UtlException.Exit.ERROR, String.valueOf(e.getMessage()), e);
     }
   }
 
-  private KeyValueHash hash(Path path, long revision) throws IOException, ConfigException {
+  private KeyValueHash hash(Path path, long revision) throws IOException, DataDirException {
     if (!Files.isDirectory(path)) {
       return StoreHash.of(path, revision);
     }

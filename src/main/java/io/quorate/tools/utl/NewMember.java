@@ -1,9 +1,9 @@
 package io.quorate.tools.utl;
 
-import io.quorate.server.config.ConfigException;
-import io.quorate.server.datadir.MemberIdentity;
-import io.quorate.server.datadir.SnapshotRestore;
-import io.quorate.server.datadir.StoreSource;
+import io.quorate.node.datadir.DataDirException;
+import io.quorate.node.datadir.MemberIdentity;
+import io.quorate.node.datadir.SnapshotRestore;
+import io.quorate.node.datadir.StoreSource;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -146,7 +146,7 @@ final class NewMember {
               + " in "
               + dir);
       err.flush();
-    } catch (ConfigException e) {
+    } catch (DataDirException e) {
       bar.end();
       throw new UtlException(UtlException.Exit.ERROR, String.valueOf(e.getMessage()), e);
     }

@@ -1,6 +1,6 @@
 package io.quorate.tools.utl;
 
-import io.quorate.server.config.ConfigException;
+import io.quorate.node.datadir.DataDirException;
 import io.quorate.tools.offline.MemberFiles;
 import io.quorate.tools.offline.Repair;
 import java.io.IOException;
@@ -49,7 +49,7 @@ final class RepairCommand implements Callable<Integer> {
       }
       out.flush();
       return 0;
-    } catch (ConfigException | IOException e) {
+    } catch (DataDirException | IOException e) {
       throw new UtlException(UtlException.Exit.ERROR, String.valueOf(e.getMessage()), e);
     }
   }

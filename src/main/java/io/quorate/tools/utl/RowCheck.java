@@ -1,6 +1,6 @@
 package io.quorate.tools.utl;
 
-import io.quorate.server.datadir.SnapshotSource;
+import io.quorate.node.datadir.SnapshotSource;
 import io.quorate.storage.lmdb.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.quorate.tools.utl;
 
-import io.quorate.server.config.ConfigException;
+import io.quorate.node.datadir.DataDirException;
 import io.quorate.tools.offline.MemberFiles;
 import io.quorate.tools.offline.Verification;
 import java.io.IOException;
@@ -42,12 +42,12 @@ final class VerifyCommand implements Callable<Integer> {
         throw new UtlException(UtlException.Exit.ERROR, String.join("; ", result.damage()));
       }
       return 0;
-    } catch (ConfigException | IOException e) {
+    } catch (DataDirException | IOException e) {
       throw new UtlException(UtlException.Exit.ERROR, String.valueOf(e.getMessage()), e);
     }
   }
 
-  private static Verification verify(Path path) throws IOException, ConfigException {
+  private static Verification verify(Path path) throws IOException, DataDirException {
     if (!Files.isDirectory(path)) {
       return Verification.ofSnapshot(path);
     }

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.base.WaitLimit;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.tls.TlsContext;
-import io.quorate.server.config.InitialCluster;
-import io.quorate.server.config.UrlComparison;
+import io.quorate.net.urls.EtcdUrl;
+import io.quorate.net.urls.UrlComparison;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ class ClusterJoinTest {
   /** The id that {@code b} of the flags gets in a cluster whose members 1 and 2 have these URLs. */
   private long idOfB(String a, String b, String first, String second) throws Exception {
     return ClusterJoin.findSelf(
-            new StartMode.ExistingCluster("b", InitialCluster.parse("a=" + a + ",b=" + b)),
+            new StartMode.ExistingCluster("b", EtcdUrl.parseCluster("a=" + a + ",b=" + b)),
             List.of(
                 new ClusterMember(1, "", List.of(first), List.of(), false),
                 new ClusterMember(2, "", List.of(second), List.of(), false)),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.net.tls.TlsContext;
+import io.quorate.net.urls.EtcdUrl;
 import io.quorate.server.config.ServerConfig.CompactionMode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,8 +26,8 @@ public class ConfigResolverTest {
     return resolver.resolve();
   }
 
-  private static void checkInitialCluster(String args) throws ConfigException {
-    InitialClusterCheck.check(resolve(args.split(" ")));
+  private static void checkInitialCluster(String args) throws Exception {
+    resolve(args.split(" ")).checkInitialCluster();
   }
 
   @ParameterizedTest
@@ -190,7 +191,7 @@ public class ConfigResolverTest {
       })
   void acceptsInitialClustersThatEtcdAccepts(String args, String names) throws Exception {
     ServerConfig config = resolve(args.split(" "));
-    InitialClusterCheck.check(config);
+    config.checkInitialCluster();
     assertThat(String.join(",", config.bootstrap().initialCluster().keySet())).isEqualTo(names);
   }
 
@@ -201,7 +202,7 @@ public class ConfigResolverTest {
             "--name=n",
             "--initial-advertise-peer-urls=http://127.0.0.1:3,http://127.0.0.1:2",
             "--initial-cluster=n=http://127.0.0.1:3,m=http://127.0.0.1:4,n=http://127.0.0.1:2");
-    InitialClusterCheck.check(config);
+    config.checkInitialCluster();
     assertThat(EtcdUrl.join(config.bootstrap().initialCluster().get("n")))
         .isEqualTo("http://127.0.0.1:2,http://127.0.0.1:3");
     assertThat(config.bootstrap().initialCluster()).hasSize(2);
@@ -210,7 +211,7 @@ public class ConfigResolverTest {
   @Test
   void initialClusterFollowsTheName() throws Exception {
     ServerConfig config = resolve("--name=x", "--initial-advertise-peer-urls=http://10.0.0.1:1");
-    InitialClusterCheck.check(config);
+    config.checkInitialCluster();
     assertThat(config.bootstrap().initialCluster()).containsOnlyKeys("x");
     assertThat(config.dataDir()).isEqualTo(Path.of("/work dir/x.quorate"));
   }
@@ -233,7 +234,7 @@ public class ConfigResolverTest {
   @Test
   void advertisesTheDefaultHostWhenListeningOnAllAddresses() throws Exception {
     ServerConfig config = resolve("--name=f", "--listen-peer-urls=http://0.0.0.0:22012");
-    InitialClusterCheck.check(config);
+    config.checkInitialCluster();
     String expected =
         Addresses.defaultHost()
             .map(host -> "http://" + host + ":22012")
@@ -384,7 +385,7 @@ public class ConfigResolverTest {
             "--name=a",
             "--initial-advertise-peer-urls=http://no-such-host.invalid:1",
             "--initial-cluster=a=http://no-such-host.invalid:1");
-    InitialClusterCheck.check(config);
+    config.checkInitialCluster();
     assertThat(List.copyOf(config.bootstrap().initialCluster().keySet())).containsExactly("a");
   }
 
@@ -396,7 +397,7 @@ public class ConfigResolverTest {
             "--name=m",
             "--initial-advertise-peer-urls=http://[fd00:0:0:a::1]:2380",
             "--initial-cluster=m=" + listed);
-    InitialClusterCheck.check(config);
+    config.checkInitialCluster();
     assertThat(EtcdUrl.join(config.bootstrap().initialCluster().get("m"))).isEqualTo(listed);
   }
 }

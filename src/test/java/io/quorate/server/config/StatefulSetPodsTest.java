@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.net.discovery.PodOrdinals;
+import io.quorate.net.urls.EtcdUrl;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

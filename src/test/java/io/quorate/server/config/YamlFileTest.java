@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.net.peer.LogCapture;
 import io.quorate.net.tls.TlsContext;
+import io.quorate.net.urls.EtcdUrl;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

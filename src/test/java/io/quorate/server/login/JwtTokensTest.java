@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.EtcdException;
 import io.quorate.core.auth.AuthInfo;
-import io.quorate.server.config.ConfigException;
+import io.quorate.node.config.StartException;
 import io.quorate.server.config.LoginSettings.Tokens;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,7 +70,7 @@ class JwtTokensTest {
 
   private static JwtTokens open(
       String method, Optional<Path> known, Optional<Path> secret, Duration later)
-      throws ConfigException {
+      throws StartException {
     return JwtTokens.open(new Tokens.Signed(method, known, secret, TTL), at(later));
   }
 
@@ -201,7 +201,7 @@ class JwtTokensTest {
         Optional.ofNullable(secret).map(name -> dir.resolve("priv-" + name));
     assertThatThrownBy(
             () -> open(method == null ? "" : method, publicKey, privateKey, Duration.ZERO))
-        .isInstanceOf(ConfigException.class)
+        .isInstanceOf(StartException.class)
         .hasMessageStartingWith(refusal);
   }
 }

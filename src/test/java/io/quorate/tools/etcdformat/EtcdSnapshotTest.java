@@ -17,7 +17,7 @@ import io.quorate.core.statemachine.Alarm;
 import io.quorate.core.statemachine.ReplicatedLease;
 import io.quorate.core.statemachine.StateMachine;
 import io.quorate.core.statemachine.StoreMeta;
-import io.quorate.server.datadir.StoreSource;
+import io.quorate.node.datadir.StoreSource;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.tools.etcdformat.bbolt.EtcdFiles;

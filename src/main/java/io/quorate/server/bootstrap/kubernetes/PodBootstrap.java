@@ -6,15 +6,15 @@ import io.quorate.net.discovery.DiscoveryException;
 import io.quorate.net.discovery.PodOrdinals;
 import io.quorate.net.discovery.StatefulSetApi;
 import io.quorate.net.tls.TlsContext;
+import io.quorate.net.urls.EtcdUrl;
+import io.quorate.node.config.StartException;
+import io.quorate.node.datadir.DataDir;
+import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.server.bootstrap.BootstrapResult;
 import io.quorate.server.bootstrap.ClusterJoin;
 import io.quorate.server.bootstrap.StartMode;
-import io.quorate.server.config.ConfigException;
-import io.quorate.server.config.EtcdUrl;
 import io.quorate.server.config.StatefulSetPods;
-import io.quorate.server.datadir.DataDir;
-import io.quorate.server.datadir.MemberIdentity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -84,11 +84,11 @@ public final class PodBootstrap {
   /**
    * Waits until this pod is a member of a cluster.
    *
-   * @throws ConfigException after a time-out, with the last reason for waiting, and if this thread
+   * @throws StartException after a time-out, with the last reason for waiting, and if this thread
    *     is interrupted
    * @throws CancellationException when {@code stop} completes
    */
-  public BootstrapResult bootstrap() throws ConfigException {
+  public BootstrapResult bootstrap() throws StartException {
     long deadline = System.nanoTime() + BOOTSTRAP_TIMEOUT.toNanos();
     while (System.nanoTime() - deadline < 0) {
       Optional<BootstrapResult> result = tryToBootstrap();
@@ -97,7 +97,7 @@ public final class PodBootstrap {
       }
       pause();
     }
-    throw ConfigException.start(
+    throw new StartException(
         "pod "
             + pods.podName(pods.ordinal())
             + " has not become a member after "
@@ -240,7 +240,7 @@ public final class PodBootstrap {
     return Optional.empty();
   }
 
-  private void pause() throws ConfigException {
+  private void pause() throws StartException {
     try {
       stop.toCompletableFuture().get(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
       throw new CancellationException("stopped during the bootstrap");
@@ -251,7 +251,7 @@ public final class PodBootstrap {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       // Not a cancellation: nobody has stopped the pod.
-      throw ConfigException.start("interrupted while waiting to become a member");
+      throw new StartException("interrupted while waiting to become a member");
     }
   }
 }

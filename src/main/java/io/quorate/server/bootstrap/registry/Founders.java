@@ -1,9 +1,8 @@
 package io.quorate.server.bootstrap.registry;
 
-import io.quorate.server.config.ConfigException;
-import io.quorate.server.config.EtcdUrl;
-import io.quorate.server.config.GoText;
-import io.quorate.server.config.InitialCluster;
+import io.quorate.base.BadValueException;
+import io.quorate.net.urls.EtcdUrl;
+import io.quorate.node.config.StartException;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -34,7 +33,7 @@ record Founders(int size, List<Founder> all) {
   }
 
   /** The size that {@code text}, a value in the registry, says. */
-  static int sizeOf(String text) throws ConfigException {
+  static int sizeOf(String text) throws StartException {
     try {
       int size = Integer.parseInt(text);
       if (size > 0) {
@@ -46,8 +45,8 @@ record Founders(int size, List<Founder> all) {
     throw refused("discovery: size key is bad");
   }
 
-  static ConfigException refused(String why) {
-    return ConfigException.start("failed to join discovery cluster (" + why + ")");
+  static StartException refused(String why) {
+    return new StartException("failed to join discovery cluster (" + why + ")");
   }
 
   private List<Founder> first() {
@@ -64,19 +63,19 @@ record Founders(int size, List<Founder> all) {
   }
 
   /** Refuses the founder with {@code key} if others were early enough to fill the cluster. */
-  void checkRoomFor(String key) throws ConfigException {
+  void checkRoomFor(String key) throws StartException {
     if (isComplete() && first().stream().noneMatch(each -> each.key().equals(key))) {
       throw refused("discovery: cluster is full");
     }
   }
 
   /** The peer URLs of the members by name, once the cluster is complete. */
-  SortedMap<String, List<EtcdUrl>> initialCluster() throws ConfigException {
+  SortedMap<String, List<EtcdUrl>> initialCluster() throws StartException {
     String text = first().stream().map(Founder::urls).collect(Collectors.joining(","));
     SortedMap<String, List<EtcdUrl>> cluster;
     try {
-      cluster = InitialCluster.parse(text);
-    } catch (GoText.BadValue e) {
+      cluster = EtcdUrl.parseCluster(text);
+    } catch (BadValueException e) {
       throw refused("discovery: invalid peer URL");
     }
     if (cluster.size() != size) {
@@ -86,7 +85,7 @@ record Founders(int size, List<Founder> all) {
     for (List<EtcdUrl> each : cluster.values()) {
       for (EtcdUrl url : each) {
         if (!urls.add(url.text())) {
-          throw ConfigException.start("discovery cluster " + text + " has duplicate url");
+          throw new StartException("discovery cluster " + text + " has duplicate url");
         }
       }
     }

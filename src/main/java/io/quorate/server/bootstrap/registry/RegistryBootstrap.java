@@ -4,11 +4,11 @@ import io.quorate.client.Client;
 import io.quorate.client.ClientBuilder;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Range;
-import io.quorate.server.config.ConfigException;
-import io.quorate.server.config.EtcdUrl;
+import io.quorate.net.urls.EtcdUrl;
+import io.quorate.node.config.StartException;
+import io.quorate.node.datadir.DataDir;
+import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.server.config.RegistrySettings;
-import io.quorate.server.datadir.DataDir;
-import io.quorate.server.datadir.MemberIdentity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -69,10 +69,10 @@ public final class RegistryBootstrap {
    * Waits until the cluster is complete; retries for ever while the registry does not answer.
    *
    * @return the identity of this member in the cluster
-   * @throws ConfigException if the registry has no place for this member, or wrong values
+   * @throws StartException if the registry has no place for this member, or wrong values
    * @throws CancellationException when {@code stop} completes
    */
-  public DataDir.Owner join() throws ConfigException {
+  public DataDir.Owner join() throws StartException {
     try (Client client = open()) {
       Duration pause = POLL;
       while (true) {
@@ -98,7 +98,7 @@ public final class RegistryBootstrap {
     }
   }
 
-  private Client open() throws ConfigException {
+  private Client open() throws StartException {
     try {
       ClientBuilder builder =
           Client.at(settings.endpoints())
@@ -127,7 +127,7 @@ public final class RegistryBootstrap {
   }
 
   /** One round: registers this member if necessary. Empty while founders are missing. */
-  private Optional<DataDir.Owner> tryToJoin(Client client) throws ConfigException {
+  private Optional<DataDir.Owner> tryToJoin(Client client) throws StartException {
     String key = keys.member(self.memberId());
     Founders founders = read(client);
     founders.checkRoomFor(key);
@@ -155,7 +155,7 @@ public final class RegistryBootstrap {
     return Optional.empty();
   }
 
-  private Founders read(Client client) throws ConfigException {
+  private Founders read(Client client) throws StartException {
     Optional<KeyValue> size = await(client.get(keys.size()));
     if (size.isEmpty()) {
       throw Founders.refused("discovery: size key not found");

@@ -1,6 +1,6 @@
 package io.quorate.server.bootstrap.registry;
 
-import io.quorate.server.datadir.MemberIdentity;
+import io.quorate.node.datadir.MemberIdentity;
 import java.nio.file.Path;
 
 /**

@@ -10,8 +10,8 @@ import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
 import io.quorate.net.grpc.MethodTable;
+import io.quorate.node.config.StartException;
 import io.quorate.node.request.ProposalObserver;
-import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.TracingSettings;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +48,7 @@ public final class OpenTelemetryTracing implements RequestTracing {
   }
 
   /** Begins to trace; connects to the collector when there are spans. */
-  public static RequestTracing start(TracingSettings settings) throws ConfigException {
+  public static RequestTracing start(TracingSettings settings) throws StartException {
     ExporterLog.install();
     OtlpGrpcSpanExporter exporter;
     try {
@@ -58,7 +58,7 @@ public final class OpenTelemetryTracing implements RequestTracing {
               .setTimeout(EXPORT_TIMEOUT)
               .build();
     } catch (IllegalArgumentException e) {
-      throw ConfigException.start(
+      throw new StartException(
           "--distributed-tracing-address is " + settings.address() + ": " + e.getMessage());
     }
     LOG.atDebug()

@@ -2,9 +2,9 @@ package io.quorate.server.bootstrap.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.base.BadValueException;
 import io.quorate.server.config.Flag;
 import io.quorate.server.config.FlagTable;
-import io.quorate.server.config.GoText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -187,7 +187,7 @@ class KubernetesManifestsTest {
   }
 
   @Test
-  void everyFlagIsServed() throws GoText.BadValue {
+  void everyFlagIsServed() throws BadValueException {
     for (Map.Entry<String, String> given : flags.entrySet()) {
       Flag flag = present(FlagTable.find(given.getKey()), "flag --" + given.getKey());
       assertThat(flag.support())

@@ -7,12 +7,12 @@ import io.quorate.net.discovery.DiscoverySettings;
 import io.quorate.net.discovery.PodOrdinals;
 import io.quorate.net.discovery.StatefulSetApi;
 import io.quorate.net.tls.TlsContext;
+import io.quorate.net.urls.EtcdUrl;
+import io.quorate.node.config.StartException;
+import io.quorate.node.datadir.DataDir;
+import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.server.bootstrap.StartMode;
-import io.quorate.server.config.ConfigException;
-import io.quorate.server.config.EtcdUrl;
 import io.quorate.server.config.StatefulSetPods;
-import io.quorate.server.datadir.DataDir;
-import io.quorate.server.datadir.MemberIdentity;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -69,7 +69,7 @@ class PodBootstrapTest {
             new CompletableFuture<>());
     Thread.currentThread().interrupt();
     assertThatThrownBy(bootstrap::bootstrap)
-        .isInstanceOf(ConfigException.class)
+        .isInstanceOf(StartException.class)
         .hasMessageContaining("interrupted");
     assertThat(Thread.interrupted()).isTrue();
   }

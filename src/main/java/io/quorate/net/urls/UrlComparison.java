@@ -1,5 +1,6 @@
-package io.quorate.server.config;
+package io.quorate.net.urls;
 
+import io.quorate.base.GoText;
 import io.quorate.base.IpAddresses;
 import io.quorate.base.Url;
 import java.net.InetAddress;

@@ -1,5 +1,6 @@
-package io.quorate.server.config;
+package io.quorate.net.urls;
 
+import io.quorate.base.BadValueException;
 import io.quorate.base.IpAddresses;
 import io.quorate.base.Url;
 import java.net.InetSocketAddress;
@@ -8,6 +9,8 @@ import java.net.UnixDomainSocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * A {@link Url} of a member in its flags. The text equals the one that etcd prints, since member
@@ -22,7 +25,7 @@ import java.util.List;
  */
 public record EtcdUrl(String scheme, String host, int port, String text) {
   /** The order in etcd: by text. */
-  static final Comparator<EtcdUrl> BY_TEXT = Comparator.comparing(EtcdUrl::text);
+  public static final Comparator<EtcdUrl> BY_TEXT = Comparator.comparing(EtcdUrl::text);
 
   /** Whether this is the path of a Unix socket. */
   public boolean isUnix() {
@@ -42,7 +45,7 @@ public record EtcdUrl(String scheme, String host, int port, String text) {
   }
 
   /** The same URL with another host and port. */
-  EtcdUrl withHostAndPort(String newHost, int newPort) {
+  public EtcdUrl withHostAndPort(String newHost, int newPort) {
     return new EtcdUrl(scheme, newHost, newPort, scheme + "://" + Url.authority(newHost, newPort));
   }
 
@@ -57,7 +60,7 @@ public record EtcdUrl(String scheme, String host, int port, String text) {
   }
 
   /** Parses a comma-separated list, sorts it by text and removes duplicates. */
-  public static List<EtcdUrl> parseList(String list) throws GoText.BadValue {
+  public static List<EtcdUrl> parseList(String list) throws BadValueException {
     List<EtcdUrl> urls = new ArrayList<>();
     for (String part : list.split(",", -1)) {
       EtcdUrl url = parse(part);
@@ -69,20 +72,37 @@ public record EtcdUrl(String scheme, String host, int port, String text) {
     return List.copyOf(urls);
   }
 
+  /** Parses {@code name=url,name=url}, and sorts the URLs of each name. */
+  public static SortedMap<String, List<EtcdUrl>> parseCluster(String text)
+      throws BadValueException {
+    SortedMap<String, List<EtcdUrl>> cluster = new TreeMap<>();
+    for (String pair : text.split(",", -1)) {
+      if (pair.isEmpty()) {
+        continue;
+      }
+      int equals = pair.indexOf('=');
+      String name = equals < 0 ? pair : pair.substring(0, equals);
+      EtcdUrl url = parse(equals < 0 ? "" : pair.substring(equals + 1).strip());
+      cluster.computeIfAbsent(name, n -> new ArrayList<>()).add(url);
+    }
+    cluster.values().forEach(urls -> urls.sort(BY_TEXT));
+    return cluster;
+  }
+
   /** Parses one URL. The error messages are those of etcd. */
-  static EtcdUrl parse(String text) throws GoText.BadValue {
+  public static EtcdUrl parse(String text) throws BadValueException {
     try {
       Url url = Url.parseOfMember(text);
       return url.isUnix()
           ? new EtcdUrl(url.scheme(), url.path(), 0, url.text())
           : new EtcdUrl(url.scheme(), url.host(), url.port(), url.text());
     } catch (Url.Malformed e) {
-      throw new GoText.BadValue(String.valueOf(e.getMessage()));
+      throw new BadValueException(String.valueOf(e.getMessage()));
     }
   }
 
   /** Whether the host is an IP address without a zone, as a listener needs it. */
-  boolean hasIpAddress() {
+  public boolean hasIpAddress() {
     return !host.contains("%") && IpAddresses.canonical(host).isPresent();
   }
 

@@ -2,15 +2,16 @@ package io.quorate.server.config;
 
 import static io.quorate.base.GoNumbers.BASE_BY_PREFIX;
 
+import io.quorate.base.BadValueException;
 import io.quorate.base.GoDuration;
 import io.quorate.base.GoNumbers;
 import java.time.Duration;
 
 /** Go's notations for the values of flags, with the reasons that Go's flag package gives. */
-public final class GoText {
-  private GoText() {}
+final class FlagSyntax {
+  private FlagSyntax() {}
 
-  static boolean parseBool(String text) throws BadValue {
+  static boolean parseBool(String text) throws BadValueException {
     try {
       return GoNumbers.parseBool(text);
     } catch (NumberFormatException e) {
@@ -22,7 +23,7 @@ public final class GoText {
    * Parses an unsigned 64-bit number. Numbers above {@link Long#MAX_VALUE} become that value, since
    * users mean "no limit" by them.
    */
-  static long parseUnsigned(String text) throws BadValue {
+  static long parseUnsigned(String text) throws BadValueException {
     try {
       long number = GoNumbers.parseUnsigned(text, BASE_BY_PREFIX);
       return number < 0 ? Long.MAX_VALUE : number;
@@ -31,15 +32,15 @@ public final class GoText {
     }
   }
 
-  static long parseUnsigned32(String text) throws BadValue {
+  static long parseUnsigned32(String text) throws BadValueException {
     try {
       return GoNumbers.parseUnsigned(text, BASE_BY_PREFIX, Integer.SIZE);
     } catch (NumberFormatException e) {
-      throw new BadValue(String.valueOf(e.getMessage()));
+      throw new BadValueException(String.valueOf(e.getMessage()));
     }
   }
 
-  static long parseSigned(String text) throws BadValue {
+  static long parseSigned(String text) throws BadValueException {
     try {
       return GoNumbers.parse(text, BASE_BY_PREFIX);
     } catch (NumberFormatException e) {
@@ -47,30 +48,16 @@ public final class GoText {
     }
   }
 
-  static Duration parseDuration(String text) throws BadValue {
+  static Duration parseDuration(String text) throws BadValueException {
     try {
       return GoDuration.parse(text);
     } catch (NumberFormatException e) {
-      throw new BadValue(String.valueOf(e.getMessage()));
+      throw new BadValueException(String.valueOf(e.getMessage()));
     }
   }
 
-  /** {@code text} in double quotes, with Go's escapes. */
-  public static String quote(String text) {
-    return io.quorate.base.GoText.quote(text);
-  }
-
-  private static BadValue shortened(NumberFormatException e) {
+  private static BadValueException shortened(NumberFormatException e) {
     boolean isTooLarge = String.valueOf(e.getMessage()).endsWith(GoNumbers.OUT_OF_RANGE);
-    return new BadValue(isTooLarge ? GoNumbers.OUT_OF_RANGE : "parse error");
-  }
-
-  /** A value cannot be parsed. The message gives the reason in the words of etcd. */
-  public static final class BadValue extends Exception {
-    private static final long serialVersionUID = 1;
-
-    BadValue(String message) {
-      super(message, null, false, false);
-    }
+    return new BadValueException(isTooLarge ? GoNumbers.OUT_OF_RANGE : "parse error");
   }
 }

@@ -1,11 +1,8 @@
-package io.quorate.server.datadir;
+package io.quorate.node.datadir;
 
 import io.quorate.node.integrity.SuspectMark;
 import io.quorate.platform.files.DurableFile;
 import io.quorate.platform.files.ProcessLock;
-import io.quorate.server.config.ConfigException;
-import io.quorate.server.config.DataDirLayout;
-import io.quorate.server.config.TlsFlags;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -43,7 +40,7 @@ import org.slf4j.LoggerFactory;
  *   member/store/         the key-value store, in LMDB
  *   member/snap/          empty; scripts that start etcd take data without it for lost data
  *   member/damaged/       identity, journal and store of before the member was replaced
- *   fixtures/             self-signed certificates and their keys; see {@link TlsFlags}
+ *   fixtures/             self-signed certificates and their keys
  * </pre>
  *
  * A directory with other content belongs to another program, and is refused before anything is
@@ -107,30 +104,30 @@ public final class DataDir implements AutoCloseable {
    * Locks {@code root}, after creating it if necessary. Refuses a directory that is in use or
    * belongs to another program.
    */
-  public static DataDir open(Path root) throws ConfigException {
+  public static DataDir open(Path root) throws DataDirException {
     try {
       refuseForeign(root);
       create(root);
       create(root.resolve(DataDirLayout.MEMBER));
       return lock(root);
     } catch (IOException e) {
-      throw ConfigException.start("cannot write to data directory " + root + ": " + reason(e));
+      throw new DataDirException("cannot write to data directory " + root + ": " + reason(e));
     }
   }
 
   /** The owner; empty for a new directory. */
-  public Optional<Owner> owner() throws ConfigException {
+  public Optional<Owner> owner() throws DataDirException {
     return IdentityFile.read(member().resolve(DataDirLayout.IDENTITY));
   }
 
   /** Writes {@code owner} to the directory, and syncs it. */
-  public void initialize(Owner owner) throws ConfigException {
+  public void initialize(Owner owner) throws DataDirException {
     try {
       int format = IdentityFile.format(member().resolve(DataDirLayout.IDENTITY));
       IdentityFile.write(member(), owner, format);
       createSnap(member());
     } catch (IOException e) {
-      throw ConfigException.start("cannot write to data directory " + root + ": " + reason(e));
+      throw new DataDirException("cannot write to data directory " + root + ": " + reason(e));
     }
   }
 
@@ -148,18 +145,18 @@ public final class DataDir implements AutoCloseable {
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    } catch (ConfigException e) {
+    } catch (DataDirException e) {
       throw new UncheckedIOException(new IOException(e.getMessage(), e));
     }
   }
 
   /** Whether the member has never had a log, as after a restore. */
-  public boolean isUnused() throws ConfigException {
+  public boolean isUnused() throws DataDirException {
     Path journal = member().resolve(JOURNAL);
     try {
       return !Files.exists(journal, LinkOption.NOFOLLOW_LINKS) || list(journal).isEmpty();
     } catch (IOException e) {
-      throw ConfigException.start("cannot read " + journal + ": " + reason(e));
+      throw new DataDirException("cannot read " + journal + ": " + reason(e));
     }
   }
 
@@ -173,7 +170,7 @@ public final class DataDir implements AutoCloseable {
    *
    * @param walDir where it is if not in this directory: etcd's {@code --wal-dir}
    */
-  public Path journal(Optional<Path> walDir) throws IOException, ConfigException {
+  public Path journal(Optional<Path> walDir) throws IOException, DataDirException {
     return new LogLocation(member().resolve(JOURNAL)).open(walDir);
   }
 
@@ -191,7 +188,7 @@ public final class DataDir implements AutoCloseable {
    * Moves identity, log and store to {@code damaged}, so that the member can start anew and an
    * operator can examine the old data. Deletes what was there before. Keeps the lock.
    */
-  public void setAside() throws ConfigException {
+  public void setAside() throws DataDirException {
     setAside(member().resolve(DAMAGED));
   }
 
@@ -199,11 +196,11 @@ public final class DataDir implements AutoCloseable {
    * Like {@link #setAside} for a member that never had an entry in its log. It has not replaced
    * what was set aside before, so that stays.
    */
-  public void setAsideUnused() throws ConfigException {
+  public void setAsideUnused() throws DataDirException {
     setAside(member().resolve(DAMAGED).resolve(UNUSED));
   }
 
-  private void setAside(Path aside) throws ConfigException {
+  private void setAside(Path aside) throws DataDirException {
     try {
       remove(aside);
       Files.createDirectories(aside);
@@ -213,7 +210,7 @@ public final class DataDir implements AutoCloseable {
       moveTo(aside, DataDirLayout.IDENTITY);
       moveData(aside);
     } catch (IOException e) {
-      throw ConfigException.start("cannot write to data directory " + root + ": " + reason(e));
+      throw new DataDirException("cannot write to data directory " + root + ": " + reason(e));
     }
   }
 
@@ -271,7 +268,7 @@ public final class DataDir implements AutoCloseable {
     }
   }
 
-  private static void refuseForeign(Path root) throws IOException, ConfigException {
+  private static void refuseForeign(Path root) throws IOException, DataDirException {
     if (!Files.exists(root)) {
       return;
     }
@@ -283,13 +280,13 @@ public final class DataDir implements AutoCloseable {
     }
     for (String name : names) {
       if (!VOLUME_ROOT.contains(name)) {
-        throw ConfigException.start(
+        throw new DataDirException(
             "data directory " + root + " is not empty and not ours: it holds " + name);
       }
     }
   }
 
-  private static void refuseForeignMember(Path root) throws IOException, ConfigException {
+  private static void refuseForeignMember(Path root) throws IOException, DataDirException {
     Path member = root.resolve(DataDirLayout.MEMBER);
     List<String> names = list(member);
     if (names.contains(DataDirLayout.IDENTITY)) {
@@ -308,17 +305,17 @@ public final class DataDir implements AutoCloseable {
     for (String name : names) {
       // A process that crashed before it had an identity leaves only a lock file.
       if (!UNINITIALIZED_FILES.contains(name)) {
-        throw ConfigException.start(
+        throw new DataDirException(
             "data directory " + root + " is not ours: it holds member/" + name);
       }
     }
   }
 
   /** Refuses {@code root}, which has no identity, if it is a data directory of etcd. */
-  public static void refuseEtcd(Path root) throws ConfigException {
+  public static void refuseEtcd(Path root) throws DataDirException {
     for (String name : ETCD) {
       if (Files.exists(root.resolve(DataDirLayout.MEMBER).resolve(name))) {
-        throw ConfigException.start(
+        throw new DataDirException(
             "data directory %s belongs to etcd: it holds member/%s; convert it with \"%s\""
                 .formatted(root, name, "quorate utl import"));
       }
@@ -366,7 +363,7 @@ public final class DataDir implements AutoCloseable {
     }
   }
 
-  private static DataDir lock(Path root) throws IOException, ConfigException {
+  private static DataDir lock(Path root) throws IOException, DataDirException {
     Path path = root.resolve(DataDirLayout.MEMBER).resolve(LOCK);
     Optional<ProcessLock> held = ProcessLock.tryLock(path);
     if (held.isEmpty()) {
@@ -409,8 +406,8 @@ public final class DataDir implements AutoCloseable {
     }
   }
 
-  private static ConfigException inUse(Path root, String process) {
-    return ConfigException.start("data directory " + root + " is in use by process " + process);
+  private static DataDirException inUse(Path root, String process) {
+    return new DataDirException("data directory " + root + " is in use by process " + process);
   }
 
   private static List<String> lines(FileChannel channel) throws IOException {

@@ -1,4 +1,4 @@
-package io.quorate.server.datadir;
+package io.quorate.node.datadir;
 
 import io.quorate.base.Bytes;
 import java.io.IOException;

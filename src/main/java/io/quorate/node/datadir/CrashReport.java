@@ -1,4 +1,4 @@
-package io.quorate.server.datadir;
+package io.quorate.node.datadir;
 
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.quorate.server.config;
+package io.quorate.node.datadir;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

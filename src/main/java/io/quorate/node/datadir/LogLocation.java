@@ -1,7 +1,6 @@
-package io.quorate.server.datadir;
+package io.quorate.node.datadir;
 
 import io.quorate.platform.files.DurableFile;
-import io.quorate.server.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -30,28 +29,28 @@ final class LogLocation {
    *
    * @param walDir the value of the flag; it must not contradict where the log is
    */
-  Path open(Optional<Path> walDir) throws IOException, ConfigException {
+  Path open(Optional<Path> walDir) throws IOException, DataDirException {
     if (walDir.isPresent()) {
       link(walDir.get().resolve(JOURNAL));
     }
     if (Files.isSymbolicLink(inDataDir) && !Files.isDirectory(inDataDir)) {
-      throw ConfigException.start("the log is missing: " + inDataDir + " is a link to nothing");
+      throw new DataDirException("the log is missing: " + inDataDir + " is a link to nothing");
     }
     DataDir.create(inDataDir);
     return inDataDir;
   }
 
-  private void link(Path target) throws IOException, ConfigException {
+  private void link(Path target) throws IOException, DataDirException {
     if (Files.exists(inDataDir, LinkOption.NOFOLLOW_LINKS)) {
       Path present = Files.isSymbolicLink(inDataDir) ? target() : inDataDir;
       if (!present.equals(target)) {
-        throw ConfigException.start(
+        throw new DataDirException(
             "the log is in " + present + ", but --wal-dir asks for " + target);
       }
       return;
     }
     if (Files.exists(target) && !DataDir.list(target).isEmpty()) {
-      throw ConfigException.start("--wal-dir holds the log of another member: " + target);
+      throw new DataDirException("--wal-dir holds the log of another member: " + target);
     }
     DataDir.create(target);
     DurableFile.syncName(target);

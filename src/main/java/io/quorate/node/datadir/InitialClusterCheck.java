@@ -1,5 +1,8 @@
-package io.quorate.server.config;
+package io.quorate.node.datadir;
 
+import io.quorate.base.GoText;
+import io.quorate.net.urls.EtcdUrl;
+import io.quorate.net.urls.UrlComparison;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -15,33 +18,28 @@ public final class InitialClusterCheck {
   private InitialClusterCheck() {}
 
   /**
-   * Refuses the initial clusters that etcd refuses, and then those that Quorate does not support.
+   * Refuses what etcd refuses for a member {@code name} that joins {@code cluster}, which has the
+   * peer URLs by name.
    */
-  public static void check(ServerConfig config) throws ConfigException {
-    Map<String, List<EtcdUrl>> cluster = config.bootstrap().initialCluster();
-    List<EtcdUrl> own = urlsOf(config.name(), cluster);
-    if (!config.bootstrap().existing()) {
-      checkAdvertised(config.name(), own, config.urls().advertisePeer());
-    }
+  public static void checkExisting(String name, Map<String, List<EtcdUrl>> cluster)
+      throws DataDirException {
+    urlsOf(name, cluster);
     checkRepeated(cluster);
   }
 
-  /**
-   * The same for a new cluster with the member {@code name}, whose peer URLs are {@code
-   * advertised}.
-   */
-  public static void check(
+  /** The same for a new cluster; {@code advertised} are the peer URLs of the member. */
+  public static void checkNew(
       String name, Map<String, List<EtcdUrl>> cluster, List<EtcdUrl> advertised)
-      throws ConfigException {
+      throws DataDirException {
     checkAdvertised(name, urlsOf(name, cluster), advertised);
     checkRepeated(cluster);
   }
 
   private static List<EtcdUrl> urlsOf(String name, Map<String, List<EtcdUrl>> cluster)
-      throws ConfigException {
+      throws DataDirException {
     List<EtcdUrl> own = cluster.get(name);
     if (own == null) {
-      throw ConfigException.start(
+      throw new DataDirException(
           "couldn't find local name "
               + GoText.quote(name)
               + " in the initial cluster configuration");
@@ -50,7 +48,7 @@ public final class InitialClusterCheck {
   }
 
   private static void checkAdvertised(String name, List<EtcdUrl> listed, List<EtcdUrl> advertised)
-      throws ConfigException {
+      throws DataDirException {
     String why =
         new UrlComparison().difference(EtcdUrl.texts(advertised), EtcdUrl.texts(listed)).orElse("");
     if (why.isEmpty()) {
@@ -58,7 +56,7 @@ public final class InitialClusterCheck {
     }
     List<String> missing = subtract(listed, advertised);
     if (!missing.isEmpty()) {
-      throw ConfigException.start(
+      throw new DataDirException(
           "--initial-cluster has "
               + String.join(",", missing.stream().map(url -> name + "=" + url).toList())
               + " but missing from --initial-advertise-peer-urls="
@@ -70,14 +68,14 @@ public final class InitialClusterCheck {
     List<String> unlisted = subtract(advertised, listed);
     String asked = pairs(Map.of(name, advertised));
     if (!unlisted.isEmpty()) {
-      throw ConfigException.start(
+      throw new DataDirException(
           "--initial-advertise-peer-urls has "
               + String.join(",", unlisted)
               + " but missing from --initial-cluster="
               + asked);
     }
     // Both have the same URLs, but one of them is listed twice.
-    throw ConfigException.start(
+    throw new DataDirException(
         "failed to resolve "
             + EtcdUrl.join(advertised)
             + " to match --initial-cluster="
@@ -91,12 +89,12 @@ public final class InitialClusterCheck {
     return EtcdUrl.texts(some.stream().filter(url -> !others.contains(url)).toList());
   }
 
-  private static void checkRepeated(Map<String, List<EtcdUrl>> cluster) throws ConfigException {
+  private static void checkRepeated(Map<String, List<EtcdUrl>> cluster) throws DataDirException {
     Set<String> seen = new HashSet<>();
     for (List<EtcdUrl> urls : cluster.values()) {
       for (EtcdUrl url : urls) {
         if (!seen.add(url.text())) {
-          throw ConfigException.start("initial cluster " + pairs(cluster) + " has duplicate url");
+          throw new DataDirException("initial cluster " + pairs(cluster) + " has duplicate url");
         }
       }
     }

@@ -1,4 +1,4 @@
-package io.quorate.server.datadir;
+package io.quorate.node.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -59,7 +59,7 @@ class SnapshotRestoreTest {
         request.bumpRevision());
   }
 
-  private static MemberIdentity restore(SnapshotRestore.Request request) throws ConfigException {
+  private static MemberIdentity restore(SnapshotRestore.Request request) throws DataDirException {
     return SnapshotRestore.restore(request, (bytes, total) -> {});
   }
 
@@ -73,7 +73,7 @@ class SnapshotRestoreTest {
 
   private void refused(SnapshotRestore.Request request, String why) throws IOException {
     assertThatThrownBy(() -> restore(request))
-        .isInstanceOf(ConfigException.class)
+        .isInstanceOf(DataDirException.class)
         .hasMessageMatching(why);
     assertThat(Files.exists(request.dataDir())).isFalse();
   }
@@ -100,7 +100,7 @@ class SnapshotRestoreTest {
     Path dir = temp.resolve("a.quorate");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(dir)))
         .isEqualTo("rwx------");
-    MemberIdentity flags = MemberIdentity.of(config("a"));
+    MemberIdentity flags = config("a").identity();
     assertThat(identity.memberId()).isEqualTo(flags.memberId());
     assertThat(identity.clusterId()).isNotEqualTo(flags.clusterId());
     try (DataDir dataDir = DataDir.open(dir)) {
@@ -109,7 +109,7 @@ class SnapshotRestoreTest {
       assertThat(begin)
           .isEqualTo(
               new StartMode.Restart(
-                  new DataDir.Owner(identity, MemberIdentity.initialMembers(config("a"))), false));
+                  new DataDir.Owner(identity, config("a").initialMembers()), false));
     }
   }
 
@@ -123,7 +123,7 @@ class SnapshotRestoreTest {
       leases = table(view, SystemTable.LEASE);
     }
     MemberIdentity identity = restore(request(file, "b", 0));
-    List<MemberIdentity.InitialMember> initial = MemberIdentity.initialMembers(config("b"));
+    List<MemberIdentity.InitialMember> initial = config("b").initialMembers();
     try (LmdbStore store = new LmdbStore(temp.resolve("b.quorate/member/store"), MAP_BYTES);
         DiskView view = store.openView()) {
       assertThat(rows(view)).isEqualTo(before).isNotEmpty();

@@ -1,10 +1,9 @@
-package io.quorate.server.datadir;
+package io.quorate.node.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.statemachine.MemberIds;
 import io.quorate.server.config.ConfigResolverTest;
-import io.quorate.server.config.InitialClusterCheck;
 import io.quorate.server.config.ServerConfig;
 import java.util.List;
 import java.util.OptionalLong;
@@ -41,7 +40,7 @@ class MemberIdentityTest {
       })
   void derivesTheIdsThatEtcdDerives(String args, String clusterId, String memberId)
       throws Exception {
-    MemberIdentity identity = MemberIdentity.of(ConfigResolverTest.resolve(args.split(" ")));
+    MemberIdentity identity = ConfigResolverTest.resolve(args.split(" ")).identity();
     assertThat(Long.toUnsignedString(identity.clusterId())).isEqualTo(clusterId);
     assertThat(Long.toUnsignedString(identity.memberId())).isEqualTo(memberId);
   }
@@ -62,11 +61,11 @@ class MemberIdentityTest {
             "--initial-cluster-token=tok-3",
             "--initial-cluster=c3=http://127.0.0.1:26032,c2=http://127.0.0.1:26023,"
                 + "c1=http://127.0.0.1:26012,c2=http://127.0.0.1:26022");
-    InitialClusterCheck.check(config);
-    MemberIdentity identity = MemberIdentity.of(config);
+    config.checkInitialCluster();
+    MemberIdentity identity = config.identity();
     assertThat(Long.toUnsignedString(identity.clusterId())).isEqualTo("4761182150180085774");
     assertThat(Long.toUnsignedString(identity.memberId())).isEqualTo(id);
-    assertThat(MemberIdentity.initialMembers(config))
+    assertThat(config.initialMembers())
         .containsExactly(
             initialMember("9286722236557341013", "c1", "http://127.0.0.1:26012"),
             initialMember(
@@ -83,10 +82,10 @@ class MemberIdentityTest {
   void initialMembersAreSortedByUnsignedId() throws Exception {
     // From the ids above: default's is below 2^63, the other's is above.
     List<MemberIdentity.InitialMember> initial =
-        MemberIdentity.initialMembers(
-            ConfigResolverTest.resolve(
+        ConfigResolverTest.resolve(
                 "--initial-cluster=a=http://localhost:2380,b=http://localhost:2381,"
-                    + "c=http://localhost:2382,d=http://localhost:2383"));
+                    + "c=http://localhost:2382,d=http://localhost:2383")
+            .initialMembers();
     assertThat(initial)
         .extracting(MemberIdentity.InitialMember::id)
         .isSortedAccordingTo(Long::compareUnsigned)

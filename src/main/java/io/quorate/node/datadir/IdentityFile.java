@@ -1,10 +1,8 @@
-package io.quorate.server.datadir;
+package io.quorate.node.datadir;
 
 import io.quorate.base.FormatVersions;
+import io.quorate.node.datadir.MemberIdentity.InitialMember;
 import io.quorate.platform.files.DurableFile;
-import io.quorate.server.config.ConfigException;
-import io.quorate.server.config.DataDirLayout;
-import io.quorate.server.datadir.MemberIdentity.InitialMember;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -39,7 +37,7 @@ final class IdentityFile {
   private IdentityFile() {}
 
   /** Reads {@code file}; empty if it does not exist. */
-  static Optional<DataDir.Owner> read(Path file) throws ConfigException {
+  static Optional<DataDir.Owner> read(Path file) throws DataDirException {
     if (!Files.exists(file)) {
       return Optional.empty();
     }
@@ -47,7 +45,7 @@ final class IdentityFile {
     int format = format(file, lines);
     if (format > FormatVersions.DATA_DIR_LATEST) {
       String reader = lines.getOrDefault(READER, "");
-      throw ConfigException.start(
+      throw new DataDirException(
           "data directory of "
               + file
               + " has "
@@ -64,7 +62,7 @@ final class IdentityFile {
   }
 
   private static List<InitialMember> initialMembers(Path file, Map<String, String> lines)
-      throws ConfigException {
+      throws DataDirException {
     List<InitialMember> initial = new ArrayList<>();
     for (Map.Entry<String, String> line : lines.entrySet()) {
       if (!line.getKey().startsWith(INITIAL_MEMBER_PREFIX)) {
@@ -85,7 +83,7 @@ final class IdentityFile {
   }
 
   /** The format in {@code file}; that of a new directory if there is none. */
-  static int format(Path file) throws ConfigException {
+  static int format(Path file) throws DataDirException {
     return Files.exists(file) ? format(file, lines(file)) : FormatVersions.DATA_DIR;
   }
 
@@ -119,7 +117,7 @@ final class IdentityFile {
     return name.replace('\n', ' ').replace('\r', ' ');
   }
 
-  private static Map<String, String> lines(Path file) throws ConfigException {
+  private static Map<String, String> lines(Path file) throws DataDirException {
     String text;
     try {
       if (Files.size(file) > SIZE_MAX_BYTES) {
@@ -140,7 +138,7 @@ final class IdentityFile {
     return lines;
   }
 
-  private static int format(Path file, Map<String, String> lines) throws ConfigException {
+  private static int format(Path file, Map<String, String> lines) throws DataDirException {
     String text = lines.get(FORMAT);
     if (text == null || !text.matches("[0-9]{1,9}")) {
       throw damaged(file, "no format");
@@ -148,14 +146,14 @@ final class IdentityFile {
     return Integer.parseInt(text);
   }
 
-  private static long id(Path file, @Nullable String text) throws ConfigException {
+  private static long id(Path file, @Nullable String text) throws DataDirException {
     if (text == null || !text.matches("[0-9a-f]{1,16}")) {
       throw damaged(file, "no id");
     }
     return Long.parseUnsignedLong(text, 16);
   }
 
-  private static ConfigException damaged(Path file, String why) {
-    return ConfigException.start("identity file " + file + " is damaged: " + why);
+  private static DataDirException damaged(Path file, String why) {
+    return new DataDirException("identity file " + file + " is damaged: " + why);
   }
 }

@@ -1,13 +1,11 @@
-package io.quorate.server.datadir;
+package io.quorate.node.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.FormatVersions;
 import io.quorate.net.peer.LogCapture;
-import io.quorate.server.config.ConfigException;
-import io.quorate.server.config.DataDirLayout;
-import io.quorate.server.datadir.MemberIdentity.InitialMember;
+import io.quorate.node.datadir.MemberIdentity.InitialMember;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -256,7 +254,7 @@ class DataDirTest {
     assertThatThrownBy(() -> DataDir.open(file))
         .hasMessage("cannot write to data directory " + file + ": not a directory");
     assertThatThrownBy(() -> DataDir.open(file.resolve("below")))
-        .isInstanceOf(ConfigException.class)
+        .isInstanceOf(DataDirException.class)
         .hasMessageContaining("cannot write to data directory");
   }
 

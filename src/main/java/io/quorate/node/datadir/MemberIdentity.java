@@ -1,9 +1,8 @@
-package io.quorate.server.datadir;
+package io.quorate.node.datadir;
 
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.MemberIds;
-import io.quorate.server.config.EtcdUrl;
-import io.quorate.server.config.ServerConfig;
+import io.quorate.net.urls.EtcdUrl;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -44,11 +43,6 @@ public record MemberIdentity(long clusterId, long memberId, String name) {
     }
   }
 
-  /** The identity of the member that {@code config} describes, as part of its initial cluster. */
-  public static MemberIdentity of(ServerConfig config) {
-    return of(config.name(), config.bootstrap().initialCluster(), config.bootstrap().token());
-  }
-
   /**
    * The identity of the member {@code name} in the initial {@code cluster}, which has the peer URLs
    * by name.
@@ -60,12 +54,7 @@ public record MemberIdentity(long clusterId, long memberId, String name) {
     return new MemberIdentity(MemberIds.cluster(members), memberId, name);
   }
 
-  /** The initial cluster of {@code config}, sorted by unsigned id as in etcd. */
-  public static List<InitialMember> initialMembers(ServerConfig config) {
-    return initialMembers(config.bootstrap().initialCluster(), config.bootstrap().token());
-  }
-
-  /** The same for {@code cluster}, which has the peer URLs by name. */
+  /** The members of {@code cluster}, sorted by unsigned id as in etcd. */
   public static List<InitialMember> initialMembers(
       Map<String, List<EtcdUrl>> cluster, String token) {
     List<InitialMember> initial = new ArrayList<>();

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class GoTextTest {
+class FlagSyntaxTest {
 
   @ParameterizedTest
   @CsvSource({
@@ -23,33 +23,33 @@ class GoTextTest {
     "18446744073709551615,9223372036854775807"
   })
   void readsUnsignedNumbersInEveryNotationOfGo(String text, long number) throws Exception {
-    assertThat(GoText.parseUnsigned(text)).isEqualTo(number);
+    assertThat(FlagSyntax.parseUnsigned(text)).isEqualTo(number);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "x", "-1", "+1", "1.5", "1_", "_1", "09", "0x", " 1", "1k"})
   void refusesMalformedUnsignedNumbers(String text) {
-    assertThatThrownBy(() -> GoText.parseUnsigned(text)).hasMessage("parse error");
+    assertThatThrownBy(() -> FlagSyntax.parseUnsigned(text)).hasMessage("parse error");
   }
 
   @Test
   void reportsNumbersOutOfRange() {
-    assertThatThrownBy(() -> GoText.parseUnsigned("18446744073709551616"))
+    assertThatThrownBy(() -> FlagSyntax.parseUnsigned("18446744073709551616"))
         .hasMessage("value out of range");
-    assertThatThrownBy(() -> GoText.parseSigned("9223372036854775808"))
+    assertThatThrownBy(() -> FlagSyntax.parseSigned("9223372036854775808"))
         .hasMessage("value out of range");
   }
 
   @Test
   void readsSignedNumbers() throws Exception {
-    assertThat(GoText.parseSigned("-1")).isEqualTo(-1);
-    assertThat(GoText.parseSigned("-0x8000000000000000")).isEqualTo(Long.MIN_VALUE);
+    assertThat(FlagSyntax.parseSigned("-1")).isEqualTo(-1);
+    assertThat(FlagSyntax.parseSigned("-0x8000000000000000")).isEqualTo(Long.MIN_VALUE);
   }
 
   @Test
   void readsTheBooleansOfGoAndNoOthers() throws Exception {
-    assertThat(GoText.parseBool("T")).isTrue();
-    assertThat(GoText.parseBool("0")).isFalse();
-    assertThatThrownBy(() -> GoText.parseBool("yes")).hasMessage("parse error");
+    assertThat(FlagSyntax.parseBool("T")).isTrue();
+    assertThat(FlagSyntax.parseBool("0")).isFalse();
+    assertThatThrownBy(() -> FlagSyntax.parseBool("yes")).hasMessage("parse error");
   }
 }

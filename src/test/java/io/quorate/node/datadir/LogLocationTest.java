@@ -1,4 +1,4 @@
-package io.quorate.server.datadir;
+package io.quorate.node.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

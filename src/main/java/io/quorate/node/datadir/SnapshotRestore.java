@@ -1,17 +1,14 @@
-package io.quorate.server.datadir;
+package io.quorate.node.datadir;
 
+import io.quorate.base.BadValueException;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.FormatVersions;
+import io.quorate.base.GoText;
 import io.quorate.core.statemachine.MemberIds;
+import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.store.RestoredStore;
 import io.quorate.platform.files.DurableFile;
-import io.quorate.server.config.ConfigException;
-import io.quorate.server.config.DataDirLayout;
-import io.quorate.server.config.EtcdUrl;
-import io.quorate.server.config.GoText;
-import io.quorate.server.config.InitialCluster;
-import io.quorate.server.config.InitialClusterCheck;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,17 +58,17 @@ public final class SnapshotRestore {
   private final List<MemberIdentity.InitialMember> initialMembers;
   private final MemberIdentity.InitialMember self;
 
-  private SnapshotRestore(Request request, StoreSource.Progress progress) throws ConfigException {
+  private SnapshotRestore(Request request, StoreSource.Progress progress) throws DataDirException {
     this.request = request;
     this.progress = progress;
     ClusterFlags flags = request.cluster();
     try {
       List<EtcdUrl> advertised = EtcdUrl.parseList(flags.advertised());
-      SortedMap<String, List<EtcdUrl>> cluster = InitialCluster.parse(flags.initialCluster());
-      InitialClusterCheck.check(flags.name(), cluster, advertised);
+      SortedMap<String, List<EtcdUrl>> cluster = EtcdUrl.parseCluster(flags.initialCluster());
+      InitialClusterCheck.checkNew(flags.name(), cluster, advertised);
       this.initialMembers = MemberIdentity.initialMembers(cluster, flags.token());
-    } catch (GoText.BadValue e) {
-      throw ConfigException.start(String.valueOf(e.getMessage()));
+    } catch (BadValueException e) {
+      throw new DataDirException(e.getMessage());
     }
     Optional<MemberIdentity.InitialMember> own =
         initialMembers.stream().filter(initial -> initial.name().equals(flags.name())).findFirst();
@@ -82,29 +79,29 @@ public final class SnapshotRestore {
    * Restores the source. Blocks.
    *
    * @return the identity of the member
-   * @throws ConfigException with the reason in one line; nothing has changed then
+   * @throws DataDirException with the reason in one line; nothing has changed then
    */
   public static MemberIdentity restore(Request request, StoreSource.Progress progress)
-      throws ConfigException {
+      throws DataDirException {
     return new SnapshotRestore(request, progress).restore();
   }
 
-  private MemberIdentity restore() throws ConfigException {
+  private MemberIdentity restore() throws DataDirException {
     checkEmpty(request.dataDir());
     try (StoreSource.Opened source = request.source().open(progress)) {
       return install(source);
     } catch (BadSnapshotException e) {
-      throw ConfigException.start(String.valueOf(e.getMessage()));
+      throw new DataDirException(e.getMessage());
     } catch (IllegalArgumentException e) {
       // The format is that of a later version.
-      throw ConfigException.start("snapshot " + request.source().path() + " has " + e.getMessage());
+      throw new DataDirException("snapshot " + request.source().path() + " has " + e.getMessage());
     } catch (IOException e) {
-      throw ConfigException.start(
+      throw new DataDirException(
           "cannot write to data directory " + request.dataDir() + ": " + DataDir.reason(e));
     }
   }
 
-  private MemberIdentity install(StoreSource.Opened source) throws IOException, ConfigException {
+  private MemberIdentity install(StoreSource.Opened source) throws IOException, DataDirException {
     Path dataDir = request.dataDir();
     Path part = dataDir.resolve(PARTIAL);
     Path member = dataDir.resolve(DataDirLayout.MEMBER);
@@ -125,7 +122,7 @@ public final class SnapshotRestore {
     }
   }
 
-  private static void checkEmpty(Path dataDir) throws ConfigException {
+  private static void checkEmpty(Path dataDir) throws DataDirException {
     try {
       if (Files.exists(dataDir)
           ? DataDir.VOLUME_ROOT.containsAll(DataDir.list(dataDir))
@@ -135,7 +132,7 @@ public final class SnapshotRestore {
     } catch (IOException unreadable) {
       // It gets the same message as a directory that is not empty.
     }
-    throw ConfigException.start(
+    throw new DataDirException(
         "data-dir " + GoText.quote(dataDir.toString()) + " not empty or could not be read");
   }
 
