@@ -12,22 +12,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The flags of etcd, as {@code docs/reference/flags.md} lists them. */
+/** The flags of etcd, each with the test that {@code compat/flags.txt} names for it. */
 public final class EtcdFlags {
-  private static final Path PAGE = Path.of("docs/reference/flags.md");
+  private static final Path LIST = Path.of("compat/flags.txt");
   private static final Path TESTS = Path.of("src/test/java");
-  private static final Pattern ROW =
-      Pattern.compile("\\| `--([a-z0-9-]+)` \\| (.+) \\| `(\\w+)\\.(\\w+)` \\|");
+  private static final Pattern ROW = Pattern.compile("([a-z0-9-]+) (\\w+)\\.(\\w+)");
 
   /**
-   * A row of the page.
+   * A row of the list.
    *
    * @param flag the name of the flag without dashes
-   * @param effect what it does
-   * @param source the file of the test that sees it
+   * @param source the file of the test that sees its effect
    * @param test the method of this test
    */
-  public record Row(String flag, String effect, Path source, Method test) {}
+  public record Row(String flag, Path source, Method test) {}
 
   private EtcdFlags() {}
 
@@ -35,8 +33,8 @@ public final class EtcdFlags {
   public static List<Row> all() throws IOException {
     try (Stream<Path> files = Files.walk(TESTS)) {
       List<Path> sources = files.filter(file -> file.toString().endsWith("Test.java")).toList();
-      return Files.readAllLines(PAGE).stream()
-          .filter(line -> line.startsWith("| `"))
+      return Files.readAllLines(LIST).stream()
+          .filter(line -> !line.startsWith("#"))
           .map(line -> parse(line, sources))
           .toList();
     }
@@ -44,16 +42,16 @@ public final class EtcdFlags {
 
   private static Row parse(String line, List<Path> sources) {
     Matcher row = ROW.matcher(line);
-    assertThat(row.matches()).as("| `--flag` | effect | `Test.method` |, not: %s", line).isTrue();
+    assertThat(row.matches()).as("flag Test.method, not: %s", line).isTrue();
     List<Path> found =
-        sources.stream().filter(file -> file.endsWith(row.group(3) + ".java")).toList();
-    assertThat(found).as("tests called %s", row.group(3)).hasSize(1);
+        sources.stream().filter(file -> file.endsWith(row.group(2) + ".java")).toList();
+    assertThat(found).as("tests called %s", row.group(2)).hasSize(1);
     List<Method> methods =
         Arrays.stream(load(found.get(0)).getDeclaredMethods())
-            .filter(method -> method.getName().equals(row.group(4)))
+            .filter(method -> method.getName().equals(row.group(3)))
             .toList();
-    assertThat(methods).as("methods called %s.%s", row.group(3), row.group(4)).hasSize(1);
-    return new Row(row.group(1), row.group(2), found.get(0), methods.get(0));
+    assertThat(methods).as("methods called %s.%s", row.group(2), row.group(3)).hasSize(1);
+    return new Row(row.group(1), found.get(0), methods.get(0));
   }
 
   private static Class<?> load(Path source) {

@@ -8,18 +8,20 @@ import io.quorate.server.config.FlagTable;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.annotation.Testable;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * {@code docs/reference/flags.md} is complete and names tests that exist. {@code SeededFlagsCheck}
- * shows that these see the effects.
+ * {@code compat/flags.txt} names a test for each flag of etcd, and the manual agrees with {@link
+ * FlagTable}. {@code SeededFlagsCheck} shows that these tests see the effects of their flags.
  */
 class EtcdFlagsTest {
+  private static final Path PAGE = Path.of("docs/reference/flags.md");
+  private static final String WITHOUT_EFFECT = "## Flags without effect";
   private static final Pattern FLAG = Pattern.compile("`--([a-z0-9-]+)`");
 
   private static List<EtcdFlags.Row> rows;
@@ -30,48 +32,35 @@ class EtcdFlagsTest {
   }
 
   @Test
-  void pageHasEachFlagOfEtcdOnce() {
+  void eachFlagOfEtcdHasOneTest() {
     assertThat(rows)
         .extracting(EtcdFlags.Row::flag)
         .hasSize(113)
         .containsExactlyInAnyOrderElementsOf(
-            FlagTable.all().stream()
-                .filter(flag -> flag.support() != Support.QUORATE_ONLY)
-                .filter(flag -> flag.support() != Support.IGNORED)
-                .map(Flag::name)
-                .toList());
+            flags(Support.SUPPORTED, Support.WITHOUT_EFFECT).map(Flag::name).toList());
   }
 
   @Test
-  void compatibilityListsTheOtherFlags() throws Exception {
-    String page = Files.readString(Path.of("docs/reference/etcd-compatibility.md"));
-    int begin = page.indexOf("## Quorate's own flags");
-    String table = page.substring(begin, page.indexOf("\n## ", begin));
-    List<String> listed =
-        table
+  void pageShowsTypeAndDefaultOfEachEffectiveFlag() throws Exception {
+    String page = Files.readString(PAGE);
+    List<String> shown =
+        page.substring(0, page.indexOf(WITHOUT_EFFECT))
             .lines()
             .filter(line -> line.startsWith("| `--"))
-            .flatMap(line -> FLAG.matcher(line.substring(0, line.indexOf('|', 1))).results())
-            .map(found -> found.group(1))
+            .map(line -> line.substring(0, line.lastIndexOf("| ") + 1))
             .toList();
-    assertThat(listed)
+    assertThat(shown)
         .containsExactlyInAnyOrderElementsOf(
-            FlagTable.all().stream()
-                .filter(flag -> flag.support() == Support.QUORATE_ONLY)
-                .map(Flag::name)
-                .toList());
+            flags(Support.SUPPORTED, Support.QUORATE_ONLY).map(EtcdFlagsTest::cells).toList());
   }
 
   @Test
-  void rowSaysWhetherItsFlagHasAnEffect() {
-    assertThat(rows)
-        .allSatisfy(
-            row ->
-                assertThat(row.effect().startsWith("no meaning here: "))
-                    .as(row.flag())
-                    .isEqualTo(
-                        Objects.requireNonNull(FlagTable.find(row.flag())).support()
-                            == Support.WITHOUT_EFFECT));
+  void pageListsTheFlagsWithoutEffect() throws Exception {
+    String page = Files.readString(PAGE);
+    assertThat(FLAG.matcher(page.substring(page.indexOf(WITHOUT_EFFECT))).results())
+        .extracting(found -> found.group(1))
+        .containsExactlyInAnyOrderElementsOf(
+            flags(Support.WITHOUT_EFFECT).map(Flag::name).toList());
   }
 
   @Test
@@ -85,5 +74,27 @@ class EtcdFlagsTest {
               assertThat(Files.readString(row.source()))
                   .containsPattern("(--|\")" + row.flag() + "[^a-z0-9-]");
             });
+  }
+
+  private static Stream<Flag> flags(Support... kinds) {
+    return FlagTable.all().stream().filter(flag -> List.of(kinds).contains(flag.support()));
+  }
+
+  /** The name, type and default of a flag, as its row on the page begins. */
+  private static String cells(Flag flag) {
+    String type =
+        switch (flag.kind()) {
+          case BOOL -> "boolean";
+          case INT, UINT, UINT32 -> "integer";
+          case DURATION -> "duration";
+          case URLS, ORIGINS -> "URLs";
+          default -> "string";
+        };
+    return "| `--%s`%s | %s | %s|"
+        .formatted(
+            flag.name(),
+            flag.support() == Support.QUORATE_ONLY ? "†" : "",
+            type,
+            flag.defaultValue().isEmpty() ? "" : "`" + flag.defaultValue() + "` ");
   }
 }

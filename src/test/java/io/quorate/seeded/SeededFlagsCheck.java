@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Proves that the tests in {@code docs/reference/flags.md} see the effects of their flags: each
- * test passes, and fails when its flag is ignored. A changed class in front of the others on the
- * class path ignores the flags of which there is a file.
+ * Proves that the tests in {@code compat/flags.txt} see the effects of their flags: each test
+ * passes, and fails when its flag is ignored. A changed class in front of the others on the class
+ * path ignores the flags of which there is a file.
  *
  * <p>Run it by name; the regular build does not. {@code -Dseeded} selects flags whose names contain
  * one of its texts, and {@code -Dseeded.seconds} sets the time limit of each test. An ignored flag

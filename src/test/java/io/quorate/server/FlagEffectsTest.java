@@ -44,8 +44,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Flags have their effects on running members. Most of them share one; {@code
- * docs/reference/flags.md} names the tests of the other flags.
+ * Flags have their effects on running members. Most of them share one; {@code compat/flags.txt}
+ * names the tests of the other flags.
  */
 class FlagEffectsTest {
   private static final int MAX_CONCURRENT_STREAMS = 3;
