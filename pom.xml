@@ -30,12 +30,12 @@
     <pekko.grpc.plugin.version>1.1.0</pekko.grpc.plugin.version>
     <scala.version>2.13.18</scala.version>
     <protobuf.version>3.25.5</protobuf.version>
-    <grpc.version>1.68.0</grpc.version>
+    <grpc.version>1.67.1</grpc.version>
     <netty.version>4.1.137.Final</netty.version>
     <asm.version>9.7.1</asm.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
     <logback.version>1.5.21</logback.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.18</slf4j.version>
     <jackson.version>2.20.1</jackson.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
@@ -79,6 +79,41 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-bom_${scala.binary}</artifactId>
+        <version>${pekko.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-http-bom_${scala.binary}</artifactId>
+        <version>${pekko.http.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>${grpc.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
         <version>${junit.version}</version>
@@ -99,50 +134,41 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-actor_${scala.binary}</artifactId>
-      <version>${pekko.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-pki_${scala.binary}</artifactId>
-      <version>${pekko.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-http-spray-json_${scala.binary}</artifactId>
-      <version>${pekko.http.version}</version>
     </dependency>
     <!-- Actors, streams, persistence. -->
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-actor-typed_${scala.binary}</artifactId>
-      <version>${pekko.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-stream_${scala.binary}</artifactId>
-      <version>${pekko.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-slf4j_${scala.binary}</artifactId>
-      <version>${pekko.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence_${scala.binary}</artifactId>
-      <version>${pekko.version}</version>
     </dependency>
     <!-- The fleet. -->
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-cluster-typed_${scala.binary}</artifactId>
-      <version>${pekko.version}</version>
     </dependency>
     <!-- Finding members. -->
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-discovery_${scala.binary}</artifactId>
-      <version>${pekko.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -153,12 +179,10 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-http_${scala.binary}</artifactId>
-      <version>${pekko.http.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-http-core_${scala.binary}</artifactId>
-      <version>${pekko.http.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -170,7 +194,16 @@
           <!-- Spelled out, since Gradle replaces no properties here. -->
           <artifactId>pekko-http-cors_2.13</artifactId>
         </exclusion>
+        <!-- Only its client needs grpc-java and the second Netty in it. -->
+        <exclusion>
+          <groupId>io.grpc</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-api</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.protobuf</groupId>
@@ -181,18 +214,15 @@
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http2</artifactId>
-      <version>${netty.version}</version>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-native-epoll</artifactId>
-      <version>${netty.version}</version>
       <classifier>linux-x86_64</classifier>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-native-epoll</artifactId>
-      <version>${netty.version}</version>
       <classifier>linux-aarch_64</classifier>
     </dependency>
     <!-- The store. -->
@@ -228,6 +258,16 @@
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-exporter-otlp</artifactId>
       <version>${opentelemetry.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>io.opentelemetry</groupId>
+          <artifactId>opentelemetry-sdk-logs</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.opentelemetry</groupId>
+          <artifactId>opentelemetry-sdk-metrics</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.security</groupId>
@@ -276,12 +316,10 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>${jackson.version}</version>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.datatype</groupId>
       <artifactId>jackson-datatype-jdk8</artifactId>
-      <version>${jackson.version}</version>
     </dependency>
     <dependency>
       <groupId>org.bouncycastle</groupId>
@@ -324,6 +362,16 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty-shaded</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-protobuf</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <version>${assertj.version}</version>
@@ -344,7 +392,6 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-actor-testkit-typed_${scala.binary}</artifactId>
-      <version>${pekko.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -380,6 +427,19 @@
                   <version>[17,)</version>
                 </requireJavaVersion>
                 <banDuplicatePomDependencyVersions/>
+                <!-- Maven takes the nearest version and Gradle the highest. This makes them agree. -->
+                <requireUpperBoundDeps/>
+                <dependencyConvergence>
+                  <!-- Libraries that others request in older, compatible versions. -->
+                  <excludes>
+                    <exclude>com.google.errorprone:error_prone_annotations</exclude>
+                    <exclude>com.google.protobuf:protobuf-java</exclude>
+                    <exclude>com.typesafe:config</exclude>
+                    <exclude>org.lmdbjava:lmdbjava</exclude>
+                    <exclude>org.scala-lang:scala-library</exclude>
+                    <exclude>org.slf4j:slf4j-api</exclude>
+                  </excludes>
+                </dependencyConvergence>
               </rules>
             </configuration>
           </execution>

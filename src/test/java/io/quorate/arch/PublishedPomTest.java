@@ -36,15 +36,18 @@ class PublishedPomTest {
         .toList();
   }
 
-  /** Dependents ignore {@code dependencyManagement}, so it may only pin libraries of tests. */
+  /**
+   * Dependents apply {@code dependencyManagement} only to the direct dependencies of this POM. So
+   * it only imports BOMs, and the modules that others request in older versions are declared.
+   */
   @Test
   void versionsReachDependents() throws XPathExpressionException {
-    assertThat(texts("/project/dependencyManagement//artifactId")).containsExactly("junit-bom");
-    assertThat(texts("/project/dependencies/dependency[not(version)]/groupId"))
-        .isNotEmpty()
-        .allMatch(group -> group.startsWith("org.junit."));
-    assertThat(texts("/project/dependencies/dependency[version='${pekko.version}']/artifactId"))
-        .contains("pekko-actor_${scala.binary}", "pekko-pki_${scala.binary}");
+    assertThat(texts("/project/dependencyManagement//dependency[not(scope='import')]")).isEmpty();
+    assertThat(texts("/project/dependencies/dependency/artifactId"))
+        .contains(
+            "pekko-actor_${scala.binary}",
+            "pekko-pki_${scala.binary}",
+            "pekko-http-spray-json_${scala.binary}");
   }
 
   /** Gradle replaces no properties in them. */
