@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.WaitLimit;
+import io.quorate.client.fake.FakeGrpcMember;
+import io.quorate.client.fake.FakeStore;
+import io.quorate.client.fake.Http2FaultProxy;
 import io.quorate.client.wire.RpcMethods;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

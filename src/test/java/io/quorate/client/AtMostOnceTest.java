@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.quorate.base.EtcdError;
+import io.quorate.client.fake.FakeGrpcMember;
+import io.quorate.client.fake.FakeStore;
+import io.quorate.client.fake.Http2FaultProxy;
 import io.quorate.client.wire.RpcMethods;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.EtcdError;
 import io.quorate.base.WaitLimit;
+import io.quorate.client.fake.FakeGrpcMember;
+import io.quorate.client.fake.FakeStore;
 import io.quorate.client.wire.RpcMethods;
 import java.time.Duration;
 import java.util.List;

@@ -8,11 +8,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Waits for stages in tests. */
-final class Await {
+public final class Await {
   private Await() {}
 
   /** The result of {@code stage}. */
-  static <T> T result(CompletionStage<T> stage) {
+  public static <T> T result(CompletionStage<T> stage) {
     try {
       return stage.toCompletableFuture().get(WaitLimit.SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException e) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.WaitLimit;
+import io.quorate.client.fake.FakeGrpcMember;
+import io.quorate.client.fake.FakeStore;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.net.tls.TestAuthority;
 import io.quorate.net.tls.TlsContext;

@@ -1,17 +1,19 @@
 package io.quorate.client;
 
+import io.quorate.client.fake.FakeGrpcMember;
+import io.quorate.client.fake.FakeStore;
 import java.util.concurrent.Flow.Publisher;
 import org.jspecify.annotations.Nullable;
 import org.testng.annotations.AfterMethod;
 import org.testng.annotations.BeforeMethod;
 
 /** The Reactive Streams TCK for publishers of a client with one fake member. */
-abstract class ClientPublisherTck<T> extends PublisherTck<T> {
+public abstract class ClientPublisherTck<T> extends PublisherTck<T> {
   private FakeStore store = new FakeStore();
   private FakeGrpcMember member = new FakeGrpcMember(store);
   private Client client = Client.at(member.endpoint()).open();
 
-  ClientPublisherTck() {
+  public ClientPublisherTck() {
     stop();
   }
 
@@ -29,7 +31,7 @@ abstract class ClientPublisherTck<T> extends PublisherTck<T> {
     member.close();
   }
 
-  FakeStore store() {
+  public FakeStore store() {
     return store;
   }
 
@@ -37,18 +39,18 @@ abstract class ClientPublisherTck<T> extends PublisherTck<T> {
     return member;
   }
 
-  Client client() {
+  public Client client() {
     return client;
   }
 
   /** A closed client, whose publishers fail before the first element. */
-  Client closed() {
+  public Client closed() {
     Client closed = Client.at(member.endpoint()).open();
     closed.close();
     return closed;
   }
 
-  abstract @Nullable Publisher<T> failed(Client closed);
+  public abstract @Nullable Publisher<T> failed(Client closed);
 
   @Override
   public @Nullable Publisher<T> createFailedFlowPublisher() {

@@ -5,6 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.PooledByteBufAllocator;
 import io.quorate.base.WaitLimit;
+import io.quorate.client.fake.BrokenServer;
+import io.quorate.client.fake.FakeGrpcMember;
+import io.quorate.client.fake.FakeStore;
 import io.quorate.client.wire.RpcMethods;
 import java.io.IOException;
 import java.time.Duration;

@@ -3,6 +3,8 @@ package io.quorate.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.client.fake.FakeGrpcMember;
+import io.quorate.client.fake.FakeStore;
 import io.quorate.client.wire.RpcMethods;
 import java.time.Duration;
 import java.util.List;

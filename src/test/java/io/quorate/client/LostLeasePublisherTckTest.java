@@ -25,7 +25,7 @@ public class LostLeasePublisherTckTest extends ClientPublisherTck<LeaseState> {
 
   /** There is no failed publisher, since the loss of a lease is not an error. */
   @Override
-  @Nullable Publisher<LeaseState> failed(Client closed) {
+  public @Nullable Publisher<LeaseState> failed(Client closed) {
     return null;
   }
 }

@@ -9,7 +9,7 @@ import org.reactivestreams.tck.flow.FlowPublisherVerification;
 import org.testng.annotations.Test;
 
 /** The Reactive Streams TCK for publishers, with time-outs for busy machines. */
-abstract class PublisherTck<T> extends FlowPublisherVerification<T> {
+public abstract class PublisherTck<T> extends FlowPublisherVerification<T> {
   /** How long the TCK waits to see that no signal comes. */
   private static final long SILENCE_MILLIS = 50;
 
@@ -18,7 +18,7 @@ abstract class PublisherTck<T> extends FlowPublisherVerification<T> {
 
   private final TestEnvironment environment;
 
-  PublisherTck() {
+  public PublisherTck() {
     this(new TestEnvironment(WaitLimit.MAX.toMillis(), SILENCE_MILLIS, POLL_MILLIS));
   }
 

@@ -21,7 +21,7 @@ public class RangePublisherTckTest extends ClientPublisherTck<KeyValue> {
   }
 
   @Override
-  Publisher<KeyValue> failed(Client closed) {
+  public Publisher<KeyValue> failed(Client closed) {
     return closed.stream(Range.prefix("k"));
   }
 }

@@ -46,7 +46,7 @@ public class RenewedLeasePublisherTckTest extends ClientPublisherTck<LeaseState>
 
   /** There is no failed publisher, since the loss of a lease is not an error. */
   @Override
-  @Nullable Publisher<LeaseState> failed(Client closed) {
+  public @Nullable Publisher<LeaseState> failed(Client closed) {
     return null;
   }
 }

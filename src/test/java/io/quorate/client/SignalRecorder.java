@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A subscriber that records its signals and checks that they come one at a time. */
-class SignalRecorder<T> implements Subscriber<T> {
+public class SignalRecorder<T> implements Subscriber<T> {
   private final List<T> items = new CopyOnWriteArrayList<>();
   private final AtomicBoolean isSignalling = new AtomicBoolean();
   private final long first;
@@ -17,10 +17,10 @@ class SignalRecorder<T> implements Subscriber<T> {
   private volatile @Nullable Throwable failure;
   private volatile boolean isComplete;
   private volatile boolean hasViolation;
-  volatile Consumer<T> onItem = item -> {};
+  public volatile Consumer<T> onItem = item -> {};
 
   /** Requests {@code first} items in {@code onSubscribe}. */
-  SignalRecorder(long first) {
+  public SignalRecorder(long first) {
     this.first = first;
   }
 
@@ -61,19 +61,19 @@ class SignalRecorder<T> implements Subscriber<T> {
     isSignalling.set(false);
   }
 
-  List<T> items() {
+  public List<T> items() {
     return items;
   }
 
-  void request(long count) {
+  public void request(long count) {
     subscription().request(count);
   }
 
-  void cancel() {
+  public void cancel() {
     subscription().cancel();
   }
 
-  Subscription subscription() {
+  public Subscription subscription() {
     Subscription to = subscription;
     if (to == null) {
       throw new AssertionError("not subscribed");
@@ -81,20 +81,20 @@ class SignalRecorder<T> implements Subscriber<T> {
     return to;
   }
 
-  @Nullable Throwable failure() {
+  public @Nullable Throwable failure() {
     return failure;
   }
 
-  boolean isComplete() {
+  public boolean isComplete() {
     return isComplete;
   }
 
-  boolean isOver() {
+  public boolean isOver() {
     return isComplete || failure != null;
   }
 
   /** Whether the publisher broke a rule of Reactive Streams. */
-  boolean hasViolation() {
+  public boolean hasViolation() {
     return hasViolation;
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.grpc.Status;
 import io.quorate.base.Bytes;
+import io.quorate.client.fake.FakeMaintenance;
 import java.util.concurrent.Flow.Publisher;
 import org.testng.annotations.Test;
 
@@ -24,7 +25,7 @@ public class SnapshotPublisherTckTest extends ClientPublisherTck<Bytes> {
   }
 
   @Override
-  Publisher<Bytes> failed(Client closed) {
+  public Publisher<Bytes> failed(Client closed) {
     return closed.maintenance().snapshot();
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
+import io.quorate.client.fake.FakeMaintenance;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 

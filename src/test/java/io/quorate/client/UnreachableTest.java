@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.WaitLimit;
+import io.quorate.client.fake.BrokenServer;
+import io.quorate.client.fake.FakeGrpcMember;
+import io.quorate.client.fake.FakeStore;
+import io.quorate.client.fake.Http2FaultProxy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -22,7 +22,7 @@ public class WatchPublisherTckTest extends ClientPublisherTck<WatchSignal> {
   }
 
   @Override
-  Publisher<WatchSignal> failed(Client closed) {
+  public Publisher<WatchSignal> failed(Client closed) {
     return closed.watch(Watch.of("k"));
   }
 }

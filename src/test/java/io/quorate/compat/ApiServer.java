@@ -10,6 +10,7 @@ import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchProgressRequest;
 import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
+import io.quorate.testkit.EtcdClient;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;

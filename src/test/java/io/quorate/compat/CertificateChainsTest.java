@@ -11,6 +11,8 @@ import io.quorate.net.x509.RecordedOutcomes;
 import io.quorate.net.x509.RecordedOutcomes.Judge;
 import io.quorate.net.x509.TestChain;
 import io.quorate.server.TestMember;
+import io.quorate.testkit.ServerProcess;
+import io.quorate.testkit.Servers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -8,6 +8,7 @@ import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.proto.etcd.TxnResponse;
+import io.quorate.testkit.EtcdClient;
 import java.util.concurrent.CompletableFuture;
 
 /**

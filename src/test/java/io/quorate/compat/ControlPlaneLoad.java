@@ -3,6 +3,7 @@ package io.quorate.compat;
 import com.google.protobuf.ByteString;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.StatusRequest;
+import io.quorate.testkit.EtcdClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

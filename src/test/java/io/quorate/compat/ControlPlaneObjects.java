@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.TxnRequest;
+import io.quorate.testkit.EtcdClient;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.quorate.compat;
 
 import io.quorate.chaos.grammar.Answers;
+import io.quorate.testkit.ServerProcess;
+import io.quorate.testkit.Servers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

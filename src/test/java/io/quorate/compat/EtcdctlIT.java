@@ -5,6 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.etcd.StatusResponse;
+import io.quorate.testkit.EtcdClient;
+import io.quorate.testkit.ProgramRunner;
+import io.quorate.testkit.ServerProcess;
+import io.quorate.testkit.Servers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

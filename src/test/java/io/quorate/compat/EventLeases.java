@@ -2,6 +2,7 @@ package io.quorate.compat;
 
 import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.LeaseGrantResponse;
+import io.quorate.testkit.EtcdClient;
 import java.util.concurrent.CompletableFuture;
 
 /**

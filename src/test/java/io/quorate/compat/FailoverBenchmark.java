@@ -2,6 +2,10 @@ package io.quorate.compat;
 
 import io.grpc.StatusRuntimeException;
 import io.quorate.proto.etcd.PutRequest;
+import io.quorate.testkit.EtcdClient;
+import io.quorate.testkit.GrpcCalls;
+import io.quorate.testkit.ServerProcess;
+import io.quorate.testkit.Servers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package io.quorate.compat;
 
 import io.quorate.chaos.grammar.Answers;
+import io.quorate.testkit.Servers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;

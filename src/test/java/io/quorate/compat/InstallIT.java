@@ -2,6 +2,9 @@ package io.quorate.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testkit.ProgramRunner;
+import io.quorate.testkit.ServerProcess;
+import io.quorate.testkit.Servers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

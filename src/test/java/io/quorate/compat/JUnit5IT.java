@@ -2,6 +2,8 @@ package io.quorate.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testkit.ProgramRunner;
+import io.quorate.testkit.Servers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -2,6 +2,9 @@ package io.quorate.compat;
 
 import io.quorate.client.Auth;
 import io.quorate.client.Client;
+import io.quorate.testkit.ServerProcess;
+import io.quorate.testkit.Servers;
+import io.quorate.testkit.Stages;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

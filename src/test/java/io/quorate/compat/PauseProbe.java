@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.quorate.proto.etcd.RangeRequest;
+import io.quorate.testkit.EtcdClient;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

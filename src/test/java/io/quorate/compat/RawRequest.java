@@ -1,5 +1,6 @@
 package io.quorate.compat;
 
+import io.quorate.testkit.GrpcMethods;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

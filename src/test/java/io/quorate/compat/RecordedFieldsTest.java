@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
+import io.quorate.testkit.GrpcMethods;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

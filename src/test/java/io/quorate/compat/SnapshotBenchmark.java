@@ -2,6 +2,11 @@ package io.quorate.compat;
 
 import com.google.protobuf.ByteString;
 import io.quorate.proto.etcd.PutRequest;
+import io.quorate.testkit.EtcdClient;
+import io.quorate.testkit.GrpcCalls;
+import io.quorate.testkit.OpenLoopWriter;
+import io.quorate.testkit.ServerProcess;
+import io.quorate.testkit.Servers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

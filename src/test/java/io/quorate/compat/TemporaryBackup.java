@@ -1,5 +1,6 @@
 package io.quorate.compat;
 
+import io.quorate.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

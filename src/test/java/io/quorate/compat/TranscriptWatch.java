@@ -8,6 +8,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.base.WaitLimit;
+import io.quorate.testkit.GrpcMethods;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.quorate.node;
 
-import io.quorate.relay.TcpProxy;
+import io.quorate.testkit.TcpProxy;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;

@@ -2,7 +2,7 @@ package io.quorate.core.mvcc;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdException;
-import io.quorate.script.Script;
+import io.quorate.testkit.Script;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.quorate.core.mvcc;
 
-import io.quorate.script.Script;
+import io.quorate.testkit.Script;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;

@@ -4,7 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.Check;
 import io.quorate.base.Membership;
 import io.quorate.base.SeededRandom;
-import io.quorate.script.Script;
+import io.quorate.testkit.Script;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

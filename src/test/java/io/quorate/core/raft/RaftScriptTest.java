@@ -1,6 +1,6 @@
 package io.quorate.core.raft;
 
-import io.quorate.script.Script;
+import io.quorate.testkit.Script;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;

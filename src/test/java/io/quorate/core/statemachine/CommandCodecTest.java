@@ -11,7 +11,7 @@ import io.quorate.core.auth.Permission;
 import io.quorate.core.auth.User;
 import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.KvOp;
-import io.quorate.script.Script;
+import io.quorate.testkit.Script;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.quorate.server.admission;
 
-import io.quorate.script.Script;
+import io.quorate.testkit.Script;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.quorate.storage.lmdb;
 import io.quorate.core.mvcc.KvStoreHarness;
 import io.quorate.core.mvcc.StoreModelRun;
 import io.quorate.core.mvcc.StoreScript;
-import io.quorate.script.Script;
+import io.quorate.testkit.Script;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;

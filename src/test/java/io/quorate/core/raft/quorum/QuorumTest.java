@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.base.Check;
 import io.quorate.base.SeededRandom;
 import io.quorate.core.raft.quorum.Majority.Ballot;
-import io.quorate.script.Script;
+import io.quorate.testkit.Script;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,0 +1,305 @@
+package io.quorate.server.bootstrap.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.chaos.ChaosMain;
+import io.quorate.chaos.history.Fact;
+import io.quorate.chaos.history.History;
+import io.quorate.chaos.history.HistoryFile;
+import io.quorate.client.Client;
+import io.quorate.client.Cluster;
+import io.quorate.testkit.Servers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests members in a StatefulSet, whose number of replicas controls the size of the cluster. */
+@Tag("clusters")
+class StatefulSetIT {
+  private static final Duration WITHIN = Duration.ofSeconds(90);
+
+  /** A chaos hook that sends its command to the test and waits for the response. */
+  private static final String HOOK =
+      """
+      #!/bin/sh -e
+      cd "$(dirname "$0")"
+      [ "$1" = kinds ] && { echo restart lost-disk members; exit; }
+      echo "$*" > command.next
+      mv command.next command
+      until [ -e result ]; do sleep 0.1; done
+      cat result
+      rm result
+      """;
+
+  @TempDir Path folder;
+
+  private StatefulSetSimulator set;
+
+  /** The ids of the members or processes that the current fault replaces. */
+  private List<Long> before = List.of();
+
+  @BeforeEach
+  void open() throws Exception {
+    set = new StatefulSetSimulator(folder, Servers.underTest());
+  }
+
+  @AfterEach
+  void close() {
+    set.close();
+  }
+
+  private void startPods(int size) {
+    set.scale(size);
+    set.awaitReady();
+  }
+
+  private static List<Cluster.Member> members() {
+    try (Client client = client(0)) {
+      return client.cluster().members().toCompletableFuture().join();
+    }
+  }
+
+  private static Client client(int ordinal) {
+    return Client.at("http://" + StatefulSetSimulator.endpoint(ordinal))
+        .withoutMemberSync()
+        .callTimeout(Duration.ofSeconds(10))
+        .open();
+  }
+
+  private static List<String> names() {
+    return members().stream().map(Cluster.Member::name).sorted().toList();
+  }
+
+  /** The member id of pod {@code ordinal}. Waits until the cluster knows its name. */
+  private static long id(int ordinal) {
+    String name = StatefulSetSimulator.SET + "-" + ordinal;
+    Awaitility.await("name of " + name).atMost(WITHIN).until(() -> names().contains(name));
+    return members().stream().filter(m -> m.name().equals(name)).findFirst().orElseThrow().id();
+  }
+
+  private static List<Long> ids() {
+    return members().stream().map(Cluster.Member::id).toList();
+  }
+
+  private static void put(String key, String value) {
+    try (Client client = client(0)) {
+      client.put(key, value).toCompletableFuture().join();
+    }
+  }
+
+  private static String get(int ordinal, String key) {
+    try (Client client = client(ordinal)) {
+      return client.get(key).toCompletableFuture().join().orElseThrow().value().utf8();
+    }
+  }
+
+  @Test
+  void keepsItsGuaranteesThroughRestartsVolumeLossAndScaling() throws Exception {
+    startPods(3);
+    Path hook = Files.writeString(folder.resolve("hook.sh"), HOOK);
+    assertThat(hook.toFile().setExecutable(true)).isTrue();
+    Path out = folder.resolve("run");
+    CompletableFuture<Integer> run =
+        CompletableFuture.supplyAsync(
+            () ->
+                ChaosMain.execute(
+                    "run",
+                    "--seed=7",
+                    "--time=1s",
+                    "--rounds=1",
+                    "--faults=restart,lost-disk,members",
+                    "--hook=" + hook,
+                    "--out=" + out,
+                    "--endpoints="
+                        + String.join(
+                            ",",
+                            List.of(0, 1, 2).stream()
+                                .map(i -> "http://" + StatefulSetSimulator.endpoint(i))
+                                .toList())));
+    Path command = folder.resolve("command");
+    while (!run.isDone()) {
+      Awaitility.await("a command of the hook")
+          .atMost(Duration.ofMinutes(5))
+          .until(() -> run.isDone() || Files.exists(command));
+      if (Files.exists(command)) {
+        String words = Files.readString(command).strip();
+        Files.delete(command);
+        Path result = Files.writeString(folder.resolve("result.next"), execute(words) + "\n");
+        Files.move(result, folder.resolve("result"), StandardCopyOption.ATOMIC_MOVE);
+      }
+    }
+    History history = HistoryFile.read(out.resolve("history.jsonl"));
+    assertThat(run.join()).as(history.of(Fact.End.class).toString()).isEqualTo(ChaosMain.HELD);
+    assertThat(history.of(Fact.Fault.class).stream().map(Fact.Fault::kind).distinct())
+        .containsExactlyInAnyOrder("restart", "lost-disk", "members");
+    awaitNames("quorate-0", "quorate-1", "quorate-2");
+    assertThat(members()).noneMatch(Cluster.Member::isLearner);
+  }
+
+  /** Executes a command of the harness; returns the observed effect as evidence. */
+  private String execute(String command) {
+    String[] words = command.split(" ");
+    int ordinal = Integer.parseInt(words[2].substring(1)) - 1;
+    switch (words[0] + " " + words[1]) {
+      case "begin lost-disk" -> {
+        before = List.of(id(ordinal));
+        set.kill(ordinal);
+        set.loseVolume(ordinal);
+        set.create(ordinal);
+      }
+      case "end lost-disk" -> {
+        set.awaitReady();
+        List<Long> after = List.of(id(ordinal));
+        assertThat(after).doesNotContainAnyElementsOf(before);
+        return "pod " + ordinal + " was member " + before + " and is " + after;
+      }
+      case "begin restart" -> {
+        before = set.pids();
+        set.restart();
+      }
+      case "end restart" -> {
+        List<Long> after = set.pids();
+        assertThat(after).hasSameSizeAs(before).doesNotContainAnyElementsOf(before);
+        return "processes " + before + " were replaced by " + after;
+      }
+      case "begin members" -> {
+        set.scale(5);
+        set.awaitReady();
+        awaitNames("quorate-0", "quorate-1", "quorate-2", "quorate-3", "quorate-4");
+      }
+      case "end members" -> {
+        List<String> grown = names();
+        set.scale(3);
+        assertThat(names()).containsExactly("quorate-0", "quorate-1", "quorate-2");
+        return grown + " became " + names();
+      }
+      default -> throw new AssertionError(command);
+    }
+    return "";
+  }
+
+  @Test
+  void replicasAloneScaleTheClusterEvenWithOldVolumes() {
+    startPods(1);
+    put("a", "1");
+    set.scale(3);
+    set.awaitReady();
+    assertThat(get(2, "a")).isEqualTo("1");
+    List<Long> before = ids();
+    set.scale(1, false);
+    assertThat(names()).containsExactly("quorate-0");
+    put("b", "2");
+    // Their old volumes name members that were removed.
+    set.scale(3, false);
+    set.awaitReady();
+    assertThat(get(1, "b")).isEqualTo("2");
+    awaitNames("quorate-0", "quorate-1", "quorate-2");
+    assertThat(ids()).filteredOn(before::contains).hasSize(1);
+  }
+
+  @Test
+  void removesMembersThatDiedBeforeTheyLeft() {
+    startPods(3);
+    set.scaleAndKill(2);
+    awaitNames("quorate-0", "quorate-1");
+  }
+
+  @Test
+  void podZeroWithALostVolumeBootstrapsNoSecondCluster() {
+    startPods(1);
+    put("a", "1");
+    set.scale(3);
+    set.awaitReady();
+    set.kill(0);
+    set.kill(1);
+    set.kill(2);
+    set.loseVolume(0);
+    // Pod 0 is alone for a while, and must not bootstrap a cluster.
+    set.create(0);
+    Awaitility.await("its identity file")
+        .atMost(WITHIN)
+        .until(() -> Files.exists(set.volume(0).resolve("data/member/identity")));
+    set.create(1);
+    set.create(2);
+    set.awaitReady();
+    assertThat(get(0, "a")).isEqualTo("1");
+    awaitNames("quorate-0", "quorate-1", "quorate-2");
+  }
+
+  @Test
+  void podZeroFormsNoClusterBesideThePodsOfALargerOne() {
+    startPods(3);
+    put("k", "v");
+    set.kill(0);
+    set.loseVolume(0);
+    set.want(1);
+    set.create(0);
+    set.awaitReady(0);
+    assertThat(get(0, "k")).isEqualTo("v");
+
+    // While the others are down it cannot know of them. It exits when they are back.
+    List.of(0, 1, 2).forEach(set::kill);
+    set.loseVolume(0);
+    set.create(0);
+    set.awaitReady(0);
+    set.scale(3);
+    awaitLine(0, "the data directory belongs to cluster");
+    set.awaitReady(1);
+    assertThat(get(1, "k")).isEqualTo("v");
+  }
+
+  @Test
+  void volumeOfAnotherClusterIsRejectedAndKept() throws IOException {
+    startPods(3);
+    put("a", "1");
+    set.kill(0);
+    set.kill(1);
+    set.kill(2);
+    Path kept = folder.resolve("kept");
+    Files.move(set.volume(1), kept);
+    set.loseVolume(0);
+    set.loseVolume(2);
+    set.scale(1);
+    set.awaitReady();
+    set.scale(3);
+    set.awaitReady();
+    put("a", "2");
+    set.delete(1);
+    set.loseVolume(1);
+    Files.move(kept, set.volume(1));
+    set.create(1);
+    awaitLine(1, "the data directory belongs to cluster ");
+    assertThat(set.volume(1).resolve("data/member/damaged")).doesNotExist();
+    assertThat(get(2, "a")).isEqualTo("2");
+  }
+
+  @Test
+  void logsWhatItWaitsFor() {
+    set.create(1);
+    awaitLine(1, "StatefulSet quorate is to have 0 pods");
+    set.scale(2);
+    set.awaitReady();
+    awaitNames("quorate-0", "quorate-1");
+  }
+
+  /** Waits, since a member publishes its name a moment after it became a voter. */
+  private static void awaitNames(String... wanted) {
+    Awaitility.await("names of members")
+        .atMost(WITHIN)
+        .until(StatefulSetIT::names, List.of(wanted)::equals);
+  }
+
+  private void awaitLine(int ordinal, String line) {
+    Awaitility.await(line).atMost(WITHIN).until(() -> set.log(ordinal).contains(line));
+  }
+}

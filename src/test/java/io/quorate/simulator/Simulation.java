@@ -1,0 +1,159 @@
+package io.quorate.simulator;
+
+import io.quorate.base.Bytes;
+import io.quorate.chaos.grammar.RequestGenerator;
+import io.quorate.core.mvcc.KeyRange;
+import io.quorate.simulator.client.GeneratedRequests;
+import io.quorate.simulator.client.SimClient;
+import io.quorate.simulator.client.SimLeaseClient;
+import io.quorate.simulator.client.SimWatcher;
+import io.quorate.simulator.client.SmallRequests;
+import io.quorate.simulator.member.SimNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a cluster with clients and watches: first with faults (safety), then without any, when
+ * the cluster must converge within a time limit (liveness). Everything follows from the seed.
+ */
+final class Simulation {
+  private static final int WATCHERS = 4;
+  private static final int VOTERS_MIN = 3;
+  private static final long CALM_MAX = 60 * VirtualTime.SECONDS;
+  private static final int CALM_OPERATIONS = 30;
+  private static final int BACKLOG_MAX = 50;
+
+  private final int size;
+  private final SimCluster cluster;
+  private final List<SimWatcher> watchers = new ArrayList<>();
+  private boolean quiet;
+  private long steadyTerm;
+  private long steadyNanos;
+
+  Simulation(long seed, int size, Workload workload) {
+    this.size = size;
+    this.cluster = new SimCluster(seed, size, workload);
+    SimClient.NewestRevision newest = new SimClient.NewestRevision();
+    // One generator, so that the requests of all clients meet.
+    RequestGenerator generator = new RequestGenerator(seed);
+    for (int i = 0; i < cluster.swarm.clients; i++) {
+      SimClient.Requests requests =
+          workload == Workload.API
+              ? new GeneratedRequests(generator, cluster.world)
+              : new SmallRequests("c" + i, cluster.world);
+      new SimClient(requests, cluster.world, newest, () -> quiet ? null : cluster.pick()).start();
+    }
+    for (int i = 0; i < cluster.swarm.leaseClients; i++) {
+      new SimLeaseClient(i, cluster.world, cluster::pick).start();
+    }
+    for (int i = 0; i < WATCHERS; i++) {
+      KeyRange range =
+          i % 2 == 0
+              ? new KeyRange(Bytes.utf8("k"), Bytes.utf8("m"))
+              : KeyRange.single(Bytes.utf8("k" + i));
+      SimWatcher watcher =
+          new SimWatcher(
+              range,
+              () ->
+                  workload == Workload.API
+                      ? GeneratedRequests.watch(generator, cluster.invariants.model())
+                      : null,
+              cluster.world,
+              cluster::pick);
+      watchers.add(watcher);
+      watcher.start();
+    }
+  }
+
+  /** Runs the simulation; throws {@link AssertionError} if an invariant is violated. */
+  SimStats run(long seconds) {
+    long begin = System.nanoTime();
+    new SimNemesis(cluster, Math.max(size, VOTERS_MIN)).start();
+    new SimOperator(cluster, size).start();
+    try {
+      cluster.time.run(seconds * VirtualTime.SECONDS);
+      cluster.heal();
+      converge();
+    } finally {
+      cluster.nodes().forEach(node -> node.disk().rows.close());
+    }
+    SimStats stats = cluster.stats;
+    stats.steps = cluster.time.steps();
+    stats.virtualNanos = cluster.time.now();
+    stats.realNanos = System.nanoTime() - begin;
+    return stats;
+  }
+
+  /** Without faults, the members must elect a leader, commit entries and reach the same state. */
+  private void converge() {
+    long end = cluster.time.now() + CALM_MAX;
+    long goal = cluster.stats.acknowledged + (long) CALM_OPERATIONS * cluster.swarm.clients;
+    while (cluster.time.now() < end) {
+      cluster.time.run(VirtualTime.SECONDS);
+      steady();
+      quiet = cluster.stats.acknowledged > goal;
+      if (quiet && hasConverged()) {
+        return;
+      }
+    }
+    throw new AssertionError(
+        "not converged "
+            + CALM_MAX / VirtualTime.SECONDS
+            + " s after all faults ended: "
+            + cluster);
+  }
+
+  /** While one member leads, leases without keep-alives must expire in time. */
+  private void steady() {
+    SimNode leader = cluster.leader();
+    long term = leader == null || !leader.leases().isCounting() ? 0 : leader.core().term();
+    if (term == 0 || term != steadyTerm || isBehind(leader)) {
+      steadyTerm = term;
+      steadyNanos = cluster.time.now();
+    } else {
+      cluster
+          .invariants
+          .leases()
+          .steady(steadyNanos, cluster.swarm.electionNanos(), cluster.swarm.leaseLimits());
+    }
+  }
+
+  /** Whether a long backlog delays the proposals of a leader. */
+  private static boolean isBehind(@Nullable SimNode leader) {
+    return leader != null
+        && leader.core().log().last() - leader.core().log().commit() > BACKLOG_MAX;
+  }
+
+  private boolean hasConverged() {
+    SimNode leader = cluster.leader();
+    if (leader == null
+        || !cluster.invariants.leases().haveEnded()
+        || !watchers.stream().allMatch(SimWatcher::isUpToDate)) {
+      return false;
+    }
+    Set<Long> members = new TreeSet<>(leader.core().membership().voters());
+    members.addAll(leader.core().membership().learners());
+    if (members.size() < size || members.stream().anyMatch(cluster::isLost)) {
+      return false;
+    }
+    for (long id : members) {
+      SimNode node = cluster.find(id);
+      if (node == null
+          || !node.process().isUp()
+          || node.needsRepair()
+          || node.machine().appliedIndex() != leader.machine().appliedIndex()) {
+        return false;
+      }
+      node.store().verify();
+    }
+    return true;
+  }
+
+  @Override
+  public String toString() {
+    return cluster.toString();
+  }
+}

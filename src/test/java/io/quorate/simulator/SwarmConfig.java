@@ -1,0 +1,217 @@
+package io.quorate.simulator;
+
+import io.quorate.base.SeededRandom;
+import io.quorate.core.lease.LeaseLimits;
+import io.quorate.core.mvcc.WriteLimits;
+import io.quorate.core.raft.RaftConfig;
+import java.util.EnumMap;
+import java.util.Map;
+
+/**
+ * The random configuration of one run (swarm testing: Groce et al., 2012). Some bugs need many
+ * faults, some a long time without any, some one kind of fault over and over. So each run draws its
+ * own subset of the faults and their weights, its latencies and its load. When faults end, all
+ * values become ordinary.
+ */
+public final class SwarmConfig {
+  /** The faults that the nemesis may inject. */
+  enum FaultAction {
+    PARTITION,
+    LEADER_ISOLATION,
+    CRASH,
+    POWER_CUT,
+    PAUSE,
+    SLOW_DISK,
+    FULL_DISK,
+    FAILED_SYNC,
+    CLOCK_DRIFT,
+    TRANSFER,
+    RESIGNATION,
+    EARLY_ELECTION,
+    ELECTION_STORM,
+    WIPED_DISK,
+    CORRUPT_LOG,
+    DAMAGED_STORE,
+    CRASH_DURING_WRITE,
+    NEW_LOSS_RATE
+  }
+
+  private static final int WEIGHT_MAX = 4;
+  private static final int DELAY_MICROS = 1_000;
+  private static final int DISK_MICROS = 2_000;
+  private static final int APPLY_MICROS = 800;
+  private static final int THINK_MILLIS = 30;
+  private static final int PAUSE_MILLIS = 3_000;
+  private static final int TENANT_MILLIS = 300;
+  private static final int MAILBOX_MICROS = 200;
+  private static final int REVOKES_MAX = 200;
+  private static final int CHECKPOINTS_MAX = 50;
+
+  public final Workload workload;
+  final int faultMillis;
+  final int faultDurationMillis;
+  final int lossPerMilleMax;
+  final int operatorMillis;
+  final int reconfigurePerMille;
+  // The time between shrinking the cluster to one member and growing it again; 0 for never.
+  final int shrinkMillis;
+  final int leadershipMillis;
+  final int clients;
+  // How long a client waits for a response.
+  public final int clientTimeoutMillis;
+  public final boolean coarseHints;
+  // The scrub of every member objects to the same sound rows.
+  public final boolean wrongCheck;
+  final int leaseClients;
+  final int pauseMillis;
+  private final boolean preVote;
+  private final int tickMillis;
+  private final int electionTicks;
+  private final int appendBytesMax;
+  private final int inflightMax;
+  private final int delayMicros;
+  private final int diskMicros;
+  private final int applyMicros;
+  private final int thinkMillis;
+  private final int leaseClientMillis;
+  private final int mailboxMicros;
+  private final int checkpointSeconds;
+  private final Map<FaultAction, Integer> weights = new EnumMap<>(FaultAction.class);
+  private int weight;
+  private boolean faultFree;
+
+  SwarmConfig(Workload workload, SeededRandom random) {
+    this.workload = workload;
+    // A cluster that hardly ever has a leader would execute few of the generated requests.
+    boolean mild = workload == Workload.API;
+    faultMillis = mild ? draw(random, 500, 1_500, 4_000) : draw(random, 20, 100, 500, 1_500, 4_000);
+    faultDurationMillis = draw(random, 5, 40, 300, 3_000);
+    lossPerMilleMax = draw(random, 20, 60, mild ? 20 : 300);
+    operatorMillis = draw(random, 30, 100, 700);
+    reconfigurePerMille = mild ? 0 : draw(random, 0, 0, 300, 900);
+    leadershipMillis = mild ? 0 : draw(random, 0, 0, 20, 100, 1_000);
+    clients = draw(random, 1, 3, 5, 8);
+    coarseHints = random.chance(300);
+    wrongCheck = workload == Workload.API && random.chance(200);
+    preVote = random.chance(500);
+    tickMillis = mild ? 100 : draw(random, 10, 30, 100, 100);
+    electionTicks = draw(random, 3, 10);
+    appendBytesMax = draw(random, 1, 300, 2_000);
+    inflightMax = draw(random, 1, 8);
+    delayMicros = draw(random, DELAY_MICROS, DELAY_MICROS, 10_000, 50_000);
+    diskMicros = draw(random, 200, DISK_MICROS, 20_000);
+    applyMicros = draw(random, APPLY_MICROS, APPLY_MICROS, mild ? 10_000 : 50_000);
+    thinkMillis = draw(random, mild ? 100 : 5, THINK_MILLIS, 300);
+    clientTimeoutMillis = draw(random, mild ? 300 : 50, 300, 3_000);
+    leaseClients = draw(random, 0, 2, 6);
+    leaseClientMillis = draw(random, 50, 200, 1_500);
+    mailboxMicros = draw(random, MAILBOX_MICROS, MAILBOX_MICROS, 50_000, 3_000_000);
+    checkpointSeconds = draw(random, 1, 2, 300);
+    pauseMillis = draw(random, faultDurationMillis, PAUSE_MILLIS);
+    shrinkMillis = draw(random, 0, 0, 0, 2_000, 10_000);
+    boolean all = random.chance(300);
+    for (FaultAction act : FaultAction.values()) {
+      if (all || random.chance(500)) {
+        int drawn = 1 + random.nextInt(WEIGHT_MAX);
+        weights.put(act, drawn);
+        weight += drawn;
+      }
+    }
+  }
+
+  private static int draw(SeededRandom random, int... choices) {
+    return choices[random.nextInt(choices.length)];
+  }
+
+  /** The next fault, drawn by the weights of this run. */
+  FaultAction nextAction(SeededRandom random) {
+    int drawn = weight == 0 ? 0 : random.nextInt(weight);
+    for (Map.Entry<FaultAction, Integer> each : weights.entrySet()) {
+      drawn -= each.getValue();
+      if (drawn < 0) {
+        return each.getKey();
+      }
+    }
+    return FaultAction.NEW_LOSS_RATE;
+  }
+
+  /** Ends all faults. */
+  void endFaults() {
+    faultFree = true;
+  }
+
+  public boolean isFaultFree() {
+    return faultFree;
+  }
+
+  public long tick() {
+    return tickMillis * VirtualTime.MILLIS;
+  }
+
+  public RaftConfig config(long id) {
+    return new RaftConfig(
+        id,
+        electionTicks,
+        1,
+        preVote,
+        new RaftConfig.Limits(appendBytesMax, inflightMax, 8_000, 100_000, 20_000, 1_000));
+  }
+
+  /** The limits of a starting process: so low that ordinary entries are large ones, or not. */
+  public WriteLimits writeLimits(SeededRandom random) {
+    return workload == Workload.API
+        ? new WriteLimits(draw(random, 1, 1_000, 1 << 20), draw(random, 1, 2_000, 1 << 20))
+        : WriteLimits.DEFAULT;
+  }
+
+  /** The maximal delay of a message, in microseconds. */
+  int delayMicros() {
+    return faultFree ? DELAY_MICROS : delayMicros;
+  }
+
+  /** The maximal duration of a write, in microseconds. */
+  public int diskMicros() {
+    return faultFree ? DISK_MICROS : diskMicros;
+  }
+
+  /** The maximal delay before entries are applied, in microseconds. */
+  public int applyMicros() {
+    return faultFree ? APPLY_MICROS : applyMicros;
+  }
+
+  /** The lease limits of a server, changed so that rare cases become frequent. */
+  public LeaseLimits leaseLimits() {
+    LeaseLimits real = LeaseLimits.of(electionTicks, tickMillis);
+    return new LeaseLimits(
+        real.minTtlSeconds(),
+        real.revokesPerSecondMax(),
+        REVOKES_MAX,
+        VirtualTime.SECONDS + 2 * electionNanos(),
+        checkpointNanos(),
+        CHECKPOINTS_MAX);
+  }
+
+  public long electionNanos() {
+    return electionTicks * tick();
+  }
+
+  /** The interval of lease checkpoints. */
+  private long checkpointNanos() {
+    return checkpointSeconds * VirtualTime.SECONDS;
+  }
+
+  /** The maximal delay in the mailbox of an actor, in microseconds. */
+  public int mailboxMicros() {
+    return faultFree ? MAILBOX_MICROS : mailboxMicros;
+  }
+
+  /** The maximal pause between the operations of a client with a lease, in milliseconds. */
+  public int leaseClientMillis() {
+    return faultFree ? TENANT_MILLIS : leaseClientMillis;
+  }
+
+  /** The maximal pause between the operations of a client, in milliseconds. */
+  public int thinkMillis() {
+    return faultFree ? THINK_MILLIS : thinkMillis;
+  }
+}

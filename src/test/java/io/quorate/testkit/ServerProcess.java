@@ -1,0 +1,338 @@
+package io.quorate.testkit;
+
+import io.quorate.base.WaitLimit;
+import io.quorate.platform.freeports.FreePorts;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A server in a child process with its own data directory and free loopback ports. It can be killed
+ * and started again with the same arguments. Not thread-safe.
+ *
+ * <p>A start waits for the line {@code ready to serve client requests}. The output is appended to
+ * {@code server.log} beside the data directory, and exceptions contain its last lines.
+ */
+public final class ServerProcess implements AutoCloseable {
+  /** The line that a server prints when it has a leader and serves clients. */
+  static final String READY = "ready to serve client requests";
+
+  private static final int LOG_LINES_SHOWN_MAX = 30;
+
+  private final List<String> command;
+  private final List<String> flags;
+  private final Path folder;
+  private final String name;
+  private final int clientPort;
+  private final int peerPort;
+  private String cluster;
+  private @Nullable Process process;
+  private @Nullable Thread reader;
+
+  private ServerProcess(String name, List<String> command, List<String> flags, Path folder) {
+    this(name, command, flags, folder, freePorts());
+  }
+
+  private ServerProcess(
+      String name, List<String> command, List<String> flags, Path folder, List<Integer> ports) {
+    this.name = name;
+    this.command = command;
+    this.flags = flags;
+    this.folder = folder;
+    this.clientPort = ports.get(0);
+    this.peerPort = ports.get(1);
+    this.cluster = name + "=" + peerUrl();
+  }
+
+  /** Returns the same server with further flags, not started. The two must not run concurrently. */
+  public ServerProcess withFlags(List<String> more) {
+    List<String> all = new ArrayList<>(flags);
+    all.addAll(more);
+    return with(command, all);
+  }
+
+  /** Returns the same server with another program; otherwise like {@link #withFlags}. */
+  public ServerProcess withCommand(List<String> other) {
+    return with(other, flags);
+  }
+
+  private ServerProcess with(List<String> program, List<String> all) {
+    ServerProcess other =
+        new ServerProcess(name, program, all, folder, List.of(clientPort, peerPort));
+    other.cluster = cluster;
+    return other;
+  }
+
+  /**
+   * Creates the members of an initial cluster without starting them. Start them together, since
+   * none is ready without a majority.
+   *
+   * @param folder an existing folder for the folders of the members
+   * @param flags further flags for all of them
+   */
+  public static List<ServerProcess> cluster(
+      int members, List<String> command, Path folder, List<String> flags) throws IOException {
+    List<ServerProcess> servers = new ArrayList<>();
+    for (int i = 1; i <= members; i++) {
+      Path own = Files.createDirectories(folder.resolve("m" + i));
+      servers.add(new ServerProcess("m" + i, command, flags, own));
+    }
+    String all = String.join(",", servers.stream().map(server -> server.cluster).toList());
+    servers.forEach(server -> server.cluster = all);
+    return servers;
+  }
+
+  /**
+   * Starts a server and waits until it is ready.
+   *
+   * @param command the program and its first arguments
+   * @param folder an existing folder for the data directory and the log
+   * @param flags further flags after those for name, data directory and URLs
+   */
+  public static ServerProcess start(List<String> command, Path folder, List<String> flags) {
+    ServerProcess server = new ServerProcess("m0", command, List.copyOf(flags), folder);
+    try {
+      server.start();
+      return server;
+    } catch (RuntimeException e) {
+      server.close();
+      throw e;
+    }
+  }
+
+  /** Starts all {@code servers} that are not running, and waits until all are ready. */
+  public static void startAll(List<ServerProcess> servers) {
+    CompletableFuture.allOf(
+            servers.stream()
+                .filter(server -> !server.isAlive())
+                .map(server -> CompletableFuture.runAsync(server::start))
+                .toArray(CompletableFuture[]::new))
+        .join();
+  }
+
+  /** Starts the server; returns the time until it was ready. */
+  public Duration start() {
+    return start(WaitLimit.MAX);
+  }
+
+  /** Starts the server like {@link #start()}, with a time-out. */
+  public Duration start(Duration within) {
+    if (process != null && process.isAlive()) {
+      throw new IllegalStateException("the server still runs as pid " + process.pid());
+    }
+    long begin = System.nanoTime();
+    CompletableFuture<Void> ready = new CompletableFuture<>();
+    try {
+      Process child = new ProcessBuilder(commandLine()).redirectErrorStream(true).start();
+      child.getOutputStream().close();
+      process = child;
+      reader = new Thread(() -> copyOutput(child, ready), "server-log-" + child.pid());
+      reader.setDaemon(true);
+      reader.start();
+      ready.get(within.toSeconds(), TimeUnit.SECONDS);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("the server ended before it was ready\n" + logTail(), e);
+    } catch (TimeoutException e) {
+      throw new IllegalStateException("not ready within " + within + "\n" + logTail(), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(e);
+    }
+    return Duration.ofNanos(System.nanoTime() - begin);
+  }
+
+  private List<String> commandLine() {
+    List<String> line = new ArrayList<>(command);
+    line.addAll(
+        List.of(
+            "--name", name,
+            "--data-dir", dataDir().toString(),
+            "--listen-client-urls", clientUrl(),
+            "--advertise-client-urls", clientUrl(),
+            "--listen-peer-urls", peerUrl(),
+            "--initial-advertise-peer-urls", peerUrl(),
+            "--initial-cluster", cluster));
+    line.addAll(flags);
+    return line;
+  }
+
+  private void copyOutput(Process child, CompletableFuture<Void> ready) {
+    try (BufferedReader in =
+            new BufferedReader(
+                new InputStreamReader(child.getInputStream(), StandardCharsets.UTF_8));
+        Writer log =
+            Files.newBufferedWriter(
+                logFile(),
+                java.nio.file.StandardOpenOption.CREATE,
+                java.nio.file.StandardOpenOption.APPEND)) {
+      for (String line = in.readLine(); line != null; line = in.readLine()) {
+        log.write(line + "\n");
+        log.flush();
+        if (line.contains(READY)) {
+          ready.complete(null);
+        }
+      }
+    } catch (IOException e) {
+      ready.completeExceptionally(e);
+    }
+    ready.completeExceptionally(new IOException("the output ended"));
+  }
+
+  /** Kills the server with SIGKILL and waits for its exit. */
+  public void kill() {
+    Process child = running();
+    child.destroyForcibly();
+    awaitExit(child);
+  }
+
+  /** Stops the server with SIGTERM; returns the time until its exit. */
+  public Duration terminate() {
+    Process child = running();
+    long begin = System.nanoTime();
+    child.destroy();
+    awaitExit(child);
+    return Duration.ofNanos(System.nanoTime() - begin);
+  }
+
+  /** Whether the process is running. */
+  public boolean isAlive() {
+    return process != null && process.isAlive();
+  }
+
+  /** The pid of the running process. */
+  public long pid() {
+    return running().pid();
+  }
+
+  /** The memory of the running process that no file backs; only on Linux. */
+  public long anonymousBytes() throws IOException {
+    return 1024
+        * Files.readAllLines(Path.of("/proc/" + pid() + "/status")).stream()
+            .filter(line -> line.startsWith("RssAnon:"))
+            .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")))
+            .sum();
+  }
+
+  /** How long the process has been running. */
+  public Duration age() {
+    return Duration.between(running().info().startInstant().orElseThrow(), Instant.now());
+  }
+
+  /** The processor time of the running process so far. */
+  public double cpuSeconds() {
+    return running().info().totalCpuDuration().orElse(Duration.ZERO).toNanos() / 1e9;
+  }
+
+  private Process running() {
+    if (process == null) {
+      throw new IllegalStateException("the server was never started");
+    }
+    return process;
+  }
+
+  private void awaitExit(Process child) {
+    try {
+      if (!child.waitFor(WaitLimit.SECONDS, TimeUnit.SECONDS)) {
+        child.destroyForcibly().waitFor();
+        throw new IllegalStateException("no exit within " + WaitLimit.MAX + "\n" + logTail());
+      }
+      if (reader != null) {
+        reader.join();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(e);
+    }
+  }
+
+  public String name() {
+    return name;
+  }
+
+  /** The value of {@code --initial-cluster}. */
+  public String initialCluster() {
+    return cluster;
+  }
+
+  public Path dataDir() {
+    return folder.resolve("data");
+  }
+
+  public Path logFile() {
+    return folder.resolve("server.log");
+  }
+
+  public int peerPort() {
+    return peerPort;
+  }
+
+  public int clientPort() {
+    return clientPort;
+  }
+
+  /** Host and port of the client URL. */
+  public String endpoint() {
+    return "127.0.0.1:" + clientPort;
+  }
+
+  public String clientUrl() {
+    boolean isTls =
+        flags.stream().anyMatch(flag -> flag.equals("--cert-file") || flag.equals("--auto-tls"));
+    return (isTls ? "https://" : "http://") + endpoint();
+  }
+
+  public String peerUrl() {
+    return "http://127.0.0.1:" + peerPort;
+  }
+
+  /** The last lines of the log, for failure messages. */
+  public String logTail() {
+    try {
+      List<String> lines = Files.readAllLines(logFile(), StandardCharsets.UTF_8);
+      int from = Math.max(0, lines.size() - LOG_LINES_SHOWN_MAX);
+      return "end of " + logFile() + ":\n" + String.join("\n", lines.subList(from, lines.size()));
+    } catch (IOException e) {
+      return "no log in " + logFile() + ": " + e.getMessage();
+    }
+  }
+
+  /** The ends of the logs of {@code servers}. */
+  public static String logTails(List<ServerProcess> servers) {
+    StringBuilder logs = new StringBuilder();
+    servers.forEach(server -> logs.append(server.endpoint()).append("\n").append(server.logTail()));
+    return logs.toString();
+  }
+
+  /** Kills the server if it is running. The caller deletes the folder. */
+  @Override
+  public void close() {
+    if (isAlive()) {
+      kill();
+    }
+  }
+
+  /** Free ports for clients and peers. */
+  private static List<Integer> freePorts() {
+    try {
+      return FreePorts.find(2);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
