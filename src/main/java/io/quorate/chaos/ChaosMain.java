@@ -1,9 +1,6 @@
 package io.quorate.chaos;
 
-import ch.qos.logback.classic.Level;
-import io.quorate.platform.process.Tools;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.quorate.platform.process.CommandRunner;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -42,18 +39,13 @@ public final class ChaosMain {
 
   /** Runs a command and returns its exit status. */
   public static int execute(String... args) {
-    // Libraries log every broken connection, and faults break many.
-    if (LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)
-        instanceof ch.qos.logback.classic.Logger root) {
-      root.setLevel(Level.ERROR);
-    }
     CommandLine line = new CommandLine(new ChaosMain());
     line.setExecutionExceptionHandler(
         (e, command, parsed) -> {
           command.getErr().println("quorate chaos: " + e.getMessage());
           return e instanceof IllegalArgumentException ? USAGE : INCONCLUSIVE;
         });
-    return args.length == 0 ? usage(line) : Tools.execute(line, args);
+    return args.length == 0 ? usage(line) : CommandRunner.execute(line, args);
   }
 
   private static int usage(CommandLine line) {

@@ -1,14 +1,13 @@
 package io.quorate.embedded;
 
+import io.quorate.platform.files.FileTrees;
 import io.quorate.platform.files.ProcessLock;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -135,7 +134,7 @@ final class ClusterDir implements AutoCloseable {
       return;
     }
     try {
-      remove(folder);
+      FileTrees.delete(folder);
     } finally {
       lock.get().close();
     }
@@ -155,7 +154,7 @@ final class ClusterDir implements AutoCloseable {
   /** Deletes the data of {@code members} that never served a client. */
   void removeMembers(List<String> members) throws IOException {
     for (String member : members) {
-      remove(path.resolve(member));
+      FileTrees.delete(path.resolve(member));
     }
   }
 
@@ -178,7 +177,7 @@ final class ClusterDir implements AutoCloseable {
   private void removeQuietly() {
     for (int tries = 1; ; tries++) {
       try {
-        remove(path);
+        FileTrees.delete(path);
         if (lock != null) {
           lock.close();
         }
@@ -189,21 +188,6 @@ final class ClusterDir implements AutoCloseable {
           return;
         }
       }
-    }
-  }
-
-  private static void remove(Path folder) throws IOException {
-    if (!Files.exists(folder)) {
-      return;
-    }
-    List<Path> files;
-    try (Stream<Path> walk = Files.walk(folder)) {
-      files = walk.sorted(Comparator.reverseOrder()).toList();
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
-    }
-    for (Path file : files) {
-      Files.deleteIfExists(file);
     }
   }
 }

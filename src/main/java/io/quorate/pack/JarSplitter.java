@@ -55,7 +55,7 @@ public final class JarSplitter {
           "platform/freeports",
           "proto",
           "net/discovery",
-          "tools/utl",
+          "tools/cli",
           "net/x509");
 
   private static final Pattern CTL_LIBRARIES =

@@ -24,7 +24,10 @@ import java.util.regex.Pattern;
  * package: the real one, or that of the examples that violate each rule.
  */
 final class Layers {
-  /** The folders of the tree. Each may import only those that come before it. */
+  /**
+   * The folders of the tree. Each may import only those that come before it, and {@code tools} not
+   * {@code server}.
+   */
   private static final List<String> FOLDERS =
       List.of(
           "base",
@@ -153,7 +156,14 @@ final class Layers {
           // From flags to a running member: each of these builds on the ones before it.
           Map.entry(
               "server.config",
-              Set.of("base", "net.tls", "net.urls", "net.discovery", "node", "node.datadir")),
+              Set.of(
+                  "base",
+                  "platform.files",
+                  "net.tls",
+                  "net.urls",
+                  "net.discovery",
+                  "node",
+                  "node.datadir")),
           Map.entry("server.ops.log", Set.of("platform.files", "node", "server.config")),
           Map.entry(
               "node.datadir",
@@ -220,8 +230,10 @@ final class Layers {
           // Runs in the build, on the jar of all others, and finds settings as a member does.
           Map.entry("pack", Set.of("node")),
           Map.entry("platform.process", Set.of("base")),
+          Map.entry("platform.html", Set.of("base")),
           Map.entry("client", Set.of("base", "proto", "net.x509")),
-          // Saves snapshots as utl does, and finds endpoints by DNS as members do.
+          // The tools share tools.cli. None of them imports the server.
+          Map.entry("tools.cli", Set.of("base", "platform.files")),
           Map.entry(
               "tools.ctl",
               Set.of(
@@ -231,7 +243,7 @@ final class Layers {
                   "proto",
                   "client",
                   "net.discovery",
-                  "tools.utl")),
+                  "tools.cli")),
           // Its core reads only names; the rest uses the packages that restore a snapshot.
           Map.entry(
               "tools.backup",
@@ -246,7 +258,15 @@ final class Layers {
                   "node",
                   "node.datadir")),
           Map.entry(
-              "chaos", Set.of("base", "platform.process", "platform.freeports", "proto", "client")),
+              "chaos",
+              Set.of(
+                  "base",
+                  "platform.files",
+                  "platform.freeports",
+                  "platform.html",
+                  "platform.process",
+                  "proto",
+                  "client")),
           // The file format of etcd's store, and what etcd keeps in it.
           Map.entry("tools.etcdformat.bbolt", Set.of("base")),
           Map.entry(
@@ -275,17 +295,26 @@ final class Layers {
                   "platform.files",
                   "client",
                   "core.mvcc",
+                  "core.statemachine",
                   "storage.lmdb",
+                  "node.datadir",
+                  "tools.cli",
                   "tools.etcdformat",
                   "tools.offline",
-                  "server",
-                  "node.datadir",
                   "tools.backup")),
-          // In the jar of the chaos harness, whose reports and programs it shares.
+          // Measures servers from outside, as processes.
           Map.entry(
               "tools.bench",
               Set.of(
-                  "base", "platform.process", "platform.freeports", "proto", "client", "chaos")));
+                  "base",
+                  "chaos",
+                  "platform.files",
+                  "platform.freeports",
+                  "platform.html",
+                  "platform.process",
+                  "proto",
+                  "client",
+                  "tools.cli")));
 
   private static final Map<String, Set<String>> IMPURE_CALLS =
       Map.of(
@@ -346,9 +375,13 @@ final class Layers {
         .flatMap(
             entry ->
                 entry.getValue().stream()
-                    .filter(target -> rank(target) > rank(entry.getKey()))
+                    .filter(target -> isAgainstTheOrder(entry.getKey(), target))
                     .map(target -> entry.getKey() + " imports " + target))
         .toList();
+  }
+
+  private static boolean isAgainstTheOrder(String from, String to) {
+    return rank(to) > rank(from) || (from.startsWith("tools") && to.startsWith("server"));
   }
 
   private static int rank(String listedPackage) {

@@ -92,7 +92,7 @@ class OptimizedJarsIT {
           ownClassesIn(new ClassReader(in)).filter(found::add).forEach(unread::add);
         }
       }
-      assertThat(found).contains("io/quorate/tools/utl/SnapshotSave");
+      assertThat(found).contains("io/quorate/tools/cli/SnapshotSave");
     }
   }
 

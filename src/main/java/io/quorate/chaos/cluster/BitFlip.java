@@ -1,6 +1,7 @@
 package io.quorate.chaos.cluster;
 
 import io.quorate.base.SeededRandom;
+import io.quorate.platform.process.MemberProgram;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,5 +1,6 @@
 package io.quorate.chaos.cluster;
 
+import io.quorate.platform.process.HostCommand;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

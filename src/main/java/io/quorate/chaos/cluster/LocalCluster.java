@@ -1,6 +1,7 @@
 package io.quorate.chaos.cluster;
 
 import io.quorate.platform.freeports.FreePorts;
+import io.quorate.platform.process.MemberProgram;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;

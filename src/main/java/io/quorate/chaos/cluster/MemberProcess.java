@@ -1,6 +1,8 @@
 package io.quorate.chaos.cluster;
 
 import io.quorate.base.SeededRandom;
+import io.quorate.platform.files.FileTrees;
+import io.quorate.platform.process.MemberProgram;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -8,14 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -245,11 +245,7 @@ public final class MemberProcess implements AutoCloseable {
 
   /** Deletes all of its data. It must not run. */
   public void wipe() throws IOException {
-    try (Stream<Path> files = Files.walk(dataDir())) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
+    FileTrees.delete(dataDir());
   }
 
   /** Stops it with SIGTERM and returns how long that took. A paused member does not react. */

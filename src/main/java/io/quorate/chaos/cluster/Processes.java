@@ -1,5 +1,6 @@
 package io.quorate.chaos.cluster;
 
+import io.quorate.platform.process.HostCommand;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

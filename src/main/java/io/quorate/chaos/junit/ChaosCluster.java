@@ -9,19 +9,17 @@ import io.quorate.chaos.nemesis.Schedule;
 import io.quorate.chaos.workload.HistoryRecorder;
 import io.quorate.chaos.workload.RecordingClient;
 import io.quorate.client.Client;
+import io.quorate.platform.files.FileTrees;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -290,15 +288,7 @@ final class ChaosCluster implements Chaos, AutoCloseable {
     recorder.close();
     cluster.close();
     if (!isKept) {
-      remove();
-    }
-  }
-
-  private void remove() throws IOException {
-    try (Stream<Path> all = Files.walk(folder)) {
-      for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(each);
-      }
+      FileTrees.delete(folder);
     }
   }
 }

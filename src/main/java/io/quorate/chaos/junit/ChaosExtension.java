@@ -1,7 +1,7 @@
 package io.quorate.chaos.junit;
 
-import io.quorate.chaos.cluster.MemberProgram;
 import io.quorate.chaos.nemesis.Kind;
+import io.quorate.platform.process.MemberProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.EnumSet;

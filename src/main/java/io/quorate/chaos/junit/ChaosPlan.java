@@ -2,9 +2,9 @@ package io.quorate.chaos.junit;
 
 import io.quorate.chaos.cluster.FaultyDisk;
 import io.quorate.chaos.cluster.LocalCluster;
-import io.quorate.chaos.cluster.MemberProgram;
 import io.quorate.chaos.nemesis.Kind;
 import io.quorate.chaos.nemesis.LocalFaultTarget;
+import io.quorate.platform.process.MemberProgram;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

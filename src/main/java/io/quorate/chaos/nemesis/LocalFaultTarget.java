@@ -3,7 +3,7 @@ package io.quorate.chaos.nemesis;
 import io.quorate.chaos.cluster.FaketimeClock;
 import io.quorate.chaos.cluster.LocalCluster;
 import io.quorate.chaos.cluster.MemberEndpoint;
-import io.quorate.chaos.cluster.MemberProgram;
+import io.quorate.platform.process.MemberProgram;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;

@@ -3,6 +3,8 @@ package io.quorate.chaos.report;
 import io.quorate.chaos.history.Fact;
 import io.quorate.chaos.history.OperationOutcome;
 import io.quorate.chaos.report.SvgPicture.Anchor;
+import io.quorate.platform.html.Markup;
+import io.quorate.platform.html.SafeText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -101,7 +103,7 @@ final class EvidenceDiagram {
   }
 
   private String title(Fact fact) {
-    return times.when(fact) + ": " + ReportText.truncate(FactText.describe(fact), TITLE_CHARS_MAX);
+    return times.when(fact) + ": " + SafeText.truncate(FactText.describe(fact), TITLE_CHARS_MAX);
   }
 
   private void shape(Fact fact, double y) {

@@ -3,7 +3,10 @@ package io.quorate.chaos.report;
 import io.quorate.chaos.check.CheckVerdict;
 import io.quorate.chaos.check.Finding;
 import io.quorate.chaos.history.Fact;
-import io.quorate.chaos.report.HtmlTable.Column;
+import io.quorate.platform.html.HtmlTable;
+import io.quorate.platform.html.HtmlTable.Column;
+import io.quorate.platform.html.Markup;
+import io.quorate.platform.html.SafeText;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -96,9 +99,9 @@ final class EvidenceSection {
   }
 
   private static String who(Fact fact) {
-    String lane = ReportText.truncate(FactText.lane(fact), FactText.TEXT_CHARS_MAX);
+    String lane = SafeText.truncate(FactText.lane(fact), FactText.TEXT_CHARS_MAX);
     return fact instanceof Fact.Operation operation && !operation.member().isEmpty()
-        ? lane + " at " + ReportText.truncate(operation.member(), FactText.TEXT_CHARS_MAX)
+        ? lane + " at " + SafeText.truncate(operation.member(), FactText.TEXT_CHARS_MAX)
         : lane;
   }
 }

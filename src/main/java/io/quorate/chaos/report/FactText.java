@@ -5,6 +5,7 @@ import io.quorate.chaos.history.Fact;
 import io.quorate.chaos.history.KeyState;
 import io.quorate.chaos.history.Reply;
 import io.quorate.chaos.history.Step;
+import io.quorate.platform.html.SafeText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -241,6 +242,6 @@ final class FactText {
   }
 
   private static String truncated(String text) {
-    return ReportText.escapeInvisible(ReportText.truncateWithLength(text, TEXT_CHARS_MAX));
+    return SafeText.escapeInvisible(ReportText.truncateWithLength(text, TEXT_CHARS_MAX));
   }
 }

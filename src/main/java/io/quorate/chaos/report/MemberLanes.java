@@ -4,6 +4,8 @@ import io.quorate.chaos.history.Fact;
 import io.quorate.chaos.history.Span;
 import io.quorate.chaos.report.LeaderTerms.LeaderTerm;
 import io.quorate.chaos.report.SvgPicture.Anchor;
+import io.quorate.platform.html.PageStyle;
+import io.quorate.platform.html.SafeText;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -28,9 +30,6 @@ final class MemberLanes {
   static final int MARKS_MAX = 1200;
 
   static final String EVERYWHERE = "(all)";
-
-  /** The number of colours for kinds of faults. */
-  static final int COLOURS = 8;
 
   private static final double ROW = 16;
   private static final double BAR = 13;
@@ -119,7 +118,7 @@ final class MemberLanes {
   }
 
   private double lane(double top, String name, List<LeaderTerm> terms, List<Fact.Fault> faults) {
-    String shown = ReportText.truncate(ReportText.name(name), picture.size().gutterChars());
+    String shown = SafeText.truncate(ReportText.name(name), picture.size().gutterChars());
     picture.line(0, top, axis.right(), top, "rule");
     picture.text(0, top + SPACE / 2 + 12, Anchor.START, "name", shown);
     double y = top + SPACE / 2;
@@ -198,14 +197,14 @@ final class MemberLanes {
 
   private void draw(PlacedFault placed, double y, double room) {
     Fact.Fault fault = placed.fault();
-    int colour = index(fault) % COLOURS;
+    int colour = index(fault) % PageStyle.COLOURS;
     String proof = fault.isProven() ? ", proven: " : ", not proven: ";
     String title =
-        ReportText.truncate(fault.kind(), FactText.TEXT_CHARS_MAX)
+        SafeText.truncate(fault.kind(), FactText.TEXT_CHARS_MAX)
             + ", "
             + when(fault.span())
             + proof
-            + ReportText.truncate(fault.evidence(), FactText.TEXT_CHARS_MAX);
+            + SafeText.truncate(fault.evidence(), FactText.TEXT_CHARS_MAX);
     begin(title);
     if (fault.isProven()) {
       picture.rect(placed.x(), y + 1, placed.width(), BAR, "f" + colour);

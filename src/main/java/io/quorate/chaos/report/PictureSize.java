@@ -1,5 +1,7 @@
 package io.quorate.chaos.report;
 
+import io.quorate.platform.html.SafeText;
+
 /**
  * The two sizes of each picture, for wide and narrow screens. The style shows one of them, since a
  * scaled-down picture would be unreadable. Lengths are in pixels of the picture.
@@ -51,9 +53,9 @@ enum PictureSize {
     if (widthOf(text) <= pixels || chars <= 0) {
       return chars <= 0 ? "" : text;
     }
-    String cut = ReportText.truncate(text, chars);
+    String cut = SafeText.truncate(text, chars);
     while (widthOf(cut) > pixels && cut.length() > 1) {
-      cut = ReportText.truncate(text, cut.length() - 1);
+      cut = SafeText.truncate(text, cut.length() - 1);
     }
     return cut;
   }

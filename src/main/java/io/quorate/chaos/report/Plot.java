@@ -1,5 +1,6 @@
 package io.quorate.chaos.report;
 
+import io.quorate.platform.html.Markup;
 import java.util.function.IntToDoubleFunction;
 
 /**

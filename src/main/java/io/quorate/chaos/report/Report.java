@@ -5,7 +5,11 @@ import io.quorate.chaos.check.Finding;
 import io.quorate.chaos.history.Fact;
 import io.quorate.chaos.history.History;
 import io.quorate.chaos.history.OperationOutcome;
-import io.quorate.chaos.report.HtmlTable.Column;
+import io.quorate.platform.html.HtmlTable;
+import io.quorate.platform.html.HtmlTable.Column;
+import io.quorate.platform.html.Markup;
+import io.quorate.platform.html.PageStyle;
+import io.quorate.platform.html.SafeText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -68,19 +72,7 @@ public final class Report {
   }
 
   private String page() {
-    out.raw("<!DOCTYPE html>").line();
-    out.open("html", "lang", "en", "xmlns", "http://www.w3.org/1999/xhtml").open("head").line();
-    out.emptyElement("meta", "charset", "utf-8");
-    out.emptyElement(
-        "meta",
-        "http-equiv",
-        "Content-Security-Policy",
-        "content",
-        PageStyle.contentSecurityPolicy());
-    out.emptyElement("meta", "name", "viewport", "content", "width=device-width, initial-scale=1");
-    out.line().element("title", runVerdict.headline() + ": " + target());
-    out.line().open("style").raw(PageStyle.style()).close();
-    out.line().close().open("body").line();
+    PageStyle.begin(out, runVerdict.headline() + ": " + target(), "");
     verdict();
     promises();
     new EvidenceSection(out).write(findings);
@@ -118,7 +110,7 @@ public final class Report {
     List<String> shown =
         members.stream()
             .limit(MEMBERS_MAX)
-            .map(each -> ReportText.truncate(each, FactText.TEXT_CHARS_MAX))
+            .map(each -> SafeText.truncate(each, FactText.TEXT_CHARS_MAX))
             .toList();
     String more = members.size() > MEMBERS_MAX ? " and more" : "";
     return members.isEmpty()

@@ -1,5 +1,6 @@
 package io.quorate.chaos.report;
 
+import io.quorate.platform.html.SafeText;
 import java.util.Locale;
 
 /** Formats numbers, times and untrusted text. */
@@ -68,66 +69,15 @@ final class ReportText {
             Locale.ROOT, "%d:%02d:%02d", seconds / 3600, seconds / 60 % 60, seconds % 60);
   }
 
-  /** Truncates a text to {@code max} characters, including the ellipsis. */
-  static String truncate(String text, int max) {
-    if (text.length() <= max) {
-      return text;
-    }
-    int end = Math.max(0, max - 1);
-    if (end > 0 && Character.isHighSurrogate(text.charAt(end - 1))) {
-      end--;
-    }
-    return text.substring(0, end) + "…";
-  }
-
   /** Truncates a text and appends its original length. */
   static String truncateWithLength(String text, int max) {
     return text.length() <= max
         ? text
-        : truncate(text, max) + " (" + count(text.length(), "character") + ")";
+        : SafeText.truncate(text, max) + " (" + count(text.length(), "character") + ")";
   }
 
   /** Formats a name for a label: truncated, with invisible characters escaped. */
   static String name(String text) {
-    return escapeInvisible(truncate(text, NAME_CHARS_MAX));
-  }
-
-  /**
-   * Escapes invisible characters: control characters, direction marks and unpaired surrogates. The
-   * result is legal in XML.
-   */
-  static String escapeInvisible(String text) {
-    if (text.chars().allMatch(each -> each >= ' ' && each < 0x7f)) {
-      return text;
-    }
-    StringBuilder seen = new StringBuilder();
-    text.codePoints().forEach(each -> seen.append(escapeInvisible(each)));
-    return seen.toString();
-  }
-
-  private static String escapeInvisible(int codePoint) {
-    return switch (codePoint) {
-      case '\n' -> "\\n";
-      case '\r' -> "\\r";
-      case '\t' -> "\\t";
-      default ->
-          isVisible(codePoint)
-              ? Character.toString(codePoint)
-              : String.format(Locale.ROOT, "\\u{%x}", codePoint);
-    };
-  }
-
-  private static boolean isVisible(int codePoint) {
-    return switch (Character.getType(codePoint)) {
-      case Character.CONTROL,
-          Character.FORMAT,
-          Character.SURROGATE,
-          Character.UNASSIGNED,
-          Character.PRIVATE_USE,
-          Character.LINE_SEPARATOR,
-          Character.PARAGRAPH_SEPARATOR ->
-          false;
-      default -> true;
-    };
+    return SafeText.escapeInvisible(SafeText.truncate(text, NAME_CHARS_MAX));
   }
 }

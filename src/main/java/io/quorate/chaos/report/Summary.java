@@ -5,6 +5,8 @@ import io.quorate.chaos.check.Finding;
 import io.quorate.chaos.history.Fact;
 import io.quorate.chaos.history.History;
 import io.quorate.chaos.history.OperationOutcome;
+import io.quorate.platform.html.Markup;
+import io.quorate.platform.html.SafeText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -47,7 +49,7 @@ public final class Summary {
     summary.workloads();
     summary.lines.add("");
     summary.lines.add(
-        "again: " + ReportText.escapeInvisible(ReportText.truncate(replay, Markup.TEXT_CHARS_MAX)));
+        "again: " + SafeText.escapeInvisible(SafeText.truncate(replay, Markup.TEXT_CHARS_MAX)));
     return String.join("\n", summary.lines) + "\n";
   }
 
@@ -89,15 +91,14 @@ public final class Summary {
 
   /** Wraps a text to at most two lines, the second one indented. */
   private static List<String> wrapped(String text, int indent) {
-    String seen = ReportText.escapeInvisible(ReportText.truncate(text, 2 * COLUMNS_MAX));
+    String seen = SafeText.escapeInvisible(SafeText.truncate(text, 2 * COLUMNS_MAX));
     if (seen.length() <= COLUMNS_MAX) {
       return List.of(seen.stripTrailing());
     }
     int blank = seen.lastIndexOf(' ', COLUMNS_MAX);
     int first = blank > COLUMNS_MAX / 2 ? blank : COLUMNS_MAX;
     String rest = " ".repeat(indent) + seen.substring(first).strip();
-    return List.of(
-        seen.substring(0, first).stripTrailing(), ReportText.truncate(rest, COLUMNS_MAX));
+    return List.of(seen.substring(0, first).stripTrailing(), SafeText.truncate(rest, COLUMNS_MAX));
   }
 
   private void faults() {
@@ -140,7 +141,7 @@ public final class Summary {
 
   private static String row(String name, String... numbers) {
     StringBuilder row = new StringBuilder();
-    row.append(String.format(Locale.ROOT, "%-24s", ReportText.truncate(ReportText.name(name), 24)));
+    row.append(String.format(Locale.ROOT, "%-24s", SafeText.truncate(ReportText.name(name), 24)));
     for (String each : numbers) {
       row.append(String.format(Locale.ROOT, " %16s", each));
     }
@@ -154,7 +155,7 @@ public final class Summary {
   }
 
   private void line(String text) {
-    String seen = ReportText.escapeInvisible(ReportText.truncate(text, COLUMNS_MAX));
-    lines.add(ReportText.truncate(seen, COLUMNS_MAX).stripTrailing());
+    String seen = SafeText.escapeInvisible(SafeText.truncate(text, COLUMNS_MAX));
+    lines.add(SafeText.truncate(seen, COLUMNS_MAX).stripTrailing());
   }
 }

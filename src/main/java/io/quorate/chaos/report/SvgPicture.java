@@ -1,5 +1,7 @@
 package io.quorate.chaos.report;
 
+import io.quorate.platform.html.Markup;
+
 /** Draws an SVG element into a {@link Markup}. Styles define colours and fonts. */
 final class SvgPicture {
   /** The horizontal alignment of a text. */

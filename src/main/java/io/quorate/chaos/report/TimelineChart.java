@@ -6,6 +6,8 @@ import io.quorate.chaos.report.Legend.Item;
 import io.quorate.chaos.report.LoadCharts.Band;
 import io.quorate.chaos.report.SvgPicture.Anchor;
 import io.quorate.chaos.report.TimeAxis.Mark;
+import io.quorate.platform.html.Markup;
+import io.quorate.platform.html.PageStyle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -49,7 +51,7 @@ final class TimelineChart {
 
     SvgPicture picture = new SvgPicture(out, size, "timeline");
     picture.begin(height + 2, "load, leaders and faults over time");
-    picture.defineStripes(Math.min(MemberLanes.COLOURS, kinds.size()));
+    picture.defineStripes(Math.min(PageStyle.COLOURS, kinds.size()));
     bands.forEach(each -> backdrop(picture, axis, each));
     backdrop(picture, axis, new Band(load + SPACE + 22, end));
     out.raw(front.page());
@@ -108,7 +110,7 @@ final class TimelineChart {
     }
     for (int i = 0; i < kinds.size(); i++) {
       items.add(
-          Item.area("f" + i % MemberLanes.COLOURS, (i + 1) + " " + ReportText.name(kinds.get(i))));
+          Item.area("f" + i % PageStyle.COLOURS, (i + 1) + " " + ReportText.name(kinds.get(i))));
     }
     return items;
   }

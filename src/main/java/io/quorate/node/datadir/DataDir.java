@@ -2,26 +2,23 @@ package io.quorate.node.datadir;
 
 import io.quorate.node.integrity.SuspectMark;
 import io.quorate.platform.files.DurableFile;
+import io.quorate.platform.files.FileErrors;
+import io.quorate.platform.files.FileTrees;
 import io.quorate.platform.files.ProcessLock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -111,7 +108,8 @@ public final class DataDir implements AutoCloseable {
       create(root.resolve(DataDirLayout.MEMBER));
       return lock(root);
     } catch (IOException e) {
-      throw new DataDirException("cannot write to data directory " + root + ": " + reason(e));
+      throw new DataDirException(
+          "cannot write to data directory " + root + ": " + FileErrors.reason(e));
     }
   }
 
@@ -127,7 +125,8 @@ public final class DataDir implements AutoCloseable {
       IdentityFile.write(member(), owner, format);
       createSnap(member());
     } catch (IOException e) {
-      throw new DataDirException("cannot write to data directory " + root + ": " + reason(e));
+      throw new DataDirException(
+          "cannot write to data directory " + root + ": " + FileErrors.reason(e));
     }
   }
 
@@ -156,7 +155,7 @@ public final class DataDir implements AutoCloseable {
     try {
       return !Files.exists(journal, LinkOption.NOFOLLOW_LINKS) || list(journal).isEmpty();
     } catch (IOException e) {
-      throw new DataDirException("cannot read " + journal + ": " + reason(e));
+      throw new DataDirException("cannot read " + journal + ": " + FileErrors.reason(e));
     }
   }
 
@@ -202,7 +201,7 @@ public final class DataDir implements AutoCloseable {
 
   private void setAside(Path aside) throws DataDirException {
     try {
-      remove(aside);
+      FileTrees.delete(aside);
       Files.createDirectories(aside);
       // Without an identity, this directory would be taken for that of etcd.
       moveTo(aside, SNAP);
@@ -210,7 +209,8 @@ public final class DataDir implements AutoCloseable {
       moveTo(aside, DataDirLayout.IDENTITY);
       moveData(aside);
     } catch (IOException e) {
-      throw new DataDirException("cannot write to data directory " + root + ": " + reason(e));
+      throw new DataDirException(
+          "cannot write to data directory " + root + ": " + FileErrors.reason(e));
     }
   }
 
@@ -234,17 +234,6 @@ public final class DataDir implements AutoCloseable {
     Path from = member().resolve(name);
     if (Files.exists(from)) {
       Files.move(from, aside.resolve(name));
-    }
-  }
-
-  /** Removes {@code dir} with all its content, if it exists. */
-  public static void remove(Path dir) throws IOException {
-    if (Files.exists(dir)) {
-      try (Stream<Path> files = Files.walk(dir)) {
-        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
-        }
-      }
     }
   }
 
@@ -429,22 +418,5 @@ public final class DataDir implements AutoCloseable {
             "the last process crashed in LMDB, see " + report.get().file());
       }
     }
-  }
-
-  /** Why the file system has refused something, in the words of the operating system. */
-  public static String reason(IOException e) {
-    if (e instanceof AccessDeniedException) {
-      return "permission denied";
-    }
-    if (e instanceof NotDirectoryException) {
-      return "not a directory";
-    }
-    if (e instanceof FileSystemException file && file.getReason() != null) {
-      return file.getReason().toLowerCase(Locale.ROOT);
-    }
-    if (e.getClass() == IOException.class && e.getMessage() != null) {
-      return e.getMessage().toLowerCase(Locale.ROOT);
-    }
-    return e.getClass().getSimpleName() + " " + e.getMessage();
   }
 }

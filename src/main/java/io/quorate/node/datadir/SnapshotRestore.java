@@ -9,6 +9,8 @@ import io.quorate.core.statemachine.MemberIds;
 import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.store.RestoredStore;
 import io.quorate.platform.files.DurableFile;
+import io.quorate.platform.files.FileErrors;
+import io.quorate.platform.files.FileTrees;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -97,7 +99,7 @@ public final class SnapshotRestore {
       throw new DataDirException("snapshot " + request.source().path() + " has " + e.getMessage());
     } catch (IOException e) {
       throw new DataDirException(
-          "cannot write to data directory " + request.dataDir() + ": " + DataDir.reason(e));
+          "cannot write to data directory " + request.dataDir() + ": " + FileErrors.reason(e));
     }
   }
 
@@ -117,7 +119,7 @@ public final class SnapshotRestore {
       return identity;
     } finally {
       if (!done) {
-        DataDir.remove(isNew ? dataDir : part);
+        FileTrees.delete(isNew ? dataDir : part);
       }
     }
   }

@@ -2,6 +2,7 @@ package io.quorate.server.config;
 
 import io.quorate.base.BadValueException;
 import io.quorate.base.GoText;
+import io.quorate.platform.files.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -106,10 +107,8 @@ public final class YamlFile {
         throw ConfigException.verify("read " + path + ": more than " + FILE_BYTES_MAX + " bytes");
       }
       return bytes;
-    } catch (NoSuchFileException e) {
-      throw ConfigException.verify("open " + path + ": no such file or directory");
-    } catch (AccessDeniedException e) {
-      throw ConfigException.verify("open " + path + ": permission denied");
+    } catch (NoSuchFileException | AccessDeniedException e) {
+      throw ConfigException.verify("open " + path + ": " + FileErrors.reason(e));
     } catch (IOException | InvalidPathException e) {
       throw ConfigException.verify("read " + path + ": " + e.getMessage());
     }

@@ -5,6 +5,7 @@ import io.quorate.base.Sha256;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.platform.files.Compression;
+import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.files.SteadyOutput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -93,10 +94,8 @@ public final class SnapshotFile implements AutoCloseable {
         throw new BadSnapshotException("seek " + path + ": invalid argument");
       }
       return file;
-    } catch (NoSuchFileException e) {
-      throw new BadSnapshotException("open " + path + ": no such file or directory");
-    } catch (AccessDeniedException e) {
-      throw new BadSnapshotException("open " + path + ": permission denied");
+    } catch (NoSuchFileException | AccessDeniedException e) {
+      throw new BadSnapshotException("open " + path + ": " + FileErrors.reason(e));
     }
   }
 

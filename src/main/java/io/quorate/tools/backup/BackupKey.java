@@ -1,5 +1,6 @@
 package io.quorate.tools.backup;
 
+import io.quorate.platform.files.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -45,7 +46,7 @@ public final class BackupKey {
     try (InputStream in = Files.newInputStream(file)) {
       content = in.readNBytes(FILE_BYTES_MAX);
     } catch (IOException e) {
-      throw new BackupException("cannot read the key in " + file + ": " + Reason.of(e), e);
+      throw new BackupException("cannot read the key in " + file + ": " + FileErrors.reason(e), e);
     }
     Matcher text = TEXT.matcher(new String(content, StandardCharsets.ISO_8859_1).replace("\0", ""));
     if (content.length < FILE_BYTES_MAX && text.matches()) {

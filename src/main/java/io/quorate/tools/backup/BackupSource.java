@@ -4,6 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.node.datadir.SnapshotSource;
 import io.quorate.node.datadir.StoreSource;
 import io.quorate.node.store.RestoredHistory;
+import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.files.SteadyOutput;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import java.io.IOException;
@@ -63,7 +64,7 @@ public final class BackupSource implements StoreSource {
     } catch (BackupException e) {
       throw new BadSnapshotException(String.valueOf(e.getMessage()));
     } catch (IOException e) {
-      throw new BadSnapshotException("cannot write to " + path() + ": " + Reason.of(e));
+      throw new BadSnapshotException("cannot write to " + path() + ": " + FileErrors.reason(e));
     }
     return new OpenBackup(base.open(progress), head);
   }

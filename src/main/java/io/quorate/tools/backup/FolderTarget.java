@@ -1,5 +1,7 @@
 package io.quorate.tools.backup;
 
+import io.quorate.platform.files.DurableFile;
+import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.files.SteadyOutput;
 import java.io.IOException;
 import java.io.InputStream;
@@ -65,9 +67,7 @@ public final class FolderTarget implements BackupTarget {
         file.force(true);
       }
       Files.move(partial, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-      try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {
-        entries.force(true);
-      }
+      DurableFile.syncName(folder.resolve(name));
     } catch (BackupException e) {
       throw e;
     } catch (IOException e) {
@@ -129,6 +129,6 @@ public final class FolderTarget implements BackupTarget {
   }
 
   private static BackupException failed(String what, IOException e) {
-    return new BackupException(what + ": " + Reason.of(e), e);
+    return new BackupException(what + ": " + FileErrors.reason(e), e);
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.tools.backup;
 
 import io.quorate.platform.files.DurableFile;
+import io.quorate.platform.files.FileErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -27,7 +28,7 @@ public final class MetricsFile {
     try {
       DurableFile.replace(file, text.getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
-      throw new BackupException("cannot write " + file + ": " + Reason.of(e), e);
+      throw new BackupException("cannot write " + file + ": " + FileErrors.reason(e), e);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.tools.backup;
 
+import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.files.FileSpace;
 import io.quorate.platform.files.ProcessLock;
 import java.io.IOException;
@@ -40,7 +41,8 @@ public final class ScratchFolder implements AutoCloseable {
       this.path = Files.createTempDirectory(parent, PREFIX);
       this.lock = lock(path);
     } catch (IOException e) {
-      throw new BackupException("cannot create a folder in " + parent + ": " + Reason.of(e), e);
+      throw new BackupException(
+          "cannot create a folder in " + parent + ": " + FileErrors.reason(e), e);
     }
     try {
       Runtime.getRuntime().addShutdownHook(onExit);

@@ -1,11 +1,11 @@
 package io.quorate.tools.bench;
 
-import ch.qos.logback.classic.Level;
-import io.quorate.chaos.cluster.MemberProgram;
-import io.quorate.chaos.cluster.MemberProgram.Kind;
-import io.quorate.platform.process.Tools;
+import io.quorate.platform.process.CommandRunner;
+import io.quorate.platform.process.MemberProgram;
+import io.quorate.platform.process.MemberProgram.Kind;
 import io.quorate.tools.bench.BenchPlan.Server;
 import io.quorate.tools.bench.Results.Fact;
+import io.quorate.tools.cli.ProgressLine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -20,8 +20,6 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -49,9 +47,6 @@ import picocli.CommandLine.Spec;
 public final class BenchMain implements Callable<Integer> {
   /** The system property with the command that starts a member. The launcher sets it. */
   static final String PROGRAM = "quorate.program";
-
-  /** The system property that tells whether standard error is a terminal. */
-  static final String TERMINAL = "quorate.terminal";
 
   /** The largest number of members of a server. */
   static final int MEMBERS_MAX = 7;
@@ -147,11 +142,6 @@ public final class BenchMain implements Callable<Integer> {
 
   /** Measures, and returns the exit status. */
   static int execute(PrintWriter out, PrintWriter err, String... args) {
-    // The client logs each broken connection, and those to a stopping member break.
-    if (LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)
-        instanceof ch.qos.logback.classic.Logger root) {
-      root.setLevel(Level.ERROR);
-    }
     CommandLine line = new CommandLine(new BenchMain());
     line.setOut(out);
     line.setErr(err);
@@ -160,7 +150,7 @@ public final class BenchMain implements Callable<Integer> {
     line.setExecutionExceptionHandler(
         (e, command, parsed) ->
             refuse(err, e.getMessage(), e instanceof IllegalArgumentException ? USAGE : FAILED));
-    return Tools.execute(line, args);
+    return CommandRunner.execute(line, args);
   }
 
   private static int refuse(PrintWriter err, @Nullable String why, int status) {
@@ -170,8 +160,7 @@ public final class BenchMain implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    ProgressLine progress =
-        new ProgressLine(spec.commandLine().getErr(), Boolean.getBoolean(TERMINAL));
+    ProgressLine progress = ProgressLine.of(spec.commandLine().getErr());
     checkNumbers();
     List<BenchCase> cases = cases();
     List<MemberProgram> programs = programs();

@@ -1,7 +1,7 @@
 package io.quorate.tools.bench;
 
 import io.quorate.chaos.report.LatencyHistogram;
-import io.quorate.chaos.report.Markup;
+import io.quorate.platform.html.Markup;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,8 +1,9 @@
 package io.quorate.tools.bench;
 
-import io.quorate.chaos.report.Markup;
-import io.quorate.chaos.report.PageStyle;
-import java.util.List;
+import io.quorate.platform.html.HtmlTable;
+import io.quorate.platform.html.HtmlTable.Column;
+import io.quorate.platform.html.Markup;
+import io.quorate.platform.html.PageStyle;
 
 /** The results as an HTML page without external resources: plots of each case, and the tables. */
 final class ResultPage {
@@ -32,19 +33,8 @@ final class ResultPage {
 
   private String page() {
     String title = results.isComparison() ? String.join(" and ", results.servers()) : "Quorate";
-    out.raw("<!DOCTYPE html>").line();
-    out.open("html", "lang", "en").open("head").line();
-    out.emptyElement("meta", "charset", "utf-8");
-    out.emptyElement(
-        "meta",
-        "http-equiv",
-        "Content-Security-Policy",
-        "content",
-        PageStyle.contentSecurityPolicy());
-    out.emptyElement("meta", "name", "viewport", "content", "width=device-width, initial-scale=1");
-    out.element("title", title + ": rate and latency").line();
-    out.open("style").raw(PageStyle.style()).raw(STYLE).close().close().line();
-    out.open("body").element("h1", title).open("dl");
+    PageStyle.begin(out, title + ": rate and latency", STYLE);
+    out.element("h1", title).open("dl");
     results.facts().forEach(each -> out.element("dt", each.name()).element("dd", each.value()));
     out.close().line();
     legend();
@@ -82,20 +72,11 @@ final class ResultPage {
   }
 
   private void table(FigureTable table) {
-    out.open("div", "class", "scroll").open("table").open("thead").open("tr");
-    row("th", table.columns(), table.columns());
-    out.close().close().open("tbody").line();
-    for (List<String> cells : table.rows()) {
-      out.open("tr");
-      row("td", cells, table.columns());
-      out.close().line();
-    }
-    out.close().close().close().line();
-  }
-
-  private void row(String tag, List<String> cells, List<String> columns) {
-    for (int i = 0; i < cells.size(); i++) {
-      out.element(tag, cells.get(i), "class", i == 0 ? "" : "number", "data-name", columns.get(i));
-    }
+    Column[] columns = table.columns().stream().map(Column::number).toArray(Column[]::new);
+    columns[0] = Column.text(columns[0].name());
+    HtmlTable html = new HtmlTable(out.open("div", "class", "scroll"), columns);
+    table.rows().forEach(cells -> cells.forEach(html::cell));
+    html.end();
+    out.close().line();
   }
 }

@@ -1,14 +1,13 @@
 package io.quorate.tools.bench;
 
+import io.quorate.platform.files.FileTrees;
 import io.quorate.tools.bench.BenchPlan.Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The clusters that run, with their data in one folder. Thread-safe, since a signal may close it at
@@ -58,7 +57,7 @@ final class RunningClusters implements AutoCloseable {
   synchronized void stop(MeasuredCluster cluster) throws IOException {
     cluster.close();
     running.remove(cluster);
-    delete(cluster.folder());
+    FileTrees.delete(cluster.folder());
   }
 
   /** Stops all clusters and deletes their data. */
@@ -67,17 +66,6 @@ final class RunningClusters implements AutoCloseable {
     isClosed = true;
     running.forEach(MeasuredCluster::close);
     running.clear();
-    delete(folder);
-  }
-
-  private static void delete(Path folder) throws IOException {
-    if (!Files.exists(folder)) {
-      return;
-    }
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
-      }
-    }
+    FileTrees.delete(folder);
   }
 }

@@ -5,6 +5,7 @@ import io.quorate.tools.bench.BenchPlan.Server;
 import io.quorate.tools.bench.Load.Measurement;
 import io.quorate.tools.bench.Results.Row;
 import io.quorate.tools.bench.Results.Total;
+import io.quorate.tools.cli.ProgressLine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

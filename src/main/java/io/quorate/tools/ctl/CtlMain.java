@@ -3,6 +3,8 @@ package io.quorate.tools.ctl;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.Slf4JLoggerFactory;
 import io.quorate.platform.process.ProcessInput;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.command.Commands;
 import io.quorate.tools.ctl.flags.Environment;
 import io.quorate.tools.ctl.output.Output;
@@ -11,8 +13,6 @@ import io.quorate.tools.ctl.session.CommandLine;
 import io.quorate.tools.ctl.session.Help;
 import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.ctl.session.Session.Standard;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
 import io.quorate.tools.ctl.text.Typed;
 import java.io.BufferedInputStream;
 import java.io.FileDescriptor;
@@ -73,16 +73,16 @@ public final class CtlMain {
     try {
       exit = run(standard, end, args);
       standard.out().flush();
-    } catch (CtlException e) {
+    } catch (CommandException e) {
       exit = refused(standard, e);
     } catch (RuntimeException e) {
-      exit = refused(standard, new CtlException(Exit.ERROR, e.toString()));
+      exit = refused(standard, new CommandException(Exit.ERROR, e.toString()));
     }
     standard.err().flush();
     return exit;
   }
 
-  private static int refused(Standard standard, CtlException e) {
+  private static int refused(Standard standard, CommandException e) {
     standard.out().flush();
     if (!e.text().isEmpty()) {
       standard.err().line("Error: " + e.text());
@@ -101,7 +101,7 @@ public final class CtlMain {
         return Exit.ERROR;
       }
       arguments = line.parse();
-    } catch (CtlException e) {
+    } catch (CommandException e) {
       refused(standard, e);
       standard.err().line(Help.usage(line));
       return e.exit();

@@ -1,9 +1,9 @@
 package io.quorate.tools.ctl;
 
 import io.quorate.base.GoText;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.session.CommandLine;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
 import java.util.List;
 
 /** What somebody who mistyped a command may have meant. */
@@ -13,13 +13,13 @@ final class Suggestions {
 
   private Suggestions() {}
 
-  static CtlException unknown(String name, CommandLine line) {
+  static CommandException unknown(String name, CommandLine line) {
     List<String> similar =
         line.command().group().names().stream()
             .filter(known -> known.startsWith(name) || edits(name, known) <= EDITS_MAX)
             .toList();
     String text = "unknown command " + GoText.quote(name) + " for \"" + line.path() + "\"";
-    return new CtlException(
+    return new CommandException(
         Exit.ERROR,
         similar.isEmpty()
             ? text

@@ -1,9 +1,9 @@
 package io.quorate.tools.ctl;
 
 import io.quorate.platform.freeports.FreePorts;
+import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.output.Output;
 import io.quorate.tools.ctl.session.Session.Standard;
-import io.quorate.tools.ctl.text.Exit;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -5,11 +5,11 @@ import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.core.statemachine.CommandCodec.DecodedCommand;
 import io.quorate.core.statemachine.StateMachine;
-import io.quorate.node.datadir.DataDir;
 import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.datadir.StoreSource;
 import io.quorate.node.store.InitialStore;
 import io.quorate.node.store.StoppedStore;
+import io.quorate.platform.files.FileErrors;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import io.quorate.storage.lmdb.SnapshotFile;
 import io.quorate.storage.lmdb.StoreBuilder;
@@ -53,7 +53,7 @@ public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> war
     } catch (BoltException e) {
       throw new BadSnapshotException(String.valueOf(e.getMessage()));
     } catch (FileSystemException e) {
-      throw new BadSnapshotException("cannot read " + e.getFile() + ": " + DataDir.reason(e));
+      throw new BadSnapshotException("cannot read " + e.getFile() + ": " + FileErrors.reason(e));
     }
   }
 

@@ -2,11 +2,11 @@ package io.quorate.tools.etcdformat;
 
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.DiskView;
-import io.quorate.node.datadir.DataDir;
 import io.quorate.node.datadir.DataDirException;
 import io.quorate.node.datadir.StoreSource;
 import io.quorate.node.store.StoppedStore;
 import io.quorate.platform.files.DurableFile;
+import io.quorate.platform.files.FileErrors;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import io.quorate.storage.lmdb.CorruptStoreException;
 import io.quorate.storage.lmdb.SnapshotFile;
@@ -73,7 +73,7 @@ public final class EtcdExport {
     } catch (CorruptStoreException e) {
       throw new DataDirException("the store in " + source + " is damaged: " + e.getMessage());
     } catch (IOException e) {
-      throw new DataDirException("cannot write " + file + ": " + DataDir.reason(e));
+      throw new DataDirException("cannot write " + file + ": " + FileErrors.reason(e));
     }
   }
 

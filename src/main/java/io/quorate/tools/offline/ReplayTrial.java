@@ -1,8 +1,8 @@
 package io.quorate.tools.offline;
 
-import io.quorate.node.datadir.DataDir;
 import io.quorate.node.datadir.DataDirException;
 import io.quorate.node.store.StoppedStore;
+import io.quorate.platform.files.FileTrees;
 import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +27,7 @@ record ReplayTrial(String line, boolean failed) {
   /** Runs the trial for {@code files}, whose log and store are intact. Blocks. */
   static ReplayTrial of(MemberFiles files) throws IOException, DataDirException {
     Path trial = files.store().resolve(FOLDER);
-    DataDir.remove(trial);
+    FileTrees.delete(trial);
     List<Path> segments;
     try (Stream<Path> all = Files.list(files.log())) {
       segments = all.toList();
@@ -46,7 +46,7 @@ record ReplayTrial(String line, boolean failed) {
       Files.copy(files.storeFile(), LmdbStore.createFirst(trial));
       return replay(trial, log);
     } finally {
-      DataDir.remove(trial);
+      FileTrees.delete(trial);
     }
   }
 

@@ -1,8 +1,19 @@
 package io.quorate.tools.utl;
 
-import ch.qos.logback.classic.Level;
+import io.quorate.platform.process.CommandRunner;
 import io.quorate.platform.process.PlatformText;
-import io.quorate.platform.process.Tools;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
+import io.quorate.tools.utl.backup.BackupCommand;
+import io.quorate.tools.utl.migrate.ExportCommand;
+import io.quorate.tools.utl.migrate.ImportCommand;
+import io.quorate.tools.utl.migrate.MigrateCommand;
+import io.quorate.tools.utl.offline.DefragCommand;
+import io.quorate.tools.utl.offline.DumpCommand;
+import io.quorate.tools.utl.offline.HashKvCommand;
+import io.quorate.tools.utl.offline.RepairCommand;
+import io.quorate.tools.utl.offline.VerifyCommand;
+import io.quorate.tools.utl.snapshot.SnapshotCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -10,8 +21,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -43,11 +52,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
       VersionCommand.class
     })
 public final class UtlMain implements Runnable {
-  /**
-   * The launcher sets this system property if standard error is a terminal, which then shows the
-   * progress.
-   */
-  static final String TERMINAL = "quorate.terminal";
 
   private static final int HELP_COLUMNS = 100;
 
@@ -60,7 +64,7 @@ public final class UtlMain implements Runnable {
     Locale.setDefault(Locale.ROOT);
     System.exit(
         refusalOfInput(args)
-            .map(why -> refused(err, why, UtlException.Exit.BAD_ARGS))
+            .map(why -> refused(err, why, Exit.BAD_ARGUMENTS))
             .orElseGet(() -> execute(out, err, args)));
   }
 
@@ -82,29 +86,23 @@ public final class UtlMain implements Runnable {
 
   /** Executes the command, and returns its exit code. */
   public static int execute(PrintWriter out, PrintWriter err, String... args) {
-    // The command reports failures itself; warnings of libraries about connections would repeat
-    // them.
-    if (LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)
-        instanceof ch.qos.logback.classic.Logger root) {
-      root.setLevel(Level.ERROR);
-    }
     CommandLine line = new CommandLine(new UtlMain());
     line.setUsageHelpWidth(HELP_COLUMNS);
     line.setOut(out);
     line.setErr(err);
-    line.setParameterExceptionHandler((e, given) -> refused(err, text(e), UtlException.Exit.ERROR));
+    line.setParameterExceptionHandler((e, given) -> refused(err, text(e), Exit.ERROR));
     line.setExecutionExceptionHandler(
         (e, command, parsed) ->
-            e instanceof UtlException refusal
+            e instanceof CommandException refusal
                 ? refused(err, String.valueOf(e.getMessage()), refusal.exit())
-                : refused(err, e.toString(), UtlException.Exit.ERROR));
-    return Tools.execute(line, args);
+                : refused(err, e.toString(), Exit.ERROR));
+    return CommandRunner.execute(line, args);
   }
 
-  private static int refused(PrintWriter err, String why, UtlException.Exit exit) {
+  private static int refused(PrintWriter err, String why, int exit) {
     err.println("Error: " + why);
     err.flush();
-    return exit.code();
+    return exit;
   }
 
   /** The message for a wrong argument; that of etcd if it has one. */

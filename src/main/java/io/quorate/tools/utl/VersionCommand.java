@@ -1,6 +1,7 @@
 package io.quorate.tools.utl;
 
-import io.quorate.server.Version;
+import io.quorate.base.EtcdVersion;
+import io.quorate.tools.utl.flags.ToolOptions;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,8 +23,8 @@ final class VersionCommand implements Runnable {
   @Override
   public void run() {
     PrintWriter out = spec.commandLine().getOut();
-    out.println("etcdutl version: " + Version.ETCD);
-    out.println("API version: " + Version.ETCD.substring(0, Version.ETCD.lastIndexOf('.')));
+    out.println("etcdutl version: " + EtcdVersion.RELEASE);
+    out.println("API version: " + EtcdVersion.API);
     out.flush();
   }
 }

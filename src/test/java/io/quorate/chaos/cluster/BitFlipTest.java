@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.SeededRandom;
+import io.quorate.platform.process.MemberProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.base.SeededRandom;
 import io.quorate.client.Client;
 import io.quorate.client.PutResult;
+import io.quorate.platform.process.MemberProgram;
 import io.quorate.testkit.Servers;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

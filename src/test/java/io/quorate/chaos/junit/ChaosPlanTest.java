@@ -3,8 +3,8 @@ package io.quorate.chaos.junit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.chaos.cluster.MemberProgram;
 import io.quorate.chaos.nemesis.Kind;
+import io.quorate.platform.process.MemberProgram;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.quorate.chaos.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.chaos.cluster.MemberProgram;
+import io.quorate.platform.process.MemberProgram;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

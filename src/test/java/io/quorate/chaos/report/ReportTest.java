@@ -12,6 +12,7 @@ import io.quorate.chaos.history.Request;
 import io.quorate.chaos.history.Span;
 import io.quorate.chaos.history.Step;
 import io.quorate.chaos.report.Pages.Box;
+import io.quorate.platform.html.PageStyle;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.quorate.chaos.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.platform.html.SafeText;
 import org.junit.jupiter.api.Test;
 
 class ReportTextTest {
@@ -27,19 +28,19 @@ class ReportTextTest {
 
   @Test
   void truncatesBetweenCharacters() {
-    assertThat(ReportText.truncate("abcdef", 6)).isEqualTo("abcdef");
-    assertThat(ReportText.truncate("abcdefg", 6)).isEqualTo("abcde…");
-    assertThat(ReportText.truncate("ab\ud83d\ude00cd", 4)).isEqualTo("ab…");
+    assertThat(SafeText.truncate("abcdef", 6)).isEqualTo("abcdef");
+    assertThat(SafeText.truncate("abcdefg", 6)).isEqualTo("abcde…");
+    assertThat(SafeText.truncate("ab\ud83d\ude00cd", 4)).isEqualTo("ab…");
     assertThat(ReportText.truncateWithLength("x".repeat(12_345), 3))
         .isEqualTo("xx… (12,345 characters)");
   }
 
   @Test
   void escapesInvisibleCharacters() {
-    assertThat(ReportText.escapeInvisible("a\nb\tc\0\u001b[31m"))
+    assertThat(SafeText.escapeInvisible("a\nb\tc\0\u001b[31m"))
         .isEqualTo("a\\nb\\tc\\u{0}\\u{1b}[31m");
-    assertThat(ReportText.escapeInvisible("\u202eevil")).isEqualTo("\\u{202e}evil");
-    assertThat(ReportText.escapeInvisible("\ud800x")).isEqualTo("\\u{d800}x");
-    assertThat(ReportText.escapeInvisible("é 字 \ud83d\ude00")).isEqualTo("é 字 \ud83d\ude00");
+    assertThat(SafeText.escapeInvisible("\u202eevil")).isEqualTo("\\u{202e}evil");
+    assertThat(SafeText.escapeInvisible("\ud800x")).isEqualTo("\\u{d800}x");
+    assertThat(SafeText.escapeInvisible("é 字 \ud83d\ude00")).isEqualTo("é 字 \ud83d\ude00");
   }
 }

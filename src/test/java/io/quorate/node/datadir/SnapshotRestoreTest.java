@@ -11,6 +11,7 @@ import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.StoreMeta;
+import io.quorate.platform.files.FileTrees;
 import io.quorate.server.bootstrap.StartMode;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ConfigResolverTest;
@@ -164,7 +165,7 @@ class SnapshotRestoreTest {
     assertThat(restore(request(file, "c", 5)).clusterId()).isNotEqualTo(cluster);
     byte[] store = Arrays.copyOf(Files.readAllBytes(file), (int) Files.size(file) - 32 + 4096);
     Path other = SnapshotFixtures.withDigest(temp.resolve("o.db"), store);
-    DataDir.remove(temp.resolve("c.quorate"));
+    FileTrees.delete(temp.resolve("c.quorate"));
     assertThat(restore(request(other, "c", 0)).clusterId()).isNotEqualTo(cluster);
   }
 

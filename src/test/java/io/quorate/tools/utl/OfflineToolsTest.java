@@ -9,6 +9,7 @@ import io.quorate.core.statemachine.StateMachine;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.net.peer.LogCapture;
 import io.quorate.node.datadir.DataDir;
+import io.quorate.platform.files.FileTrees;
 import io.quorate.server.ReleasedData;
 import io.quorate.server.TestMember;
 import io.quorate.storage.journal.FileJournal;
@@ -364,7 +365,7 @@ class OfflineToolsTest {
     assertThat(run("export", data, other + "/whole.db")).as(err.toString()).isZero();
     assertThat(run("hashkv", data)).isZero();
     assertThat(err.toString()).isEmpty();
-    DataDir.remove(dir.resolve("member/journal"));
+    FileTrees.delete(dir.resolve("member/journal"));
     assertThat(run("export", data, other + "/e.db")).isEqualTo(1);
     assertThat(err.toString()).contains("journal ends at 0, but the store holds entry ");
     assertThat(other.resolve("e.db")).doesNotExist();

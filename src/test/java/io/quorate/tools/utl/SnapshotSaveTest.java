@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.base.Bytes;
 import io.quorate.base.WaitLimit;
 import io.quorate.client.ClientException;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.SnapshotSave;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,7 +106,7 @@ class SnapshotSaveTest {
         new ChunkPublisher(3, new ClientException.Unavailable("the snapshot broke off"), true);
     assertThatThrownBy(() -> SnapshotSave.save(broken, file, WaitLimit.MAX, bytes -> {}))
         .hasMessage("could not write snapshot: the snapshot broke off")
-        .extracting(e -> ((UtlException) e).exit().code())
+        .extracting(e -> ((CommandException) e).exit())
         .isEqualTo(5);
     assertThat(file).hasContent("before");
     assertThat(files()).containsExactly("s.db");

@@ -6,6 +6,7 @@ import io.quorate.platform.freeports.FreePorts;
 import io.quorate.server.TestMember;
 import io.quorate.storage.lmdb.SnapshotFixtures;
 import io.quorate.tools.etcdformat.bbolt.EtcdFiles;
+import io.quorate.tools.utl.flags.RowCheck;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -8,11 +8,11 @@ import io.quorate.proto.etcd.AuthRoleAddRequest;
 import io.quorate.proto.etcd.AuthStatusRequest;
 import io.quorate.proto.etcd.AuthStatusResponse;
 import io.quorate.proto.etcd.AuthUserGrantRoleRequest;
+import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.ctl.output.Report;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Session;
-import io.quorate.tools.ctl.text.CtlException;
 import java.util.List;
 
 /** {@code auth}. */
@@ -39,7 +39,8 @@ final class AuthCommands {
 
   private static void check(String name, List<String> arguments) {
     if (!arguments.isEmpty()) {
-      throw CtlException.badArguments("auth " + name + " command does not accept any arguments");
+      throw CommandException.badArguments(
+          "auth " + name + " command does not accept any arguments");
     }
   }
 
@@ -49,7 +50,7 @@ final class AuthCommands {
     Connection connection = session.connect();
     try {
       connection.call(RpcMethods.AUTH_ENABLE, AuthEnableRequest.getDefaultInstance());
-    } catch (CtlException e) {
+    } catch (CommandException e) {
       if (!e.text().equals(EtcdError.ROOT_ROLE_NOT_EXIST.text())) {
         throw e;
       }

@@ -6,6 +6,9 @@ import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.DefragmentRequest;
 import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.RangeRequest;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
+import io.quorate.tools.cli.ProgressBar;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.flags.Flags;
 import io.quorate.tools.ctl.output.Output;
@@ -13,9 +16,6 @@ import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Interruption;
 import io.quorate.tools.ctl.session.Session;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
-import io.quorate.tools.utl.ProgressBar;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -47,7 +47,7 @@ final class CheckCommands {
         case "m", "medium" -> new Model(200, 1_000, 100_000);
         case "l", "large" -> new Model(500, 8_000, 1_000_000);
         case "xl", "xLarge" -> new Model(1_000, 15_000, 3_000_000);
-        default -> throw new CtlException(Exit.BAD_FEATURE, "unknown load option " + name);
+        default -> throw new CommandException(Exit.BAD_FEATURE, "unknown load option " + name);
       };
     }
   }
@@ -80,7 +80,7 @@ final class CheckCommands {
     RangeRequest request =
         RangeRequest.newBuilder().setKey(keys.key()).setRangeEnd(keys.end()).setLimit(1).build();
     if (connection.call(RpcMethods.RANGE, request).getKvsCount() > 0) {
-      throw new CtlException(
+      throw new CommandException(
           Exit.INVALID_INPUT,
           "prefix %s has keys. Delete with 'etcdctl del --prefix %s' first"
               .formatted(GoText.quote(prefix), prefix));
@@ -166,7 +166,7 @@ final class CheckCommands {
     isGood &= isEven;
     out.line(isGood ? "PASS" : "FAIL");
     if (!isGood) {
-      throw new CtlException(Exit.ERROR, "");
+      throw new CommandException(Exit.ERROR, "");
     }
   }
 
@@ -199,7 +199,7 @@ final class CheckCommands {
     double after = memory(session, "after");
     cleanUp(session);
     if (printErrors(result, session.out())) {
-      throw new CtlException(Exit.ERROR, "");
+      throw new CommandException(Exit.ERROR, "");
     }
     session
         .out()
@@ -214,8 +214,8 @@ final class CheckCommands {
   private static double memory(Session session, String when) {
     try {
       return MemoryMetric.read(session.tls(), session.endpoints().get(0));
-    } catch (CtlException e) {
-      throw new CtlException(
+    } catch (CommandException e) {
+      throw new CommandException(
           Exit.ERROR,
           "FAIL: Could not read process_resident_memory_bytes "
               + when

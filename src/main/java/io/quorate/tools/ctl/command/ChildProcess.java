@@ -1,8 +1,8 @@
 package io.quorate.tools.ctl.command;
 
 import io.quorate.base.GoText;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.text.Typed;
 import java.io.File;
 import java.io.IOException;
@@ -25,7 +25,7 @@ final class ChildProcess {
    * @param command the program and its arguments
    * @param variables more environment variables
    * @return its exit code
-   * @throws CtlException if it cannot be started
+   * @throws CommandException if it cannot be started
    */
   static int run(List<String> command, Map<String, String> variables) {
     command.forEach(word -> Typed.word("an argument of the program", word));
@@ -36,10 +36,10 @@ final class ChildProcess {
     try {
       return builder.start().waitFor();
     } catch (IOException e) {
-      throw new CtlException(Exit.ERROR, reason(command.get(0)));
+      throw new CommandException(Exit.ERROR, reason(command.get(0)));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new CtlException(Exit.INTERRUPTED, "interrupted");
+      throw new CommandException(Exit.INTERRUPTED, "interrupted");
     }
   }
 

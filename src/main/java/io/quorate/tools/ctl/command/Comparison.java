@@ -6,8 +6,8 @@ import io.quorate.base.GoText;
 import io.quorate.proto.etcd.Compare;
 import io.quorate.proto.etcd.Compare.CompareResult;
 import io.quorate.proto.etcd.Compare.CompareTarget;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import java.nio.charset.StandardCharsets;
 
 /** Parses a comparison of {@code txn}, such as {@code mod("key") > "0"}. */
@@ -92,12 +92,12 @@ final class Comparison {
     }
   }
 
-  private CtlException malformed() {
+  private CommandException malformed() {
     return invalid(
         "malformed comparison: " + line + "; expected target(\"key\") operator \"value\"");
   }
 
-  private static CtlException invalid(String why) {
-    return new CtlException(Exit.INVALID_INPUT, why);
+  private static CommandException invalid(String why) {
+    return new CommandException(Exit.INVALID_INPUT, why);
   }
 }

@@ -4,13 +4,13 @@ import io.quorate.base.GoText;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.DeleteRangeResponse;
+import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.flags.Flags;
 import io.quorate.tools.ctl.output.Fields;
 import io.quorate.tools.ctl.output.Report;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Session;
-import io.quorate.tools.ctl.text.CtlException;
 import java.time.Duration;
 import java.util.List;
 
@@ -62,7 +62,7 @@ final class DeleteCommand {
   /** Reads the request from flags and arguments, also for a transaction. */
   static DeleteRangeRequest request(Flags flags, List<String> arguments) {
     if (arguments.isEmpty() || arguments.size() > 2) {
-      throw CtlException.badArguments(
+      throw CommandException.badArguments(
           "del command needs one argument as key and an optional argument as range_end");
     }
     KeyRange range = KeyRange.of(flags, arguments);

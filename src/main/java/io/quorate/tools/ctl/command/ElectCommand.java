@@ -8,13 +8,13 @@ import io.quorate.client.recipe.Election.Leader;
 import io.quorate.client.recipe.Election.Leadership;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.RangeRequest;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Interruption;
 import io.quorate.tools.ctl.session.Session;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
 import io.quorate.tools.ctl.text.Typed;
 import java.time.Duration;
 import java.util.List;
@@ -38,14 +38,14 @@ final class ElectCommand {
   private static void run(Session session, List<String> arguments) {
     boolean isObserver = session.flags().isSet("listen");
     if (arguments.isEmpty() || arguments.size() > 2) {
-      throw CtlException.badArguments(
+      throw CommandException.badArguments(
           "elect takes one election name argument and an optional proposal argument");
     }
     if (arguments.size() == 1 && !isObserver) {
-      throw CtlException.badArguments("no proposal argument but -l not set");
+      throw CommandException.badArguments("no proposal argument but -l not set");
     }
     if (arguments.size() == 2 && isObserver) {
-      throw CtlException.badArguments("proposal given but -l is set");
+      throw CommandException.badArguments("proposal given but -l is set");
     }
     Connection connection = session.connect();
     Election election =
@@ -70,7 +70,7 @@ final class ElectCommand {
               return connection.await(leadership.lost(), Connection.FOREVER);
             },
             () -> resign(session, connection, campaign));
-    throw new CtlException(Exit.ERROR, "elect: session expired");
+    throw new CommandException(Exit.ERROR, "elect: session expired");
   }
 
   private static int resign(
@@ -93,7 +93,7 @@ final class ElectCommand {
               return leaders;
             },
             () -> Exit.SUCCESS);
-    throw new CtlException(Exit.ERROR, "elect: observer lost");
+    throw new CommandException(Exit.ERROR, "elect: observer lost");
   }
 
   /** Prints the key as the leader wrote it, even if it has changed since. */

@@ -14,15 +14,15 @@ import io.quorate.proto.etcd.MemberListRequest;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.etcd.StatusResponse;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
+import io.quorate.tools.cli.Table;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.output.Fields;
 import io.quorate.tools.ctl.output.Report;
-import io.quorate.tools.ctl.output.Table;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Session;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
 import io.quorate.tools.ctl.text.GoJson;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,8 +72,8 @@ final class EndpointCommands {
           .stream()
           .flatMap(member -> member.getClientURLsList().stream())
           .toList();
-    } catch (CtlException e) {
-      throw new CtlException(
+    } catch (CommandException e) {
+      throw new CommandException(
           e.exit(), "failed to fetch endpoints from etcd cluster member list: " + e.text());
     }
   }
@@ -122,7 +122,7 @@ final class EndpointCommands {
                                     health.error()))
                         .toList())));
     if (!all.stream().allMatch(Health::isHealthy)) {
-      throw new CtlException(Exit.ERROR, "unhealthy cluster");
+      throw new CommandException(Exit.ERROR, "unhealthy cluster");
     }
   }
 
@@ -136,14 +136,14 @@ final class EndpointCommands {
           RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("health")).build();
       try {
         connection.call(RpcMethods.RANGE, read);
-      } catch (CtlException e) {
+      } catch (CommandException e) {
         if (!e.text().equals(EtcdError.PERMISSION_DENIED.text())) {
           throw e;
         }
       }
       String took = GoDuration.format(System.nanoTime() - begin);
       return new Health(endpoint, took, alarms(connection));
-    } catch (CtlException e) {
+    } catch (CommandException e) {
       error = e.text();
     }
     return new Health(endpoint, GoDuration.format(System.nanoTime() - begin), error);
@@ -155,7 +155,7 @@ final class EndpointCommands {
       response =
           connection.call(
               RpcMethods.ALARM.with(Idempotency.IDEMPOTENT), AlarmRequest.getDefaultInstance());
-    } catch (CtlException e) {
+    } catch (CommandException e) {
       return "Unable to fetch the alarm list";
     }
     return response.getAlarmsCount() == 0
@@ -214,7 +214,7 @@ final class EndpointCommands {
     for (String endpoint : endpoints(session)) {
       try (Connection connection = session.connect(List.of(endpoint), session.timeout())) {
         answers.add(new Answer<>(endpoint, question.ask(connection)));
-      } catch (CtlException e) {
+      } catch (CommandException e) {
         failures.add(e.text());
         session
             .err()
@@ -259,7 +259,7 @@ final class EndpointCommands {
                         .map(answer -> StatusText.row(answer.endpoint(), answer.response()))
                         .toList())));
     if (!failures.isEmpty()) {
-      throw new CtlException(Exit.ERROR, "");
+      throw new CommandException(Exit.ERROR, "");
     }
   }
 
@@ -285,7 +285,7 @@ final class EndpointCommands {
                                     Long.toString(answer.response().getHashRevision())))
                         .toList())));
     if (!failures.isEmpty()) {
-      throw new CtlException(Exit.ERROR, failures.get(failures.size() - 1));
+      throw new CommandException(Exit.ERROR, failures.get(failures.size() - 1));
     }
   }
 

@@ -7,6 +7,8 @@ import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeRequest.SortOrder;
 import io.quorate.proto.etcd.RangeRequest.SortTarget;
 import io.quorate.proto.etcd.RangeResponse;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.flags.Flags;
 import io.quorate.tools.ctl.output.Fields;
@@ -16,8 +18,6 @@ import io.quorate.tools.ctl.output.Report;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Session;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
 import java.util.List;
 import java.util.Locale;
 
@@ -56,11 +56,11 @@ final class GetCommand {
             ? RangeStream.read(connection, request, session.timeout())
             : connection.call(method(request), request);
     if (flags.isSet("count-only") && session.format() != Format.FIELDS) {
-      throw CtlException.badArguments("--count-only is only for `--write-out=fields`");
+      throw CommandException.badArguments("--count-only is only for `--write-out=fields`");
     }
     boolean isValueOnly = flags.isSet("print-value-only");
     if (isValueOnly && session.format() != Format.SIMPLE) {
-      throw CtlException.badArguments("print-value-only is only for `--write-out=simple`");
+      throw CommandException.badArguments("print-value-only is only for `--write-out=simple`");
     }
     session.print(report(response, new KeyValueText(flags.isSet("hex"), isValueOnly)));
   }
@@ -88,11 +88,11 @@ final class GetCommand {
   /** Reads the request from flags and arguments, also for a transaction. */
   static RangeRequest request(Flags flags, List<String> arguments) {
     if (arguments.isEmpty()) {
-      throw CtlException.badArguments(
+      throw CommandException.badArguments(
           "get command needs one argument as key and an optional argument as range_end");
     }
     if (flags.isSet("keys-only") && flags.isSet("count-only")) {
-      throw CtlException.badArguments(
+      throw CommandException.badArguments(
           "`--keys-only` and `--count-only` cannot be set at the same time, choose one");
     }
     boolean isSerializable = isSerializable(flags);
@@ -157,7 +157,7 @@ final class GetCommand {
     return most;
   }
 
-  private static CtlException unsupported(String why) {
-    return new CtlException(Exit.BAD_FEATURE, why);
+  private static CommandException unsupported(String why) {
+    return new CommandException(Exit.BAD_FEATURE, why);
   }
 }

@@ -1,21 +1,20 @@
 package io.quorate.tools.ctl.command;
 
+import io.quorate.base.EtcdVersion;
 import io.quorate.base.GoText;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.flags.FlagUsage;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.CommandLine;
 import io.quorate.tools.ctl.session.GlobalFlags;
 import io.quorate.tools.ctl.session.Help;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
 
 /**
  * Commands that need no cluster: {@code completion}, {@code help}, {@code options}, {@code
  * version}.
  */
 final class InfoCommands {
-  /** The version of etcdctl whose commands these are, which scripts ask for. */
-  private static final String VERSION = "3.7.3";
 
   private InfoCommands() {}
 
@@ -25,7 +24,8 @@ final class InfoCommands {
         "Prints a script that completes commands and flags in a shell",
         (session, arguments) -> {
           if (arguments.size() != 1) {
-            throw new CtlException(Exit.ERROR, "accepts 1 arg(s), received " + arguments.size());
+            throw new CommandException(
+                Exit.ERROR, "accepts 1 arg(s), received " + arguments.size());
           }
           String shell = arguments.get(0);
           session
@@ -35,7 +35,7 @@ final class InfoCommands {
                     case "bash", "zsh" -> Completion.bash(shell.equals("zsh"));
                     case "fish" -> Completion.fish();
                     default ->
-                        throw new CtlException(
+                        throw new CommandException(
                             Exit.ERROR,
                             "invalid argument "
                                 + GoText.quote(shell)
@@ -69,8 +69,8 @@ final class InfoCommands {
         "version",
         "Prints the version of etcdctl whose commands these are",
         (session, arguments) -> {
-          session.out().line("etcdctl version: " + VERSION);
-          session.out().line("API version: " + VERSION.substring(0, VERSION.lastIndexOf('.')));
+          session.out().line("etcdctl version: " + EtcdVersion.RELEASE);
+          session.out().line("API version: " + EtcdVersion.API);
         });
   }
 }

@@ -1,8 +1,8 @@
 package io.quorate.tools.ctl.command;
 
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.session.Connection;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Flow.Subscriber;
@@ -47,7 +47,7 @@ final class Items<T> implements Subscriber<T> {
   /**
    * Handles all items until the publisher ends.
    *
-   * @throws CtlException if it fails
+   * @throws CommandException if it fails
    */
   void forEach(Consumer<T> handler) {
     try {
@@ -63,7 +63,7 @@ final class Items<T> implements Subscriber<T> {
     }
     Throwable why = failure;
     if (why != null) {
-      throw new CtlException(Exit.ERROR, Connection.text(why));
+      throw new CommandException(Exit.ERROR, Connection.text(why));
     }
   }
 }

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
 import io.quorate.base.RawText;
 import io.quorate.client.Interval;
+import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.ctl.flags.Flags;
-import io.quorate.tools.ctl.text.CtlException;
 import io.quorate.tools.ctl.text.Typed;
 import java.util.List;
 
@@ -23,13 +23,13 @@ record KeyRange(ByteString key, ByteString end) {
     boolean isPrefix = flags.isSet("prefix");
     boolean isFromKey = flags.isSet("from-key");
     if (isPrefix && isFromKey) {
-      throw CtlException.badArguments(
+      throw CommandException.badArguments(
           "`--prefix` and `--from-key` cannot be set at the same time, choose one");
     }
     ByteString key = Typed.bytes(arguments.get(0));
     if (arguments.size() > 1) {
       if (isPrefix || isFromKey) {
-        throw CtlException.badArguments(
+        throw CommandException.badArguments(
             "too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
       }
       return new KeyRange(key, Typed.bytes(arguments.get(1)));

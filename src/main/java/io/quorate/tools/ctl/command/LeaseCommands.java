@@ -12,14 +12,14 @@ import io.quorate.proto.etcd.LeaseRevokeResponse;
 import io.quorate.proto.etcd.LeaseTimeToLiveRequest;
 import io.quorate.proto.etcd.LeaseTimeToLiveResponse;
 import io.quorate.proto.etcd.ResponseHeader;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.output.Format;
 import io.quorate.tools.ctl.output.Report;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Session;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
 import io.quorate.tools.ctl.text.GoJson;
 import io.quorate.tools.ctl.text.Typed;
 import java.util.List;
@@ -68,8 +68,8 @@ final class LeaseCommands {
     LeaseGrantResponse response;
     try {
       response = session.connect().call(RpcMethods.LEASE_GRANT, request);
-    } catch (CtlException e) {
-      throw new CtlException(e.exit(), "failed to grant lease (" + e.text() + ")");
+    } catch (CommandException e) {
+      throw new CommandException(e.exit(), "failed to grant lease (" + e.text() + ")");
     }
     String id = GoNumbers.paddedHex(response.getID());
     session.print(
@@ -94,7 +94,7 @@ final class LeaseCommands {
     try {
       return GoNumbers.parse(arguments.get(0), 10);
     } catch (NumberFormatException e) {
-      throw CtlException.badArguments("bad TTL (" + e.getMessage() + ")");
+      throw CommandException.badArguments("bad TTL (" + e.getMessage() + ")");
     }
   }
 
@@ -107,8 +107,8 @@ final class LeaseCommands {
           session
               .connect()
               .call(RpcMethods.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setID(id).build());
-    } catch (CtlException e) {
-      throw new CtlException(e.exit(), "failed to revoke lease (" + e.text() + ")");
+    } catch (CommandException e) {
+      throw new CommandException(e.exit(), "failed to revoke lease (" + e.text() + ")");
     }
     session.print(
         Report.of(response)
@@ -212,7 +212,7 @@ final class LeaseCommands {
         withBadConnection(
             () -> connection.await(keeper.start(), once ? session.timeout() : Connection.FOREVER));
     if (once && !isAlive) {
-      throw new CtlException(Exit.BAD_CONNECTION, "etcdserver: requested lease not found");
+      throw new CommandException(Exit.BAD_CONNECTION, "etcdserver: requested lease not found");
     }
     if (!once && session.format() == Format.SIMPLE) {
       session.out().line("lease " + GoNumbers.paddedHex(id) + " expired or revoked.");
@@ -256,14 +256,14 @@ final class LeaseCommands {
   private static <T> T withBadConnection(Request<T> request) {
     try {
       return request.send();
-    } catch (CtlException e) {
+    } catch (CommandException e) {
       throw e.exit() == Exit.ERROR ? e.with(Exit.BAD_CONNECTION) : e;
     }
   }
 
   private static void check(List<String> arguments, String why) {
     if (arguments.size() != 1) {
-      throw CtlException.badArguments(why);
+      throw CommandException.badArguments(why);
     }
   }
 
@@ -271,7 +271,7 @@ final class LeaseCommands {
     try {
       return GoNumbers.parse(arguments.get(0), 16);
     } catch (NumberFormatException e) {
-      throw CtlException.badArguments(
+      throw CommandException.badArguments(
           "bad lease ID arg (" + e.getMessage() + "), expecting ID in Hex");
     }
   }

@@ -5,13 +5,13 @@ import io.quorate.client.recipe.Mutex;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeResponse;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Interruption;
 import io.quorate.tools.ctl.session.Session;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ final class LockCommand {
 
   private static void run(Session session, List<String> arguments) {
     if (arguments.isEmpty()) {
-      throw CtlException.badArguments(
+      throw CommandException.badArguments(
           "lock takes a lock name argument and an optional command to execute");
     }
     Duration ttl = Duration.ofSeconds(Math.max(1, session.flags().number("ttl")));
@@ -53,14 +53,14 @@ final class LockCommand {
             },
             () -> release(session, connection, acquisition, program));
     if (exit != Exit.SUCCESS) {
-      throw new CtlException(exit, "exit status " + exit);
+      throw new CommandException(exit, "exit status " + exit);
     }
   }
 
   private static int hold(Session session, Connection connection, Mutex.Held held) {
     printKey(session, connection, ByteString.copyFrom(held.key().unsafeArray()));
     connection.await(held.lost(), Connection.FOREVER);
-    throw new CtlException(Exit.ERROR, "session expired");
+    throw new CommandException(Exit.ERROR, "session expired");
   }
 
   /** Releases the lock after an interruption, but lets a program end first. */
@@ -106,7 +106,7 @@ final class LockCommand {
     RangeResponse response =
         connection.call(RpcMethods.RANGE, RangeRequest.newBuilder().setKey(key).build());
     if (response.getKvsCount() == 0) {
-      throw new CtlException(Exit.ERROR, "lock lost on init");
+      throw new CommandException(Exit.ERROR, "lock lost on init");
     }
     session.print(GetCommand.report(response, session.keyValueText()));
   }

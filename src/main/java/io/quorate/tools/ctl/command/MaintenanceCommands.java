@@ -17,13 +17,13 @@ import io.quorate.proto.etcd.MoveLeaderRequest;
 import io.quorate.proto.etcd.MoveLeaderResponse;
 import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.etcd.StatusResponse;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.output.Report;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Session;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
 import java.util.List;
 import java.util.Locale;
 
@@ -41,13 +41,13 @@ final class MaintenanceCommands {
 
   private static void compact(Session session, List<String> arguments) {
     if (arguments.size() != 1) {
-      throw CtlException.badArguments("compaction command needs 1 argument");
+      throw CommandException.badArguments("compaction command needs 1 argument");
     }
     long revision;
     try {
       revision = GoNumbers.parse(arguments.get(0), 10);
     } catch (NumberFormatException e) {
-      throw new CtlException(Exit.ERROR, String.valueOf(e.getMessage()));
+      throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()));
     }
     CompactionRequest request =
         CompactionRequest.newBuilder()
@@ -71,7 +71,7 @@ final class MaintenanceCommands {
 
   private static void listAlarms(Session session, List<String> arguments) {
     if (!arguments.isEmpty()) {
-      throw CtlException.badArguments("alarm list command accepts no arguments");
+      throw CommandException.badArguments("alarm list command accepts no arguments");
     }
     print(session, alarms(session.connect()));
   }
@@ -83,7 +83,7 @@ final class MaintenanceCommands {
 
   private static void disarm(Session session, List<String> arguments) {
     if (!arguments.isEmpty()) {
-      throw CtlException.badArguments("alarm disarm command accepts no arguments");
+      throw CommandException.badArguments("alarm disarm command accepts no arguments");
     }
     Connection connection = session.connect();
     AlarmResponse raised = alarms(connection);
@@ -145,7 +145,7 @@ final class MaintenanceCommands {
             .out()
             .line("Finished defragmenting etcd member[" + endpoint + "]. took " + since(begin))
             .flush();
-      } catch (CtlException e) {
+      } catch (CommandException e) {
         hasFailed = true;
         session
             .err()
@@ -156,7 +156,7 @@ final class MaintenanceCommands {
       }
     }
     if (hasFailed) {
-      throw new CtlException(Exit.ERROR, "");
+      throw new CommandException(Exit.ERROR, "");
     }
   }
 
@@ -173,13 +173,13 @@ final class MaintenanceCommands {
 
   private static void moveLeader(Session session, List<String> arguments) {
     if (arguments.size() != 1) {
-      throw CtlException.badArguments("move-leader command needs 1 argument");
+      throw CommandException.badArguments("move-leader command needs 1 argument");
     }
     long target;
     try {
       target = GoNumbers.parseUnsigned(arguments.get(0), 16);
     } catch (NumberFormatException e) {
-      throw CtlException.badArguments(String.valueOf(e.getMessage()));
+      throw CommandException.badArguments(String.valueOf(e.getMessage()));
     }
     // Only the leader itself can do it.
     for (String endpoint : session.endpoints()) {
@@ -199,7 +199,7 @@ final class MaintenanceCommands {
         }
       }
     }
-    throw CtlException.badArguments(
+    throw CommandException.badArguments(
         "no leader endpoint given at [" + String.join(" ", session.endpoints()) + "]");
   }
 
@@ -235,13 +235,13 @@ final class MaintenanceCommands {
 
   private static String version(List<String> arguments) {
     if (arguments.isEmpty()) {
-      throw CtlException.badArguments("TARGET_VERSION not provided");
+      throw CommandException.badArguments("TARGET_VERSION not provided");
     }
     if (arguments.size() > 1) {
-      throw CtlException.badArguments("too many arguments");
+      throw CommandException.badArguments("too many arguments");
     }
     if (arguments.get(0).isEmpty()) {
-      throw CtlException.badArguments("target version not provided");
+      throw CommandException.badArguments("target version not provided");
     }
     return arguments.get(0);
   }

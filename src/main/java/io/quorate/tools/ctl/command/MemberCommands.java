@@ -18,15 +18,15 @@ import io.quorate.proto.etcd.MemberRemoveResponse;
 import io.quorate.proto.etcd.MemberUpdateRequest;
 import io.quorate.proto.etcd.MemberUpdateResponse;
 import io.quorate.proto.etcd.ResponseHeader;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
+import io.quorate.tools.cli.Table;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.output.Fields;
 import io.quorate.tools.ctl.output.Output;
 import io.quorate.tools.ctl.output.Report;
-import io.quorate.tools.ctl.output.Table;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Session;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -76,7 +76,7 @@ final class MemberCommands {
 
   private static void add(Session session, List<String> arguments) {
     if (arguments.isEmpty()) {
-      throw CtlException.badArguments("member name not provided");
+      throw CommandException.badArguments("member name not provided");
     }
     if (arguments.size() > 1) {
       StringBuilder why = new StringBuilder("too many arguments");
@@ -85,7 +85,7 @@ final class MemberCommands {
           why.append(", did you mean --peer-urls=").append(argument);
         }
       }
-      throw CtlException.badArguments(why.toString());
+      throw CommandException.badArguments(why.toString());
     }
     String name = arguments.get(0);
     MemberAddRequest request =
@@ -128,7 +128,7 @@ final class MemberCommands {
   private static List<String> peerUrls(Session session) {
     String urls = session.flags().text("peer-urls");
     if (urls.isEmpty()) {
-      throw CtlException.badArguments("member peer urls not provided");
+      throw CommandException.badArguments("member peer urls not provided");
     }
     List<String> all = List.of(urls.split(",", -1));
     all.forEach(MemberCommands::check);
@@ -140,7 +140,7 @@ final class MemberCommands {
     try {
       Url.parseOfMember(url);
     } catch (Url.Malformed e) {
-      throw new CtlException(Exit.ERROR, String.valueOf(e.getMessage()));
+      throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()));
     }
   }
 
@@ -235,12 +235,12 @@ final class MemberCommands {
 
   private static long id(List<String> arguments) {
     if (arguments.size() != 1) {
-      throw CtlException.badArguments("member ID is not provided");
+      throw CommandException.badArguments("member ID is not provided");
     }
     try {
       return GoNumbers.parseUnsigned(arguments.get(0), 16);
     } catch (NumberFormatException e) {
-      throw CtlException.badArguments(
+      throw CommandException.badArguments(
           "bad member ID arg (" + e.getMessage() + "), expecting ID in Hex");
     }
   }

@@ -3,8 +3,8 @@ package io.quorate.tools.ctl.command;
 import io.quorate.client.wire.ClientTls;
 import io.quorate.client.wire.Endpoint;
 import io.quorate.client.wire.TlsSettings;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
@@ -23,7 +23,7 @@ final class MemoryMetric {
   /**
    * Reads the memory in bytes.
    *
-   * @throws CtlException if the member does not answer, or has no such metric
+   * @throws CommandException if the member does not answer, or has no such metric
    */
   static double read(TlsSettings tls, String endpoint) {
     Endpoint member = Endpoint.parse(endpoint);
@@ -44,10 +44,10 @@ final class MemoryMetric {
             .filter(line -> line.startsWith(NAME))
             .mapToDouble(line -> Double.parseDouble(line.substring(NAME.length())))
             .findFirst()
-            .orElseThrow(() -> new CtlException(Exit.ERROR, "no such metric at " + url));
+            .orElseThrow(() -> new CommandException(Exit.ERROR, "no such metric at " + url));
       }
     } catch (IOException e) {
-      throw new CtlException(Exit.ERROR, url + ": " + e);
+      throw new CommandException(Exit.ERROR, url + ": " + e);
     }
   }
 }

@@ -12,13 +12,13 @@ import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.TxnRequest;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.flags.Flags;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Session;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -73,11 +73,11 @@ final class MirrorCommand {
 
   private static void run(Session session, List<String> arguments) {
     if (arguments.size() != 1) {
-      throw CtlException.badArguments("make-mirror takes one destination argument");
+      throw CommandException.badArguments("make-mirror takes one destination argument");
     }
     Flags flags = session.flags();
     if (flags.isSet("no-dest-prefix") && !flags.bytes("dest-prefix").isEmpty()) {
-      throw CtlException.badArguments(
+      throw CommandException.badArguments(
           "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one");
     }
     Connection source = session.connect();
@@ -119,7 +119,7 @@ final class MirrorCommand {
       execute(ops);
     } else if (signal instanceof WatchSignal.Resync) {
       // Deletions were missed, so the mirror would keep keys that do not exist.
-      throw new CtlException(Exit.ERROR, EtcdError.COMPACTED.text());
+      throw new CommandException(Exit.ERROR, EtcdError.COMPACTED.text());
     }
   }
 

@@ -5,13 +5,13 @@ import io.quorate.base.GoNumbers;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.PutResponse;
+import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.flags.Flags;
 import io.quorate.tools.ctl.output.Fields;
 import io.quorate.tools.ctl.output.Report;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Session;
-import io.quorate.tools.ctl.text.CtlException;
 import io.quorate.tools.ctl.text.Typed;
 import java.util.List;
 import java.util.function.Supplier;
@@ -57,11 +57,11 @@ final class PutCommand {
    */
   static PutRequest request(Flags flags, List<String> arguments, Supplier<byte[]> input) {
     if (arguments.isEmpty()) {
-      throw CtlException.badArguments(MISSING);
+      throw CommandException.badArguments(MISSING);
     }
     boolean keepsValue = flags.isSet("ignore-value");
     if (keepsValue && arguments.size() > 1) {
-      throw CtlException.badArguments(
+      throw CommandException.badArguments(
           "put command needs only 1 argument when 'ignore-value' is set");
     }
     ByteString value = ByteString.EMPTY;
@@ -70,7 +70,7 @@ final class PutCommand {
     } else if (!keepsValue) {
       value = ByteString.copyFrom(input.get());
       if (value.isEmpty()) {
-        throw CtlException.badArguments(MISSING);
+        throw CommandException.badArguments(MISSING);
       }
     }
     return PutRequest.newBuilder()
@@ -87,7 +87,8 @@ final class PutCommand {
     try {
       return GoNumbers.parse(id, 16);
     } catch (NumberFormatException e) {
-      throw CtlException.badArguments("bad lease ID (" + e.getMessage() + "), expecting ID in Hex");
+      throw CommandException.badArguments(
+          "bad lease ID (" + e.getMessage() + "), expecting ID in Hex");
     }
   }
 }

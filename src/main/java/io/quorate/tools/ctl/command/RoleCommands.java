@@ -18,6 +18,7 @@ import io.quorate.proto.etcd.AuthRoleRevokePermissionRequest;
 import io.quorate.proto.etcd.AuthRoleRevokePermissionResponse;
 import io.quorate.proto.etcd.Permission;
 import io.quorate.proto.etcd.ResponseHeader;
+import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.flags.Flags;
 import io.quorate.tools.ctl.output.Fields;
@@ -25,7 +26,6 @@ import io.quorate.tools.ctl.output.Report;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Session;
-import io.quorate.tools.ctl.text.CtlException;
 import io.quorate.tools.ctl.text.Typed;
 import java.util.List;
 import java.util.Locale;
@@ -73,7 +73,7 @@ final class RoleCommands {
 
   private static void check(List<String> arguments, String name) {
     if (arguments.size() != 1) {
-      throw CtlException.badArguments(
+      throw CommandException.badArguments(
           "role " + name + " command requires role name as its argument");
     }
   }
@@ -132,7 +132,7 @@ final class RoleCommands {
 
   private static void list(Session session, List<String> arguments) {
     if (!arguments.isEmpty()) {
-      throw CtlException.badArguments("role list command requires no arguments");
+      throw CommandException.badArguments("role list command requires no arguments");
     }
     AuthRoleListResponse response =
         session.connect().call(RpcMethods.ROLE_LIST, AuthRoleListRequest.getDefaultInstance());
@@ -146,7 +146,7 @@ final class RoleCommands {
 
   private static void grant(Session session, List<String> arguments) {
     if (arguments.size() < 3) {
-      throw CtlException.badArguments(
+      throw CommandException.badArguments(
           "role grant command requires role name, permission type, and key [endkey] as its"
               + " argument");
     }
@@ -170,13 +170,13 @@ final class RoleCommands {
       case "READ" -> Permission.Type.READ;
       case "WRITE" -> Permission.Type.WRITE;
       case "READWRITE" -> Permission.Type.READWRITE;
-      default -> throw CtlException.badArguments("invalid permission type: " + name);
+      default -> throw CommandException.badArguments("invalid permission type: " + name);
     };
   }
 
   private static void revoke(Session session, List<String> arguments) {
     if (arguments.size() < 2) {
-      throw CtlException.badArguments(
+      throw CommandException.badArguments(
           "role revoke-permission command requires role name and key [endkey] as its argument");
     }
     String role = Typed.text("the role", arguments.get(0));
@@ -203,14 +203,14 @@ final class RoleCommands {
     boolean isFromKey = flags.isSet(FROM_KEY.name());
     String key = keys.get(0);
     if (isPrefix && isFromKey && (key.isEmpty() || keys.size() == 1)) {
-      throw CtlException.badArguments("--from-key and --prefix flags are mutually exclusive");
+      throw CommandException.badArguments("--from-key and --prefix flags are mutually exclusive");
     }
     if (key.isEmpty()) {
       KeyRange all = KeyRange.prefix("");
       return isPrefix || isFromKey ? all : new KeyRange(all.key(), ByteString.EMPTY);
     }
     if (keys.size() > 1 && (isPrefix || isFromKey)) {
-      throw CtlException.badArguments(
+      throw CommandException.badArguments(
           "unexpected endkey argument with --" + (isPrefix ? "prefix" : "from-key") + " flag");
     }
     if (keys.size() > 1) {

@@ -4,15 +4,14 @@ import io.quorate.client.ClientBuilder;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.etcd.StatusResponse;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
+import io.quorate.tools.cli.ProgressBar;
+import io.quorate.tools.cli.SnapshotSave;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Session;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
 import io.quorate.tools.ctl.text.Typed;
-import io.quorate.tools.utl.ProgressBar;
-import io.quorate.tools.utl.SnapshotSave;
-import io.quorate.tools.utl.UtlException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -34,11 +33,11 @@ final class SnapshotCommand {
 
   private static void save(Session session, List<String> arguments) {
     if (arguments.size() != 1) {
-      throw CtlException.badArguments("snapshot save expects one argument <filename>");
+      throw CommandException.badArguments("snapshot save expects one argument <filename>");
     }
     List<String> endpoints = session.endpoints();
     if (endpoints.size() != 1) {
-      throw new CtlException(
+      throw new CommandException(
           Exit.INTERRUPTED,
           "snapshot must be requested to one selected node, not multiple ["
               + String.join(" ", endpoints)
@@ -53,7 +52,7 @@ final class SnapshotCommand {
     StatusResponse status;
     try (Connection connection = session.connect()) {
       status = connection.call(RpcMethods.STATUS, StatusRequest.getDefaultInstance());
-    } catch (CtlException e) {
+    } catch (CommandException e) {
       throw e.exit() == Exit.ERROR ? e.with(Exit.INTERRUPTED) : e;
     }
     try (Connection connection = session.connect(endpoints, limit)) {
@@ -62,8 +61,6 @@ final class SnapshotCommand {
           file,
           limit,
           bytes -> bar.show(bytes, status.getDbSize()));
-    } catch (UtlException e) {
-      throw new CtlException(Exit.INTERRUPTED, String.valueOf(e.getMessage()));
     } finally {
       bar.end();
     }

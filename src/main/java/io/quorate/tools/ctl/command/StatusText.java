@@ -1,8 +1,8 @@
 package io.quorate.tools.ctl.command;
 
 import io.quorate.proto.etcd.StatusResponse;
+import io.quorate.tools.cli.HumanBytes;
 import io.quorate.tools.ctl.output.Fields;
-import io.quorate.tools.utl.HumanBytes;
 import java.util.List;
 
 /** The status of a member, in a table and field by field. */

@@ -5,6 +5,8 @@ import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.ResponseOp;
 import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.proto.etcd.TxnResponse;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.output.Fields;
 import io.quorate.tools.ctl.output.Report;
@@ -12,8 +14,6 @@ import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.CommandLine;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Session;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -37,7 +37,7 @@ final class TxnCommand {
 
   private static void run(Session session, List<String> arguments) {
     if (!arguments.isEmpty()) {
-      throw CtlException.badArguments("txn command does not accept argument");
+      throw CommandException.badArguments("txn command does not accept argument");
     }
     Connection connection = session.connect();
     TxnRequest.Builder request = TxnRequest.newBuilder();
@@ -59,7 +59,7 @@ final class TxnCommand {
     while (true) {
       String line = session.in().line();
       if (line == null) {
-        throw new CtlException(Exit.INVALID_INPUT, "EOF");
+        throw new CommandException(Exit.INVALID_INPUT, "EOF");
       }
       if (line.isBlank()) {
         return;
@@ -71,13 +71,13 @@ final class TxnCommand {
   private static RequestOp requestOp(String line) {
     List<String> words = Words.of(line);
     if (words.size() < 2) {
-      throw new CtlException(Exit.INVALID_INPUT, "invalid txn compare request: " + line);
+      throw new CommandException(Exit.INVALID_INPUT, "invalid txn compare request: " + line);
     }
     CommandLine found = CommandLine.find(OPERATIONS, words);
     List<String> arguments;
     try {
       arguments = found.parse();
-    } catch (CtlException e) {
+    } catch (CommandException e) {
       throw invalid(line);
     }
     if (arguments == null || found.command().action() == null) {
@@ -94,8 +94,8 @@ final class TxnCommand {
     };
   }
 
-  private static CtlException invalid(String line) {
-    return new CtlException(Exit.INVALID_INPUT, "invalid txn request: " + line);
+  private static CommandException invalid(String line) {
+    return new CommandException(Exit.INVALID_INPUT, "invalid txn request: " + line);
   }
 
   private static Command operation(String name) {

@@ -18,13 +18,13 @@ import io.quorate.proto.etcd.AuthUserRevokeRoleRequest;
 import io.quorate.proto.etcd.AuthUserRevokeRoleResponse;
 import io.quorate.proto.etcd.ResponseHeader;
 import io.quorate.proto.etcd.UserAddOptions;
+import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.flags.Flags;
 import io.quorate.tools.ctl.output.Report;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Session;
-import io.quorate.tools.ctl.text.CtlException;
 import io.quorate.tools.ctl.text.Typed;
 import java.util.List;
 
@@ -79,7 +79,7 @@ final class UserCommands {
 
   private static void check(List<String> arguments, int count, String why) {
     if (arguments.size() != count) {
-      throw CtlException.badArguments(why);
+      throw CommandException.badArguments(why);
     }
   }
 
@@ -100,7 +100,7 @@ final class UserCommands {
       password = user.substring(colon + 1);
       user = user.substring(0, colon);
       if (user.isEmpty()) {
-        throw CtlException.badArguments("empty user name is not allowed");
+        throw CommandException.badArguments("empty user name is not allowed");
       }
     } else if (password.isEmpty()) {
       password = readPassword(session, user);

@@ -6,14 +6,14 @@ import io.quorate.base.GoText;
 import io.quorate.proto.etcd.Event;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchResponse;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.flags.Flags;
 import io.quorate.tools.ctl.output.Report;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Session;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
 import io.quorate.tools.ctl.text.GoJson;
 import io.quorate.tools.ctl.text.Typed;
 import java.util.ArrayList;
@@ -59,14 +59,14 @@ final class WatchCommand {
     Target target = target(session.flags(), arguments, keys);
     Connection connection = session.connect();
     print(session, WatchFeed.open(connection.channel(), target.request()), target.program());
-    throw new CtlException(Exit.INTERRUPTED, "watch is canceled by the server");
+    throw new CommandException(Exit.INTERRUPTED, "watch is canceled by the server");
   }
 
   private static List<String> keysOfVariables(Map<String, String> variables) {
     String key = variables.getOrDefault(Session.WATCH_KEY, "");
     String end = variables.getOrDefault(Session.WATCH_RANGE_END, "");
     if (key.isEmpty() && !end.isEmpty()) {
-      throw CtlException.badArguments(
+      throw CommandException.badArguments(
           "ETCDCTL_WATCH_KEY is empty but got ETCDCTL_WATCH_RANGE_END=" + GoText.quote(end));
     }
     return key.isEmpty() ? List.of() : end.isEmpty() ? List.of(key) : List.of(key, end);
@@ -78,20 +78,20 @@ final class WatchCommand {
     List<String> keys = dash < 0 ? arguments : arguments.subList(0, dash);
     List<String> program = dash < 0 ? List.of() : arguments.subList(dash, arguments.size());
     if (dash >= 0 && program.isEmpty()) {
-      throw CtlException.badArguments(
+      throw CommandException.badArguments(
           "bad number of arguments (found separator --, but no commands)");
     }
     if (!keys.isEmpty() && !variables.isEmpty()) {
-      throw CtlException.badArguments(
+      throw CommandException.badArguments(
           "bad number of arguments (found conflicting environment key)");
     }
     keys = keys.isEmpty() ? variables : keys;
     if (keys.isEmpty()) {
-      throw CtlException.badArguments("bad number of arguments");
+      throw CommandException.badArguments("bad number of arguments");
     }
     boolean isPrefix = flags.isSet("prefix");
     if (keys.size() == 2 && isPrefix) {
-      throw CtlException.badArguments("`range_end` and `--prefix` are mutually exclusive");
+      throw CommandException.badArguments("`range_end` and `--prefix` are mutually exclusive");
     }
     ByteString end = keys.size() == 2 ? Typed.bytes(keys.get(1)) : ByteString.EMPTY;
     KeyRange range =
@@ -131,7 +131,7 @@ final class WatchCommand {
         startPrinting(session, feed, target.program());
       }
     }
-    throw new CtlException(Exit.INVALID_INPUT, "error reading watch request line: EOF");
+    throw new CommandException(Exit.INVALID_INPUT, "error reading watch request line: EOF");
   }
 
   private static void refuse(Session session, String line, String why) {
@@ -144,7 +144,7 @@ final class WatchCommand {
             () -> {
               try {
                 print(session, feed, program);
-              } catch (CtlException e) {
+              } catch (CommandException e) {
                 session.err().line("Error: " + e.text()).flush();
                 Runtime.getRuntime().halt(e.exit());
               }
@@ -257,7 +257,7 @@ final class WatchCommand {
                 "ETCD_WATCH_VALUE",
                 GoText.quote(event.getKv().getValue().toByteArray())));
     if (exit != 0) {
-      throw new CtlException(
+      throw new CommandException(
           Exit.ERROR, "command " + program + " error (exit status " + exit + ")");
     }
   }

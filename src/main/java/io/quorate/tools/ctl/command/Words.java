@@ -2,8 +2,8 @@ package io.quorate.tools.ctl.command;
 
 import io.quorate.base.GoText;
 import io.quorate.base.RawText;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -28,7 +28,7 @@ final class Words {
     try {
       return word.startsWith("\"") ? RawText.of(GoText.unquote(word)) : word;
     } catch (IllegalArgumentException e) {
-      throw new CtlException(Exit.INVALID_INPUT, "invalid escape in " + word);
+      throw new CommandException(Exit.INVALID_INPUT, "invalid escape in " + word);
     }
   }
 }

@@ -3,9 +3,9 @@ package io.quorate.tools.ctl.command;
 import com.google.protobuf.ByteString;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.PutRequest;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.session.Connection;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
@@ -73,7 +73,7 @@ final class Workload {
       return send(putsMax, perSecond, progress);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new CtlException(Exit.INTERRUPTED, "interrupted");
+      throw new CommandException(Exit.INTERRUPTED, "interrupted");
     }
   }
 

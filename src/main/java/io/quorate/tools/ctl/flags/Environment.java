@@ -1,7 +1,7 @@
 package io.quorate.tools.ctl.flags;
 
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Locale;
@@ -31,7 +31,7 @@ public final class Environment {
    * @param global the flags that have a variable
    * @param others variables that the command reads itself
    * @param warnings receives a message and the variable with its value
-   * @throws CtlException if a flag and its variable are both given
+   * @throws CommandException if a flag and its variable are both given
    */
   public static void apply(
       Flags flags,
@@ -48,7 +48,7 @@ public final class Environment {
       }
       known.add(name);
       if (flags.isGiven(flag.name())) {
-        throw new CtlException(
+        throw new CommandException(
             Exit.ERROR,
             "conflicting environment variable "
                 + name
@@ -58,7 +58,7 @@ public final class Environment {
       }
       try {
         flags.setMissing(flag, value);
-      } catch (CtlException e) {
+      } catch (CommandException e) {
         warnings.accept("ignored environment variable: " + e.text(), name + "=" + value);
       }
     }

@@ -5,8 +5,8 @@ import io.quorate.base.GoDuration;
 import io.quorate.base.GoNumbers;
 import io.quorate.base.GoText;
 import io.quorate.base.RawText;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.text.Typed;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ public final class Flags {
    * Reads all flags, which may stand before, between and after other arguments, up to {@code --}.
    *
    * @return the other arguments
-   * @throws CtlException with the text of {@code pflag}
+   * @throws CommandException with the text of {@code pflag}
    */
   public List<String> parse(List<String> arguments) {
     List<String> others = new ArrayList<>();
@@ -155,14 +155,14 @@ public final class Flags {
     given.put(flag.name(), isRepeated ? given.get(flag.name()) + "," + value : value);
   }
 
-  private static CtlException refused(String why) {
-    return new CtlException(Exit.ERROR, why);
+  private static CommandException refused(String why) {
+    return new CommandException(Exit.ERROR, why);
   }
 
   /**
    * Sets a flag that was not given.
    *
-   * @throws CtlException if the value is wrong
+   * @throws CommandException if the value is wrong
    */
   void setMissing(Flag flag, String value) {
     set(flag, value);

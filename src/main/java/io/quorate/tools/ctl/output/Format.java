@@ -1,7 +1,7 @@
 package io.quorate.tools.ctl.output;
 
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import java.util.Locale;
 
 /** The output formats of {@code --write-out}. */
@@ -15,7 +15,7 @@ public enum Format {
   /**
    * Finds a format by its name.
    *
-   * @throws CtlException if there is none
+   * @throws CommandException if there is none
    */
   public static Format named(String name) {
     for (Format format : values()) {
@@ -23,7 +23,7 @@ public enum Format {
         return format;
       }
     }
-    throw new CtlException(Exit.BAD_FEATURE, "unsupported output format");
+    throw new CommandException(Exit.BAD_FEATURE, "unsupported output format");
   }
 
   private String label() {
@@ -31,7 +31,7 @@ public enum Format {
   }
 
   /** A command that has no output in this format. */
-  CtlException unsupported() {
-    return new CtlException(Exit.BAD_FEATURE, label() + " not supported as output format");
+  CommandException unsupported() {
+    return new CommandException(Exit.BAD_FEATURE, label() + " not supported as output format");
   }
 }

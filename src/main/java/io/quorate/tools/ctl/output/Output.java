@@ -3,8 +3,8 @@ package io.quorate.tools.ctl.output;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.quorate.base.RawText;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -93,12 +93,12 @@ public final class Output {
   }
 
   /** After a failure nothing more is written. The end of {@code head} behind a pipe is none. */
-  private CtlException broken(IOException e) {
+  private CommandException broken(IOException e) {
     isBroken = true;
     if (isBrokenPipe(e)) {
-      return new CtlException(BROKEN_PIPE, "");
+      return new CommandException(BROKEN_PIPE, "");
     }
-    return new CtlException(Exit.ERROR, "cannot write the output: " + e.getMessage());
+    return new CommandException(Exit.ERROR, "cannot write the output: " + e.getMessage());
   }
 
   /**

@@ -2,6 +2,7 @@ package io.quorate.tools.ctl.output;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
+import io.quorate.tools.cli.Table;
 import io.quorate.tools.ctl.text.GoJson;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -53,14 +54,14 @@ public final class Report {
   /** Sets the table; the simple text has its rows. */
   public Report table(Table rows) {
     table = rows;
-    return simple == null ? simple(rows::printLines) : this;
+    return simple == null ? simple(to -> rows.plainLines().forEach(to::line)) : this;
   }
 
   /**
    * Prints the report.
    *
    * @param isHex whether ids and keys are hexadecimal
-   * @throws io.quorate.tools.ctl.text.CtlException if it does not support the format
+   * @throws io.quorate.tools.cli.CommandException if it does not support the format
    */
   public void print(Format format, boolean isHex, Output to) {
     synchronized (to) {
@@ -69,7 +70,7 @@ public final class Report {
         case FIELDS -> present(fields, format).accept(new Fields(to, isHex));
         case JSON -> to.line(present(json, format).apply(isHex));
         case PROTOBUF -> to.write(present(protobuf, format));
-        case TABLE -> present(table, format).print(to);
+        case TABLE -> present(table, format).drawnLines().forEach(to::line);
       }
       to.flush();
     }

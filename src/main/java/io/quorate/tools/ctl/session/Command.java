@@ -30,7 +30,7 @@ public record Command(
      * Executes the command. Blocks.
      *
      * @param arguments what is not a flag
-     * @throws io.quorate.tools.ctl.text.CtlException to end with an error
+     * @throws io.quorate.tools.cli.CommandException to end with an error
      */
     void run(Session session, List<String> arguments);
   }

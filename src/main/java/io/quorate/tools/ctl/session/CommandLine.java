@@ -1,9 +1,9 @@
 package io.quorate.tools.ctl.session;
 
 import io.quorate.platform.process.CommandNames;
+import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.flags.Flags;
-import io.quorate.tools.ctl.text.CtlException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +62,7 @@ public record CommandLine(String path, Command command, Flags flags, List<String
    * Parses the flags.
    *
    * @return the arguments that are not flags; null if the help was requested
-   * @throws CtlException if a flag is wrong
+   * @throws CommandException if a flag is wrong
    */
   public @Nullable List<String> parse() {
     List<String> others = flags.parse(arguments);

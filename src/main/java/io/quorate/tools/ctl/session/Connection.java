@@ -11,8 +11,8 @@ import io.quorate.client.wire.Endpoint;
 import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.RpcMethod;
 import io.quorate.client.wire.TlsSettings;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +62,7 @@ public final class Connection implements AutoCloseable {
     try {
       return new Connection(settings, limits, log);
     } catch (IllegalArgumentException e) {
-      throw CtlException.badArguments(String.valueOf(e.getMessage()));
+      throw CommandException.badArguments(String.valueOf(e.getMessage()));
     }
   }
 
@@ -80,7 +80,7 @@ public final class Connection implements AutoCloseable {
     }
     try {
       await(channel.login(), within);
-    } catch (CtlException e) {
+    } catch (CommandException e) {
       throw e.with(Exit.BAD_CONNECTION);
     }
   }
@@ -124,7 +124,7 @@ public final class Connection implements AutoCloseable {
   /**
    * Sends a request, and waits for the response.
    *
-   * @throws CtlException if there is none
+   * @throws CommandException if there is none
    */
   public <Q extends MessageLite, A extends MessageLite> A call(RpcMethod<Q, A> method, Q request) {
     int bytes = request.getSerializedSize();
@@ -141,15 +141,15 @@ public final class Connection implements AutoCloseable {
     return response;
   }
 
-  private static CtlException tooLarge(String what, long bytes, long most) {
-    return new CtlException(
+  private static CommandException tooLarge(String what, long bytes, long most) {
+    return new CommandException(
         Exit.ERROR, rpcError("ResourceExhausted", what + " (" + bytes + " vs. " + most + ")"));
   }
 
   /**
    * Waits for a result.
    *
-   * @throws CtlException if it fails, or is not there in time
+   * @throws CommandException if it fails, or is not there in time
    */
   public <T> T await(CompletionStage<T> result, Duration within) {
     long begin = System.nanoTime();
@@ -157,21 +157,21 @@ public final class Connection implements AutoCloseable {
       return result.toCompletableFuture().get(within.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       log.warn("no response in time", "error", channel.describeFailures());
-      throw new CtlException(Exit.ERROR, DEADLINE);
+      throw new CommandException(Exit.ERROR, DEADLINE);
     } catch (ExecutionException | CompletionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
-      if (cause instanceof CtlException own) {
+      if (cause instanceof CommandException own) {
         throw own;
       }
       boolean isLate = System.nanoTime() - begin >= within.toNanos();
       if (isLate && !(cause instanceof ClientException.Refused)) {
         log.warn("no response in time", "error", String.valueOf(cause.getMessage()));
-        throw new CtlException(Exit.ERROR, DEADLINE);
+        throw new CommandException(Exit.ERROR, DEADLINE);
       }
-      throw new CtlException(Exit.ERROR, text(cause));
+      throw new CommandException(Exit.ERROR, text(cause));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new CtlException(Exit.INTERRUPTED, "context canceled");
+      throw new CommandException(Exit.INTERRUPTED, "context canceled");
     }
   }
 

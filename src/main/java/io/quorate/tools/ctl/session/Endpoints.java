@@ -3,8 +3,8 @@ package io.quorate.tools.ctl.session;
 import io.quorate.client.wire.ChannelSettings.Credentials;
 import io.quorate.client.wire.Endpoint;
 import io.quorate.client.wire.TlsSettings;
+import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.ctl.flags.Flags;
-import io.quorate.tools.ctl.text.CtlException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ public final class Endpoints {
    * Parses endpoints. Blank ones are left out.
    *
    * @param isTls whether those without a scheme use TLS
-   * @throws CtlException if one is wrong, or none is left
+   * @throws CommandException if one is wrong, or none is left
    */
   static List<Endpoint> parse(List<String> texts, boolean isTls) {
     List<Endpoint> endpoints = new ArrayList<>();
@@ -29,12 +29,12 @@ public final class Endpoints {
           String url = isTls && !text.contains("://") ? "https://" + text : text;
           endpoints.add(Endpoint.parse(url));
         } catch (IllegalArgumentException e) {
-          throw CtlException.badArguments(String.valueOf(e.getMessage()));
+          throw CommandException.badArguments(String.valueOf(e.getMessage()));
         }
       }
     }
     if (endpoints.isEmpty()) {
-      throw CtlException.badArguments("no endpoint given, see --endpoints");
+      throw CommandException.badArguments("no endpoint given, see --endpoints");
     }
     return endpoints;
   }
@@ -49,12 +49,12 @@ public final class Endpoints {
     String key = file(flags, prefix + "key");
     String authorities = file(flags, prefix + "cacert");
     if (cert.isEmpty() != key.isEmpty()) {
-      throw CtlException.badArguments(
+      throw CommandException.badArguments(
           "KeyFile and CertFile must both be present[key: " + key + ", cert: " + cert + "]");
     }
     for (String file : List.of(cert, key, authorities)) {
       if (!file.isEmpty() && !Files.exists(Path.of(file))) {
-        throw CtlException.badArguments("open " + file + ": no such file or directory");
+        throw CommandException.badArguments("open " + file + ": no such file or directory");
       }
     }
     return new TlsSettings(
@@ -69,7 +69,7 @@ public final class Endpoints {
   private static String file(Flags flags, String name) {
     String file = flags.file(name);
     if (file.isEmpty() && flags.isGiven(name)) {
-      throw CtlException.badArguments("empty string is passed to --" + name + " option");
+      throw CommandException.badArguments("empty string is passed to --" + name + " option");
     }
     return file;
   }

@@ -1,9 +1,9 @@
 package io.quorate.tools.ctl.session;
 
 import io.quorate.base.RawText;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.output.Output;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
 import io.quorate.tools.ctl.text.Typed;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -39,7 +39,7 @@ public final class Prompt {
       }
       return null;
     } catch (IOException e) {
-      throw new CtlException(Exit.INVALID_INPUT, "cannot read the input: " + e.getMessage());
+      throw new CommandException(Exit.INVALID_INPUT, "cannot read the input: " + e.getMessage());
     }
   }
 
@@ -48,7 +48,7 @@ public final class Prompt {
     try {
       return in.readAllBytes();
     } catch (IOException e) {
-      throw CtlException.badArguments("cannot read the input: " + e.getMessage());
+      throw CommandException.badArguments("cannot read the input: " + e.getMessage());
     }
   }
 
@@ -67,7 +67,7 @@ public final class Prompt {
     }
     out.line("").flush();
     if (line == null) {
-      throw CtlException.badArguments("failed to ask password: no input");
+      throw CommandException.badArguments("failed to ask password: no input");
     }
     return Typed.text("the password", line.strip());
   }
@@ -76,10 +76,10 @@ public final class Prompt {
   public String newPassword(String user) {
     String password = password("Password of " + user + ": ");
     if (password.isEmpty()) {
-      throw CtlException.badArguments("empty password");
+      throw CommandException.badArguments("empty password");
     }
     if (!password.equals(password("Type password of " + user + " again for confirmation: "))) {
-      throw CtlException.badArguments("given passwords are different");
+      throw CommandException.badArguments("given passwords are different");
     }
     return password;
   }

@@ -9,6 +9,8 @@ import io.quorate.client.wire.TlsSettings;
 import io.quorate.net.discovery.DiscoveryException;
 import io.quorate.net.discovery.DnsSettings;
 import io.quorate.net.discovery.SrvClients;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.flags.Environment;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.flags.Flags;
@@ -16,8 +18,6 @@ import io.quorate.tools.ctl.output.Format;
 import io.quorate.tools.ctl.output.KeyValueText;
 import io.quorate.tools.ctl.output.Output;
 import io.quorate.tools.ctl.output.Report;
-import io.quorate.tools.ctl.text.CtlException;
-import io.quorate.tools.ctl.text.Exit;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -165,7 +165,7 @@ public final class Session {
     try {
       found = SrvClients.find(domain, flags().text("discovery-srv-name"), DnsSettings.SYSTEM);
     } catch (DiscoveryException e) {
-      throw new CtlException(Exit.ERROR, String.valueOf(e.getMessage()));
+      throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()));
     }
     if (flags().isSet("insecure-discovery")) {
       return found;
@@ -235,7 +235,7 @@ public final class Session {
 
   private Connection connect(List<String> endpoints, Access access, Duration timeout) {
     if (timeout.isNegative() || timeout.isZero()) {
-      throw new CtlException(Exit.ERROR, Connection.DEADLINE);
+      throw new CommandException(Exit.ERROR, Connection.DEADLINE);
     }
     Duration most =
         timeout.compareTo(ClientBuilder.TIMEOUT_MAX) < 0 ? timeout : ClientBuilder.TIMEOUT_MAX;

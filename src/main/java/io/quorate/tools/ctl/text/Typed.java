@@ -3,6 +3,7 @@ package io.quorate.tools.ctl.text;
 import com.google.protobuf.ByteString;
 import io.quorate.base.RawText;
 import io.quorate.platform.process.PlatformText;
+import io.quorate.tools.cli.CommandException;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -26,7 +27,7 @@ public final class Typed {
   /** A text for a string of the API, which must be UTF-8. */
   public static String text(String what, String typed) {
     if (!RawText.isUtf8(typed)) {
-      throw CtlException.badArguments(what + " is not valid UTF-8");
+      throw CommandException.badArguments(what + " is not valid UTF-8");
     }
     return typed;
   }
@@ -48,7 +49,7 @@ public final class Typed {
 
   private static void refuse(Optional<String> refusal) {
     if (refusal.isPresent()) {
-      throw CtlException.badArguments(refusal.get());
+      throw CommandException.badArguments(refusal.get());
     }
   }
 }

@@ -2,7 +2,7 @@ package io.quorate.tools.ctl.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.tools.ctl.text.CtlException;
+import io.quorate.tools.cli.CommandException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -26,7 +26,7 @@ class OutputTest {
     try {
       new Output(stream).line("a").flush();
       return "none";
-    } catch (CtlException e) {
+    } catch (CommandException e) {
       return e.getMessage();
     }
   }

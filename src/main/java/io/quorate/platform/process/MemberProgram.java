@@ -1,0 +1,65 @@
+package io.quorate.platform.process;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The command that starts a member.
+ *
+ * @param command the program and its first arguments
+ * @param kind whether it is Quorate or etcd
+ * @param version its version
+ */
+public record MemberProgram(List<String> command, Kind kind, String version) {
+  private static final Duration VERSION_WITHIN = Duration.ofSeconds(60);
+  private static final String QUORATE_LABEL = "Quorate Version:";
+  private static final String ETCD_LABEL = "etcd Version:";
+
+  /** The supported programs. */
+  public enum Kind {
+    /** Quorate, which has additional flags and another data format. */
+    QUORATE,
+    /** The original etcd. */
+    ETCD
+  }
+
+  /** Copies the list. */
+  public MemberProgram {
+    command = List.copyOf(command);
+  }
+
+  /**
+   * Runs a program with {@code --version} to identify it.
+   *
+   * @throws IOException if it fails, or is neither Quorate nor etcd
+   */
+  public static MemberProgram of(List<String> command) throws IOException {
+    List<String> line = new ArrayList<>(command);
+    line.add("--version");
+    return parse(command, HostCommand.run(VERSION_WITHIN, line));
+  }
+
+  /** Identifies a program by the output of {@code --version}. */
+  static MemberProgram parse(List<String> command, String said) throws IOException {
+    // Quorate's output also contains the label of etcd, so look for Quorate first.
+    for (Kind kind : Kind.values()) {
+      String label = kind == Kind.QUORATE ? QUORATE_LABEL : ETCD_LABEL;
+      for (String line : said.lines().toList()) {
+        if (line.startsWith(label)) {
+          return new MemberProgram(command, kind, line.substring(label.length()).strip());
+        }
+      }
+    }
+    throw new IOException(
+        String.join(" ", command)
+            + " is neither Quorate nor etcd, --version says: "
+            + said.strip());
+  }
+
+  /** Returns name and version for people. */
+  public String title() {
+    return (kind == Kind.QUORATE ? "Quorate " : "etcd ") + version;
+  }
+}

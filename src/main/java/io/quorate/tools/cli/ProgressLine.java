@@ -1,0 +1,56 @@
+package io.quorate.tools.cli;
+
+import java.io.PrintWriter;
+
+/**
+ * Progress on a terminal: a last line that is rewritten, below lines that stay. Without a terminal
+ * only the latter are printed.
+ */
+public final class ProgressLine {
+  /** Narrower than a terminal, so that the line never wraps. */
+  private static final int COLUMNS_MAX = 79;
+
+  /** The system property that the launcher sets if standard error is a terminal. */
+  private static final String TERMINAL = "quorate.terminal";
+
+  private static final String ERASE_LINE = "\r\033[K";
+
+  private final PrintWriter out;
+  private final boolean isTerminal;
+  private boolean isShown;
+
+  ProgressLine(PrintWriter out, boolean isTerminal) {
+    this.out = out;
+    this.isTerminal = isTerminal;
+  }
+
+  /** The progress on standard error. */
+  public static ProgressLine of(PrintWriter err) {
+    return new ProgressLine(err, Boolean.getBoolean(TERMINAL));
+  }
+
+  /** Replaces the last line. */
+  public synchronized void update(String text) {
+    if (isTerminal) {
+      out.print(ERASE_LINE + text.substring(0, Math.min(text.length(), COLUMNS_MAX)));
+      out.flush();
+      isShown = true;
+    }
+  }
+
+  /** Prints a line that stays. */
+  public synchronized void print(String text) {
+    clear();
+    out.println(text);
+    out.flush();
+  }
+
+  /** Removes the last line. */
+  public synchronized void clear() {
+    if (isShown) {
+      out.print(ERASE_LINE);
+      out.flush();
+      isShown = false;
+    }
+  }
+}

@@ -1,0 +1,173 @@
+package io.quorate.tools.utl.backup;
+
+import io.quorate.client.Client;
+import io.quorate.tools.backup.Backup;
+import io.quorate.tools.backup.BackupException;
+import io.quorate.tools.backup.BackupPart;
+import io.quorate.tools.backup.BackupTarget;
+import io.quorate.tools.backup.BaseSaver;
+import io.quorate.tools.backup.ClusterHistory;
+import io.quorate.tools.backup.MetricsFile;
+import io.quorate.tools.backup.Retention;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
+import io.quorate.tools.cli.SnapshotSave;
+import io.quorate.tools.utl.flags.MemberFlags;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate utl backup}. */
+@Command(
+    name = "backup",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    subcommands = {BackupListCommand.class, BackupVerifyCommand.class, BackupRestoreCommand.class},
+    description = {
+      "Backs up a cluster: first a base, which is a snapshot, then the changes since the last",
+      "backup. A member can be restored to any revision between.",
+      ""
+    })
+public final class BackupCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Mixin private TargetFlags target = new TargetFlags();
+
+  @Option(
+      names = "--every",
+      paramLabel = "TIME",
+      description = "repeats the backup until the process is stopped; default once")
+  private Optional<String> every = Optional.empty();
+
+  @Option(
+      names = "--base-every",
+      paramLabel = "TIME",
+      defaultValue = "24h",
+      description = "age at which a base is followed by a new one; default ${DEFAULT-VALUE}")
+  private String baseEvery = "";
+
+  @Option(
+      names = "--keep",
+      paramLabel = "N",
+      defaultValue = "7",
+      description = "keeps the last N bases with their changes; default ${DEFAULT-VALUE}")
+  private int keep;
+
+  @Option(
+      names = "--keep-for",
+      paramLabel = "TIME",
+      description = "keeps older ones, too, as long as they contain a moment of this age")
+  private Optional<String> keepFor = Optional.empty();
+
+  @Option(
+      names = "--metrics-file",
+      paramLabel = "FILE",
+      description = "file for Prometheus' node exporter, with the time of the last good backup")
+  private Optional<Path> metrics = Optional.empty();
+
+  @Mixin private MemberFlags member = new MemberFlags();
+
+  @Override
+  public Integer call() {
+    return StopSignal.interrupts(this::run);
+  }
+
+  private void run() throws IOException {
+    Duration baseAge = TimeSpan.parse("--base-every", baseEvery);
+    Retention kept = retention();
+    try (BackupTarget open = target.open();
+        BackupClients clients = new BackupClients(member)) {
+      ClusterHistory cluster = new ClusterHistory(clients);
+      Backup backup =
+          new Backup(
+              target.files(open),
+              cluster,
+              new BaseSaver(cluster, file -> save(clients.patient(), file), target.workDir()),
+              baseAge,
+              Clock.systemUTC(),
+              note -> print(spec.commandLine().getErr(), note));
+      if (every.isPresent()) {
+        repeat(backup, clients, kept, TimeSpan.parse("--every", every.get()));
+      } else {
+        backUp(backup, kept);
+      }
+    }
+  }
+
+  /** The lines of repeated backups are a log, so they begin with their time. */
+  private void print(PrintWriter to, String line) {
+    to.println(
+        every.isPresent() ? Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + line : line);
+    to.flush();
+  }
+
+  private Retention retention() {
+    if (keep < 1) {
+      throw new CommandException(
+          Exit.BAD_ARGUMENTS, "--keep is " + keep + ", but must be at least 1");
+    }
+    return new Retention(
+        keep, keepFor.isPresent() ? TimeSpan.parse("--keep-for", keepFor.get()) : Duration.ZERO);
+  }
+
+  private void repeat(Backup backup, BackupClients clients, Retention kept, Duration pause)
+      throws BackupException {
+    PrintWriter err = spec.commandLine().getErr();
+    try (BackupSchedule schedule =
+        new BackupSchedule(
+            pause,
+            () -> backUpOrReconnect(backup, clients, kept),
+            backup::noteMoment,
+            failure -> print(err, "Error: " + failure))) {
+      schedule.await();
+    } catch (ExecutionException e) {
+      throw new BackupException("the backups have ended: " + e.getCause(), e);
+    }
+  }
+
+  private void backUpOrReconnect(Backup backup, BackupClients clients, Retention kept)
+      throws IOException {
+    try {
+      backUp(backup, kept);
+    } catch (BackupException e) {
+      try {
+        clients.reopen();
+      } catch (CommandException closed) {
+        throw new BackupException(String.valueOf(closed.getMessage()), closed);
+      }
+      throw e;
+    }
+  }
+
+  private void backUp(Backup backup, Retention kept) throws IOException {
+    BackupPart part = backup.run();
+    if (metrics.isPresent()) {
+      MetricsFile.write(metrics.get(), part);
+    }
+    print(
+        spec.commandLine().getOut(),
+        "backed up revision %d of cluster %s as %s"
+            .formatted(part.revision(), part.clusterText(), part.name()));
+    backup.deleteObsolete(kept);
+  }
+
+  private void save(Client client, Path file) throws BackupException {
+    try {
+      SnapshotSave.save(client.maintenance().snapshot(), file, member.timeout(), bytes -> {});
+    } catch (CommandException e) {
+      throw new BackupException(String.valueOf(e.getMessage()), e);
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package io.quorate.tools.utl.backup;
+
+import io.quorate.tools.backup.BackupException;
+import io.quorate.tools.backup.BackupTarget;
+import io.quorate.tools.backup.Chain;
+import io.quorate.tools.backup.RestorePoint;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate utl backup list}. */
+@Command(
+    name = "list",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    description = {"Lists which revisions and moments can be restored, a line for each base.", ""})
+final class BackupListCommand implements Callable<Integer> {
+  private static final String ROW = "%-16s  %-24s  %-24s  %12s  %12s  %5s  %s%n";
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Mixin private TargetFlags target = new TargetFlags();
+
+  @Option(
+      names = "--max-age",
+      paramLabel = "TIME",
+      description = "fails if the last backup is older")
+  private Optional<String> ageMax = Optional.empty();
+
+  @Override
+  public Integer call() {
+    PrintWriter out = spec.commandLine().getOut();
+    try (BackupTarget open = target.open()) {
+      List<Chain> chains = Chain.of(target.files(open).list());
+      out.printf(ROW, "CLUSTER", "FROM", "TO", "FIRST", "LAST", "PARTS", "BACKUP");
+      for (Chain chain : chains) {
+        out.printf(
+            ROW,
+            chain.base().clusterText(),
+            chain.base().time(),
+            chain.last().time(),
+            chain.base().revision(),
+            chain.revision(),
+            1 + chain.changes().size(),
+            chain.last().name());
+      }
+      out.flush();
+      if (ageMax.isPresent()) {
+        checkAge(chains, TimeSpan.parse("--max-age", ageMax.get()));
+      }
+      return 0;
+    } catch (IOException e) {
+      throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static void checkAge(List<Chain> chains, Duration most) throws BackupException {
+    Instant last = RestorePoint.end(chains);
+    if (last.isAfter(Instant.now().plus(most))) {
+      throw new BackupException("the last backup is of " + last + ", in the future");
+    }
+    if (last.isBefore(Instant.now().minus(most))) {
+      throw new BackupException(
+          "the last backup is of %s, more than %s ago"
+              .formatted(last, most.toString().substring(2).toLowerCase(Locale.ROOT)));
+    }
+  }
+}

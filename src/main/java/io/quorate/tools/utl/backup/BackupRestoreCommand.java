@@ -1,0 +1,129 @@
+package io.quorate.tools.utl.backup;
+
+import io.quorate.tools.backup.BackupException;
+import io.quorate.tools.backup.BackupFiles;
+import io.quorate.tools.backup.BackupSource;
+import io.quorate.tools.backup.BackupTarget;
+import io.quorate.tools.backup.Chain;
+import io.quorate.tools.backup.RestorePoint;
+import io.quorate.tools.backup.ScratchFolder;
+import io.quorate.tools.utl.flags.NewMember;
+import io.quorate.tools.utl.flags.RowCheck;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate utl backup restore}. */
+@Command(
+    name = "restore",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    description = {
+      "Restores a revision or a moment into a data directory.",
+      "Run it for each new member, with the flags that you start the member with.",
+      "The first run prints the --backup with which the others get the same state.",
+      ""
+    })
+final class BackupRestoreCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Mixin private TargetFlags target = new TargetFlags();
+
+  @Option(
+      names = "--revision",
+      paramLabel = "N",
+      description = "the revision to restore; default the last one")
+  private Optional<Long> revision = Optional.empty();
+
+  @Option(
+      names = "--time",
+      paramLabel = "TIME",
+      description = "the moment to restore instead, such as 2026-12-24T02:00:00Z")
+  private Optional<String> time = Optional.empty();
+
+  @Mixin private ChainFlags cluster = new ChainFlags();
+
+  @Mixin private NewMember member = new NewMember();
+
+  @Mixin private RowCheck rows = new RowCheck();
+
+  @Override
+  public Integer call() {
+    return StopSignal.interrupts(this::run);
+  }
+
+  private void run() throws IOException {
+    PrintWriter err = spec.commandLine().getErr();
+    try (BackupTarget open = target.open();
+        ScratchFolder scratch = new ScratchFolder(target.workDir())) {
+      BackupFiles files = target.files(open);
+      RestorePoint point = point(files, cluster.chains(files));
+      err.println("restoring from the base " + point.chain().base().name());
+      err.flush();
+      Consumer<String> notes =
+          note -> {
+            err.println(note);
+            err.flush();
+          };
+      member.create(
+          scratch.snapshot(),
+          (snapshot, skipHashCheck) ->
+              new BackupSource(files, point, rows.source(snapshot, skipHashCheck), notes),
+          "restoring",
+          err);
+      if (!cluster.isNamed()) {
+        notes.accept("for the other members, add --backup " + point.chain().last().name());
+      }
+      spec.commandLine().getOut().println("restored revision " + point.revision());
+      spec.commandLine().getOut().flush();
+    }
+  }
+
+  private RestorePoint point(BackupFiles files, List<Chain> chains) throws IOException {
+    if (revision.isPresent() && time.isPresent()) {
+      throw new BackupException("--revision and --time exclude each other");
+    }
+    if (revision.isPresent()) {
+      return RestorePoint.ofRevision(chains, revision.get());
+    }
+    if (time.isEmpty()) {
+      return RestorePoint.endOf(chains.get(chains.size() - 1));
+    }
+    Instant moment = moment(time.get());
+    Instant end = RestorePoint.end(chains);
+    // A named backup may be the last one before the next base, and so before the moment.
+    if (moment.isAfter(end) && !cluster.isNamed()) {
+      throw new BackupException("the last backup is of " + end + ", before " + moment);
+    }
+    RestorePoint point = RestorePoint.ofMoment(files, chains, moment);
+    Instant last = point.chain().last().time();
+    if (moment.isAfter(last)) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "Warning: no backup covers %s; the last one before it is of %s"
+                  .formatted(moment, last));
+    }
+    return point;
+  }
+
+  private static Instant moment(String text) throws BackupException {
+    try {
+      return OffsetDateTime.parse(text).toInstant();
+    } catch (DateTimeParseException e) {
+      throw new BackupException(
+          "--time is " + text + ", but must be like 2026-12-24T02:00:00Z or +01:00", e);
+    }
+  }
+}

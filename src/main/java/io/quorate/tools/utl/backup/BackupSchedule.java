@@ -1,0 +1,79 @@
+package io.quorate.tools.utl.backup;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Repeats backups at a fixed rate, and notes a moment each second between them and during them. A
+ * failure is reported, and the next backup makes up for it.
+ */
+final class BackupSchedule implements AutoCloseable {
+  private static final long MOMENT_SECONDS = 1;
+
+  /** Something that may fail. */
+  interface Task {
+    void run() throws IOException;
+  }
+
+  private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
+  private final ScheduledFuture<?> backups;
+  private final ScheduledFuture<?> moments;
+
+  /** Begins at once; {@code failures} gets a line for each failed backup. */
+  BackupSchedule(Duration every, Task backup, Task noteMoment, Consumer<String> failures) {
+    backups =
+        threads.scheduleAtFixedRate(
+            () -> attempt(backup, failures), 0, every.toMillis(), TimeUnit.MILLISECONDS);
+    // Without a leader there is no moment to note, and the next backup reports that.
+    moments =
+        threads.scheduleAtFixedRate(
+            () -> attempt(noteMoment, failure -> {}), 0, MOMENT_SECONDS, TimeUnit.SECONDS);
+  }
+
+  private void attempt(Task task, Consumer<String> failures) {
+    try {
+      task.run();
+    } catch (IOException | RuntimeException e) {
+      // Whoever stops a backup expects it to fail.
+      if (!threads.isShutdown()) {
+        failures.accept(e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString());
+      }
+    }
+  }
+
+  /** Waits until {@link #close}, or until this thread is interrupted. */
+  void await() throws ExecutionException {
+    try {
+      backups.get();
+    } catch (CancellationException e) {
+      // The process ends.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Interrupts a running backup, which removes what it has written. */
+  @Override
+  public void close() {
+    threads.shutdownNow();
+    moments.cancel(true);
+    backups.cancel(true);
+    // The interrupt that led here must not end the wait.
+    boolean isInterrupted = Thread.interrupted();
+    try {
+      threads.awaitTermination(StopSignal.STOP_SECONDS_MAX, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      isInterrupted = true;
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package io.quorate.tools.utl.backup;
+
+import io.quorate.tools.backup.BackupException;
+import io.quorate.tools.backup.BackupFiles;
+import io.quorate.tools.backup.BackupPart;
+import io.quorate.tools.backup.Chain;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** Chooses the backups of one cluster, or one backup. */
+final class ChainFlags {
+  private static final int RADIX = 16;
+
+  @Option(
+      names = "--cluster-id",
+      paramLabel = "ID",
+      description = "id of the cluster, as list shows it; default that of the last backup")
+  private Optional<String> clusterId = Optional.empty();
+
+  @Option(
+      names = "--backup",
+      paramLabel = "NAME",
+      description = "uses only this backup, its base, and the changes between them")
+  private Optional<String> backup = Optional.empty();
+
+  /** Whether the user has named a backup. */
+  boolean isNamed() {
+    return backup.isPresent();
+  }
+
+  /** The chosen chains, at least one. */
+  List<Chain> chains(BackupFiles files) throws IOException {
+    List<BackupPart> parts = files.list();
+    return backup.isPresent() ? List.of(named(backup.get(), parts)) : ofCluster(parts);
+  }
+
+  private Chain named(String name, List<BackupPart> parts) throws BackupException {
+    if (clusterId.isPresent()) {
+      throw new BackupException("--backup and --cluster-id exclude each other");
+    }
+    BackupPart last =
+        BackupPart.parse(name)
+            .filter(parts::contains)
+            .orElseThrow(() -> new BackupException("there is no backup with the name " + name));
+    return Chain.endingWith(last, parts)
+        .orElseThrow(() -> new BackupException("a part before " + name + " is missing"));
+  }
+
+  private List<Chain> ofCluster(List<BackupPart> parts) throws BackupException {
+    List<Chain> all = Chain.of(parts);
+    if (all.isEmpty()) {
+      throw new BackupException("there is no backup");
+    }
+    // Not that of the last base: a cluster may come back after another one was restored from it.
+    long id = Collections.max(parts, Comparator.comparing(BackupPart::time)).cluster();
+    if (clusterId.isPresent()) {
+      try {
+        id = Long.parseUnsignedLong(clusterId.get(), RADIX);
+      } catch (NumberFormatException e) {
+        throw new BackupException("--cluster-id is " + clusterId.get() + ", not hexadecimal", e);
+      }
+    }
+    long chosen = id;
+    List<Chain> chains = all.stream().filter(chain -> chain.base().cluster() == chosen).toList();
+    if (chains.isEmpty()) {
+      throw new BackupException("there is no base of cluster " + Long.toHexString(chosen));
+    }
+    return chains;
+  }
+}

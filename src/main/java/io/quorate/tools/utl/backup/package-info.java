@@ -1,0 +1,5 @@
+/** {@code quorate utl backup}. */
+@NullMarked
+package io.quorate.tools.utl.backup;
+
+import org.jspecify.annotations.NullMarked;

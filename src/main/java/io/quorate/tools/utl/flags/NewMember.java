@@ -1,0 +1,156 @@
+package io.quorate.tools.utl.flags;
+
+import io.quorate.node.datadir.DataDirException;
+import io.quorate.node.datadir.MemberIdentity;
+import io.quorate.node.datadir.SnapshotRestore;
+import io.quorate.node.datadir.StoreSource;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
+import io.quorate.tools.cli.ProgressBar;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import picocli.CommandLine.Option;
+
+/**
+ * The flags of the commands that create a member of a new cluster, and what they have in common.
+ */
+public final class NewMember {
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description = "must not exist, or be empty; default NAME.quorate")
+  private String dataDir = "";
+
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      defaultValue = "default",
+      description = "name of this member; default ${DEFAULT-VALUE}")
+  private String name = "";
+
+  @Option(
+      names = "--initial-cluster",
+      paramLabel = "NAME=URL,...",
+      defaultValue = "default=http://localhost:2380",
+      description = "all members; default ${DEFAULT-VALUE}")
+  private String initialCluster = "";
+
+  @Option(
+      names = "--initial-cluster-token",
+      paramLabel = "TOKEN",
+      defaultValue = "etcd-cluster",
+      description = "distinguishes clusters; default ${DEFAULT-VALUE}")
+  private String token = "";
+
+  @Option(
+      names = "--initial-advertise-peer-urls",
+      paramLabel = "URLS",
+      defaultValue = "http://localhost:2380",
+      description = "URLs of this member; default ${DEFAULT-VALUE}")
+  private String advertised = "";
+
+  @Option(
+      names = "--skip-hash-check",
+      arity = "0..1",
+      fallbackValue = "true",
+      defaultValue = "false",
+      paramLabel = "BOOL",
+      description = {
+        "accepts a file with a missing or wrong hash, such as a copy of",
+        "the store of a stopped member; damage in a store of etcd may",
+        "then go unnoticed, since its rows have no checksums"
+      })
+  private boolean skipHashCheck;
+
+  @Option(
+      names = "--bump-revision",
+      paramLabel = "N",
+      defaultValue = "0",
+      description = {
+        "skips N revisions, so that the cluster does not repeat revisions",
+        "that clients have seen after the snapshot"
+      })
+  private String bump = "";
+
+  @Option(
+      names = "--mark-compacted",
+      arity = "0..1",
+      fallbackValue = "true",
+      defaultValue = "false",
+      paramLabel = "BOOL",
+      description = {
+        "compacts up to the last skipped revision, so that old watches",
+        "end and caches reload; required with --bump-revision"
+      })
+  private boolean markCompacted;
+
+  @Option(
+      names = "--wal-dir",
+      paramLabel = "DIR",
+      description = "for the import of a data directory: where etcd has its log")
+  private String walDir = "";
+
+  @Option(
+      names = "--initial-memory-map-size",
+      paramLabel = "BYTES",
+      description = "accepted without effect")
+  private String mapSize = "";
+
+  /** The value of {@code --wal-dir}. */
+  public Optional<Path> walDir() {
+    return walDir.isEmpty() ? Optional.empty() : Optional.of(Path.of(walDir));
+  }
+
+  /**
+   * Creates the data directory.
+   *
+   * @param source the source of the store, given its path and whether to skip the check of its hash
+   * @param what the operation, for the progress bar
+   */
+  public void create(
+      Path path, BiFunction<Path, Boolean, StoreSource> source, String what, PrintWriter err) {
+    if (!walDir.isEmpty()) {
+      throw new CommandException(
+          Exit.ERROR, "--wal-dir is " + walDir + ", but the log always lies in the data directory");
+    }
+    create(source.apply(path, skipHashCheck), what, err);
+  }
+
+  /** The same for a source that has taken {@link #walDir} into account. */
+  public void create(StoreSource source, String what, PrintWriter err) {
+    long revisions = Arguments.unsigned("bump-revision", bump);
+    if (!mapSize.isEmpty()) {
+      Arguments.unsigned("initial-memory-map-size", mapSize);
+    }
+    if (revisions != 0 != markCompacted) {
+      throw new CommandException(
+          Exit.BAD_ARGUMENTS, "--mark-compacted required if --revision-bump > 0");
+    }
+    ProgressBar bar = ProgressBar.of(err, what);
+    Path dir = Path.of(dataDir.isEmpty() ? name + ".quorate" : dataDir);
+    try {
+      MemberIdentity identity =
+          SnapshotRestore.restore(
+              new SnapshotRestore.Request(
+                  source,
+                  dir,
+                  new SnapshotRestore.ClusterFlags(name, initialCluster, token, advertised),
+                  revisions),
+              bar::show);
+      bar.end();
+      err.println(
+          "restored member "
+              + MemberIdentity.hex(identity.memberId())
+              + " of cluster "
+              + MemberIdentity.hex(identity.clusterId())
+              + " in "
+              + dir);
+      err.flush();
+    } catch (DataDirException e) {
+      bar.end();
+      throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
+    }
+  }
+}

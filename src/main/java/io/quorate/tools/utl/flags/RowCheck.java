@@ -1,0 +1,44 @@
+package io.quorate.tools.utl.flags;
+
+import io.quorate.node.datadir.SnapshotSource;
+import io.quorate.storage.lmdb.SnapshotFile;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
+import java.io.IOException;
+import java.nio.file.Path;
+import picocli.CommandLine.Option;
+
+/** The verification of the rows of a snapshot, and the flag that skips it for a salvage. */
+public final class RowCheck {
+  @Option(
+      names = "--skip-row-check",
+      arity = "0..1",
+      fallbackValue = "true",
+      defaultValue = "false",
+      paramLabel = "BOOL",
+      description = "accepts a store with damaged rows, to salvage the others")
+  private boolean skip;
+
+  /** The snapshot in {@code path}, for a restore. */
+  public SnapshotSource source(Path path, boolean skipHashCheck) {
+    return new SnapshotSource(path, skipHashCheck, skip);
+  }
+
+  /** Verifies a snapshot that was just received. The rows of etcd have no checksums. */
+  public void verify(Path path) {
+    if (skip) {
+      return;
+    }
+    try (SnapshotFile file = SnapshotFile.open(path)) {
+      if (!file.isOfEtcd()) {
+        file.checkFormat();
+        file.verifyRows();
+      }
+    } catch (IOException e) {
+      throw new CommandException(
+          Exit.ERROR,
+          e.getMessage() + "; save from another member, or to a new file with --skip-row-check",
+          e);
+    }
+  }
+}

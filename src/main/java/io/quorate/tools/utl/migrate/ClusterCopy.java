@@ -1,0 +1,225 @@
+package io.quorate.tools.utl.migrate;
+
+import static io.quorate.tools.utl.migrate.Calls.result;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.EtcdError;
+import io.quorate.client.Change;
+import io.quorate.client.Client;
+import io.quorate.client.ClientException;
+import io.quorate.client.Delete;
+import io.quorate.client.Interval;
+import io.quorate.client.Maintenance.Hash;
+import io.quorate.client.Op;
+import io.quorate.client.Put;
+import io.quorate.client.Range;
+import io.quorate.client.Txn;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The keys of the cluster that a migration writes to. Each revision of the source becomes one
+ * transaction, so it gets the same revision here, as long as nobody else writes. One thread;
+ * blocks.
+ */
+final class ClusterCopy {
+  /** How often a transaction is tried whose outcome is unknown. */
+  private static final int ATTEMPTS_MAX = 10;
+
+  /** How often a hash is asked for if members lag; each attempt goes to the next one. */
+  private static final int HASH_ATTEMPTS_MAX = 100;
+
+  /** The defaults of {@code --max-txn-ops} and {@code --max-request-bytes}. */
+  private static final int DEFAULT_OPS_MAX = 128;
+
+  private static final int DEFAULT_BYTES_MAX = 1536 << 10;
+
+  /** Upper bounds of what a request and an operation need besides keys and values. */
+  private static final int REQUEST_OVERHEAD_BYTES = 1024;
+
+  private static final int OP_OVERHEAD_BYTES = 40;
+
+  /**
+   * Both clusters have the same keys at a revision.
+   *
+   * @param evidence how that is known, for the user
+   */
+  record Match(long revision, String evidence) {
+    @Override
+    public String toString() {
+      return "revision " + revision + ", " + evidence;
+    }
+  }
+
+  private final Client from;
+  private final Client to;
+  private final LeaseCopy leases;
+
+  ClusterCopy(Client from, Client to, LeaseCopy leases) {
+    this.from = from;
+    this.to = to;
+    this.leases = leases;
+  }
+
+  /** The newest revision of {@code cluster}; linearizable. */
+  static long revision(Client cluster) {
+    return result(cluster.range(Range.of("a").only(Range.Parts.COUNT))).revision();
+  }
+
+  /**
+   * Compares all keys up to {@code revision}: by their hashes, or else pair by pair.
+   *
+   * @throws CommandException if they differ, or a cluster has compacted the revision
+   */
+  Match compare(long revision) {
+    Optional<Hash> hash = commonHash(revision);
+    if (hash.isPresent()) {
+      return new Match(revision, "hash %08x".formatted(hash.get().hash()));
+    }
+    CompletionStage<Bytes> source = PairsDigest.of(from, revision);
+    CompletionStage<Bytes> copy = PairsDigest.of(to, revision);
+    if (!pairs("source", source, revision).equals(pairs("copy", copy, revision))) {
+      throw failed(
+          "the clusters differ at revision " + revision + ": they have other keys or values");
+    }
+    return new Match(revision, "compared without history");
+  }
+
+  /**
+   * The hash of both clusters; empty if the hashes prove nothing. What the source has compacted is
+   * compacted here first, since they depend on it. For its compact revision, etcd refuses a hash or
+   * returns the one from before the compaction. And after a restore with {@code --bump-revision},
+   * which compacts, it hashes a row that no request shows.
+   */
+  private Optional<Hash> commonHash(long revision) {
+    Hash source;
+    Hash copy;
+    try {
+      source = hash(from, revision);
+      copy = hash(to, revision);
+      if (copy.compactRevision() < source.compactRevision()) {
+        result(to.compact(source.compactRevision(), true));
+        copy = hash(to, revision);
+      }
+    } catch (ClientException.Compacted e) {
+      return Optional.empty();
+    }
+    if (copy.compactRevision() != source.compactRevision()) {
+      return Optional.empty();
+    }
+    if (copy.hash() != source.hash() && source.compactRevision() <= 0) {
+      throw failed(
+          "the clusters differ at revision %d: their hashes are %08x and %08x"
+              .formatted(revision, source.hash(), copy.hash()));
+    }
+    return copy.hash() == source.hash() ? Optional.of(source) : Optional.empty();
+  }
+
+  private static Bytes pairs(String side, CompletionStage<Bytes> digest, long revision) {
+    try {
+      return result(digest);
+    } catch (ClientException.Compacted e) {
+      throw failed(
+          "the %s has compacted revision %d: begin with a new snapshot".formatted(side, revision));
+    }
+  }
+
+  /** The alarm with which the copy would refuse the writes of clients, as a line for the user. */
+  Optional<String> alarm() {
+    return result(to.maintenance().alarms()).stream()
+        .findFirst()
+        .map(
+            alarm ->
+                "the copy has the alarm %s: remove its cause, and run \"etcdctl alarm disarm\""
+                    .formatted(alarm.type()));
+  }
+
+  private static Hash hash(Client cluster, long revision) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return result(cluster.maintenance().hashKv(revision));
+      } catch (ClientException.Refused e) {
+        if (attempt == HASH_ATTEMPTS_MAX || !e.error().equals(Optional.of(EtcdError.FUTURE_REV))) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** Checks that the copy is still at {@code copied}, the last revision that was applied here. */
+  void checkAt(long copied) {
+    long now = revision(to);
+    if (now != copied) {
+      throw failed(
+          "the copy is at revision %d instead of %d: somebody else writes to the copy; begin again"
+              .formatted(now, copied));
+    }
+  }
+
+  /**
+   * Applies all changes of one revision.
+   *
+   * @throws CommandException if the transaction would get or has got another revision
+   */
+  void apply(long revision, List<Change> changes) {
+    for (Change change : changes) {
+      if (change.kv().lease() != 0) {
+        leases.require(change.kv().lease());
+      }
+    }
+    Txn txn = Txn.when().then(changes.stream().map(ClusterCopy::op).toArray(Op[]::new));
+    long reached = 0;
+    for (int attempt = 1; reached == 0; attempt++) {
+      try {
+        reached = result(to.txn(txn)).revision();
+      } catch (ClientException.Ambiguous e) {
+        if (attempt == ATTEMPTS_MAX) {
+          throw failed("revision " + revision + " could not be copied: " + e.getMessage());
+        }
+        long now = revision(to);
+        reached = now < revision ? 0 : now;
+      } catch (ClientException.Refused e) {
+        throw failed(refusal(revision, changes, e));
+      }
+    }
+    if (reached != revision) {
+      throw failed(
+          "revision %d of the source became %d: somebody else writes to the copy; begin again"
+              .formatted(revision, reached));
+    }
+  }
+
+  /** Names both limits, since a large deletion usually exceeds both. */
+  private static String refusal(long revision, List<Change> changes, ClientException.Refused e) {
+    String line =
+        "revision %d has %d changes, and was refused: %s"
+            .formatted(revision, changes.size(), e.getMessage());
+    boolean exceedsLimit =
+        e.error().equals(Optional.of(EtcdError.TOO_MANY_OPS))
+            || e.error().equals(Optional.of(EtcdError.REQUEST_TOO_LARGE))
+            || line.contains("message larger than max");
+    if (!exceedsLimit) {
+      return line;
+    }
+    long bytes = REQUEST_OVERHEAD_BYTES;
+    for (Change change : changes) {
+      bytes += OP_OVERHEAD_BYTES + change.key().size() + change.kv().value().size();
+    }
+    return "%s; start the members of the copy with at least --max-txn-ops=%d --max-request-bytes=%d"
+        .formatted(
+            line, Math.max(changes.size(), DEFAULT_OPS_MAX), Math.max(bytes, DEFAULT_BYTES_MAX));
+  }
+
+  private static Op op(Change change) {
+    return change.isDelete()
+        ? Delete.of(Interval.of(change.key()))
+        : Put.of(change.key(), change.kv().value()).withLease(change.kv().lease());
+  }
+
+  static CommandException failed(String why) {
+    return new CommandException(Exit.ERROR, why);
+  }
+}

@@ -1,0 +1,58 @@
+package io.quorate.tools.utl.migrate;
+
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
+import io.quorate.tools.etcdformat.EtcdDataDir;
+import io.quorate.tools.etcdformat.EtcdSnapshot;
+import io.quorate.tools.utl.flags.NewMember;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate utl import}. */
+@Command(
+    name = "import",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    description = {
+      "Makes the data directory of a member from the store of etcd.",
+      "SOURCE is a snapshot of etcd 3.5, 3.6 or 3.7, which may be compressed with gzip or zip, or",
+      "the data directory of a stopped member. The new cluster has all of its revisions, leases,",
+      "alarms, users and roles. Run it for each member with the same source, and with the flags",
+      "that you start the member with.",
+      ""
+    })
+public final class ImportCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Parameters(arity = "0..*", paramLabel = "SOURCE", description = "the store of etcd")
+  private List<String> sources = new ArrayList<>();
+
+  @Mixin private NewMember member = new NewMember();
+
+  @Override
+  public Integer call() {
+    if (sources.size() != 1) {
+      throw new CommandException(Exit.BAD_ARGUMENTS, "import requires exactly one argument");
+    }
+    Path path = Path.of(sources.get(0));
+    PrintWriter err = spec.commandLine().getErr();
+    if (Files.isDirectory(path)) {
+      member.create(
+          new EtcdDataDir(path, member.walDir(), line -> err.println("Warning: " + line)),
+          "importing",
+          err);
+    } else {
+      member.create(path, EtcdSnapshot::new, "importing", err);
+    }
+    return 0;
+  }
+}

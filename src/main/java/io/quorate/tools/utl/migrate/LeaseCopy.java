@@ -1,0 +1,161 @@
+package io.quorate.tools.utl.migrate;
+
+import io.quorate.base.EtcdError;
+import io.quorate.client.Client;
+import io.quorate.client.ClientException;
+import io.quorate.client.Lease;
+import io.quorate.client.Leases;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The leases in the copy of a migration. Those of the source are granted with their ids, and kept
+ * alive: only their end in the source may delete keys. One thread; blocks.
+ */
+final class LeaseCopy {
+  /**
+   * The TTL of a lease that ended in the source before it was copied; its keys are deleted soon.
+   */
+  private static final Duration ENDED_TTL = Duration.ofHours(1);
+
+  private final Leases from;
+  private final Leases to;
+  private final Map<Long, Lease> kept = new HashMap<>();
+
+  LeaseCopy(Client from, Client to) {
+    this.from = from.leases();
+    this.to = to.leases();
+  }
+
+  /** Begins to renew the leases that the copy has. */
+  void keepPresent() {
+    keep(Calls.result(to.list()));
+  }
+
+  /** Makes sure that the copy has lease {@code id}, to which a key is about to be attached. */
+  void require(long id) {
+    if (!isKept(id)) {
+      grant(Map.of(id, granted(from, List.of(id)).getOrDefault(id, ENDED_TTL)));
+    }
+  }
+
+  /**
+   * Makes the leases of the copy those of the source, as far as that deletes no key.
+   *
+   * @return the first difference that remains
+   */
+  Optional<String> synchronize() {
+    Map<Long, Duration> source = granted(from, Calls.result(from.list()));
+    Map<Long, Duration> copy = granted(to, Calls.result(to.list()));
+    Set<Long> wrong = differing(source, copy);
+    wrong.retainAll(copy.keySet());
+    revokeUnused(wrong).forEach(copy::remove);
+    Map<Long, Duration> missing = new TreeMap<>(source);
+    missing.keySet().removeAll(copy.keySet());
+    grant(missing);
+    keep(copy.keySet());
+    Map<Long, Duration> now = granted(to, Calls.result(to.list()));
+    return differing(source, now).stream()
+        .findFirst()
+        .map(
+            id ->
+                "lease %016x %s in the source and %s in the copy"
+                    .formatted(id, shown(source, id), shown(now, id)));
+  }
+
+  /** Revokes the leases that have ended in the source, so that they do not pile up. */
+  void dropEnded() {
+    Set<Long> ended = new TreeSet<>(kept.keySet());
+    Calls.result(from.list()).forEach(ended::remove);
+    revokeUnused(ended);
+  }
+
+  /** Revokes those of {@code ids} that have no keys, and returns them. */
+  private Set<Long> revokeUnused(Collection<Long> ids) {
+    Map<Long, Boolean> isUsed =
+        Calls.each(ids, id -> to.timeToLive(id, true).thenApply(info -> !info.keys().isEmpty()));
+    isUsed.values().removeIf(used -> used);
+    for (long id : isUsed.keySet()) {
+      Optional.ofNullable(kept.remove(id)).ifPresent(Lease::abandon);
+    }
+    return Calls.each(isUsed.keySet(), to::revoke).keySet();
+  }
+
+  private static String shown(Map<Long, Duration> leases, long id) {
+    Duration ttl = leases.get(id);
+    return ttl == null ? "is missing" : "has a TTL of " + ttl.toSeconds() + " s";
+  }
+
+  /** The ids of leases that are not equal. The copy may have raised a TTL to its minimum. */
+  private Set<Long> differing(Map<Long, Duration> source, Map<Long, Duration> copy) {
+    Set<Long> ids = new TreeSet<>(source.keySet());
+    ids.addAll(copy.keySet());
+    ids.removeIf(id -> source.containsKey(id) && source.get(id).equals(copy.get(id)));
+    if (ids.stream().anyMatch(id -> source.containsKey(id) && copy.containsKey(id))) {
+      Duration least = leastTtl();
+      ids.removeIf(
+          id -> least.equals(copy.get(id)) && source.getOrDefault(id, least).compareTo(least) < 0);
+    }
+    return ids;
+  }
+
+  private Duration leastTtl() {
+    long probe = Calls.result(to.grant(Duration.ofSeconds(1)));
+    Duration least = granted(to, List.of(probe)).getOrDefault(probe, Duration.ZERO);
+    Calls.result(to.revoke(probe));
+    return least;
+  }
+
+  /** The granted TTLs of those of {@code ids} that exist. */
+  private static Map<Long, Duration> granted(Leases cluster, Collection<Long> ids) {
+    Map<Long, Duration> ttls =
+        Calls.each(ids, id -> cluster.timeToLive(id, false).thenApply(Leases.Info::granted));
+    ttls.values().removeIf(Duration::isZero);
+    return ttls;
+  }
+
+  private void grant(Map<Long, Duration> ttls) {
+    Calls.each(
+        ttls.keySet(),
+        id -> unless(EtcdError.LEASE_EXIST, to.grant(id, ttls.getOrDefault(id, ENDED_TTL))));
+    keep(ttls.keySet());
+  }
+
+  private void keep(Collection<Long> ids) {
+    Calls.each(
+            ids.stream().filter(id -> !isKept(id)).toList(),
+            id -> unless(EtcdError.LEASE_NOT_FOUND, to.keep(id)))
+        .forEach((id, lease) -> lease.ifPresent(found -> kept.put(id, found)));
+  }
+
+  private boolean isKept(long id) {
+    Lease lease = kept.get(id);
+    return lease != null && lease.isHeld();
+  }
+
+  /** The result of {@code call}; empty if it is refused with {@code expected}. */
+  private static <T> CompletionStage<Optional<T>> unless(
+      EtcdError expected, CompletionStage<T> call) {
+    return call.handle(
+        (result, failure) -> {
+          Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+          if (cause == null) {
+            return Optional.of(result);
+          }
+          if (cause instanceof ClientException.Refused refused
+              && refused.error().equals(Optional.of(expected))) {
+            return Optional.empty();
+          }
+          throw new CompletionException(cause);
+        });
+  }
+}

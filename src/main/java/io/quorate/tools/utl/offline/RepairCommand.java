@@ -1,0 +1,59 @@
+package io.quorate.tools.utl.offline;
+
+import io.quorate.node.datadir.DataDirException;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
+import io.quorate.tools.offline.MemberFiles;
+import io.quorate.tools.offline.Repair;
+import io.quorate.tools.utl.flags.Arguments;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate utl repair}. */
+@Command(
+    name = "repair",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    description = {
+      "Makes a member with a damaged log or store start again.",
+      "Prints each step, and what it loses, before it begins. Keeps what it removes in",
+      "member/repaired.",
+      ""
+    })
+public final class RepairCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Parameters(arity = "0..*", paramLabel = "DIR", description = "the data directory")
+  private List<String> paths = new ArrayList<>();
+
+  @Option(names = "--dry-run", description = "only prints the steps")
+  private boolean dryRun;
+
+  @Override
+  public Integer call() {
+    PrintWriter out = spec.commandLine().getOut();
+    try (MemberFiles member = MemberFiles.open(Arguments.onlyPath(paths))) {
+      Repair repair = Repair.plan(member);
+      repair.steps().forEach(out::println);
+      if (repair.steps().isEmpty()) {
+        out.println("nothing is damaged");
+      } else if (!dryRun) {
+        out.flush();
+        repair.execute();
+        out.println("done");
+      }
+      out.flush();
+      return 0;
+    } catch (DataDirException | IOException e) {
+      throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package io.quorate.tools.utl.snapshot;
+
+import io.quorate.core.statemachine.ClusterVersion;
+import io.quorate.storage.lmdb.SnapshotFile;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
+import io.quorate.tools.cli.ProgressBar;
+import io.quorate.tools.utl.flags.Arguments;
+import io.quorate.tools.utl.flags.ToolOptions;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate utl snapshot status}. */
+@Command(
+    name = "status",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    description = {
+      "Shows hash, revision, number of keys, size and version of a snapshot. Reads the whole file,",
+      "and verifies all checksums."
+    })
+final class StatusCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Parameters(arity = "0..*", paramLabel = "FILE", description = "the snapshot")
+  private List<String> files = new ArrayList<>();
+
+  @Mixin private ToolOptions options = new ToolOptions();
+
+  @Override
+  public Integer call() {
+    if (files.size() != 1) {
+      throw new CommandException(
+          Exit.BAD_ARGUMENTS, "snapshot status requires exactly one argument");
+    }
+    Path path = Arguments.existing(files.get(0));
+    String format = options.format();
+    StatusText.check(format);
+    PrintWriter err = spec.commandLine().getErr();
+    ProgressBar bar = ProgressBar.of(err, "reading");
+    try (SnapshotFile file = SnapshotFile.open(path)) {
+      file.checkFormat();
+      file.verify(bytes -> bar.show(bytes, 2 * file.storeBytes()));
+      SnapshotFile.SnapshotStatus facts =
+          file.status(bytes -> bar.show(file.storeBytes() + bytes, 2 * file.storeBytes()));
+      bar.end();
+      PrintWriter out = spec.commandLine().getOut();
+      out.println(StatusText.of(facts, ClusterVersion.SUPPORTED.withPatch(), format));
+      out.flush();
+      return 0;
+    } catch (IOException e) {
+      bar.end();
+      throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
+    }
+  }
+}

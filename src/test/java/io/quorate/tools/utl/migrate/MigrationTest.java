@@ -1,0 +1,267 @@
+package io.quorate.tools.utl.migrate;
+
+import static io.quorate.tools.utl.migrate.Calls.result;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.base.WaitLimit;
+import io.quorate.client.Auth;
+import io.quorate.client.Client;
+import io.quorate.client.Delete;
+import io.quorate.client.Interval;
+import io.quorate.client.Put;
+import io.quorate.server.TestMember;
+import io.quorate.storage.lmdb.SnapshotFixtures;
+import io.quorate.tools.utl.UtlMain;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Migrates between two new clusters; the copy has the larger minimum TTL. */
+class MigrationTest {
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  @TempDir Path dir;
+  private final List<AutoCloseable> open = new ArrayList<>();
+  private final List<String> lines = new ArrayList<>();
+  private final Map<String, String> endpoints = new TreeMap<>();
+  private Client source;
+  private Client copy;
+
+  @BeforeEach
+  void start() throws Exception {
+    source = start("source", "--bcrypt-cost=4");
+    copy = start("copy", "--bcrypt-cost=4", "--election-timeout=2000");
+  }
+
+  private Client start(String name, String... flags) throws Exception {
+    TestMember member = TestMember.start(dir.resolve(name), flags);
+    open.add(0, member);
+    endpoints.put(name, "127.0.0.1:" + member.clients());
+    Client client = connect(name);
+    open.add(0, client);
+    return client;
+  }
+
+  private Client connect(String name) {
+    return Client.at(endpoints.get(name)).withoutMemberSync().callTimeout(WaitLimit.MAX).open();
+  }
+
+  private MigrationSide from(String... names) {
+    return new MigrationSide("--from", source, List.of(names), this::connect);
+  }
+
+  private MigrationSide to(String... names) {
+    return new MigrationSide("--to", copy, List.of(names), this::connect);
+  }
+
+  private void refused(MigrationSide from, MigrationSide to, String why) {
+    assertThatThrownBy(() -> new Migration(from, to, HOUR, lines::add).run(() -> true))
+        .hasMessageMatching(why);
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    for (AutoCloseable each : open) {
+      each.close();
+    }
+  }
+
+  private long migrate(Consumer<String> onLine, BooleanSupplier isLast) throws Exception {
+    lines.clear();
+    Consumer<String> report = lines::add;
+    return new Migration(from("source"), to("copy"), Duration.ZERO, report.andThen(onLine))
+        .run(isLast)
+        .revision();
+  }
+
+  private long migrate() throws Exception {
+    return migrate(line -> {}, () -> true);
+  }
+
+  private void differs(String how) {
+    assertThatThrownBy(this::migrate).hasMessageStartingWith("the clusters differ: " + how);
+    assertThat(lines).noneMatch(line -> line.startsWith("equal"));
+  }
+
+  @Test
+  void refusesACopyThatIsWrittenAfterTheLastRevisionAndTheSourceItself() {
+    result(source.put("a", "1"));
+    refused(from("source"), from("source"), "--from and --to name the same cluster");
+    assertThat(result(source.leases().list())).isEmpty();
+    BooleanSupplier enterAfterADeletion = () -> result(copy.delete("a")) != null;
+    assertThatThrownBy(() -> migrate(line -> {}, enterAfterADeletion))
+        .hasMessageStartingWith("the copy is at revision 3 instead of 2: somebody else writes");
+  }
+
+  @Test
+  void tellsTheRealLagAndIsNotEqualWhileTheSourceIsAhead() throws Exception {
+    result(source.put("a", "1"));
+    Consumer<String> writer =
+        line -> {
+          if (line.startsWith("copying")) {
+            result(source.put("b", "1"));
+            result(source.put("c", "1"));
+          }
+        };
+    assertThat(migrate(writer, () -> true)).isEqualTo(4);
+    assertThat(lines)
+        .containsSubsequence(
+            "copying from revision 1, 1 behind",
+            "copied up to revision 2, 2 behind",
+            "copied up to revision 3, 1 behind",
+            "copied up to revision 4, 0 behind");
+
+    BooleanSupplier enterBeforeAWrite =
+        () -> lines.size() > 1 || result(source.put("d", "1")) != null;
+    assertThat(migrate(line -> {}, enterBeforeAWrite)).isEqualTo(5);
+    assertThat(lines.get(1)).matches("keys verified up to revision 4, hash \\w+, 1 behind");
+  }
+
+  @Test
+  void isEqualOnlyWithEqualUsersRolesAndPasswordChanges() throws Exception {
+    result(source.auth().addUser("new", "secret"));
+    result(copy.auth().addUser("old", "secret"));
+    differs("user \"new\" is only in the source, user \"old\" is only in the copy: make the same");
+    result(source.auth().addUser("old", "secret"));
+    result(copy.auth().addUser("new", "secret"));
+    both(auth -> result(auth.addRole("r")));
+    result(source.auth().grantRole("new", "r"));
+    Auth.Permission read = new Auth.Permission(Auth.Permission.Access.READ, Interval.prefix("a"));
+    result(copy.auth().permit("r", read));
+    differs("user \"new\" has other roles in the copy, role \"r\" has other permissions");
+    result(copy.auth().grantRole("new", "r"));
+    result(source.auth().permit("r", read));
+    result(source.auth().changePassword("old", "changed"));
+    differs("the auth revision is 7 in the source and 6 in the copy, so passwords may differ");
+    assertThatThrownBy(() -> migrate(line -> {}, () -> lines.size() > 1));
+    assertThat(lines.get(2)).startsWith("Warning: the auth revision is 7");
+    result(copy.auth().changePassword("old", "changed"));
+    assertThat(migrate(line -> {}, () -> lines.size() > 1)).isEqualTo(1);
+    assertThat(lines.get(1)).startsWith("equal at revision 1, hash ");
+  }
+
+  private void both(Consumer<Auth> change) {
+    change.accept(source.auth());
+    change.accept(copy.auth());
+  }
+
+  @Test
+  void makesLeasesEqualOrSaysWhichDiffers() throws Exception {
+    result(source.leases().grant(-5, HOUR));
+    result(source.leases().grant(1, HOUR));
+    result(copy.leases().grant(1, HOUR.multipliedBy(2)));
+    result(copy.leases().grant(2, HOUR));
+    result(source.leases().grant(3, Duration.ofSeconds(2)));
+    result(source.leases().keep(3));
+    migrate();
+    assertThat(result(copy.leases().list())).contains(-5L, 1L).doesNotContain(2L);
+    assertThat(result(copy.leases().timeToLive(1, false)).granted()).isEqualTo(HOUR);
+
+    result(source.leases().grant(4, HOUR));
+    result(copy.leases().grant(4, HOUR.multipliedBy(2)));
+    result(source.put(Put.of("k", "v").withLease(4)));
+    differs("lease 0000000000000004 has a TTL of 3600 s in the source and has a TTL of 7200 s");
+  }
+
+  @Test
+  void refusesEndpointsOfSeveralClusters() throws Exception {
+    String why = " names two clusters, \\w+ and \\w+: their cluster ids are \\w+ and \\w+";
+    refused(from("source"), to("copy", "source"), "--to" + why);
+    refused(from("source", "copy"), to("copy"), "--from" + why);
+    new Migration(from("source", "source"), to("copy", "copy"), HOUR, lines::add).run(() -> true);
+    assertThat(result(copy.leases().list())).isEmpty();
+  }
+
+  @Test
+  void tellsClustersWithEqualIdsApart() throws Exception {
+    Path snapshot = SnapshotFixtures.save(dir.resolve("store"), dir.resolve("s.db"));
+    PrintWriter none = new PrintWriter(Writer.nullWriter());
+    for (String name : List.of("a", "b")) {
+      String data = "--data-dir=" + dir.resolve(name);
+      assertThat(UtlMain.execute(none, none, "snapshot", "restore", snapshot.toString(), data))
+          .isZero();
+      start(name, data);
+    }
+    refused(from("source"), to("a", "b"), "--to names two clusters, a and b: they do not share .*");
+    refused(from("a", "b"), to("b"), "--from and --to name the same cluster");
+  }
+
+  private boolean raiseAlarm() {
+    HttpRequest request =
+        HttpRequest.newBuilder(
+                URI.create("http://" + endpoints.get("copy") + "/v3/maintenance/alarm"))
+            .POST(
+                HttpRequest.BodyPublishers.ofString(
+                    "{\"action\":\"ACTIVATE\",\"memberID\":1,\"alarm\":\"NOSPACE\"}"))
+            .build();
+    HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    return result(http.sendAsync(request, HttpResponse.BodyHandlers.discarding())).statusCode()
+        == 200;
+  }
+
+  @Test
+  void refusesACopyWithAnAlarmAtTheEndAndAtTheStart() {
+    String why = "the copy has the alarm NOSPACE";
+    assertThatThrownBy(() -> migrate(line -> {}, this::raiseAlarm)).hasMessageStartingWith(why);
+    assertThatThrownBy(this::migrate).hasMessageStartingWith(why);
+    assertThat(lines).isEmpty();
+  }
+
+  @Test
+  void namesTheLimitsThatALargeDeletionNeeds() {
+    for (int i = 0; i < 2; i++) {
+      result(source.put(i + "k".repeat(800_000), ""));
+    }
+    result(source.delete(Delete.of(Interval.all())));
+    String hint = "at least --max-txn-ops=128 --max-request-bytes=1601106";
+    assertThatThrownBy(this::migrate).hasMessageContaining("too large").hasMessageEndingWith(hint);
+  }
+
+  @Test
+  void namesTheLimitsForADeletionAboveTheSizeOfAMessage() {
+    for (int i = 0; i < 3; i++) {
+      result(source.put(i + "k".repeat(800_000), ""));
+    }
+    result(source.delete(Delete.of(Interval.all())));
+    assertThatThrownBy(this::migrate).hasMessageEndingWith("--max-request-bytes=2401147");
+  }
+
+  @Test
+  void comparesPairsWhereHashesProveNothing() throws Exception {
+    for (Client cluster : List.of(source, copy)) {
+      result(cluster.put("a", "1"));
+      result(cluster.put("a", "2"));
+      result(cluster.put("b", "1"));
+    }
+    result(copy.compact(3, true));
+    assertThat(migrate(line -> {}, () -> lines.size() > 1)).isEqualTo(4);
+    assertThat(lines).contains("equal at revision 4, compared without history");
+    result(source.compact(4, true));
+    result(source.put("c", "1"));
+    assertThat(migrate()).isEqualTo(5);
+
+    result(source.put("d", "1"));
+    result(copy.put("d", "2"));
+    assertThatThrownBy(this::migrate)
+        .hasMessage("the clusters differ at revision 6: they have other keys or values");
+    result(source.put("e", "1"));
+    result(source.compact(7, true));
+    assertThatThrownBy(this::migrate).hasMessageStartingWith("the source has compacted revision 6");
+  }
+}
