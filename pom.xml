@@ -41,6 +41,7 @@
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
+    <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <bcrypt.version>7.2.1</bcrypt.version>
     <jose4j.version>0.9.7</jose4j.version>
     <aws.version>2.59.7</aws.version>
@@ -330,6 +331,11 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
       <version>${picocli.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
+      <version>${hdrhistogram.version}</version>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
