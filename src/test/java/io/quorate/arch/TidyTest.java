@@ -185,17 +185,17 @@ class TidyTest {
 
   @Test
   void findsStrayCharacters() {
-    assertThat(Tidy.problems("docs/A.md", "# A\n\ttab\nblank \nend"))
+    assertThat(Tidy.problems("A.md", "# A\n\ttab\nblank \nend"))
         .containsExactly(
-            "docs/A.md:2: control character, write it as an escape",
-            "docs/A.md:3: trailing blank, remove it",
-            "docs/A.md:4: no line feed at the end, add it");
+            "A.md:2: control character, write it as an escape",
+            "A.md:3: trailing blank, remove it",
+            "A.md:4: no line feed at the end, add it");
   }
 
   @Test
   void countsHeadingsOutsideOfCode() {
-    assertThat(Tidy.problems("docs/A.md", "# A\n```\n# no heading\n```\n")).isEmpty();
-    assertThat(Tidy.problems("docs/A.md", "# A\n\n# B\n"))
-        .containsExactly("docs/A.md:1: 2 headings of the first level, have one");
+    assertThat(Tidy.problems("A.md", "# A\n```\n# no heading\n```\n")).isEmpty();
+    assertThat(Tidy.problems("A.md", "# A\n\n# B\n"))
+        .containsExactly("A.md:1: 2 headings of the first level, have one");
   }
 }
