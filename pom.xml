@@ -924,7 +924,8 @@
     <profile>
       <id>proof</id>
       <properties>
-        <test.groups>proof</test.groups>
+        <test.groups>proof | scaled</test.groups>
+        <argLine>-Dtest.full=true</argLine>
         <test.compiler>-XX:TieredStopAtLevel=4</test.compiler>
         <test.excluded.groups/>
       </properties>

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Proves that each check of the build can fail. Runs the real pom.xml on a small tree with one
  * mistake each for the formatter, Error Prone, NullAway and the warnings of the compiler.
  */
+@Tag("clusters")
 class BuildChecksTest {
   private static final long MAVEN_SECONDS_MAX = 300;
   private static final String COMPILE = "compiler:compile@default-compile";

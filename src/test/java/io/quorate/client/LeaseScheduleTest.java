@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testkit.Scale;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LeaseScheduleTest {
@@ -236,8 +238,9 @@ class LeaseScheduleTest {
   }
 
   @Test
+  @Tag(Scale.TAG)
   void neverHoldsLeaseThatMayHaveExpired() {
-    for (int seed = 0; seed < 300; seed++) {
+    for (int seed = 0; seed < Scale.of(60, 300); seed++) {
       Random random = new Random(seed);
       LeaseSchedule tried = new LeaseSchedule(random);
       Model model = new Model();
@@ -284,8 +287,9 @@ class LeaseScheduleTest {
   }
 
   @Test
+  @Tag(Scale.TAG)
   void keepsLeasesWhileTheMemberAnswers() {
-    for (int seed = 0; seed < 100; seed++) {
+    for (int seed = 0; seed < Scale.of(10, 100); seed++) {
       Random random = new Random(seed);
       LeaseSchedule tried = new LeaseSchedule(random);
       List<Model.Answer> answers = new ArrayList<>();

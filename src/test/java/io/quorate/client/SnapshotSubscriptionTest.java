@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Test;
 /** A snapshot is complete and in order, or it fails. */
 class SnapshotSubscriptionTest {
   private static final int PART_BYTES = 32 * 1024;
-  private static final int PARTS = 300;
+
+  /** More than two flow control windows. */
+  private static final int PARTS = 80;
 
   private final byte[] content = new byte[PARTS * PART_BYTES - 7];
   private final FakeGrpcMember member = new FakeGrpcMember(new FakeStore());

@@ -7,9 +7,11 @@ import io.quorate.proto.etcd.Event;
 import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.ResponseHeader;
 import io.quorate.proto.etcd.WatchResponse;
+import io.quorate.testkit.Scale;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class WatchCoreTest {
@@ -213,8 +215,9 @@ class WatchCoreTest {
   }
 
   @Test
+  @Tag(Scale.TAG)
   void deliversExactHistoryWhereverConnectionsBreak() {
-    for (int seed = 0; seed < 2_000; seed++) {
+    for (int seed = 0; seed < Scale.of(300, 2_000); seed++) {
       Random random = new Random(seed);
       List<Event> all = history(random);
       long last = revision(all.get(all.size() - 1)) + random.nextInt(3);

@@ -24,8 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Compares responses with those of etcd, which are recorded in {@code compat/recorded/}.
  *
- * <p>With {@code QUORATE_PEERS}, profile {@code clusters} runs the cases with etcd, to find
- * outdated records. {@code compat/record} records them again.
+ * <p>By default the member runs in this JVM, unless {@code QUORATE_SERVER} names a program. Profile
+ * {@code clusters} runs the cases with the packaged server, and with {@code QUORATE_PEERS} with
+ * etcd, to find outdated records. {@code compat/record} records them again.
  */
 class RecordedAnswersIT {
   private static final Path RECORDED = Path.of("compat/recorded");
@@ -33,7 +34,7 @@ class RecordedAnswersIT {
   private static final String ETCD = "etcd";
 
   /** How many servers run at once. */
-  private static final int SERVERS_MAX = 2;
+  private static final int SERVERS_MAX = 3;
 
   @TempDir Path folder;
 
@@ -46,9 +47,18 @@ class RecordedAnswersIT {
 
   @TestFactory
   DynamicContainer answersLikeEtcd() throws IOException {
-    return Boolean.getBoolean("compat.record")
-        ? containerOf("record", Servers.etcd().orElseThrow(), true)
-        : containerOf("under test", Servers.underTest(), false);
+    if (Boolean.getBoolean("compat.record")) {
+      return containerOf("record", TranscriptServer.process(Servers.etcd().orElseThrow()), true);
+    }
+    return Servers.isGiven()
+        ? packagedServerAnswersLikeEtcd()
+        : containerOf("embedded", TranscriptServer::embedded, false);
+  }
+
+  @TestFactory
+  @Tag("clusters")
+  DynamicContainer packagedServerAnswersLikeEtcd() throws IOException {
+    return containerOf("under test", TranscriptServer.process(Servers.underTest()), false);
   }
 
   @TestFactory
@@ -59,17 +69,17 @@ class RecordedAnswersIT {
           "etcd's recorded responses compared with etcd", "QUORATE_PEERS is not set");
       return DynamicContainer.dynamicContainer(ETCD, List.of());
     }
-    return containerOf(ETCD, Servers.etcd().get(), false);
+    return containerOf(ETCD, TranscriptServer.process(Servers.etcd().get()), false);
   }
 
-  private DynamicContainer containerOf(String label, List<String> command, boolean record)
-      throws IOException {
+  private DynamicContainer containerOf(
+      String label, TranscriptServer.Starter starter, boolean record) throws IOException {
     List<DynamicContainer> files = new ArrayList<>();
     String only = System.getProperty("compat.only", "");
     try (Stream<Path> paths = Files.list(RECORDED)) {
       for (Path path : paths.filter(p -> p.toString().endsWith(".txt")).sorted().toList()) {
         if (path.toString().contains(only)) {
-          files.add(file(label, command, Transcript.read(path), record));
+          files.add(file(label, starter, Transcript.read(path), record));
         }
       }
     }
@@ -77,12 +87,12 @@ class RecordedAnswersIT {
   }
 
   private DynamicContainer file(
-      String label, List<String> command, Transcript transcript, boolean record) {
+      String label, TranscriptServer.Starter starter, Transcript transcript, boolean record) {
     List<DynamicTest> tests = new ArrayList<>();
     String file = transcript.path().getFileName().toString();
     Path own = folder.resolve(label + "-" + file);
     Future<Map<String, List<String>>> responses =
-        runs.submit(() -> run(command, own, transcript, record));
+        runs.submit(() -> run(starter, own, transcript, record));
     tests.add(DynamicTest.dynamicTest("run " + file, responses::get));
     if (!record) {
       for (Transcript.Case testCase : transcript.cases()) {
@@ -94,10 +104,12 @@ class RecordedAnswersIT {
   }
 
   private static Map<String, List<String>> run(
-      List<String> command, Path folder, Transcript transcript, boolean record) throws Exception {
+      TranscriptServer.Starter starter, Path folder, Transcript transcript, boolean record)
+      throws Exception {
     Map<String, List<String>> responses = new LinkedHashMap<>();
     Files.createDirectories(folder);
-    try (TranscriptRunner runner = new TranscriptRunner(command, folder, transcript)) {
+    try (TranscriptRunner runner =
+        new TranscriptRunner(starter.start(folder, transcript.serverFlags()))) {
       for (Transcript.Case testCase : transcript.cases()) {
         responses.put(testCase.name(), answer(runner, testCase, record));
       }

@@ -10,13 +10,11 @@ import io.grpc.Status;
 import io.quorate.base.WaitLimit;
 import io.quorate.testkit.EtcdClient;
 import io.quorate.testkit.GrpcMethods;
-import io.quorate.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -56,14 +54,14 @@ final class TranscriptRunner implements AutoCloseable {
   private static final Pattern TOKEN = Pattern.compile("token=\"([^\"]+)\"");
   private static final Pattern REPEATED = Pattern.compile("\\$\\{(.+?)\\*(\\d+)}");
 
-  private final ServerProcess server;
+  private final TranscriptServer server;
   private final ResponsePrinter answers;
   private final Map<String, TranscriptWatch> streams = new TreeMap<>();
   private final Map<String, String> tokens = new LinkedHashMap<>();
   private ManagedChannel channel;
 
-  TranscriptRunner(List<String> command, Path folder, Transcript transcript) {
-    this.server = ServerProcess.start(command, folder, transcript.serverFlags());
+  TranscriptRunner(TranscriptServer server) {
+    this.server = server;
     Map<String, String> replacements = new LinkedHashMap<>();
     replacements.put(server.clientUrl(), "$client");
     replacements.put(server.peerUrl(), "$peer");
@@ -229,15 +227,10 @@ final class TranscriptRunner implements AutoCloseable {
         .until(() -> call("AuthStatus", tokenOf(client)), answer -> answer.startsWith("UNAUTH"));
   }
 
-  private String restart(String verb) {
+  private String restart(String verb) throws Exception {
     channel.shutdownNow();
     streams.clear();
-    if (verb.equals("kill")) {
-      server.kill();
-    } else {
-      server.terminate();
-    }
-    server.start();
+    server.restart(verb.equals("kill"));
     channel = EtcdClient.channel(server.endpoint());
     return "started again";
   }

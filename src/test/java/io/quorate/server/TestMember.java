@@ -16,6 +16,8 @@ import java.util.concurrent.TimeUnit;
  * @param peers its port for other members
  */
 public record TestMember(int clients, int peers, EmbeddedMember member) implements AutoCloseable {
+  private static final String NAME = "--name=";
+
   /** Starts a cluster of one in {@code dir}. */
   public static TestMember start(Path dir, String... flags) throws Exception {
     return ready(launch("http", dir, flags));
@@ -24,6 +26,11 @@ public record TestMember(int clients, int peers, EmbeddedMember member) implemen
   /** The same with {@code https} URLs; the flags name the certificates. */
   public static TestMember startWithTls(Path dir, String... flags) throws Exception {
     return ready(launch("https", dir, flags));
+  }
+
+  /** Starts this member, which must have stopped, again on the same ports without TLS. */
+  public TestMember startAgain(Path dir, String... flags) throws Exception {
+    return ready(launch("http", List.of(clients, peers), dir, flags));
   }
 
   private static TestMember ready(TestMember started) throws Exception {
@@ -42,7 +49,11 @@ public record TestMember(int clients, int peers, EmbeddedMember member) implemen
   }
 
   private static TestMember launch(String scheme, Path dir, String... flags) throws Exception {
-    List<Integer> ports = FreePorts.find(2);
+    return launch(scheme, FreePorts.find(2), dir, flags);
+  }
+
+  private static TestMember launch(String scheme, List<Integer> ports, Path dir, String... flags)
+      throws Exception {
     String clientUrl = scheme + "://127.0.0.1:" + ports.get(0);
     String peerUrl = scheme + "://127.0.0.1:" + ports.get(1);
     List<String> args = new ArrayList<>(List.of(flags));
@@ -50,7 +61,9 @@ public record TestMember(int clients, int peers, EmbeddedMember member) implemen
     args.add("--advertise-client-urls=" + clientUrl);
     args.add("--listen-peer-urls=" + peerUrl);
     args.add("--initial-advertise-peer-urls=" + peerUrl);
-    args.add("--initial-cluster=default=" + peerUrl);
+    String name =
+        args.stream().filter(arg -> arg.startsWith(NAME)).findAny().orElse(NAME + "default");
+    args.add("--initial-cluster=" + name.substring(NAME.length()) + "=" + peerUrl);
     ServerConfig config = EmbeddedMember.config(List.of(), args, dir);
     EmbeddedMember member = EmbeddedMember.start(config, DataDir.open(config.dataDir()), false);
     return new TestMember(ports.get(0), ports.get(1), member);

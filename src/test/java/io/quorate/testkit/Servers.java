@@ -33,6 +33,11 @@ public final class Servers {
     return List.of(new File("bin/quorate").getAbsolutePath(), "serve");
   }
 
+  /** Whether {@code QUORATE_SERVER} names the server under test. */
+  public static boolean isGiven() {
+    return setting("quorate.server", "QUORATE_SERVER") != null;
+  }
+
   /** The command line of an earlier release; empty without {@code QUORATE_OLD}. */
   public static Optional<List<String>> released() {
     return Optional.ofNullable(setting("quorate.old", "QUORATE_OLD"))

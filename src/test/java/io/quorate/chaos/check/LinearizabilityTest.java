@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -280,6 +281,7 @@ class LinearizabilityTest {
   }
 
   @Test
+  @Tag("proof")
   void checksLongHistoriesOfFewKeysWithinItsMemory() {
     List<Operation> good = LinearizableHistory.of(new Random(7), 5, 100_000, 10);
     assertThat(find(new History(List.copyOf(good))).verdict()).isEqualTo(CheckVerdict.HELD);

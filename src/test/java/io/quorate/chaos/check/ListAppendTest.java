@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Minimal histories of the anomalies from the literature. */
@@ -235,6 +236,7 @@ class ListAppendTest {
   }
 
   @Test
+  @Tag("proof")
   void oneStaleReadAmongAHundredThousandIsFound() {
     List<Fact.Operation> all = new ArrayList<>(many(100_000));
     assertThat(checker.check(new History(List.copyOf(all))))

@@ -4,17 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.chaos.history.Fact;
 import io.quorate.chaos.history.History;
+import io.quorate.testkit.Scale;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** All checkers accept good histories, and find a single altered fact. */
+@Tag(Scale.TAG)
 class MutationTest {
-  private static final int SEEDS = 8;
+  private static final int SEEDS = Scale.of(2, 8);
   private static final int STEPS = 3_000;
 
   private static final List<Checker> CHECKERS =
@@ -62,6 +65,7 @@ class MutationTest {
   }
 
   @Test
+  @Tag("proof")
   void checksTwoHundredThousandFacts() {
     List<Fact> facts = ModelRun.facts(1, 640_000);
     assertThat(facts.size()).isGreaterThan(200_000);

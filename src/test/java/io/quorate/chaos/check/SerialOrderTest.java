@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SerialOrderTest {
@@ -159,6 +160,7 @@ class SerialOrderTest {
   }
 
   @Test
+  @Tag("proof")
   void checksLongHistoriesOfOneKey() {
     List<Fact> facts = new ArrayList<>();
     for (int i = 2; i < 50_000; i++) {

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.w3c.dom.Document;
@@ -191,6 +192,7 @@ class ReportTest {
   }
 
   @Test
+  @Tag("proof")
   void reportOfAMillionOperationsIsBelowAMebibyte() {
     Fact.Operation one =
         SampleRun.done("register-0", 0, 1, Request.of(new Step.Write("k", "v", 0)), 1);

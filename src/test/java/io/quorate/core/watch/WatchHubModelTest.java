@@ -28,7 +28,12 @@ class WatchHubModelTest {
     final long id;
     final WatchRequest request;
     final long from;
-    final List<String> got = new ArrayList<>();
+
+    /** The events since the last check. */
+    final List<Event> got = new ArrayList<>();
+
+    long checked;
+    long lastEvent;
     long covered;
     boolean ended;
     boolean compacted;
@@ -38,6 +43,7 @@ class WatchHubModelTest {
       this.id = id;
       this.request = request;
       this.from = from;
+      this.checked = from - 1;
       this.covered = from - 1;
     }
   }
@@ -214,7 +220,7 @@ class WatchHubModelTest {
               if (notified.watchId() == model.id
                   || (notified.watchId() == -1 && !model.compacted)) {
                 assertThat(notified.revision()).isGreaterThanOrEqualTo(model.from - 1);
-                assertThat(model.got).isEqualTo(expected(model, notified.revision()));
+                assertReceivedUpTo(model, notified.revision());
                 model.covered = notified.revision();
               }
             }
@@ -230,27 +236,32 @@ class WatchHubModelTest {
       assertThat(batch.prevKv()).isEqualTo(model.request.options().prevKv());
       for (Event event : batch.events()) {
         assertThat(event.revision()).isGreaterThan(model.covered);
-        model.got.add(event.toString());
+        model.got.add(event);
+        model.lastEvent = event.revision();
       }
       model.covered = batch.revision();
-      assertThat(model.got)
-          .as("up to the revision that the watch was notified of")
-          .isEqualTo(expected(model, model.covered));
+      assertReceivedUpTo(model, model.covered);
     }
 
-    private List<String> expected(Model model, long upTo) {
-      List<String> expected = new ArrayList<>();
-      for (RevisionEvents change : history.changes) {
-        if (change.revision() < model.from || change.revision() > upTo) {
-          continue;
-        }
-        for (Event event : change.events()) {
+    /** The watch has received exactly its events up to {@code revision}. */
+    private void assertReceivedUpTo(Model model, long revision) {
+      assertThat(model.lastEvent).isLessThanOrEqualTo(revision);
+      long last = Math.min(revision, history.revision());
+      assertThat(model.got).isEqualTo(expected(model, model.checked + 1, last));
+      model.got.clear();
+      model.checked = Math.max(model.checked, last);
+    }
+
+    private List<Event> expected(Model model, long first, long last) {
+      List<Event> expected = new ArrayList<>();
+      for (long revision = first; revision <= last; revision++) {
+        for (Event event : history.changes.get((int) revision - 1).events()) {
           boolean filtered =
               event.isDelete()
                   ? model.request.options().noDelete()
                   : model.request.options().noPut();
           if (!filtered && model.request.range().contains(event.kv().key())) {
-            expected.add(event.toString());
+            expected.add(event);
           }
         }
       }
@@ -269,7 +280,7 @@ class WatchHubModelTest {
       collect();
       for (Model model : models) {
         if (!model.ended) {
-          assertThat(model.got).isEqualTo(expected(model, Long.MAX_VALUE));
+          assertReceivedUpTo(model, Long.MAX_VALUE);
         }
       }
       assertThat(hub.stats().slow()).isZero();

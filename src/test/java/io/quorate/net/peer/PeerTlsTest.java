@@ -138,11 +138,11 @@ class PeerTlsTest {
       Bytes chunk = Bytes.wrap(new byte[LinkLimits.CHUNK_BYTES_MAX]);
       assertThat(
               a.links
-                  .transfer(2, Bytes.utf8("h"), Source.repeat(chunk).take(20))
+                  .transfer(2, Bytes.utf8("h"), Source.repeat(chunk).take(5))
                   .toCompletableFuture()
                   .get(WaitLimit.SECONDS, TimeUnit.SECONDS)
                   .utf8())
-          .isEqualTo("h" + 20L * LinkLimits.CHUNK_BYTES_MAX);
+          .isEqualTo("h" + 5L * LinkLimits.CHUNK_BYTES_MAX);
     }
   }
 

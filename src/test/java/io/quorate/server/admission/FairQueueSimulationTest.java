@@ -3,14 +3,18 @@ package io.quorate.server.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.SeededRandom;
+import io.quorate.testkit.Scale;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A server under more load than it can take, with random calls that all come from one seed. */
+@Tag(Scale.TAG)
 class FairQueueSimulationTest {
   private static final int STEPS = 20_000;
   private static final int COST_MAX = 20;
@@ -67,8 +71,12 @@ class FairQueueSimulationTest {
    * Two greedy users always have waiting calls, one of them from ten clients. A modest one calls
    * now and then.
    */
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, Scale.of(2, 8));
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  @MethodSource("seeds")
   void sharesEquallyAndStarvesNobody(long seed) {
     SeededRandom random = new SeededRandom(seed);
     int added = 0;
@@ -113,7 +121,7 @@ class FairQueueSimulationTest {
 
   /** Whoever offers ever more calls loses them; a neighbour within its share loses none. */
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  @MethodSource("seeds")
   void shedsOnlyWhoAsksForTooMuch(long seed) {
     SeededRandom random = new SeededRandom(seed);
     int shed = 0;

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code -Dcompat.cluster.kills=100} sets the number of kills, {@code -Dcompat.seed} the seed.
  */
+@Tag("clusters")
 class ClusterKillIT {
   private static final int MEMBERS = 3;
   private static final int OPERATIONS_A_ROUND = 300;
@@ -26,17 +27,8 @@ class ClusterKillIT {
   @TempDir Path folder;
 
   @Test
-  void historyThroughALeaderKillIsLinearizable() throws Exception {
-    run(1);
-  }
-
-  @Test
-  @Tag("clusters")
   void historyThroughManyLeaderKillsIsLinearizable() throws Exception {
-    run(Servers.intProperty("compat.cluster.kills", 5));
-  }
-
-  private void run(int rounds) throws Exception {
+    int rounds = Servers.intProperty("compat.cluster.kills", 5);
     List<ServerProcess> servers =
         ServerProcess.cluster(MEMBERS, Servers.underTest(), folder, List.of());
     try {

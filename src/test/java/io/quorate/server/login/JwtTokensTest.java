@@ -27,6 +27,7 @@ import java.util.Base64;
 import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,8 @@ class JwtTokensTest {
   private static final AuthInfo ALICE = new AuthInfo("älice \"1\"", 7);
   private static final Duration TTL = Duration.ofMinutes(5);
   private static final Instant NOW = Instant.ofEpochSecond(1_798_044_901);
+
+  private static KeyPair rsa;
 
   @TempDir Path dir;
 
@@ -51,6 +54,12 @@ class JwtTokensTest {
     return Files.writeString(
         dir.resolve(name),
         "-----BEGIN " + kind + "-----\n" + body + "\n-----END " + kind + "-----\n");
+  }
+
+  /** Generating an RSA key is slow, so the six RSA methods share one. */
+  @BeforeAll
+  static void generateRsaKey() throws GeneralSecurityException {
+    rsa = pair("RS256");
   }
 
   private static KeyPair pair(String method) throws GeneralSecurityException {
@@ -80,7 +89,7 @@ class JwtTokensTest {
         "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA"
       })
   void membersWithTheSameKeysKnowEachOthersTokens(String method) throws Exception {
-    KeyPair pair = pair(method);
+    KeyPair pair = method.startsWith("E") ? pair(method) : rsa;
     Optional<Path> secret = Optional.of(write("private", pair.getPrivate()));
     Optional<Path> known = Optional.of(write("public", pair.getPublic()));
     JwtTokens issuer = open(method, Optional.empty(), secret, Duration.ZERO);

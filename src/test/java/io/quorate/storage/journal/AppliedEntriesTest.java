@@ -12,12 +12,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.base.Membership;
 import io.quorate.core.raft.HardState;
 import io.quorate.core.raft.LogEntry;
+import io.quorate.testkit.Scale;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,8 +54,9 @@ class AppliedEntriesTest {
   }
 
   @Test
+  @Tag(Scale.TAG)
   void recoversTheSameLogAsAFullReplay() throws IOException {
-    for (int seed = 1; seed <= 40; seed++) {
+    for (int seed = 1; seed <= Scale.of(10, 40); seed++) {
       Random random = new Random(seed);
       Path journal = directory.resolve("seed-" + seed);
       History history = new History(random);
@@ -80,10 +83,9 @@ class AppliedEntriesTest {
     LogReader reader = new LogReader(log, 0);
     for (long applied = checkpoint; applied <= history.lastIndex() + 1; applied++) {
       LogContent found = recover(log, applied, NO_BOUND);
-      assertThat(found)
-          .usingRecursiveComparison()
-          .comparingOnlyFields("hardState", "members", "membersIndex")
-          .isEqualTo(expected);
+      assertThat(found.hardState()).isEqualTo(expected.hardState());
+      assertThat(found.members()).isEqualTo(expected.members());
+      assertThat(found.membersIndex()).isEqualTo(expected.membersIndex());
       assertThat(found.lastIndex()).isEqualTo(history.lastIndex());
       assertThat(found.prevIndex()).isBetween(reader.firstIndex() - 1, expected.prevIndex());
       assertThat(found.before().last()).isLessThanOrEqualTo(applied);

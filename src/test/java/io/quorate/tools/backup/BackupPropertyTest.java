@@ -2,9 +2,11 @@ package io.quorate.tools.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testkit.Scale;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -17,13 +19,14 @@ class BackupPropertyTest {
   private static final int STEPS = 36;
 
   static LongStream seeds() {
-    String[] range = System.getProperty("backup.seeds", "1-3").split("-", -1);
+    String[] range = System.getProperty("backup.seeds", "1-" + Scale.of(1, 3)).split("-", -1);
     return LongStream.rangeClosed(
         Long.parseLong(range[0]), Long.parseLong(range[range.length - 1]));
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
+  @Tag(Scale.TAG)
   void restoresOnlyWhatTheClusterHasHad(long seed, @TempDir Path temp) throws Exception {
     try (BackupScenario scenario = new BackupScenario(seed, temp)) {
       List<String> faults = scenario.run(STEPS);

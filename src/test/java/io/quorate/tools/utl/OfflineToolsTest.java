@@ -31,11 +31,14 @@ import java.util.Properties;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The commands for stopped members. Texts of hashkv and defrag were recorded from etcdutl 3.7.3.
+ * Each {@code verify} and {@code repair} starts a JVM, so most of their tests are tagged {@code
+ * clusters}.
  */
 class OfflineToolsTest {
   @TempDir Path dir;
@@ -215,6 +218,7 @@ class OfflineToolsTest {
   }
 
   @Test
+  @Tag("clusters")
   void verifyAndTheNextStartTellOfATruncatedLog() throws Exception {
     try (TestMember member = start("default")) {
       put(member, "a");
@@ -230,6 +234,7 @@ class OfflineToolsTest {
   }
 
   @Test
+  @Tag("clusters")
   void saysWhyAStoreThatWasCutInHalfIsCorrupt() throws Exception {
     Path snapshot = SnapshotFixtures.save(dir.resolve("store"), dir.resolve("s.db"));
     Path data = dir.resolve("data");
@@ -241,6 +246,7 @@ class OfflineToolsTest {
   }
 
   @Test
+  @Tag("clusters")
   void beginsANewLogAfterTheStore() throws Exception {
     String data = unzipped("killed.zip");
     assertThat(run("verify", data)).as(err.toString()).isZero();
@@ -261,6 +267,7 @@ class OfflineToolsTest {
   }
 
   @Test
+  @Tag("clusters")
   void rebuildsADamagedStoreFromTheLog() throws Exception {
     try (TestMember member = start("default")) {
       put(member, "a");
@@ -278,6 +285,7 @@ class OfflineToolsTest {
   }
 
   @Test
+  @Tag("clusters")
   void restoresKeysThatACompactionHasDropped() throws Exception {
     ReleasedData.BEFF47E1.unzip("dropped.zip", dir);
     assertThat(run("verify", dir.toString())).isEqualTo(1);
@@ -288,6 +296,7 @@ class OfflineToolsTest {
   }
 
   @Test
+  @Tag("clusters")
   void endsAQuarantineWhoseStoreAnEarlierReleaseHasDiscarded() throws Exception {
     ReleasedData.BEFF47E1.unzip("quarantined.zip", dir);
     prints(
@@ -301,6 +310,7 @@ class OfflineToolsTest {
   }
 
   @Test
+  @Tag("clusters")
   void takesAnIntactStoreBackFromQuarantine(@TempDir Path other) throws Exception {
     String data = unzipped("stopped.zip");
     ReleasedData.BEFF47E1.unzip("quarantined.zip", other);
@@ -313,6 +323,7 @@ class OfflineToolsTest {
   }
 
   @Test
+  @Tag("clusters")
   void reportsAnEntryThatCannotBeApplied() throws Exception {
     try (TestMember member = start("default");
         Client client = Client.at("127.0.0.1:" + member.clients()).open()) {
@@ -338,6 +349,7 @@ class OfflineToolsTest {
   }
 
   @Test
+  @Tag("clusters")
   void verifyPrintsTheTermOfTheLastEntryAndNotThatOfTheMember() throws Exception {
     LogEntry last = leaveAnUncommittedEntry();
     assertThat(run("verify", dir.toString())).as(err.toString()).isZero();
