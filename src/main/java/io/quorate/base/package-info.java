@@ -1,4 +1,4 @@
-/** Values and checks for every package: no I/O, no clock, no threads. */
+/** Value types and assertions used by all packages; no I/O, clocks or threads. */
 @NullMarked
 package io.quorate.base;
 

@@ -26,12 +26,12 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Users, their roles, and what these permit. A user may do what at least one of its roles permits;
- * the role {@code root} permits everything.
+ * Users, roles and permissions. A user has the permissions of all of its roles; the role {@code
+ * root} has all permissions.
  *
- * <p>The cluster asks for a user only once authentication is enabled. That needs a user {@code
- * root} with the role {@code root}. From then on only users with this role may call most of these
- * methods, so open the client with {@link ClientBuilder#user}.
+ * <p>The cluster requires credentials only once authentication is enabled. Enabling it requires a
+ * user {@code root} with the role {@code root}. From then on only users with this role may call
+ * most of these methods, so open the client with {@link ClientBuilder#user}.
  *
  * <p>Changes are never retried after their outcome is unknown; they fail with {@link
  * ClientException.Ambiguous}.
@@ -40,14 +40,14 @@ public final class Auth {
   private final GrpcChannel channel;
 
   /**
-   * Whether the cluster asks for users.
+   * The authentication status of the cluster.
    *
    * @param isEnabled whether authentication is enabled
-   * @param revision the revision of users and roles, which each change of them increases
+   * @param revision the revision of users and roles, which increases with each change to them
    */
   public record Status(boolean isEnabled, long revision) {}
 
-  /** What a role permits with some keys. */
+  /** A permission of a role on a key range. */
   public record Permission(Access access, Interval keys) {
     /** Kinds of access. */
     public enum Access {
@@ -64,13 +64,13 @@ public final class Auth {
     this.channel = channel;
   }
 
-  /** Enables authentication; from now on each call needs a user. */
+  /** Enables authentication; from now on every call requires credentials. */
   public CompletionStage<Void> enable() {
     return channel.call(
         RpcMethods.AUTH_ENABLE, AuthEnableRequest.getDefaultInstance(), response -> null);
   }
 
-  /** Disables authentication; users and roles stay. */
+  /** Disables authentication; users and roles are kept. */
   public CompletionStage<Void> disable() {
     return channel.call(
         RpcMethods.AUTH_DISABLE, AuthDisableRequest.getDefaultInstance(), response -> null);
@@ -85,8 +85,8 @@ public final class Auth {
   }
 
   /**
-   * Logs a user in, and returns a token for other programs. The client needs no call of this: it
-   * logs in by itself as the user of {@link ClientBuilder#user}.
+   * Logs a user in, and returns a token for other programs. The client itself does not need this
+   * call: it logs in automatically as the user given to {@link ClientBuilder#user}.
    */
   public CompletionStage<String> authenticate(String user, String password) {
     return channel.call(
@@ -103,7 +103,8 @@ public final class Auth {
   }
 
   /**
-   * Adds a user without a password, who logs in by a client certificate with the name of the user.
+   * Adds a user without a password, who authenticates with a client certificate whose common name
+   * is the user name.
    */
   public CompletionStage<Void> addUserWithoutPassword(String user) {
     return add(
@@ -116,7 +117,7 @@ public final class Auth {
     return channel.call(RpcMethods.USER_ADD, user.build(), response -> null);
   }
 
-  /** Changes the password of a user, and ends its sessions. */
+  /** Changes the password of a user, and invalidates its tokens. */
   public CompletionStage<Void> changePassword(String user, String password) {
     return channel.call(
         RpcMethods.USER_CHANGE_PASSWORD,
@@ -124,7 +125,7 @@ public final class Auth {
         response -> null);
   }
 
-  /** Deletes a user, and ends its sessions. */
+  /** Deletes a user, and invalidates its tokens. */
   public CompletionStage<Void> deleteUser(String user) {
     return channel.call(
         RpcMethods.USER_DELETE,
@@ -140,7 +141,7 @@ public final class Auth {
         response -> List.copyOf(response.getUsersList()));
   }
 
-  /** Lists the roles of a user. A user may read its own ones. */
+  /** Lists the roles of a user. A user may list its own roles. */
   public CompletionStage<List<String>> rolesOf(String user) {
     return channel.call(
         RpcMethods.USER_GET,
@@ -156,7 +157,7 @@ public final class Auth {
         response -> null);
   }
 
-  /** Revokes a role of a user. */
+  /** Revokes a role from a user. */
   public CompletionStage<Void> revokeRole(String user, String role) {
     return channel.call(
         RpcMethods.USER_REVOKE_ROLE,
@@ -166,7 +167,7 @@ public final class Auth {
 
   // Roles.
 
-  /** Adds a role that permits nothing. */
+  /** Adds a role without permissions. */
   public CompletionStage<Void> addRole(String role) {
     return channel.call(
         RpcMethods.ROLE_ADD,
@@ -174,7 +175,7 @@ public final class Auth {
         response -> null);
   }
 
-  /** Deletes a role, also from all users. */
+  /** Deletes a role and revokes it from all users. */
   public CompletionStage<Void> deleteRole(String role) {
     return channel.call(
         RpcMethods.ROLE_DELETE,
@@ -190,7 +191,7 @@ public final class Auth {
         response -> List.copyOf(response.getRolesList()));
   }
 
-  /** Lists what a role permits. A user may read its own roles. */
+  /** Lists the permissions of a role. A user may list those of its own roles. */
   public CompletionStage<List<Permission>> permissions(String role) {
     return channel.call(
         RpcMethods.ROLE_GET,
@@ -198,7 +199,7 @@ public final class Auth {
         response -> response.getPermList().stream().map(Auth::permission).toList());
   }
 
-  /** Lets a role do something with some keys; replaces what it may do with the same interval. */
+  /** Grants a role a permission on a key range, replacing any permission on the same range. */
   public CompletionStage<Void> permit(String role, Permission permission) {
     return channel.call(
         RpcMethods.ROLE_GRANT_PERMISSION,
@@ -209,7 +210,7 @@ public final class Auth {
         response -> null);
   }
 
-  /** Takes back a permission; {@code keys} must be exactly its interval. */
+  /** Revokes a permission; {@code keys} must match its range exactly. */
   public CompletionStage<Void> forbid(String role, Interval keys) {
     return channel.call(
         RpcMethods.ROLE_REVOKE_PERMISSION,

@@ -15,10 +15,10 @@ import java.util.concurrent.Flow.Publisher;
  * A client of a Quorate or etcd cluster. It is thread-safe and uses one connection to each member,
  * so a program needs only one client.
  *
- * <p>The client calls the members round-robin. It avoids a member that is down, silent, without a
- * leader or not serving. A read without a response is retried on another member. A write is retried
- * only if it certainly had no effect; otherwise it fails with {@link ClientException.Ambiguous}.
- * Every call ends within {@link ClientBuilder#callTimeout}.
+ * <p>The client calls the members round-robin. It avoids a member that is down, unresponsive,
+ * without a leader or not serving. A read without a response is retried on another member. A write
+ * is retried only if it certainly had no effect; otherwise it fails with {@link
+ * ClientException.Ambiguous}. Every call completes within {@link ClientBuilder#callTimeout}.
  *
  * <p>Dependent stages run on an I/O thread of the client, unless they name an executor ({@code
  * thenApplyAsync}). They must not block there; a blocking wait for another call of the client
@@ -126,7 +126,7 @@ public final class Client implements AutoCloseable {
     return channel.call(RpcMethods.DELETE, EtcdRequests.delete(delete), EtcdResponses::delete);
   }
 
-  /** Executes a transaction: all its operations take effect in one revision, or none does. */
+  /** Executes a transaction: all its operations take effect atomically, in one revision. */
   public CompletionStage<TxnResult> txn(Txn txn) {
     return channel.call(
         txn.isRead() ? RpcMethods.TXN.with(Idempotency.IDEMPOTENT) : RpcMethods.TXN,
@@ -150,9 +150,9 @@ public final class Client implements AutoCloseable {
 
   /**
    * Watches keys. Each change is delivered once and in order, even if members or connections fail,
-   * until the subscriber cancels. The watch ends by itself only if a member refuses it, if the next
-   * change is compacted and the watch did not begin with a list, or when the client is closed. Each
-   * subscriber has its own watch.
+   * until the subscriber cancels. The watch terminates on its own only if a member rejects it, if
+   * the next change is compacted and the watch did not begin with a list, or when the client is
+   * closed. Each subscriber has its own watch.
    */
   public Publisher<WatchSignal> watch(Watch watch) {
     return subscriber -> new WatchSubscription(subscriber, channel, watch).start();
@@ -188,9 +188,9 @@ public final class Client implements AutoCloseable {
   }
 
   /**
-   * Ends every call, watch and lease in flight with {@link ClientException.Closed} or {@link
-   * LeaseState.Reason#CLOSED}. Blocks until the connections and threads of the client have ended,
-   * at most a few seconds. Leases are not revoked; they expire.
+   * Terminates every call, watch and lease in flight with {@link ClientException.Closed} or {@link
+   * LeaseState.Reason#CLOSED}. Blocks for at most a few seconds, until the connections of the
+   * client are closed and its threads have stopped. Leases are not revoked; they expire.
    */
   @Override
   public void close() {

@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The configuration of a client. Immutable: each method returns a copy, so clients can share a part
- * of it.
+ * The configuration of a client. Immutable: each method returns a copy, so several clients can
+ * share a base configuration.
  */
 public final class ClientBuilder {
-  /** The largest number of I/O threads. */
+  /** The maximum number of I/O threads. */
   public static final int IO_THREADS_MAX = 64;
 
-  /** The longest time-out. */
+  /** The maximum timeout. */
   public static final Duration TIMEOUT_MAX = Duration.ofDays(1);
 
   private final ChannelSettings settings;
@@ -42,7 +42,7 @@ public final class ClientBuilder {
         "");
   }
 
-  /** Trusts the certificate authorities in {@code pem} for {@code https} endpoints. */
+  /** Trusts the CA certificates in {@code pem} for {@code https} endpoints. */
   public ClientBuilder trusting(Path pem) {
     TlsSettings tls = settings.tls();
     return withTls(
@@ -66,7 +66,8 @@ public final class ClientBuilder {
   }
 
   /**
-   * Requires the certificates of members to have {@code name}, instead of the host of the endpoint.
+   * Verifies the certificates of members against the server name {@code name} instead of the host
+   * of the endpoint.
    */
   public ClientBuilder expecting(String name) {
     TlsSettings tls = settings.tls();
@@ -75,8 +76,8 @@ public final class ClientBuilder {
   }
 
   /**
-   * Accepts every certificate of a member. Then anybody on the network can read and change all
-   * data: for tests only.
+   * Disables the verification of server certificates. Anyone on the network can then read and
+   * modify all data, so use it for testing only.
    */
   public ClientBuilder trustingEveryone() {
     TlsSettings tls = settings.tls();
@@ -93,16 +94,15 @@ public final class ClientBuilder {
   }
 
   /**
-   * Authenticates with a token that somebody else has issued, such as a JSON web token. It is never
-   * renewed.
+   * Authenticates with an externally issued token, such as a JSON Web Token. It is never renewed.
    */
   public ClientBuilder token(String issued) {
     return new ClientBuilder(settings, issued);
   }
 
   /**
-   * Sets the time-out of a call, with all its attempts; 10 s by default. Members give up after 7 s.
-   * With a shorter time-out more writes fail with {@link ClientException.Ambiguous}.
+   * Sets the timeout of a call, including all retries; 10 s by default. Members time out a request
+   * after 7 s. With a shorter timeout more writes fail with {@link ClientException.Ambiguous}.
    */
   public ClientBuilder callTimeout(Duration most) {
     return withTimeouts(new Timeouts(positive(most), settings.timeouts().attempt()));
@@ -142,8 +142,8 @@ public final class ClientBuilder {
   }
 
   /**
-   * Opens a client. Returns at once; the client connects in the background, and calls wait for
-   * that.
+   * Opens a client. Returns immediately; the client connects in the background, and calls wait for
+   * the connection.
    *
    * @throws IllegalArgumentException if the TLS files cannot be used
    */

@@ -4,8 +4,8 @@ import io.quorate.base.EtcdError;
 import java.util.Optional;
 
 /**
- * Why a call or a stream of the client failed. The class tells a program how it may go on; the
- * message is for people.
+ * Why a call or a stream of the client failed. The subclass tells the caller how to proceed; the
+ * message is for humans.
  *
  * <p>A stage fails with one of these directly, never wrapped. {@code join()} wraps it in a {@link
  * java.util.concurrent.CompletionException}, as for any future.
@@ -32,7 +32,7 @@ public abstract class ClientException extends RuntimeException {
      * Creates a refusal.
      *
      * @param code the gRPC status code
-     * @param message the exact text of the member
+     * @param message the exact error text from the member
      */
     public Refused(EtcdError.Code code, String message) {
       super(message);
@@ -45,7 +45,7 @@ public abstract class ClientException extends RuntimeException {
       return code;
     }
 
-    /** The error of etcd, if this version of the client knows it. */
+    /** The etcd error, if this version of the client knows it. */
     public Optional<EtcdError> error() {
       return EtcdError.ofText(text);
     }
@@ -57,13 +57,13 @@ public abstract class ClientException extends RuntimeException {
 
     private final long revision;
 
-    /** Creates a refusal; {@code revision} is 0 if the member did not name one. */
+    /** Creates a refusal; {@code revision} is 0 if the member did not report one. */
     public Compacted(EtcdError.Code code, String message, long revision) {
       super(code, message);
       this.revision = revision;
     }
 
-    /** The oldest revision that can be read; 0 if the member did not name it. */
+    /** The oldest revision that can be read; 0 if the member did not report it. */
     public long revision() {
       return revision;
     }
@@ -95,7 +95,7 @@ public abstract class ClientException extends RuntimeException {
     }
   }
 
-  /** The client was closed before the call ended. A write may have taken effect. */
+  /** The client was closed before the call completed. A write may have taken effect. */
   public static final class Closed extends ClientException {
     private static final long serialVersionUID = 1;
 

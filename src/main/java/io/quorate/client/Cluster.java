@@ -48,7 +48,7 @@ public final class Cluster {
     return members.stream().map(Cluster::member).toList();
   }
 
-  /** Reads the id of the cluster, unsigned, from any member; it changes with a restore. */
+  /** Reads the ID of the cluster, unsigned, from any member; it changes with a restore. */
   public CompletionStage<Long> id() {
     return channel.call(
         RpcMethods.MEMBER_LIST,

@@ -67,7 +67,7 @@ public sealed interface Compare {
     return new OfValue(Interval.of(key), Is.EQUAL, Bytes.utf8(value));
   }
 
-  /** A numeric field of the key compares as {@code is} says. */
+  /** A numeric field of the key satisfies the operator {@code is}. */
   static Compare number(Bytes key, Field field, Is is, long number) {
     return new OfNumber(Interval.of(key), field, is, number);
   }

@@ -8,8 +8,8 @@ import io.quorate.base.Bytes;
  * @param key the key
  * @param value its value; empty in a delete, or if only keys were requested
  * @param createRevision the revision at which it was created; 0 in a delete
- * @param modRevision the revision at which it was last written; it only grows, and serves {@link
- *     Compare}
+ * @param modRevision the revision at which it was last written; it only increases, and can be used
+ *     in a {@link Compare}
  * @param version the number of writes since it was created; 0 in a delete
  * @param lease the id of its lease; 0 for none
  */

@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * A lease that the client keeps alive. It is renewed after a third of its time to live, until it is
  * revoked, abandoned or lost. Keys that are written with its {@link #id()} are deleted with it.
  *
- * <p>Call {@link #isHeld()} before you rely on the lease. It compares the clock, so it is correct
- * even in a process that was suspended and has not received {@link LeaseState.Lost} yet.
+ * <p>Call {@link #isHeld()} before you rely on the lease. It checks the local clock, so it is
+ * correct even in a process that was suspended and has not received {@link LeaseState.Lost} yet.
  */
 public final class Lease {
   private final long id;
@@ -35,7 +35,7 @@ public final class Lease {
     this.state = new NumberedState(1, new LeaseState.Held(ttl));
   }
 
-  /** The id that keys are attached with. */
+  /** The lease ID, with which keys are attached. */
   public long id() {
     return id;
   }
@@ -51,7 +51,7 @@ public final class Lease {
   }
 
   /**
-   * Publishes the present state, each renewal, and at last the loss of the lease. A slow subscriber
+   * Publishes the current state, each renewal, and finally the loss of the lease. A slow subscriber
    * gets only the latest state.
    */
   public Flow.Publisher<LeaseState> states() {
@@ -63,7 +63,7 @@ public final class Lease {
   }
 
   /**
-   * Revokes the lease and deletes its keys. The lease counts as lost at once.
+   * Revokes the lease and deletes its keys. The lease is considered lost immediately.
    *
    * @return completes when a member has revoked the lease, or reports that it does not exist
    */
@@ -71,7 +71,7 @@ public final class Lease {
     return renewer.revoke(this);
   }
 
-  /** Stops the keep-alives, so that the lease expires. It counts as lost at once. */
+  /** Stops the keep-alives, so that the lease expires. It is considered lost immediately. */
   public void abandon() {
     renewer.release(
         this, new LeaseState.Lost(LeaseState.Reason.RELEASED, "the lease was abandoned"));

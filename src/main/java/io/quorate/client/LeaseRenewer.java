@@ -35,7 +35,7 @@ final class LeaseRenewer implements GrpcChannel.CloseListener {
 
   private static final long TICK_MILLIS_MIN = 5;
 
-  /** The largest number of responses that are requested, and of keep-alives that one tick sends. */
+  /** The maximum number of responses that are requested, and of keep-alives that one tick sends. */
   private static final int IN_FLIGHT_MAX = 1_024;
 
   private static final Backoff REOPEN_BACKOFF = new Backoff(20, 500);

@@ -15,8 +15,8 @@ public sealed interface LeaseState {
    * The lease is lost: do not rely on it any more. It is reported before a member can let the lease
    * expire, except for {@link Reason#GONE}. Always the last state.
    *
-   * @param reason the reason for programs
-   * @param message the reason for people
+   * @param reason the machine-readable reason
+   * @param message the human-readable reason
    */
   record Lost(Reason reason, String message) implements LeaseState {}
 

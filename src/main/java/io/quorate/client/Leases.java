@@ -12,7 +12,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Leases by id, also those of other programs. {@link Client#lease} keeps a lease alive. */
+/**
+ * Operations on leases by ID, including those of other programs. {@link Client#lease} keeps a lease
+ * alive.
+ */
 public final class Leases {
   private final GrpcChannel channel;
   private final LeaseRenewer renewer;
@@ -56,7 +59,7 @@ public final class Leases {
   /**
    * Grants a lease with a given id, without keep-alives.
    *
-   * @param id above 0; the call is refused if there is such a lease
+   * @param id greater than 0; the call is refused if that lease already exists
    */
   public CompletionStage<Long> grant(long id, Duration ttl) {
     return channel.call(
@@ -66,7 +69,7 @@ public final class Leases {
   }
 
   /**
-   * Keeps a lease alive that somebody else has granted.
+   * Keeps a lease alive that another program has granted.
    *
    * @return fails with {@link ClientException.Refused} if it does not exist
    */
@@ -95,7 +98,7 @@ public final class Leases {
         response -> response.getLeasesList().stream().map(LeaseStatus::getID).toList());
   }
 
-  /** Revokes a lease and deletes its keys. Succeeds if the lease does not exist any more. */
+  /** Revokes a lease and deletes its keys. Succeeds if the lease no longer exists. */
   public CompletionStage<Void> revoke(long id) {
     return renewer.revoke(id);
   }

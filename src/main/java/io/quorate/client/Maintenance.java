@@ -39,7 +39,8 @@ public final class Maintenance {
    * @param isLearner whether it is a learner, which does not vote
    * @param raft its Raft state
    * @param db the size of its store
-   * @param errors its errors in etcd's words: no leader, and alarms; empty if there are none
+   * @param errors its errors, with etcd's texts, such as a missing leader or an alarm; empty if
+   *     there are none
    * @param revision its latest revision
    */
   public record Status(
@@ -60,7 +61,7 @@ public final class Maintenance {
       return raft.leaderId() != 0;
     }
 
-    /** Whether the member believes to be the leader. */
+    /** Whether the member believes that it is the leader. */
     public boolean isLeader() {
       return hasLeader() && raft.leaderId() == memberId;
     }
@@ -104,7 +105,7 @@ public final class Maintenance {
    * @param compactRevision the revision of the last compaction; -1 for none
    * @param fingerprints the hashes of this history
    * @param largestRevisionBytes an estimate of the heap that the largest of these revisions takes
-   * @param auth the present users and roles, with the hashes of passwords
+   * @param auth the current users and roles, with the hashes of passwords
    */
   public record Proof(
       long revision,
@@ -118,7 +119,7 @@ public final class Maintenance {
      *
      * @param start of the keys where it begins
      * @param end of the keys where it ends
-     * @param changes of the writes between both
+     * @param changes of the writes in between
      */
     public record Fingerprints(Bytes start, Bytes end, Bytes changes) {}
 
@@ -130,7 +131,7 @@ public final class Maintenance {
   }
 
   /**
-   * A raised alarm.
+   * An active alarm.
    *
    * @param memberId the member that the alarm is about, unsigned
    */
@@ -230,7 +231,7 @@ public final class Maintenance {
         Bytes.wrap(response.getAuth().toByteArray()));
   }
 
-  /** Lists the raised alarms; linearizable. */
+  /** Lists the active alarms; linearizable. */
   public CompletionStage<List<Alarm>> alarms() {
     return channel.call(
         RpcMethods.ALARM.with(Idempotency.IDEMPOTENT),
@@ -275,9 +276,9 @@ public final class Maintenance {
 
   /**
    * Defragments the store of a member, which returns unused space to the disk. The member may be
-   * slow or silent meanwhile, so the call is never retried on another one. If it takes longer than
-   * {@link ClientBuilder#callTimeout}, it fails with {@link ClientException.Ambiguous}, and the
-   * member continues.
+   * slow or unresponsive in the meantime, so the call is never retried on another one. If it takes
+   * longer than {@link ClientBuilder#callTimeout}, it fails with {@link ClientException.Ambiguous},
+   * and the member continues.
    */
   public CompletionStage<Void> defragment() {
     return channel.call(
@@ -285,7 +286,7 @@ public final class Maintenance {
   }
 
   /**
-   * Transfers the leadership to another voter. Only the leader can do it; other members refuse with
+   * Transfers leadership to another voter. Only the leader can do it; other members refuse with
    * {@link io.quorate.base.EtcdError#NOT_LEADER}. It is never retried, since a second request could
    * undo another transfer.
    *

@@ -6,11 +6,11 @@ import io.quorate.base.Bytes;
  * Reads keys. Source: {@code etcdserverpb.RangeRequest}.
  *
  * @param keys the keys to read
- * @param limit the largest number of keys; 0 for all
+ * @param limit the maximum number of keys; 0 for all
  * @param revision the revision to read at; 0 for the latest one
  * @param order the sort order
  * @param parts the parts of each key to return
- * @param isSerializable whether any member may respond from its local data, which may be stale;
+ * @param isSerializable whether the member may respond from its local data, which may be stale;
  *     otherwise the read is linearizable
  * @param bounds the revisions that returned keys must have
  */

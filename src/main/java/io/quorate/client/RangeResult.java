@@ -10,7 +10,7 @@ import java.util.Optional;
  *     was read
  * @param kvs the keys in the requested order
  * @param count the number of keys in the range, regardless of the limit
- * @param more whether the limit left out keys
+ * @param more whether more keys exist beyond the limit
  */
 public record RangeResult(long revision, List<KeyValue> kvs, long count, boolean more)
     implements OpResult {

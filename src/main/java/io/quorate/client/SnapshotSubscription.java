@@ -29,8 +29,7 @@ final class SnapshotSubscription extends BufferedSubscription<Bytes>
   private static final int ATTEMPTS_MAX = 20;
 
   /**
-   * The limits of the interval between checks for a late part, which is otherwise the call
-   * time-out.
+   * The limits of the interval between checks for a late part, which is otherwise the call timeout.
    */
   private static final long CHECK_MILLIS_MIN = 50;
 

@@ -8,7 +8,7 @@ import java.time.Duration;
  *
  * @param keys the keys to watch
  * @param begin where the watch begins
- * @param filter the changes to leave out
+ * @param filter the changes to filter out
  * @param returnsPrevious whether changes contain the previous key
  * @param quiet the time without a signal after which the client requests a {@link
  *     WatchSignal.Bookmark}, which also shows that the member is alive; at least {@link #QUIET_MIN}
@@ -20,7 +20,7 @@ public record Watch(
 
   private static final Duration QUIET = Duration.ofSeconds(5);
 
-  /** The changes to leave out. */
+  /** The changes to filter out. */
   public enum Filter {
     NOTHING,
     PUTS,
@@ -29,16 +29,16 @@ public record Watch(
 
   /** Where a watch begins. */
   public sealed interface Begin {
-    /** At the present revision: only later changes are delivered. */
+    /** At the current revision: only later changes are delivered. */
     record Now() implements Begin {}
 
-    /** With a list of all keys, followed by later changes. */
+    /** With a listing of all keys, followed by the changes after it. */
     record List() implements Begin {}
 
     /**
      * At a given revision.
      *
-     * @param revision the first revision to deliver, above 0
+     * @param revision the first revision to deliver, greater than 0
      */
     record At(long revision) implements Begin {}
   }
@@ -73,7 +73,7 @@ public record Watch(
     return of(Interval.prefix(prefix));
   }
 
-  /** Returns a copy that begins at {@code revision}, above 0. */
+  /** Returns a copy that begins at {@code revision}, greater than 0. */
   public Watch at(long revision) {
     return new Watch(keys, new Begin.At(revision), filter, returnsPrevious, quiet);
   }

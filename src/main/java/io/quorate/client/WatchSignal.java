@@ -37,12 +37,13 @@ public sealed interface WatchSignal {
   record Bookmark(long revision) implements WatchSignal {}
 
   /**
-   * The next changes are compacted and cannot be delivered. A new list with the present keys
+   * The next changes are compacted and cannot be delivered. A new list with the current keys
    * follows. Only a watch that began with a list gets this signal; any other fails with {@link
    * ClientException.Compacted}.
    *
    * @param revision the revision up to which everything has been delivered
-   * @param compactedRevision the oldest revision that can be read; 0 if the member did not name it
+   * @param compactedRevision the oldest revision that can be read; 0 if the member did not report
+   *     it
    */
   record Resync(long revision, long compactedRevision) implements WatchSignal {}
 }

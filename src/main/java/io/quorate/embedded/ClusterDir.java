@@ -41,7 +41,7 @@ final class ClusterDir implements AutoCloseable {
 
   private static final int REMOVE_TRIES_MAX = 10;
 
-  /** The largest number of abandoned folders that one start deletes. */
+  /** The maximum number of abandoned folders that one start deletes. */
   private static final int ABANDONED_MAX = 64;
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterDir.class);

@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A cluster of one or three members in this JVM, on free ports of the loopback interface. Any etcd
- * client can use it at {@link #endpoints}.
+ * A cluster of one or three members in this JVM, on free loopback ports. Any etcd client can use it
+ * at {@link #endpoints}.
  *
  * <p>Several clusters can run at once. They do not interfere with the program: they log to SLF4J
  * under {@code io.quorate} without configuring it, handle no signals, never exit the JVM, and use
@@ -54,8 +54,8 @@ public final class Quorate implements AutoCloseable {
   /**
    * Starts a cluster, and blocks until all members are ready.
    *
-   * @throws QuorateException if a flag or the folder is refused, or a member is not ready within
-   *     {@link QuorateOptions#startTimeout}; no member keeps running
+   * @throws QuorateException if a flag or the directory is rejected, or a member is not ready
+   *     within {@link QuorateOptions#startTimeout}; no member keeps running
    */
   public static Quorate start(QuorateOptions options) {
     return start(options, ClusterLayout::allocate);
@@ -277,13 +277,13 @@ public final class Quorate implements AutoCloseable {
     return members.get(0);
   }
 
-  /** The present leader; empty during an election. */
+  /** The current leader; empty during an election. */
   public Optional<QuorateMember> leader() {
     return members.stream().filter(QuorateMember::isLeader).findFirst();
   }
 
   /**
-   * Stops all members, and blocks until they have ended, at most {@value
+   * Stops all members, and blocks until they have stopped, at most {@value
    * QuorateMember#END_SECONDS_MAX} seconds. Deletes data in memory. Only the first call has an
    * effect.
    */

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster or a member could not be started or stopped. The message is one line with the reason.
- * For a refused flag or folder it is the line that {@code quorate serve} prints.
+ * For a rejected flag or directory it is the line that {@code quorate serve} prints.
  */
 public final class QuorateException extends RuntimeException {
   private static final long serialVersionUID = 1;

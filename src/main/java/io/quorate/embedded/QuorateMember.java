@@ -37,7 +37,7 @@ public final class QuorateMember {
    *
    * @param userFlags the flags of the user
    * @param memberFlags the flags with the identity of the member
-   * @param workingDir the folder that relative paths refer to
+   * @param workingDir the directory against which relative paths are resolved
    * @param durable whether writes are synced to disk
    * @param timeout how long a start may take
    */
@@ -73,12 +73,12 @@ public final class QuorateMember {
     return running != null && failure().isEmpty();
   }
 
-  /** Whether the member leads; during an election two members may report it. */
+  /** Whether the member is the leader; during an election two members may report it. */
   public synchronized boolean isLeader() {
     return running != null && running.isLeader();
   }
 
-  /** The error that ended the member; empty while it runs, and after a stop or kill. */
+  /** The error that stopped the member; empty while it runs, and after a stop or kill. */
   public synchronized Optional<Throwable> failure() {
     return running == null
         ? Optional.empty()
@@ -86,11 +86,11 @@ public final class QuorateMember {
   }
 
   /**
-   * Starts the member, and blocks until it is ready, which requires a quorum. If it runs already,
-   * only waits.
+   * Starts the member, and blocks until it is ready, which requires a quorum. If it is already
+   * running, only waits.
    *
-   * @throws QuorateException if the member is refused, or is not ready within the options'
-   *     time-out; then it keeps running
+   * @throws QuorateException if the member cannot start, or is not ready within the options'
+   *     timeout; then it keeps running
    * @throws IllegalStateException if the cluster is closed
    */
   public void start() {
@@ -101,8 +101,8 @@ public final class QuorateMember {
    * Starts the member, and blocks only while its data is opened. Use it to start several members
    * that need each other for a quorum.
    *
-   * @return completes when the member is ready; fails if it ends before
-   * @throws QuorateException if the member is refused
+   * @return completes when the member is ready; fails if it stops first
+   * @throws QuorateException if the member cannot start
    * @throws IllegalStateException if the cluster is closed
    */
   public synchronized CompletionStage<Void> startAsync() {
@@ -125,7 +125,7 @@ public final class QuorateMember {
     running = EmbeddedMember.start(config, dataDir, launch.durable());
   }
 
-  /** Completes when the member is ready; fails if it ends before. */
+  /** Completes when the member is ready; fails if it stops first. */
   synchronized CompletionStage<Void> whenReady() {
     CompletableFuture<Void> answering = new CompletableFuture<>();
     if (running != null) {
@@ -143,7 +143,7 @@ public final class QuorateMember {
 
   /**
    * Stops the member as SIGTERM does: it transfers its leadership and ends streams with a status.
-   * Blocks until its ports are free. Has no effect if it does not run.
+   * Blocks until its ports are free. Has no effect if it is not running.
    *
    * @throws QuorateException if it has not stopped after {@value #END_SECONDS_MAX} seconds
    */
@@ -153,10 +153,10 @@ public final class QuorateMember {
 
   /**
    * Kills the member. To others it looks like SIGKILL: it transfers no leadership, and its
-   * connections just close. Acknowledged writes are there after a restart. Blocks until its ports
-   * are free. Has no effect if it does not run.
+   * connections just close. Acknowledged writes survive a restart. Blocks until its ports are free.
+   * Has no effect if it is not running.
    *
-   * @throws QuorateException if it has not ended after {@value #END_SECONDS_MAX} seconds
+   * @throws QuorateException if it has not stopped after {@value #END_SECONDS_MAX} seconds
    */
   public void kill() {
     await(end(EmbeddedMember::kill), Duration.ofSeconds(END_SECONDS_MAX));
@@ -179,7 +179,7 @@ public final class QuorateMember {
     }
   }
 
-  /** Ends the member for good, gracefully or not. */
+  /** Stops the member permanently, gracefully or not. */
   CompletionStage<Void> close(boolean isGraceful) {
     synchronized (this) {
       closed = true;

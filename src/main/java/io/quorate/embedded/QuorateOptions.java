@@ -12,17 +12,17 @@ import java.util.stream.Stream;
  * a copy.
  *
  * @param members the number of members, 1 or 3
- * @param folder the folder with the data, one folder below it for each member, which a later start
- *     finds again; empty for members in memory, whose data is deleted when they are closed
+ * @param folder the data directory, with one subdirectory per member, which a later start reuses;
+ *     empty for in-memory members, whose data is deleted when they are closed
  * @param flags additional flags of {@code quorate serve} for all members, such as {@code
- *     --quota-backend-bytes=33554432}; flags for names, folders, URLs and logs are refused
- * @param name the prefix of the member names and their folders: 1 to {@value #NAME_CHARS_MAX}
+ *     --quota-backend-bytes=33554432}; flags for names, directories, URLs and logging are rejected
+ * @param name the prefix of the member names and their directories: 1 to {@value #NAME_CHARS_MAX}
  *     letters, digits, dots, dashes and underscores, beginning with a letter or digit
- * @param startTimeout how long a start waits until all members are ready, above 0
+ * @param startTimeout how long a start waits until all members are ready, greater than 0
  */
 public record QuorateOptions(
     int members, Optional<Path> folder, List<String> flags, String name, Duration startTimeout) {
-  /** The longest {@link #name}, in characters. */
+  /** The maximum length of {@link #name}, in characters. */
   public static final int NAME_CHARS_MAX = 100;
 
   private static final QuorateOptions DEFAULTS =
@@ -31,7 +31,7 @@ public record QuorateOptions(
   /**
    * Checks the limits, and copies the list.
    *
-   * @throws IllegalArgumentException if a limit is exceeded; flags are checked by the start
+   * @throws IllegalArgumentException if a limit is exceeded; flags are checked at startup
    */
   public QuorateOptions {
     flags = List.copyOf(flags);
@@ -76,7 +76,7 @@ public record QuorateOptions(
     return new QuorateOptions(members, folder, flags, begin, startTimeout);
   }
 
-  /** Returns a copy with another start time-out. */
+  /** Returns a copy with another start timeout. */
   public QuorateOptions withStartTimeout(Duration timeout) {
     return new QuorateOptions(members, folder, flags, name, timeout);
   }

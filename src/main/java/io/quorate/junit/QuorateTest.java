@@ -9,11 +9,11 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Gives a test class a cluster in memory, in the JVM of the tests. Tests, constructors and
- * lifecycle methods get it as a parameter of type {@link io.quorate.embedded.Quorate}.
+ * Gives a test class an in-memory cluster in the test JVM. Tests, constructors and lifecycle
+ * methods get it as a parameter of type {@link io.quorate.embedded.Quorate}.
  *
  * <p>Nested classes share the cluster of the enclosing class, unless they have the annotation
- * themselves. {@link #scope} says whether methods share a cluster, also if they run in parallel. If
+ * themselves. {@link #scope} says whether methods share a cluster, even if they run in parallel. If
  * the cluster does not start, the class or method fails with the reason.
  */
 @Target(ElementType.TYPE)
@@ -31,7 +31,7 @@ public @interface QuorateTest {
   /** The scope of a cluster. */
   Scope scope() default Scope.CLASS;
 
-  /** How long a start may take, in seconds, above 0. */
+  /** How long a start may take, in seconds, greater than 0. */
   int startSeconds() default 30;
 
   /** The scope of a cluster. */

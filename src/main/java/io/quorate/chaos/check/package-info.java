@@ -1,6 +1,6 @@
 /**
- * Checkers of histories. They are pure and know no clients, processes or clocks, so tests can run
- * each of them on histories that are known to be good or bad.
+ * History checkers. They are pure and independent of clients, processes and clocks, so tests can
+ * run each of them on histories that are known to be good or bad.
  */
 @NullMarked
 package io.quorate.chaos.check;

@@ -1,7 +1,7 @@
 /**
  * A cluster of real member processes on this machine, behind proxies and on disks that can fail.
- * All faults use the means of Linux, so they work with any program that takes etcd's flags. Faults
- * that need root or a missing program are left out with a message of one line.
+ * All faults are injected with Linux facilities, so they work with any program that accepts etcd's
+ * flags. Faults that need root or a missing program are skipped with a one-line message.
  */
 @NullMarked
 package io.quorate.chaos.cluster;

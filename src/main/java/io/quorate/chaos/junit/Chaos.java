@@ -18,7 +18,7 @@ public interface Chaos {
   String PREFIX = "quorate.chaos/";
 
   /**
-   * Returns the client URLs of the initial members. They lead through proxies, which can hold back,
+   * Returns the client URLs of the initial members. They point to proxies, which can hold back,
    * delay and reset connections.
    */
   List<String> endpoints();
@@ -37,8 +37,8 @@ public interface Chaos {
   /**
    * Waits until some faults have taken effect since the test began.
    *
-   * @param count the number of faults; each takes 2 to 9 s, and the time of the recovery
-   * @param within the longest wait
+   * @param count the number of faults; each takes 2 to 9 s, plus the recovery time
+   * @param within the maximum time to wait
    * @throws ChaosException if there are fewer in that time, or no more will come
    */
   void awaitFaults(int count, Duration within) throws InterruptedException;

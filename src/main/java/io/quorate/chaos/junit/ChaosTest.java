@@ -10,14 +10,14 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Runs each test of a class while faults happen to a cluster. Each test has its own cluster of
- * processes on this machine, which is healthy before the methods with {@code @BeforeEach} run.
+ * Runs each test of a class while faults are injected into a cluster. Each test has its own cluster
+ * of processes on this machine, which is healthy before the methods with {@code @BeforeEach} run.
  * Faults begin and end with the test method. Then the cluster recovers, and it is closed after the
  * methods with {@code @AfterEach}. All these methods can have a {@link Chaos} parameter.
  *
  * <p>A test fails regardless of its own result if a fault could not be ended, the cluster did not
- * recover, or no fault took effect, since then it proves nothing. The failure names the folder with
- * the logs of the members.
+ * recover, or no fault took effect, since then it proves nothing. The failure names the directory
+ * with the member logs.
  *
  * <p>Nested classes inherit the faults, and may have their own annotation.
  */
@@ -31,9 +31,9 @@ public @interface ChaosTest {
   int members() default 3;
 
   /**
-   * The kinds of faults. They happen one after the other with pauses of some seconds, and all kinds
-   * take turns. Kinds that are impossible on this machine are left out, with a line in the log. If
-   * none is left, tests fail. The default ones need neither root nor separate disks.
+   * The kinds of faults. They are injected one at a time, a few seconds apart, cycling through all
+   * kinds. Kinds that are impossible on this machine are skipped and logged. If none is left, tests
+   * fail. The default ones need neither root nor separate disks.
    */
   Kind[] faults() default {
     Kind.KILL,
@@ -59,7 +59,7 @@ public @interface ChaosTest {
   /**
    * The command that starts a member, before the flags of etcd, such as the path of an etcd. By
    * default it is the configuration parameter or system property {@value ChaosExtension#PROGRAM},
-   * split at blanks, or else this version of Quorate, with the JVM and the class path of the test.
+   * split at spaces, or else this version of Quorate, with the JVM and the class path of the test.
    */
   String[] program() default {};
 }

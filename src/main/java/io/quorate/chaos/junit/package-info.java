@@ -1,6 +1,6 @@
 /**
- * Chaos tests as an extension of JUnit Jupiter: {@link io.quorate.chaos.junit.ChaosTest}. Needs
- * Jupiter 5.13 or newer, and Linux.
+ * Chaos tests as a JUnit Jupiter extension: {@link io.quorate.chaos.junit.ChaosTest}. Needs Jupiter
+ * 5.13 or newer, and Linux.
  */
 @NullMarked
 package io.quorate.chaos.junit;

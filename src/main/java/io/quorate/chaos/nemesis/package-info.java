@@ -1,5 +1,5 @@
 /**
- * The nemesis: a schedule of faults from a seed, their injection, and the evidence that they took
+ * The nemesis: a seeded schedule of faults, their injection, and the evidence that they took
  * effect.
  */
 @NullMarked

@@ -60,9 +60,9 @@ public final class Streams {
 
   /**
    * Executes puts, and emits their results in the same order. With more than one in flight, the
-   * puts may take effect in another order, so avoid two of the same key.
+   * puts may take effect in a different order, so avoid two puts to the same key.
    *
-   * @param parallelism the largest number of puts in flight, at least 1
+   * @param parallelism the maximum number of puts in flight, at least 1
    */
   public static Flow<Put, PutResult, NotUsed> puts(Client client, int parallelism) {
     return Flow.of(Put.class).mapAsync(parallelism, client::put);

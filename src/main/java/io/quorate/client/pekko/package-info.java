@@ -1,4 +1,4 @@
-/** The client for Pekko Streams; the only package with types of Pekko in its signatures. */
+/** The client for Pekko Streams; the only client package that exposes Pekko types. */
 @NullMarked
 package io.quorate.client.pekko;
 

@@ -51,8 +51,8 @@ public final class Barrier {
   }
 
   /**
-   * Completes once the barrier is released, at once if it is not held. The wait has no time limit
-   * and survives failures of members and connections. Cancel the stage to stop waiting.
+   * Completes once the barrier is released, immediately if it is not held. The wait has no time
+   * limit and survives failures of members and connections. Cancel the stage to stop waiting.
    */
   public CompletionStage<Void> await() {
     ReleaseWatch watch = new ReleaseWatch();

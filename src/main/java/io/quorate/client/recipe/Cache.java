@@ -24,18 +24,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A local copy of some keys that follows the store through a watch. Reads need no call and always
- * see one complete revision, which lags behind the store by the delay of the watch.
+ * A local copy of some keys that follows the store through a watch. Reads are local and always see
+ * one consistent revision, which lags behind the store by the delay of the watch.
  *
  * <p>So a read may be stale. To see a write whose revision you know, your own or another program's,
  * call {@link #awaitRevision} first.
  *
  * <p>While no member can be reached, the copy stays as it is, and later continues without a gap. If
  * the missed changes are compacted, the cache is {@link Standing#RESYNCING}: it lists all keys
- * again, shows the old ones until then, and switches at once.
+ * again, serves the old ones until then, and switches atomically.
  */
 public final class Cache implements AutoCloseable {
-  /** The largest number of concurrent calls of {@link #awaitRevision} that wait. */
+  /** The maximum number of pending {@link #awaitRevision} calls. */
   public static final int AWAITING_MAX = 100_000;
 
   /**
@@ -65,7 +65,7 @@ public final class Cache implements AutoCloseable {
     FOLLOWING,
     /** Missed changes are compacted: the copy is stale until all keys have been listed again. */
     RESYNCING,
-    /** It was closed, or a member refused the watch: the copy does not change any more. */
+    /** It was closed, or a member refused the watch: the copy no longer changes. */
     ENDED
   }
 
@@ -129,8 +129,8 @@ public final class Cache implements AutoCloseable {
    * other keys, this takes up to half a second, as long as a member can be reached.
    *
    * @return the revision of the cache then. Fails with {@link RecipeException.TimedOut} after
-   *     {@code within}, with {@link RecipeException.Crowded} if {@link #AWAITING_MAX} calls wait
-   *     already, and with the reason if the cache has ended
+   *     {@code within}, with {@link RecipeException.Crowded} if {@link #AWAITING_MAX} calls are
+   *     already waiting, and with the reason if the cache has ended
    */
   public CompletionStage<Long> awaitRevision(long revision, Duration within) {
     RevisionWaiter waiter;
@@ -161,7 +161,7 @@ public final class Cache implements AutoCloseable {
   }
 
   /**
-   * Publishes the present content, and then each change of keys or state. A slow subscriber gets
+   * Publishes the current content, and then each change of keys or state. A slow subscriber gets
    * only the latest one, and always complete revisions. Completes when the cache is closed, and
    * fails with the reason if it ends otherwise. Each emitted snapshot costs a copy of the map.
    */

@@ -14,10 +14,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow.Publisher;
 
 /**
- * An election of one leader among all programs that use the same name. The leader stays until it
- * resigns or dies, and publishes a value. Compatible with {@code Election} of etcd's {@code
- * client/v3/concurrency} and with {@code etcdctl elect}: the key of a candidate is the name, a
- * slash and its lease id in hexadecimal, and the oldest key leads.
+ * An election of one leader among all programs that use the same name. The leader publishes a
+ * value, and remains the leader until it resigns or crashes. Compatible with {@code Election} of
+ * etcd's {@code client/v3/concurrency} and with {@code etcdctl elect}: the key of a candidate is
+ * the name, a slash and its lease id in hexadecimal, and the oldest key leads.
  *
  * <p>As with a {@link Mutex}, a former leader may still believe that it leads. Protect actions that
  * only one leader may take with {@link Leadership#guard()} or {@link Leadership#fence()}.
@@ -85,14 +85,14 @@ public final class Election {
             () -> new RecipeException.TimedOut("campaign in election " + queue.name(), within));
   }
 
-  /** Reads the present leader; empty if there is none. */
+  /** Reads the current leader; empty if there is none. */
   public CompletionStage<Optional<Leader>> leader() {
     return RecipeFuture.of(
         queue.client().range(queue.readFirst()), found -> found.first().map(Leader::of));
   }
 
   /**
-   * Publishes the present leader, and then each new leader and each new value, once and in order,
+   * Publishes the current leader, and then each new leader and each new value, once and in order,
    * even if members or connections fail. If changes are compacted, it continues with the leader at
    * that time. It does not report that there is no leader. It ends only when a member refuses the
    * watch or the client is closed, with a {@link io.quorate.client.ClientException}. Each
@@ -103,7 +103,7 @@ public final class Election {
         new LeaderSubscription(subscriber).start(queue.client(), Watch.of(queue.keys()).withList());
   }
 
-  /** A won election, until the leadership is lost. */
+  /** The leadership of a candidate, valid until it is lost. */
   public static final class Leadership {
     private final Client client;
     private final Claim claim;
@@ -144,7 +144,7 @@ public final class Election {
      * Publishes another value as leader.
      *
      * @return the revision of the new value. Fails with {@link RecipeException.Lost} if this
-     *     candidate does not lead any more, and with {@link
+     *     candidate is no longer the leader, and with {@link
      *     io.quorate.client.ClientException.Ambiguous} if the outcome is unknown; it is not retried
      */
     public CompletionStage<Long> proclaim(Bytes value) {

@@ -9,17 +9,18 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A lock that one holder at a time has, among all programs that use the same name, in the order of
+ * A distributed lock, shared by all programs that use the same name and granted in the order of
  * their requests. Compatible with {@code Mutex} of etcd's {@code client/v3/concurrency} and with
  * {@code etcdctl lock}: the key of a holder is the name, a slash and its lease id in hexadecimal.
  *
- * <p>A lock in a store cannot stop a program that was suspended and still believes to hold it.
- * Protect a write to the store with a {@link io.quorate.client.Txn} and {@link Held#guard()}. For
- * any other resource send {@link Held#fence()} along, a fencing token: the resource must reject a
- * token that is smaller than the greatest it has seen.
+ * <p>A distributed lock cannot stop a program that was suspended and still believes that it holds
+ * the lock. Protect a write to the store with a {@link io.quorate.client.Txn} and {@link
+ * Held#guard()}. For any other resource, pass {@link Held#fence()} as a fencing token: the resource
+ * must reject a token that is smaller than the greatest it has seen.
  *
  * <p>Each acquisition has its own lease, which the client keeps alive. Failed requests are retried
- * as long as that lease is held. Two acquisitions by one program exclude each other, too.
+ * as long as that lease is held. The lock is not reentrant: two acquisitions by one program also
+ * exclude each other.
  */
 public final class Mutex {
   private final ContenderQueue queue;
@@ -94,8 +95,8 @@ public final class Mutex {
     }
 
     /**
-     * Whether the lock is certainly held: by the clock of this program, no member can have given it
-     * to another one yet. Never blocks.
+     * Whether the lock is certainly held: by the clock of this program, no member can have granted
+     * it to another holder yet. Never blocks.
      */
     public boolean isHeld() {
       return claim.lease().isHeld();
@@ -103,8 +104,8 @@ public final class Mutex {
 
     /**
      * Completes when the lock is lost, with the reason, which is {@link LeaseState.Reason#RELEASED}
-     * after a release. Never fails. It does not notice that somebody deleted the key by hand;
-     * {@link #guard()} does.
+     * after a release. Never fails. It does not detect a manual deletion of the key; {@link
+     * #guard()} does.
      */
     public CompletionStage<LeaseState.Lost> lost() {
       return claim.lease().lost();

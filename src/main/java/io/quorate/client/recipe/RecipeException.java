@@ -4,8 +4,8 @@ import io.quorate.client.LeaseState;
 import java.time.Duration;
 
 /**
- * Why a recipe failed, if the reason is not a failed call. The class tells a program how it may go
- * on; the message is for people.
+ * Why a recipe failed, if the reason is not a failed call. The subclass tells the caller how to
+ * proceed; the message is for humans.
  */
 public abstract class RecipeException extends RuntimeException {
   private static final long serialVersionUID = 1;
@@ -35,7 +35,7 @@ public abstract class RecipeException extends RuntimeException {
     }
   }
 
-  /** The operation did not complete in time, and was given up. */
+  /** The operation did not complete in time, and was abandoned. */
   public static final class TimedOut extends RecipeException {
     private static final long serialVersionUID = 1;
 
@@ -66,7 +66,7 @@ public abstract class RecipeException extends RuntimeException {
     }
   }
 
-  /** Too many calls wait already. */
+  /** Too many calls are already waiting. */
   public static final class Crowded extends RecipeException {
     private static final long serialVersionUID = 1;
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * members allow operations in a transaction, 128 each by default.
  */
 public final class Stm {
-  /** The largest number of attempts that can be set. */
+  /** The maximum number of attempts that can be set. */
   public static final int ATTEMPTS_MAX = 1_000;
 
   private static final int ATTEMPTS = 64;
@@ -76,7 +76,7 @@ public final class Stm {
    * @param value the result of the function
    * @param revision the revision of the write; of the reads if nothing was written; 0 if nothing
    *     was read either
-   * @param attempts how often the function was called
+   * @param attempts the number of times the function was called
    */
   public record Done<T extends @Nullable Object>(T value, long revision, int attempts) {}
 
@@ -108,7 +108,7 @@ public final class Stm {
    * Executes {@code body} as a transaction. The first call runs on the caller's thread, calls after
    * a conflict on the common pool of the JVM, and never before the last stage has completed. The
    * function may only compute and use the view, since it can run several times. If it throws or its
-   * stage fails, the transaction fails and writes nothing. The same holds if the result is
+   * stage fails, the transaction fails and writes nothing. The same applies if the result is
    * cancelled before the commit is sent.
    *
    * @return fails with {@link RecipeException.Conflict} after the last attempt, and with {@link

@@ -6,7 +6,7 @@
  * lock} and {@code etcdctl elect}, so programs with different clients exclude each other.
  *
  * <p>No method blocks. Stages complete and subscribers are called on an I/O thread of the client,
- * which must not be blocked; only time-outs complete on the common pool of the JVM. All classes are
+ * which must not be blocked; only timeouts complete on the common pool of the JVM. All classes are
  * thread-safe. Failures are {@link io.quorate.client.ClientException}s or {@link
  * io.quorate.client.recipe.RecipeException}s, never wrapped. Cancelling a stage ({@code
  * toCompletableFuture().cancel}) ends its operation; cancelling a dependent stage does not.

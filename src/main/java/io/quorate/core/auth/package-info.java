@@ -1,6 +1,6 @@
 /**
- * Users, roles and their permissions, as replicated state: which user may do what. It knows no
- * clock and no I/O; logins and tokens are the business of {@code server.auth}.
+ * Role-based access control as replicated state: users, roles and permissions. It uses no clock or
+ * I/O; {@code server.login} handles logins and tokens.
  */
 @NullMarked
 package io.quorate.core.auth;

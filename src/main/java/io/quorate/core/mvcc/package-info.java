@@ -1,6 +1,6 @@
 /**
- * Keys, their revisions, and what reads and writes them: etcd's multi-version concurrency control
- * over memtables and a port to the disk.
+ * Multi-version concurrency control as in etcd: keys, revisions, ranges and transactions, over
+ * memtables and an interface to the disk.
  */
 @NullMarked
 package io.quorate.core.mvcc;

@@ -1,7 +1,4 @@
-/**
- * Connections as streams of bytes: over TCP, and over the sockets of a machine that have a path in
- * its file system.
- */
+/** Connections as byte streams, over TCP and Unix domain sockets. */
 @NullMarked
 package io.quorate.net.sockets;
 

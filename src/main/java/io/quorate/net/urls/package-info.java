@@ -1,4 +1,4 @@
-/** The URLs of members, as flags give them: parsed, ordered and compared as in etcd. */
+/** The URLs of members, as given by flags: parsed, ordered and compared as in etcd. */
 @NullMarked
 package io.quorate.net.urls;
 

@@ -1,6 +1,6 @@
 /**
- * Certificates and keys: how they are read, and whom they admit. Members and the client share it,
- * so it uses only {@code base} and the JDK.
+ * Parsing of certificates and keys, and verification of certificate chains. Members and the client
+ * share it, so it uses only {@code base} and the JDK.
  */
 @NullMarked
 package io.quorate.net.x509;

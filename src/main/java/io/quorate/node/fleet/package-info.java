@@ -1,7 +1,7 @@
 /**
- * The fleet: Pekko Cluster beside Raft, for anything but consensus. It has its own actor system and
- * threads, and knows Raft only through {@link io.quorate.node.fleet.FleetFacts}. Raft neither waits
- * for it nor fails with it.
+ * The fleet: a Pekko Cluster that runs alongside Raft and takes no part in consensus. It has its
+ * own actor system and threads, and knows Raft only through {@link
+ * io.quorate.node.fleet.FleetFacts}. Raft neither waits for it nor fails with it.
  */
 @NullMarked
 package io.quorate.node.fleet;

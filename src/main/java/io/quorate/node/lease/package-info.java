@@ -1,4 +1,4 @@
-/** The actor of leases, and its port to the member. */
+/** The lease actor, and its interface to the member. */
 @NullMarked
 package io.quorate.node.lease;
 

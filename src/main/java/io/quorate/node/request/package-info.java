@@ -1,4 +1,4 @@
-/** Requests of clients in flight: proposals, linearizable reads, and their completions. */
+/** Client requests in flight: proposals, linearizable reads, and their completions. */
 @NullMarked
 package io.quorate.node.request;
 

@@ -1,4 +1,4 @@
-/** The actor of watches, and its access to earlier events. */
+/** The watch actor, and its access to past events. */
 @NullMarked
 package io.quorate.node.watch;
 

@@ -1,4 +1,4 @@
-/** What files of several packages have in common. */
+/** File utilities shared by several packages. */
 @NullMarked
 package io.quorate.platform.files;
 

@@ -1,4 +1,4 @@
-/** Admission control for the calls of clients: budgets, fair queues and refusals. */
+/** Admission control for client calls: budgets, fair queues and load shedding. */
 @NullMarked
 package io.quorate.server.admission;
 

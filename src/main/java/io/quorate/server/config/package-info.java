@@ -1,6 +1,6 @@
 /**
- * What the process is told, by flags, variables or a YAML file, read and checked as etcd 3.7.3
- * does.
+ * The server configuration from flags, environment variables or a YAML file, parsed and validated
+ * as in etcd 3.7.3.
  */
 @NullMarked
 package io.quorate.server.config;

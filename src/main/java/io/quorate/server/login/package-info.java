@@ -1,4 +1,4 @@
-/** Logins: who a request acts for, by password, token or certificate. */
+/** Authentication of requests by password, token or client certificate. */
 @NullMarked
 package io.quorate.server.login;
 

@@ -1,4 +1,4 @@
-/** What operators observe: HTTP endpoints, logs and traces. */
+/** Observability: HTTP endpoints, logs and traces. */
 @NullMarked
 package io.quorate.server.ops;
 

@@ -1,4 +1,4 @@
-/** The training run, in which the JVM records the classes for its archive. */
+/** The training run, in which the JVM records the classes for the CDS archive. */
 @NullMarked
 package io.quorate.server.training;
 

@@ -1,5 +1,5 @@
 /**
- * The store on disk, in LMDB: one writer, many readers, each commit synced. No type of LMDB leaves
+ * The store on disk, in LMDB: one writer, many readers, each commit synced. No LMDB type leaves
  * this package; its buffers are copied before their transaction ends.
  */
 @NullMarked

@@ -1,4 +1,4 @@
-/** The store of etcd on disk, and how it becomes one of Quorate and back. */
+/** etcd's on-disk format, and conversion to and from Quorate's. */
 @NullMarked
 package io.quorate.tools.etcdformat;
 

@@ -1,6 +1,6 @@
 /**
- * The files of members that do not run: a stopped member is checked, repaired, made smaller and
- * shown. The packages that own the formats read and write them.
+ * Offline operations on the files of a stopped member: verify, repair, defragment and dump. The
+ * packages that own the formats read and write them.
  */
 @NullMarked
 package io.quorate.tools.offline;

@@ -1,4 +1,4 @@
-/** What a member does because it is a pod of a StatefulSet. */
+/** Bootstrap and scaling of members that are pods of a StatefulSet. */
 @NullMarked
 package io.quorate.server.bootstrap.kubernetes;
 

@@ -1,7 +1,6 @@
 /**
- * How the founders of a cluster find each other through the keys of another one, as etcd's version
- * 3 discovery does. Loaded only if {@code --discovery-endpoints} is given, since it uses the
- * client.
+ * etcd's v3 discovery: the initial members find each other through the keys of another cluster.
+ * Loaded only if {@code --discovery-endpoints} is given, since it uses the client.
  */
 @NullMarked
 package io.quorate.server.bootstrap.registry;

@@ -1,4 +1,4 @@
-/** Log events as lines with the fields of etcd's log, written on a thread of their own. */
+/** Log events as lines with the fields of etcd's log, written on a dedicated thread. */
 @NullMarked
 package io.quorate.server.ops.log;
 

@@ -1,5 +1,5 @@
 /**
- * Backups in a bucket that speaks S3. Only this package loads the AWS SDK, and only for a target in
+ * Backups in an S3-compatible bucket. Only this package loads the AWS SDK, and only for a target in
  * a bucket. The SDK gets its region, credentials and defaults mode from here, since its own search
  * for each of them ends at a metadata service.
  */

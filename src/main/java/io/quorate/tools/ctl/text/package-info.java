@@ -1,4 +1,7 @@
-/** What scripts expect of {@code etcdctl}: bytes as they were typed, Go's JSON, and exit codes. */
+/**
+ * Conventions of {@code etcdctl} that scripts rely on: raw argument bytes, Go's JSON, and exit
+ * codes.
+ */
 @NullMarked
 package io.quorate.tools.ctl.text;
 
