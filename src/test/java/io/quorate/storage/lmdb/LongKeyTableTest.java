@@ -2,6 +2,7 @@ package io.quorate.storage.lmdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.base.Bytes;
 import io.quorate.base.SeededRandom;
 import io.quorate.core.mvcc.DiskView;
@@ -80,6 +81,7 @@ class LongKeyTableTest {
   }
 
   @Test
+  @Tag("proof")
   void keepsTenThousandKeysOfOneKibibyteInOrder() {
     List<Bytes> keys = new ArrayList<>();
     for (int i = 0; i < 10_000; i++) {
