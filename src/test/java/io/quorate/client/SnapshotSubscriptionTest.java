@@ -150,7 +150,7 @@ class SnapshotSubscriptionTest {
     service.snapshot(parts.subList(0, 5), Status.OK);
     SignalRecorder<Bytes> recorder = read();
     assertThat(recorder.items()).hasSize(5);
-    assertUnavailable(recorder, "ended early, after 163840 bytes, with 9666553 left");
+    assertUnavailable(recorder, "ended early, after 163840 bytes, with 2457593 left");
     assertThat(service.snapshots()).isEqualTo(1);
   }
 

@@ -29,7 +29,13 @@ class RecordedFieldsTest {
   void eachFieldOfARequestIsPartOfARecordedCall() throws IOException {
     try (Stream<Path> files = Files.list(Path.of("compat/recorded"))) {
       for (Path file : files.filter(path -> path.toString().endsWith(".txt")).toList()) {
-        Transcript.read(file).cases().forEach(each -> each.statements().forEach(this::addCall));
+        Transcript.read(file)
+            .cases()
+            .forEach(
+                each ->
+                    each.statements().stream()
+                        .map(TranscriptRunner::withoutRepetitions)
+                        .forEach(this::addCall));
       }
     }
     SortedSet<String> all = new TreeSet<>();

@@ -92,8 +92,13 @@ final class TranscriptRunner implements AutoCloseable {
     return last;
   }
 
+  /** The statement with each repeated text only once, which is far cheaper to parse. */
+  static String withoutRepetitions(String statement) {
+    return REPEATED.matcher(statement).replaceAll("$1");
+  }
+
   /** The statement with its repeated texts. */
-  static String expanded(String statement) {
+  private static String expanded(String statement) {
     return REPEATED
         .matcher(statement)
         .replaceAll(

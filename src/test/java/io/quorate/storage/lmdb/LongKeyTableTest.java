@@ -2,7 +2,6 @@ package io.quorate.storage.lmdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import io.quorate.base.Bytes;
 import io.quorate.base.SeededRandom;
 import io.quorate.core.mvcc.DiskView;
@@ -20,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lmdbjava.Cursor;
