@@ -458,7 +458,7 @@
         <configuration>
           <language>Java</language>
           <generateClient>false</generateClient>
-          <generateServer>false</generateServer>
+          <generateServer>true</generateServer>
           <outputDirectory>${project.build.directory}/protoc</outputDirectory>
         </configuration>
         <executions>
@@ -484,8 +484,14 @@
             </goals>
             <configuration>
               <target>
+                <!-- StrictRequest says why. The build fails if the generator's template changes. -->
+                <replace dir="${project.build.directory}/protoc" includes="**/*HandlerFactory.java"
+                         token="GrpcMarshalling.unmarshal(" value="io.quorate.proto.StrictRequest.unmarshal("
+                         failOnNoReplacements="true"/>
+                <copy file="${project.basedir}/src/main/proto/StrictRequest.java"
+                      todir="${generated.messages}/io/quorate/proto"/>
                 <copy todir="${generated.messages}">
-                  <fileset dir="${project.build.directory}/protoc/pekko-grpcjava">
+                  <fileset dir="${project.build.directory}/protoc/pekko-grpcjava" excludes="**/WatchHandlerFactory.java">
                     <different targetdir="${generated.messages}" ignoreFileTimes="true"/>
                   </fileset>
                 </copy>
@@ -690,6 +696,11 @@
                     <include>io/quorate/proto/**</include>
                     <include>io/quorate/net/x509/**</include>
                   </includes>
+                  <!-- The services of Pekko gRPC belong to the server. -->
+                  <excludes>
+                    <exclude>%regex[io/quorate/proto/.*/(KV|Watch|Lease|Cluster|Maintenance|Auth|Lock|Election|Health|Backup)(HandlerFactory)?([$].*)?[.]class]</exclude>
+                    <exclude>io/quorate/proto/StrictRequest.class</exclude>
+                  </excludes>
                 </filter>
                 <filter>
                   <artifact>*:*</artifact>

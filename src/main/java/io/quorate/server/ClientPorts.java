@@ -25,6 +25,7 @@ import io.quorate.server.config.ConnectionSettings;
 import io.quorate.server.config.HttpSettings;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.gateway.JsonGateway;
+import io.quorate.server.gateway.WebGateway;
 import io.quorate.server.ops.http.EtcdHttp;
 import io.quorate.server.ops.http.PeerHttp;
 import java.io.IOException;
@@ -93,7 +94,8 @@ final class ClientPorts {
             settings.profiled());
     node.cluster().serveHttp(new PlainHttp(system, new PeerHttp(node, Version.ETCD))::accept);
     MethodTable none = MethodTable.builder().build();
-    HttpRoutes all = settings.json() ? http.withGateway(new JsonGateway(table, limits)) : http;
+    HttpRoutes all =
+        settings.json() ? http.withGateway(new WebGateway(new JsonGateway(table, limits))) : http;
     HttpRoutes routes = all.withAccess(new HttpAccess(settings.origins(), settings.hosts()));
     HttpRoutes routesOnGrpcPort = settings.listen().isEmpty() ? routes : HttpRoutes.NONE;
     for (HttpServer.Endpoint at : endpoints(config.urls().listenClient(), tls)) {

@@ -11,6 +11,8 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.quorate.net.grpc.MethodTable;
+import io.quorate.server.api.WatchService;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -445,6 +447,13 @@ final class Layers {
             .onlyDependOnClassesThat()
             .resideInAnyPackage("java..", "javax..", "org.jspecify..", root + "..", "")
             .as("x509 needs no library, since the client's artifact has it"));
+    rules.put(
+        "handlers",
+        noClasses()
+            .that(new PackagePredicate("outside of net.grpc", name -> !name.equals("net.grpc")))
+            .should()
+            .callMethodWhere(DescribedPredicate.describe("adds a method", Layers::bypassesHandlers))
+            .as("generated handlers of Pekko gRPC serve every method but Watch"));
     rules.put("lmdbjava", importedOnlyBy("storage.lmdb", "org.lmdbjava.."));
     rules.put("opentelemetry", importedOnlyBy("server.ops.tracing", "io.opentelemetry.."));
     rules.put(
@@ -472,6 +481,13 @@ final class Layers {
       below = below.substring(0, below.lastIndexOf('.'));
     }
     return below;
+  }
+
+  private static boolean bypassesHandlers(JavaAccess<?> call) {
+    return call.getTargetOwner().isEquivalentTo(MethodTable.Builder.class)
+        && Set.of("unary", "waitingUnary", "serverStream", "bidiStream").contains(call.getName())
+        && !(call.getOriginOwner().isEquivalentTo(WatchService.class)
+            && call.getName().equals("bidiStream"));
   }
 
   private ArchRule importedOnlyBy(String owner, String library) {

@@ -64,6 +64,7 @@ class LayersTest {
     "calls,core.watch.UsesSetOf",
     "order,core.watch.IteratesHash",
     "jdk,net.x509.UsesLibrary",
+    "handlers,server.BypassesHandler",
     "lmdbjava,node.OpensTable",
     "opentelemetry,server.MakesSpan",
     "node,node.store.StoreImportsRaft",

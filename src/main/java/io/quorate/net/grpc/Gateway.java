@@ -10,8 +10,8 @@ public interface Gateway {
   /** The methods that it calls. */
   MethodTable methods();
 
-  /** Whether it serves {@code path}, decoded and without the query. */
-  boolean serves(String path);
+  /** Whether it serves a request. */
+  boolean serves(RequestHead head);
 
   /**
    * Begins with a request, as {@link HttpHandler#handle} does.

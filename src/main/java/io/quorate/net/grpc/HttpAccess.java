@@ -13,6 +13,9 @@ import java.util.Set;
  */
 public record HttpAccess(Set<String> origins, Set<String> hosts) {
   private static final String ANY = "*";
+  private static final String HEADERS = "accept, content-type, authorization";
+  private static final String GRPC_WEB_HEADERS =
+      HEADERS + ", grpc-timeout, hasleader, token, x-grpc-web, x-user-agent";
 
   /** All origins and hosts. */
   public static final HttpAccess OPEN = new HttpAccess(Set.of(ANY), Set.of(ANY));
@@ -21,13 +24,17 @@ public record HttpAccess(Set<String> origins, Set<String> hosts) {
     return hosts.contains(ANY) || hosts.contains(host);
   }
 
-  /** The headers that tell a browser whether scripts of {@code origin} may read the response. */
-  Map<String, String> headers(String origin) {
+  /**
+   * The headers that tell a browser whether scripts of {@code origin} may read the response.
+   *
+   * @param grpcWeb whether the request is one of gRPC-Web, which needs more headers
+   */
+  Map<String, String> headers(String origin, boolean grpcWeb) {
     boolean any = origins.contains(ANY);
     return any || origins.contains(origin)
         ? Map.of(
             "access-control-allow-headers",
-            "accept, content-type, authorization",
+            grpcWeb ? GRPC_WEB_HEADERS : HEADERS,
             "access-control-allow-methods",
             "POST, GET, OPTIONS, PUT, DELETE",
             "access-control-allow-origin",

@@ -200,11 +200,19 @@ final class HttpRouter {
     return head.tls() != null || routes.access().allowsHost(hostName(head.host()));
   }
 
+  /** Whether a request calls a method by gRPC-Web, or is the preflight of such a call. */
+  boolean isForBrowsers(RequestHead head) {
+    Gateway calls = routes.gateway();
+    return calls != null
+        && calls.methods().hasServiceOf(head.path())
+        && (head.method().equals("OPTIONS") || calls.serves(head));
+  }
+
   /** The gateway if it serves a request. */
   private @Nullable HttpHandler gatewayOf(RequestHead head) {
     Gateway calls = routes.gateway();
     return calls != null
-            && calls.serves(head.decodedPath())
+            && calls.serves(head)
             && !head.method().equals("OPTIONS")
             && CleanPath.of(head.path()).equals(head.path())
         ? gateway
@@ -218,7 +226,7 @@ final class HttpRouter {
       LOG.atWarn().addKeyValue("host", host).log("refused HTTP request for an unknown host");
       return new BodyReader(head, new RoutedReply(limits, exchange, Map.of()), host);
     }
-    Map<String, String> crossOrigin = access.headers(head.header("origin"));
+    Map<String, String> crossOrigin = access.headers(head.header("origin"), isForBrowsers(head));
     HttpHandler calls = gatewayOf(head);
     if (calls != null) {
       Map<String, String> fields = new LinkedHashMap<>(crossOrigin);

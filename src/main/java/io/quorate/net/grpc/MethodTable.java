@@ -4,7 +4,9 @@ import io.quorate.base.Check;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The RPC methods of a server and their handlers, by path. Immutable. */
@@ -63,6 +65,12 @@ public final class MethodTable {
 
   boolean hasService(String service) {
     return services.contains(service);
+  }
+
+  /** Whether {@code path} is that of a method, known or not, of one of the services. */
+  boolean hasServiceOf(String path) {
+    int slash = path.lastIndexOf('/');
+    return slash > 0 && hasService(path.substring(1, slash));
   }
 
   /** This table with an interceptor in front of all methods. */
@@ -130,6 +138,14 @@ public final class MethodTable {
     /** Puts an interceptor in front of all methods that were added before. */
     public Builder intercept(Interceptor interceptor) {
       methods.replaceAll((path, method) -> method.behind(interceptor, path));
+      return this;
+    }
+
+    /** Puts a check in front of the unary method at {@code path}, which was added before. */
+    public Builder interceptUnary(String path, UnaryOperator<UnaryHandler> interceptor) {
+      Method method = Objects.requireNonNull(methods.get(path), path);
+      UnaryHandler handler = interceptor.apply(Objects.requireNonNull(method.unary(), path));
+      methods.put(path, new Method(handler, null, true, method.mayWait(), method.metrics()));
       return this;
     }
 

@@ -93,9 +93,7 @@ final class RequestDispatcher implements HttpHandler {
     if (head.isHttp2() && isGrpc(type)) {
       return dispatchCall(head, responseType(type), exchange);
     }
-    String path = head.path();
-    int slash = path.lastIndexOf('/');
-    if (slash > 0 && methods.hasService(path.substring(1, slash))) {
+    if (methods.hasServiceOf(head.path()) && !router.isForBrowsers(head)) {
       return refuse(
           exchange,
           GrpcResponses.GRPC,

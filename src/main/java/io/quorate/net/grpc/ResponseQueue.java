@@ -168,6 +168,15 @@ final class ResponseQueue implements ResponseStream, ResponseBody {
   }
 
   @Override
+  public Runnable holdState(int bytes) {
+    Runnable release = memory.holdState(bytes);
+    if (release == null) {
+      throw EtcdError.REQUEST_TOO_MANY_REQUESTS.exception();
+    }
+    return release;
+  }
+
+  @Override
   public void close() {
     close(Status.OK);
   }

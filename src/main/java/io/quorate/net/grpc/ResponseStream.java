@@ -42,6 +42,16 @@ public interface ResponseStream {
   /** Resumes reading after {@link #pauseRequests}. */
   void resumeRequests();
 
+  /**
+   * Accounts for state of the handler in the limit of open streams.
+   *
+   * @return releases it; run it once
+   * @throws EtcdException "too many requests" if the limit is reached
+   */
+  default Runnable holdState(int bytes) {
+    return () -> {};
+  }
+
   /** Closes the stream with status OK, after all accepted messages. */
   void close();
 

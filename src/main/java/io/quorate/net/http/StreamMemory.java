@@ -1,5 +1,6 @@
 package io.quorate.net.http;
 
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,20 +30,16 @@ public final class StreamMemory {
    * @return false if there is no room; then the part must not be sent
    */
   public boolean reserve(int bytes) {
-    ConnectionMemory tracked = connection;
-    if (tracked == null) {
-      return true;
-    }
-    if (!tracked.hasRoomFor(bytes)) {
+    if (connection != null && !connection.hasRoomFor(bytes)) {
       return false;
     }
-    synchronized (this) {
-      if (!closed) {
-        heldBytes += bytes;
-        tracked.addHeldBytes(bytes);
-      }
-    }
+    add(bytes);
     return true;
+  }
+
+  /** Counts a part that is sent in any case, since it replaces one that was admitted. */
+  public void add(int bytes) {
+    release(-bytes);
   }
 
   /** Releases reserved memory. */
@@ -66,6 +63,31 @@ public final class StreamMemory {
       tracked.addSentBytes(bytes);
       release(bytes);
     }
+  }
+
+  /**
+   * Counts {@code bytes} of state as further open streams of the connection. They outlast the
+   * exchange, since a handler may stop later.
+   *
+   * @return releases them, or null if the connection may have no more streams
+   */
+  public @Nullable Runnable holdState(int bytes) {
+    ConnectionMemory tracked = connection;
+    if (tracked == null) {
+      return () -> {};
+    }
+    int streams = bytes / ResponseMemory.STREAM_BYTES;
+    int admitted = 0;
+    while (admitted < streams && tracked.openStream()) {
+      admitted++;
+    }
+    int held = admitted;
+    Runnable release = () -> IntStream.range(0, held).forEach(each -> tracked.streamClosed());
+    if (held < streams) {
+      release.run();
+      return null;
+    }
+    return release;
   }
 
   /** Whether the response holds any memory. */

@@ -31,21 +31,19 @@ public final class AuthRequests {
       Map.ofEntries(
           Map.entry("AuthEnable", request -> new AuthChange.Enable()),
           Map.entry("AuthDisable", request -> new AuthChange.Disable()),
+          Map.entry("UserDelete", request -> change(AuthUserDeleteRequest.parseFrom(request))),
           Map.entry(
-              "UserDelete",
-              request ->
-                  new AuthChange.UserDelete(AuthUserDeleteRequest.parseFrom(request).getName())),
-          Map.entry("UserGrantRole", AuthRequests::userGrantRole),
-          Map.entry("UserRevokeRole", AuthRequests::userRevokeRole),
+              "UserGrantRole", request -> change(AuthUserGrantRoleRequest.parseFrom(request))),
           Map.entry(
-              "RoleAdd",
-              request -> new AuthChange.RoleAdd(AuthRoleAddRequest.parseFrom(request).getName())),
+              "UserRevokeRole", request -> change(AuthUserRevokeRoleRequest.parseFrom(request))),
+          Map.entry("RoleAdd", request -> change(AuthRoleAddRequest.parseFrom(request))),
+          Map.entry("RoleDelete", request -> change(AuthRoleDeleteRequest.parseFrom(request))),
           Map.entry(
-              "RoleDelete",
-              request ->
-                  new AuthChange.RoleDelete(AuthRoleDeleteRequest.parseFrom(request).getRole())),
-          Map.entry("RoleGrantPermission", AuthRequests::roleGrantPermission),
-          Map.entry("RoleRevokePermission", AuthRequests::roleRevokePermission));
+              "RoleGrantPermission",
+              request -> change(AuthRoleGrantPermissionRequest.parseFrom(request))),
+          Map.entry(
+              "RoleRevokePermission",
+              request -> change(AuthRoleRevokePermissionRequest.parseFrom(request))));
 
   private AuthRequests() {}
 
@@ -56,19 +54,33 @@ public final class AuthRequests {
         "auth: authentication failed, password was given for no password user");
   }
 
-  private static AuthChange userGrantRole(ByteBuffer bytes) throws InvalidProtocolBufferException {
-    AuthUserGrantRoleRequest request = AuthUserGrantRoleRequest.parseFrom(bytes);
+  /** The change that UserDelete asks for. */
+  public static AuthChange change(AuthUserDeleteRequest request) {
+    return new AuthChange.UserDelete(request.getName());
+  }
+
+  /** The change that RoleAdd asks for. */
+  public static AuthChange change(AuthRoleAddRequest request) {
+    return new AuthChange.RoleAdd(request.getName());
+  }
+
+  /** The change that RoleDelete asks for. */
+  public static AuthChange change(AuthRoleDeleteRequest request) {
+    return new AuthChange.RoleDelete(request.getRole());
+  }
+
+  /** The change that UserGrantRole asks for. */
+  public static AuthChange change(AuthUserGrantRoleRequest request) {
     return new AuthChange.UserGrantRole(request.getUser(), request.getRole());
   }
 
-  private static AuthChange userRevokeRole(ByteBuffer bytes) throws InvalidProtocolBufferException {
-    AuthUserRevokeRoleRequest request = AuthUserRevokeRoleRequest.parseFrom(bytes);
+  /** The change that UserRevokeRole asks for. */
+  public static AuthChange change(AuthUserRevokeRoleRequest request) {
     return new AuthChange.UserRevokeRole(request.getName(), request.getRole());
   }
 
-  private static AuthChange roleGrantPermission(ByteBuffer bytes)
-      throws InvalidProtocolBufferException {
-    AuthRoleGrantPermissionRequest request = AuthRoleGrantPermissionRequest.parseFrom(bytes);
+  /** The change that RoleGrantPermission asks for. */
+  public static AuthChange change(AuthRoleGrantPermissionRequest request) {
     if (!request.hasPerm()) {
       throw EtcdError.PERMISSION_NOT_GIVEN.exception();
     }
@@ -88,9 +100,8 @@ public final class AuthRequests {
             type, bytes(request.getPerm().getKey()), bytes(request.getPerm().getRangeEnd())));
   }
 
-  private static AuthChange roleRevokePermission(ByteBuffer bytes)
-      throws InvalidProtocolBufferException {
-    AuthRoleRevokePermissionRequest request = AuthRoleRevokePermissionRequest.parseFrom(bytes);
+  /** The change that RoleRevokePermission asks for. */
+  public static AuthChange change(AuthRoleRevokePermissionRequest request) {
     return new AuthChange.RoleRevokePermission(
         request.getRole(), bytes(request.getKey()), bytes(request.getRangeEnd()));
   }

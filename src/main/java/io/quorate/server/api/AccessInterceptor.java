@@ -7,6 +7,7 @@ import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.StreamMethod;
 import io.quorate.net.grpc.UnaryHandler;
 import io.quorate.proto.etcd.AlarmRequest;
+import io.quorate.proto.own.Backup;
 import java.nio.ByteBuffer;
 import java.util.Map;
 
@@ -42,7 +43,7 @@ final class AccessInterceptor implements MethodTable.Interceptor {
           Map.entry("/etcdserverpb.Maintenance/Snapshot", Need.ROOT),
           Map.entry("/etcdserverpb.Maintenance/MoveLeader", Need.ROOT),
           Map.entry("/etcdserverpb.Maintenance/Downgrade", Need.ROOT),
-          Map.entry("/" + BackupService.NAME + "/Proof", Need.ROOT));
+          Map.entry("/" + Backup.name + "/Proof", Need.ROOT));
 
   private final Authenticator authenticator;
 

@@ -1,8 +1,6 @@
 package io.quorate.server.api;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
@@ -12,218 +10,266 @@ import io.quorate.core.auth.AuthInfo;
 import io.quorate.core.auth.Permission;
 import io.quorate.core.auth.User;
 import io.quorate.core.statemachine.AccessCheck;
-import io.quorate.core.statemachine.CommandResponse;
 import io.quorate.core.statemachine.StateMachineCommand;
-import io.quorate.net.grpc.FramedMessage;
-import io.quorate.net.grpc.MethodTable;
 import io.quorate.net.grpc.RequestContext;
-import io.quorate.net.grpc.UnaryHandler;
-import io.quorate.net.grpc.UnaryReply;
-import io.quorate.node.MemberFacts;
+import io.quorate.net.grpc.pekko.Call;
+import io.quorate.net.grpc.pekko.GrpcService;
+import io.quorate.node.Node;
 import io.quorate.node.commands.AuthRequests;
 import io.quorate.node.config.MemoryLimits;
-import io.quorate.node.raft.RaftRequests;
+import io.quorate.proto.etcd.Auth;
+import io.quorate.proto.etcd.AuthDisableRequest;
+import io.quorate.proto.etcd.AuthDisableResponse;
+import io.quorate.proto.etcd.AuthEnableRequest;
 import io.quorate.proto.etcd.AuthEnableResponse;
+import io.quorate.proto.etcd.AuthHandlerFactory;
+import io.quorate.proto.etcd.AuthRoleAddRequest;
+import io.quorate.proto.etcd.AuthRoleAddResponse;
+import io.quorate.proto.etcd.AuthRoleDeleteRequest;
+import io.quorate.proto.etcd.AuthRoleDeleteResponse;
 import io.quorate.proto.etcd.AuthRoleGetRequest;
 import io.quorate.proto.etcd.AuthRoleGetResponse;
+import io.quorate.proto.etcd.AuthRoleGrantPermissionRequest;
+import io.quorate.proto.etcd.AuthRoleGrantPermissionResponse;
+import io.quorate.proto.etcd.AuthRoleListRequest;
 import io.quorate.proto.etcd.AuthRoleListResponse;
+import io.quorate.proto.etcd.AuthRoleRevokePermissionRequest;
+import io.quorate.proto.etcd.AuthRoleRevokePermissionResponse;
+import io.quorate.proto.etcd.AuthStatusRequest;
 import io.quorate.proto.etcd.AuthStatusResponse;
 import io.quorate.proto.etcd.AuthUserAddRequest;
+import io.quorate.proto.etcd.AuthUserAddResponse;
 import io.quorate.proto.etcd.AuthUserChangePasswordRequest;
+import io.quorate.proto.etcd.AuthUserChangePasswordResponse;
+import io.quorate.proto.etcd.AuthUserDeleteRequest;
+import io.quorate.proto.etcd.AuthUserDeleteResponse;
 import io.quorate.proto.etcd.AuthUserGetRequest;
 import io.quorate.proto.etcd.AuthUserGetResponse;
+import io.quorate.proto.etcd.AuthUserGrantRoleRequest;
+import io.quorate.proto.etcd.AuthUserGrantRoleResponse;
+import io.quorate.proto.etcd.AuthUserListRequest;
 import io.quorate.proto.etcd.AuthUserListResponse;
+import io.quorate.proto.etcd.AuthUserRevokeRoleRequest;
+import io.quorate.proto.etcd.AuthUserRevokeRoleResponse;
+import io.quorate.proto.etcd.AuthenticateRequest;
+import io.quorate.proto.etcd.AuthenticateResponse;
 import io.quorate.proto.etcd.ResponseHeader;
-import io.quorate.server.login.PasswordHasher;
-import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /**
  * The Auth service: users, roles and logins. Changes are proposed to Raft, with passwords as
  * hashes, and checked when they are applied. Reads are linearizable.
  */
-final class AuthService {
-  /** The full name of the service. */
-  static final String NAME = "etcdserverpb.Auth";
-
+final class AuthService implements Auth {
+  private final Node node;
   private final Authenticator authenticator;
-  private final RaftRequests requests;
-  private final MemberFacts facts;
-  private final PasswordHasher passwords;
-  private final LoginHandler login;
+  private final Login login;
   private final StateQuota heap;
+  private final RequestContext context;
 
-  AuthService(
-      Authenticator authenticator,
-      RaftRequests requests,
-      MemberFacts facts,
-      PasswordHasher passwords,
-      LoginHandler login) {
+  private AuthService(
+      Node node, Authenticator authenticator, Login login, StateQuota heap, Call call) {
+    this.node = node;
     this.authenticator = authenticator;
-    this.requests = requests;
-    this.facts = facts;
-    this.passwords = passwords;
     this.login = login;
-    this.heap =
-        HeapGuard.users(MemoryLimits.USERS_BYTES, authenticator::state, requests::readIndex);
+    this.heap = heap;
+    this.context = call.context();
   }
 
-  /** Adds the methods of the service. */
-  void addTo(MethodTable.Builder table) {
-    table
-        .unary(NAME, "Authenticate", login)
-        .unary(NAME, "AuthStatus", read(request -> access -> status(access)))
-        .unary(NAME, "UserList", read(request -> this::users))
-        .unary(NAME, "RoleList", read(request -> this::roles))
-        .unary(NAME, "UserGet", read(this::user))
-        .unary(NAME, "RoleGet", read(this::role))
-        .unary(NAME, "UserAdd", this::addUser)
-        .unary(NAME, "UserChangePassword", this::changePassword);
-    AuthRequests.CHANGES.forEach((method, parser) -> table.unary(NAME, method, change(parser)));
+  /** The service of {@code node}. */
+  static GrpcService<Auth> of(Node node, Authenticator authenticator, Login login) {
+    StateQuota heap =
+        HeapGuard.users(MemoryLimits.USERS_BYTES, authenticator::state, node.requests()::readIndex);
+    return new GrpcService<>(
+        Auth.description,
+        AuthHandlerFactory::partial,
+        call -> new AuthService(node, authenticator, login, heap, call));
+  }
+
+  @Override
+  public CompletionStage<AuthenticateResponse> authenticate(AuthenticateRequest request) {
+    return login
+        .token(request, context)
+        .thenApply(
+            token -> AuthenticateResponse.newBuilder().setHeader(header()).setToken(token).build());
   }
 
   // ---- changes
 
-  private UnaryHandler change(AuthRequests.Parser parser) {
-    return (context, array, offset, length, reply) ->
-        send(propose(context, parser.parse(ByteBuffer.wrap(array, offset, length))), reply);
+  @Override
+  public CompletionStage<AuthEnableResponse> authEnable(AuthEnableRequest request) {
+    return propose(new AuthChange.Enable())
+        .thenApply(header -> AuthEnableResponse.newBuilder().setHeader(header).build());
   }
 
-  private CompletionStage<CommandResponse> propose(RequestContext context, AuthChange change) {
+  @Override
+  public CompletionStage<AuthDisableResponse> authDisable(AuthDisableRequest request) {
+    return propose(new AuthChange.Disable())
+        .thenApply(header -> AuthDisableResponse.newBuilder().setHeader(header).build());
+  }
+
+  @Override
+  public CompletionStage<AuthUserDeleteResponse> userDelete(AuthUserDeleteRequest request) {
+    return propose(AuthRequests.change(request))
+        .thenApply(header -> AuthUserDeleteResponse.newBuilder().setHeader(header).build());
+  }
+
+  @Override
+  public CompletionStage<AuthUserGrantRoleResponse> userGrantRole(
+      AuthUserGrantRoleRequest request) {
+    return propose(AuthRequests.change(request))
+        .thenApply(header -> AuthUserGrantRoleResponse.newBuilder().setHeader(header).build());
+  }
+
+  @Override
+  public CompletionStage<AuthUserRevokeRoleResponse> userRevokeRole(
+      AuthUserRevokeRoleRequest request) {
+    return propose(AuthRequests.change(request))
+        .thenApply(header -> AuthUserRevokeRoleResponse.newBuilder().setHeader(header).build());
+  }
+
+  @Override
+  public CompletionStage<AuthRoleAddResponse> roleAdd(AuthRoleAddRequest request) {
+    return propose(AuthRequests.change(request))
+        .thenApply(header -> AuthRoleAddResponse.newBuilder().setHeader(header).build());
+  }
+
+  @Override
+  public CompletionStage<AuthRoleDeleteResponse> roleDelete(AuthRoleDeleteRequest request) {
+    return propose(AuthRequests.change(request))
+        .thenApply(header -> AuthRoleDeleteResponse.newBuilder().setHeader(header).build());
+  }
+
+  @Override
+  public CompletionStage<AuthRoleGrantPermissionResponse> roleGrantPermission(
+      AuthRoleGrantPermissionRequest request) {
+    return propose(AuthRequests.change(request))
+        .thenApply(
+            header -> AuthRoleGrantPermissionResponse.newBuilder().setHeader(header).build());
+  }
+
+  @Override
+  public CompletionStage<AuthRoleRevokePermissionResponse> roleRevokePermission(
+      AuthRoleRevokePermissionRequest request) {
+    return propose(AuthRequests.change(request))
+        .thenApply(
+            header -> AuthRoleRevokePermissionResponse.newBuilder().setHeader(header).build());
+  }
+
+  @Override
+  public CompletionStage<AuthUserAddResponse> userAdd(AuthUserAddRequest request) {
+    CompletionStage<User.Password> password =
+        request.getOptions().getNoPassword()
+            ? CompletableFuture.completedFuture(User.Password.DISABLED)
+            : hash(request.getPassword()).thenApply(User.Password::ofHash);
+    return password
+        .thenCompose(known -> propose(new AuthChange.UserAdd(request.getName(), known)))
+        .thenApply(header -> AuthUserAddResponse.newBuilder().setHeader(header).build());
+  }
+
+  @Override
+  public CompletionStage<AuthUserChangePasswordResponse> userChangePassword(
+      AuthUserChangePasswordRequest request) {
+    CompletionStage<Bytes> hash =
+        request.getPassword().isEmpty()
+            ? CompletableFuture.completedFuture(AuthRequests.hash(request.getHashedPassword()))
+            : hash(request.getPassword());
+    return hash.thenCompose(
+            known -> propose(new AuthChange.UserChangePassword(request.getName(), known)))
+        .thenApply(header -> AuthUserChangePasswordResponse.newBuilder().setHeader(header).build());
+  }
+
+  /** Completes with the header of the response once the change is applied. */
+  private CompletionStage<ResponseHeader> propose(AuthChange change) {
     AuthInfo client = authenticator.client(context);
     return heap.withRoomFor(
-        AuthHeap.addedBy(change),
-        () -> requests.propose(client, new StateMachineCommand.ChangeAuth(change)));
-  }
-
-  /** All responses to changes have the same encoding: a header. */
-  private void send(CompletionStage<CommandResponse> change, UnaryReply reply) {
-    AsyncReply.send(
-        change,
-        reply,
-        done ->
-            FramedMessage.of(
-                AuthEnableResponse.newBuilder().setHeader(header(done.revision())).build()));
-  }
-
-  private void addUser(
-      RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
-      throws InvalidProtocolBufferException {
-    AuthUserAddRequest request =
-        AuthUserAddRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
-    String name = request.getName();
-    if (request.getOptions().getNoPassword()) {
-      send(propose(context, new AuthChange.UserAdd(name, User.Password.DISABLED)), reply);
-      return;
-    }
-    send(
-        hash(context, request.getPassword())
-            .thenApply(hash -> new AuthChange.UserAdd(name, User.Password.ofHash(hash)))
-            .thenCompose(change -> propose(context, change)),
-        reply);
-  }
-
-  private void changePassword(
-      RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
-      throws InvalidProtocolBufferException {
-    AuthUserChangePasswordRequest request =
-        AuthUserChangePasswordRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
-    String name = request.getName();
-    if (request.getPassword().isEmpty()) {
-      Bytes hash = AuthRequests.hash(request.getHashedPassword());
-      send(propose(context, new AuthChange.UserChangePassword(name, hash)), reply);
-      return;
-    }
-    send(
-        hash(context, request.getPassword())
-            .thenApply(hash -> new AuthChange.UserChangePassword(name, hash))
-            .thenCompose(change -> propose(context, change)),
-        reply);
+            AuthHeap.addedBy(change),
+            () -> node.requests().propose(client, new StateMachineCommand.ChangeAuth(change)))
+        .thenApply(done -> ResponseHeaderCodec.message(node, done.revision()));
   }
 
   /** Hashes a password, which is expensive, only for those who may set it. */
-  private CompletionStage<Bytes> hash(RequestContext context, String password) {
-    return requests
-        .readIndex()
+  private CompletionStage<Bytes> hash(String password) {
+    return currentAccess()
         .thenCompose(
-            confirmed -> {
-              AccessCheck access = authenticator.access(context);
+            access -> {
               access.auth().checkRoot(access.client());
-              return passwords.hash(password);
+              return login.passwords().hash(password);
             });
   }
 
   // ---- reads
 
-  private interface Query {
-    Function<AccessCheck, Message> parse(ByteBuffer request) throws InvalidProtocolBufferException;
+  /** The users and the client, as of a linearizable read. */
+  private CompletionStage<AccessCheck> currentAccess() {
+    return node.requests().readIndex().thenApply(confirmed -> authenticator.access(context));
   }
 
-  private UnaryHandler read(Query query) {
-    return (context, array, offset, length, reply) -> {
-      Function<AccessCheck, Message> answer = query.parse(ByteBuffer.wrap(array, offset, length));
-      AsyncReply.send(
-          requests.readIndex(),
-          reply,
-          confirmed -> FramedMessage.of(answer.apply(authenticator.access(context))));
-    };
+  @Override
+  public CompletionStage<AuthStatusResponse> authStatus(AuthStatusRequest request) {
+    return currentAccess()
+        .thenApply(
+            access ->
+                AuthStatusResponse.newBuilder()
+                    .setHeader(header())
+                    .setEnabled(access.auth().isEnabled())
+                    .setAuthRevision(access.auth().revision())
+                    .build());
   }
 
-  private Message status(AccessCheck access) {
-    return AuthStatusResponse.newBuilder()
-        .setHeader(header(facts.revision()))
-        .setEnabled(access.auth().isEnabled())
-        .setAuthRevision(access.auth().revision())
-        .build();
+  @Override
+  public CompletionStage<AuthUserListResponse> userList(AuthUserListRequest request) {
+    return currentAccess().thenApply(this::users);
   }
 
-  private Message users(AccessCheck access) {
+  private AuthUserListResponse users(AccessCheck access) {
     access.auth().checkRoot(access.client());
-    AuthUserListResponse.Builder response =
-        AuthUserListResponse.newBuilder().setHeader(header(facts.revision()));
+    AuthUserListResponse.Builder response = AuthUserListResponse.newBuilder().setHeader(header());
     access.auth().users().forEach(user -> response.addUsers(user.name()));
     return response.build();
   }
 
-  private Message roles(AccessCheck access) {
+  @Override
+  public CompletionStage<AuthRoleListResponse> roleList(AuthRoleListRequest request) {
+    return currentAccess().thenApply(this::roles);
+  }
+
+  private AuthRoleListResponse roles(AccessCheck access) {
     access.auth().checkRoot(access.client());
-    AuthRoleListResponse.Builder response =
-        AuthRoleListResponse.newBuilder().setHeader(header(facts.revision()));
+    AuthRoleListResponse.Builder response = AuthRoleListResponse.newBuilder().setHeader(header());
     access.auth().roles().forEach(role -> response.addRoles(role.name()));
     return response.build();
   }
 
+  @Override
+  public CompletionStage<AuthUserGetResponse> userGet(AuthUserGetRequest request) {
+    return currentAccess().thenApply(access -> user(access, request.getName()));
+  }
+
   /** Users may see their own roles. */
-  private Function<AccessCheck, Message> user(ByteBuffer request)
-      throws InvalidProtocolBufferException {
-    String name = AuthUserGetRequest.parseFrom(request).getName();
-    return access -> {
-      AuthInfo client = access.client();
-      if (client == null || !client.username().equals(name)) {
-        access.auth().checkRoot(client);
-      }
-      User user = access.auth().user(name).orElseThrow(EtcdError.USER_NOT_FOUND::exception);
-      return AuthUserGetResponse.newBuilder()
-          .setHeader(header(facts.revision()))
-          .addAllRoles(user.roles())
-          .build();
-    };
+  private AuthUserGetResponse user(AccessCheck access, String name) {
+    AuthInfo client = access.client();
+    if (client == null || !client.username().equals(name)) {
+      access.auth().checkRoot(client);
+    }
+    User user = access.auth().user(name).orElseThrow(EtcdError.USER_NOT_FOUND::exception);
+    return AuthUserGetResponse.newBuilder().setHeader(header()).addAllRoles(user.roles()).build();
+  }
+
+  @Override
+  public CompletionStage<AuthRoleGetResponse> roleGet(AuthRoleGetRequest request) {
+    return currentAccess().thenApply(access -> role(access, request.getRole()));
   }
 
   /** Users may see the permissions of their roles. */
-  private Function<AccessCheck, Message> role(ByteBuffer request)
-      throws InvalidProtocolBufferException {
-    String name = AuthRoleGetRequest.parseFrom(request).getRole();
-    return access -> {
-      if (!access.hasRole(name)) {
-        access.auth().checkRoot(access.client());
-      }
-      AuthRoleGetResponse.Builder response =
-          AuthRoleGetResponse.newBuilder().setHeader(header(facts.revision()));
-      access.auth().permissionsOf(name).forEach(each -> response.addPerm(message(each)));
-      return response.build();
-    };
+  private AuthRoleGetResponse role(AccessCheck access, String name) {
+    if (!access.hasRole(name)) {
+      access.auth().checkRoot(access.client());
+    }
+    AuthRoleGetResponse.Builder response = AuthRoleGetResponse.newBuilder().setHeader(header());
+    access.auth().permissionsOf(name).forEach(each -> response.addPerm(message(each)));
+    return response.build();
   }
 
   private static io.quorate.proto.etcd.Permission message(Permission permission) {
@@ -238,7 +284,7 @@ final class AuthService {
     return UnsafeByteOperations.unsafeWrap(bytes.unsafeArray());
   }
 
-  private ResponseHeader header(long revision) {
-    return ResponseHeaderCodec.message(facts, revision);
+  private ResponseHeader header() {
+    return ResponseHeaderCodec.message(node, node.revision());
   }
 }

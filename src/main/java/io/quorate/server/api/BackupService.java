@@ -1,7 +1,6 @@
 package io.quorate.server.api;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
@@ -11,49 +10,50 @@ import io.quorate.core.auth.AuthState;
 import io.quorate.core.mvcc.Fingerprint;
 import io.quorate.core.mvcc.HistoryProof;
 import io.quorate.core.mvcc.StoreView;
-import io.quorate.net.grpc.FramedMessage;
-import io.quorate.net.grpc.MethodTable;
 import io.quorate.net.grpc.RequestContext;
-import io.quorate.net.grpc.UnaryReply;
+import io.quorate.net.grpc.pekko.Call;
+import io.quorate.net.grpc.pekko.GrpcService;
 import io.quorate.node.Node;
 import io.quorate.node.ReadAccess;
 import io.quorate.node.store.HistoryProver;
+import io.quorate.proto.own.Backup;
+import io.quorate.proto.own.BackupHandlerFactory;
 import io.quorate.proto.own.ProofRequest;
 import io.quorate.proto.own.ProofResponse;
-import java.nio.ByteBuffer;
+import java.util.concurrent.CompletionStage;
 
 /** Quorate's own service for incremental backups: it proves which history the cluster has. */
-final class BackupService {
-  /** The full name of the service. */
-  static final String NAME = "quoratepb.Backup";
-
+final class BackupService implements Backup {
   private final Node node;
   private final Authenticator authenticator;
-  private final HistoryProver prover = new HistoryProver();
+  private final HistoryProver prover;
+  private final RequestContext context;
 
-  BackupService(Node node, Authenticator authenticator) {
+  private BackupService(Node node, Authenticator authenticator, HistoryProver prover, Call call) {
     this.node = node;
     this.authenticator = authenticator;
+    this.prover = prover;
+    this.context = call.context();
   }
 
-  /** Adds the methods of the service. */
-  void addTo(MethodTable.Builder table) {
-    table.waitingUnary(NAME, "Proof", this::proof);
+  /** The service of {@code node}. */
+  static GrpcService<Backup> of(Node node, Authenticator authenticator) {
+    HistoryProver prover = new HistoryProver();
+    return new GrpcService<Backup>(
+            Backup.description,
+            BackupHandlerFactory::partial,
+            call -> new BackupService(node, authenticator, prover, call))
+        .waitingIn("Proof");
   }
 
-  private void proof(RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
-      throws InvalidProtocolBufferException {
-    ProofRequest request = ProofRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
+  @Override
+  public CompletionStage<ProofResponse> proof(ProofRequest request) {
     Fingerprint expected = expected(request);
     ReadAccess reads = node.readAccess();
-    AsyncReply.send(
-        node.requests()
-            .readIndex()
-            .thenApplyAsync(
-                confirmed -> reads.read(view -> respond(context, request, expected, view)),
-                reads.readerPool()),
-        reply,
-        FramedMessage::of);
+    return node.requests()
+        .readIndex()
+        .thenApplyAsync(
+            confirmed -> reads.read(view -> respond(request, expected, view)), reads.readerPool());
   }
 
   private static Fingerprint expected(ProofRequest request) {
@@ -66,8 +66,7 @@ final class BackupService {
     }
   }
 
-  private ProofResponse respond(
-      RequestContext context, ProofRequest request, Fingerprint expected, StoreView view) {
+  private ProofResponse respond(ProofRequest request, Fingerprint expected, StoreView view) {
     // Read after the view was opened, so these users are at least as new as its keys.
     AuthState auth = node.state().auth();
     authenticator.requester(context).checkRoot(auth);

@@ -1,15 +1,15 @@
 package io.quorate.server.api;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.MessageLite;
 import io.quorate.base.EtcdError.Code;
-import io.quorate.net.grpc.FramedMessage;
+import io.quorate.base.EtcdException;
 import io.quorate.net.grpc.LocalCalls;
 import io.quorate.net.grpc.RequestContext;
-import io.quorate.net.grpc.UnaryReply;
 import io.quorate.node.request.EtcdExceptions;
 import io.quorate.proto.etcd.Compare;
 import io.quorate.proto.etcd.DeleteRangeRequest;
+import io.quorate.proto.etcd.KV;
+import io.quorate.proto.etcd.Lease;
 import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.LeaseGrantResponse;
 import io.quorate.proto.etcd.PutRequest;
@@ -18,6 +18,7 @@ import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.proto.etcd.TxnResponse;
+import io.quorate.proto.etcd.Watch;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchRequest;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +32,7 @@ import java.util.concurrent.CompletionStage;
  * @param client the call of the client, whose permissions count
  */
 record ContenderCalls(LocalCalls calls, RequestContext client) {
-  private static final String KV = "/" + KvService.NAME;
+  private static final String KV_PATH = "/" + KV.name;
 
   /** The time to live of a lease that the server grants, in seconds. */
   private static final long LEASE_SECONDS = 60;
@@ -78,11 +79,11 @@ record ContenderCalls(LocalCalls calls, RequestContext client) {
   }
 
   CompletionStage<TxnResponse> txn(TxnRequest.Builder txn) {
-    return calls.call(client, KV + "/Txn", txn.build(), TxnResponse.parser());
+    return calls.call(client, KV_PATH + "/Txn", txn.build(), TxnResponse.parser());
   }
 
   CompletionStage<RangeResponse> range(RangeRequest.Builder range) {
-    return calls.call(client, KV + "/Range", range.build(), RangeResponse.parser());
+    return calls.call(client, KV_PATH + "/Range", range.build(), RangeResponse.parser());
   }
 
   /** Watches from {@code revision} on. */
@@ -92,7 +93,7 @@ record ContenderCalls(LocalCalls calls, RequestContext client) {
         WatchRequest.newBuilder()
             .setCreateRequest(watch.setStartRevision(revision).setFragment(true))
             .build();
-    return calls.open(client, "/" + WatchService.NAME + "/Watch", request, receiver);
+    return calls.open(client, "/" + Watch.name + "/Watch", request, receiver);
   }
 
   /** The lease {@code id}, or a new one if that is 0. */
@@ -102,24 +103,17 @@ record ContenderCalls(LocalCalls calls, RequestContext client) {
         : calls
             .call(
                 client,
-                "/" + LeaseService.NAME + "/LeaseGrant",
+                "/" + Lease.name + "/LeaseGrant",
                 LeaseGrantRequest.newBuilder().setTTL(LEASE_SECONDS).build(),
                 LeaseGrantResponse.parser())
             .thenApply(LeaseGrantResponse::getID);
   }
 
-  /**
-   * Replies with the result of {@code stage}, or the text of its failure. As in etcd, the code is
-   * always UNKNOWN.
-   */
-  static void reply(CompletionStage<? extends MessageLite> stage, UnaryReply reply) {
-    stage.whenComplete(
-        (response, failure) -> {
-          if (failure == null) {
-            reply.ok(FramedMessage.of(response));
-          } else {
-            reply.fail(Code.UNKNOWN, EtcdExceptions.of(failure).text());
-          }
+  /** The result of {@code stage}, or the text of its failure. As in etcd, the code is UNKNOWN. */
+  static <T> CompletionStage<T> reported(CompletionStage<T> stage) {
+    return stage.exceptionally(
+        failure -> {
+          throw new EtcdException(Code.UNKNOWN, EtcdExceptions.of(failure).text());
         });
   }
 }

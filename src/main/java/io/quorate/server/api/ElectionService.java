@@ -1,15 +1,15 @@
 package io.quorate.server.api;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.base.EtcdException;
 import io.quorate.net.grpc.LocalCalls;
-import io.quorate.net.grpc.MethodTable;
-import io.quorate.net.grpc.RequestContext;
-import io.quorate.net.grpc.UnaryReply;
+import io.quorate.net.grpc.pekko.Call;
+import io.quorate.net.grpc.pekko.GrpcService;
 import io.quorate.proto.etcd.CampaignRequest;
 import io.quorate.proto.etcd.CampaignResponse;
+import io.quorate.proto.etcd.Election;
+import io.quorate.proto.etcd.ElectionHandlerFactory;
 import io.quorate.proto.etcd.LeaderKey;
 import io.quorate.proto.etcd.LeaderRequest;
 import io.quorate.proto.etcd.LeaderResponse;
@@ -19,43 +19,47 @@ import io.quorate.proto.etcd.ResignRequest;
 import io.quorate.proto.etcd.ResignResponse;
 import io.quorate.proto.etcd.ResponseHeader;
 import io.quorate.proto.etcd.TxnRequest;
-import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
 
 /** The Election service: {@code Election} of etcd's client/v3/concurrency on the server's side. */
-final class ElectionService {
-  private static final String NAME = "v3electionpb.Election";
+final class ElectionService implements Election {
+  private final ContenderCalls client;
+  private final ResponseBudget budget;
+  private final Call call;
 
-  private final LocalCalls calls;
-
-  ElectionService(LocalCalls calls) {
-    this.calls = calls;
+  private ElectionService(LocalCalls calls, ResponseBudget budget, Call call) {
+    this.client = new ContenderCalls(calls, call.context());
+    this.budget = budget;
+    this.call = call;
   }
 
-  void addTo(MethodTable.Builder table) {
-    table
-        .waitingUnary(NAME, "Campaign", this::campaign)
-        .unary(NAME, "Proclaim", this::proclaim)
-        .unary(NAME, "Leader", this::leader)
-        .unary(NAME, "Resign", this::resign)
-        .serverStream(
-            NAME,
-            "Observe",
-            (context, out) -> new LeaderObserver(new ContenderCalls(calls, context), out));
+  /** The service, which makes {@code calls} on behalf of its clients. */
+  static GrpcService<Election> of(LocalCalls calls, ResponseBudget budget) {
+    return new GrpcService<Election>(
+            Election.description,
+            ElectionHandlerFactory::partial,
+            call -> new ElectionService(calls, budget, call))
+        .waitingIn("Campaign");
   }
 
-  private void campaign(
-      RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
-      throws InvalidProtocolBufferException {
-    CampaignRequest request = CampaignRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
-    ContenderCalls client = new ContenderCalls(calls, context);
+  @Override
+  public Source<LeaderResponse, NotUsed> observe(LeaderRequest request) {
+    LeaderObserver observer = new LeaderObserver(client, request.getName(), budget.reservation());
+    call.onDone(observer::close);
+    return observer.start();
+  }
+
+  @Override
+  public CompletionStage<CampaignResponse> campaign(CampaignRequest request) {
     Contender contender = new Contender(client, request.getName());
-    reply.onDone(contender::cancel);
-    ContenderCalls.reply(
+    call.onDone(contender::cancel);
+    return ContenderCalls.reported(
         contender
             .join(request.getLease(), request.getValue())
-            .thenCompose(place -> update(client, place, request.getValue()))
+            .thenCompose(place -> update(place, request.getValue()))
             .thenCompose(contender::awaitTurn)
             .thenApply(
                 place ->
@@ -67,21 +71,18 @@ final class ElectionService {
                                 .setKey(place.key())
                                 .setRev(place.revision())
                                 .setLease(place.lease()))
-                        .build()),
-        reply);
+                        .build()));
   }
 
   /** Writes the value if the lease had a key with another one. */
-  private static CompletionStage<Contender.Place> update(
-      ContenderCalls client, Contender.Place place, ByteString value) {
+  private CompletionStage<Contender.Place> update(Contender.Place place, ByteString value) {
     return place.value() == null || value.equals(place.value())
         ? CompletableFuture.completedFuture(place)
-        : proclaim(client, place.key(), place.revision(), place.lease(), value)
-            .thenApply(header -> place);
+        : proclaim(place.key(), place.revision(), place.lease(), value).thenApply(header -> place);
   }
 
-  private static CompletionStage<ResponseHeader> proclaim(
-      ContenderCalls client, ByteString key, long revision, long lease, ByteString value) {
+  private CompletionStage<ResponseHeader> proclaim(
+      ByteString key, long revision, long lease, ByteString value) {
     return client
         .txn(
             TxnRequest.newBuilder()
@@ -106,29 +107,22 @@ final class ElectionService {
     }
   }
 
-  private void proclaim(
-      RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
-      throws InvalidProtocolBufferException {
-    ProclaimRequest request = ProclaimRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
+  @Override
+  public CompletionStage<ProclaimResponse> proclaim(ProclaimRequest request) {
     checkLeader(request.hasLeader());
     LeaderKey leader = request.getLeader();
-    ContenderCalls client = new ContenderCalls(calls, context);
-    ContenderCalls.reply(
+    return ContenderCalls.reported(
         client
             .lease(leader.getLease())
             .thenCompose(
-                lease ->
-                    proclaim(client, leader.getKey(), leader.getRev(), lease, request.getValue()))
-            .thenApply(header -> ProclaimResponse.newBuilder().setHeader(header).build()),
-        reply);
+                lease -> proclaim(leader.getKey(), leader.getRev(), lease, request.getValue()))
+            .thenApply(header -> ProclaimResponse.newBuilder().setHeader(header).build()));
   }
 
-  private void leader(
-      RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
-      throws InvalidProtocolBufferException {
-    LeaderRequest request = LeaderRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
-    ContenderCalls.reply(
-        new ContenderCalls(calls, context)
+  @Override
+  public CompletionStage<LeaderResponse> leader(LeaderRequest request) {
+    return ContenderCalls.reported(
+        client
             .range(ContenderCalls.first(request.getName()))
             .thenApply(
                 first -> {
@@ -139,24 +133,20 @@ final class ElectionService {
                       .setHeader(first.getHeader())
                       .setKv(first.getKvs(0))
                       .build();
-                }),
-        reply);
+                }));
   }
 
-  private void resign(
-      RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
-      throws InvalidProtocolBufferException {
-    ResignRequest request = ResignRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
+  @Override
+  public CompletionStage<ResignResponse> resign(ResignRequest request) {
     checkLeader(request.hasLeader());
     LeaderKey leader = request.getLeader();
-    ContenderCalls.reply(
-        new ContenderCalls(calls, context)
+    return ContenderCalls.reported(
+        client
             .txn(
                 TxnRequest.newBuilder()
                     .addCompare(ContenderCalls.isCreated(leader.getKey(), leader.getRev()))
                     .addSuccess(ContenderCalls.delete(leader.getKey())))
             .thenApply(
-                response -> ResignResponse.newBuilder().setHeader(response.getHeader()).build()),
-        reply);
+                response -> ResignResponse.newBuilder().setHeader(response.getHeader()).build()));
   }
 }

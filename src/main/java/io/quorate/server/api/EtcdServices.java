@@ -6,17 +6,47 @@ import io.quorate.net.grpc.GrpcLimits;
 import io.quorate.net.grpc.LocalCalls;
 import io.quorate.net.grpc.MethodTable;
 import io.quorate.net.grpc.RequestContext;
+import io.quorate.net.grpc.pekko.GrpcService;
+import io.quorate.net.grpc.pekko.Reflection;
 import io.quorate.node.Node;
+import io.quorate.proto.etcd.Auth;
+import io.quorate.proto.etcd.Cluster;
+import io.quorate.proto.etcd.Election;
+import io.quorate.proto.etcd.KV;
+import io.quorate.proto.etcd.Lease;
+import io.quorate.proto.etcd.Lock;
+import io.quorate.proto.etcd.Maintenance;
+import io.quorate.proto.etcd.Watch;
+import io.quorate.proto.health.Health;
+import io.quorate.proto.own.Backup;
 import io.quorate.server.login.PasswordHasher;
 import io.quorate.server.login.TokenProvider;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.grpc.ServiceDescription;
 
 /** The method table of the client port, with all services. */
 public final class EtcdServices {
   /** How often streams with {@code hasleader} are checked. */
   private static final Duration LEADER_CHECK = Duration.ofSeconds(1);
+
+  /** What reflection lists. */
+  private static final List<ServiceDescription> DESCRIPTIONS =
+      List.of(
+          KV.description,
+          Watch.description,
+          Lease.description,
+          Cluster.description,
+          Maintenance.description,
+          Auth.description,
+          Lock.description,
+          Election.description,
+          Backup.description,
+          Health.description);
 
   /**
    * How users log in.
@@ -49,52 +79,63 @@ public final class EtcdServices {
       CallMetrics metrics) {
     Authenticator authenticator =
         new Authenticator(node.state()::auth, logins.tokens(), logins.certificates());
+    ClassicActorSystemProvider system = node.threads().system();
     MethodTable.Builder table = MethodTable.builder(metrics);
-    new KvService(node, authenticator, txnOpsMax, requestBytesMax).addTo(table);
-    new MaintenanceService(node, authenticator, version).addTo(table);
-    new BackupService(node, authenticator).addTo(table);
-    new ClusterService(node, node.state(), node.cluster().changes(), node.requests(), authenticator)
-        .addTo(table);
-    auth(node, logins, authenticator).addTo(table);
+    KvService.Shared kv = new KvService.Shared(node, authenticator, txnOpsMax, requestBytesMax);
+    KvService.addTo(table, kv);
+    watch(node, authenticator, limits).addTo(table);
+    Login login =
+        new Login(node.state()::auth, node.requests(), logins.passwords(), logins.tokens());
+    Stream.of(
+            lease(node, authenticator, kv.quota()),
+            ClusterService.of(node, authenticator),
+            MaintenanceService.of(node, authenticator, version),
+            AuthService.of(node, authenticator, login),
+            BackupService.of(node, authenticator),
+            health.service())
+        .forEach(service -> service.addTo(table, system));
     RequireLeaderInterceptor leader = new RequireLeaderInterceptor(node);
     node.threads().scheduleRepeatedly(LEADER_CHECK, leader::check);
-    WatchService watch =
-        new WatchService(
-            node.watches(),
-            node.readAccess(),
-            node,
-            (context, keys) -> authenticator.access(context).read(keys),
-            limits.requestBytesMax());
-    table.bidiStream(WatchService.NAME, "Watch", leader.intercept(watch));
-    QuotaGuard quota = new QuotaGuard(node.requests(), node.memberId(), node::hasRoomFor);
-    LeaseService lease =
-        new LeaseService(
-            node.leases(),
-            node.leasePort(),
-            node,
-            authenticator,
-            () -> quota.check(QuotaCost.LEASE_BYTES),
-            new SecureRandom()::nextLong);
-    lease.addUnaryTo(table);
-    table.bidiStream(LeaseService.NAME, "LeaseKeepAlive", leader.intercept(lease::keepAlive));
-    health.addTo(table);
     MethodTable.Interceptor state = new MemberStateInterceptor(node.state(), node::isQuarantined);
     MethodTable methods =
         table
+            .intercept(leader)
             .intercept(new AccessInterceptor(authenticator))
             .intercept(new CatchUpInterceptor(authenticator, node.requests(), node.state()))
             .intercept(state)
             .build();
     metrics.initialize();
-    return methods.and(locksAndElections(new LocalCalls(methods), metrics).behind(state));
+
+    // Locks and elections call the other services, with the token of their client.
+    LocalCalls calls = new LocalCalls(methods);
+    MethodTable.Builder more = MethodTable.builder(metrics);
+    LockService.of(calls).addTo(more, system);
+    ElectionService.of(calls, kv.budget()).addTo(more, system);
+    more.intercept(state);
+    // Reflection tells nothing about the store, so it needs neither a login nor a cluster.
+    new Reflection(DESCRIPTIONS, system).addTo(more);
+    return methods.and(more.build());
   }
 
-  /** Services that make calls of others, with the token of their client. */
-  private static MethodTable locksAndElections(LocalCalls calls, CallMetrics metrics) {
-    MethodTable.Builder table = MethodTable.builder(metrics);
-    new LockService(calls).addTo(table);
-    new ElectionService(calls).addTo(table);
-    return table.build();
+  private static WatchService watch(Node node, Authenticator authenticator, GrpcLimits limits) {
+    return new WatchService(
+        node.watches(),
+        node.readAccess(),
+        node,
+        (context, keys) -> authenticator.access(context).read(keys),
+        limits.requestBytesMax());
+  }
+
+  private static GrpcService<Lease> lease(
+      Node node, Authenticator authenticator, QuotaGuard quota) {
+    return LeaseService.of(
+        new LeaseService.Shared(
+            node.leases(),
+            node.leasePort(),
+            node,
+            authenticator,
+            () -> quota.check(QuotaCost.LEASE_BYTES),
+            new SecureRandom()::nextLong));
   }
 
   /** Names the user whom a call acts for: empty if nobody has logged in. */
@@ -102,12 +143,5 @@ public final class EtcdServices {
     Authenticator authenticator =
         new Authenticator(node.state()::auth, logins.tokens(), logins.certificates());
     return authenticator::name;
-  }
-
-  private static AuthService auth(Node node, Logins logins, Authenticator authenticator) {
-    LoginHandler login =
-        new LoginHandler(
-            node.state()::auth, node.requests(), node, logins.passwords(), logins.tokens());
-    return new AuthService(authenticator, node.requests(), node, logins.passwords(), login);
   }
 }

@@ -67,7 +67,7 @@ final class IncrementalRangeSender {
   }
 
   private final ResponseStream out;
-  private final PairsLayout layout;
+  private final PairsLayout<?> layout;
   private final Size size;
   private final PairSource source;
   private final Executor executor;
@@ -80,7 +80,7 @@ final class IncrementalRangeSender {
 
   private IncrementalRangeSender(
       ResponseStream out,
-      PairsLayout layout,
+      PairsLayout<?> layout,
       Size size,
       PairSource source,
       Executor executor,
@@ -103,7 +103,7 @@ final class IncrementalRangeSender {
   static void send(
       ResponseStream out,
       FramedMessage begin,
-      PairsLayout layout,
+      PairsLayout<?> layout,
       Size size,
       PairSource source,
       Executor executor,

@@ -10,10 +10,12 @@ import io.quorate.core.mvcc.RangeReader;
 import io.quorate.core.mvcc.StoreView;
 import io.quorate.core.mvcc.TxnPlan;
 import io.quorate.net.grpc.FramedMessage;
-import io.quorate.net.grpc.UnaryReply;
 import io.quorate.node.ReadAccess;
 import io.quorate.node.request.Completion;
 import io.quorate.node.request.ReadConfirmed;
+import io.quorate.proto.etcd.DeleteRangeResponse;
+import io.quorate.proto.etcd.RangeResponse;
+import io.quorate.proto.etcd.TxnResponse;
 import java.util.List;
 import java.util.function.Function;
 
@@ -39,7 +41,7 @@ final class KvReader {
   }
 
   /** Responds to a range. */
-  void range(KvOp.Range range, boolean serializable, UnaryReply reply) {
+  void range(KvOp.Range range, boolean serializable, KvReply<RangeResponse> reply) {
     access.metrics().rangeRead();
     boolean single = range.keys().isSingle();
     if (single || range.countOnly()) {
@@ -56,7 +58,7 @@ final class KvReader {
           false,
           reply,
           reservation ->
-              new TwoPassRange(
+              new TwoPassRange<>(
                       access, pageCounts, reservation, range, responses.rangeLayout(), reply)
                   .run());
     } else {
@@ -65,15 +67,15 @@ final class KvReader {
   }
 
   /** Responds to a deletion of {@code keys} at {@code revision}, with the previous pairs. */
-  void deletedPairs(KeyRange keys, long revision, UnaryReply reply) {
+  void deletedPairs(KeyRange keys, long revision, KvReply<DeleteRangeResponse> reply) {
     KvOp.Range before =
         new KvOp.Range(
             keys, 0, revision - 1, KvOp.Sort.NONE, false, false, KvOp.RevisionBounds.NONE);
-    PairsLayout layout = responses.deletionLayout(revision);
+    PairsLayout<DeleteRangeResponse> layout = responses.deletionLayout(revision);
     Read read =
         reservation -> {
           try {
-            new TwoPassRange(access, pageCounts, reservation, before, layout, reply).run();
+            new TwoPassRange<>(access, pageCounts, reservation, before, layout, reply).run();
           } catch (EtcdException refusal) {
             throw layout.refusal(refusal);
           }
@@ -82,11 +84,11 @@ final class KvReader {
   }
 
   /** Responds to a read-only transaction. */
-  void txn(KvOp.Txn txn, boolean serializable, UnaryReply reply) {
+  void txn(KvOp.Txn txn, boolean serializable, KvReply<TxnResponse> reply) {
     read(serializable, false, reply, reservation -> txn(txn, reservation, reply));
   }
 
-  private void read(boolean serializable, boolean inPlace, UnaryReply reply, Read read) {
+  private void read(boolean serializable, boolean inPlace, KvReply<?> reply, Read read) {
     Runnable task = () -> execute(reply, read);
     Runnable run = inPlace ? task : () -> access.readerPool().execute(task);
     if (serializable) {
@@ -109,7 +111,7 @@ final class KvReader {
             });
   }
 
-  private void execute(UnaryReply reply, Read read) {
+  private void execute(KvReply<?> reply, Read read) {
     if (reply.isDone()) {
       return;
     }
@@ -121,13 +123,16 @@ final class KvReader {
       reply.fail(refusal);
     } catch (RuntimeException failure) {
       reservation.close();
-      reply.fail(EtcdError.Code.INTERNAL, "etcdserver: " + failure);
+      reply.fail(new EtcdException(EtcdError.Code.INTERNAL, "etcdserver: " + failure));
       throw failure;
     }
   }
 
   private void pointOrCount(
-      KvOp.Range range, boolean inPlace, ResponseBudget.Reservation reservation, UnaryReply reply) {
+      KvOp.Range range,
+      boolean inPlace,
+      ResponseBudget.Reservation reservation,
+      KvReply<RangeResponse> reply) {
     Function<StoreView, KvOpResult.Range> read = view -> RangeReader.execute(view, range);
     KvOpResult.Range result = inPlace ? access.tryRead(read) : access.read(read);
     if (result == null) {
@@ -136,11 +141,11 @@ final class KvReader {
       access.readerPool().execute(() -> execute(reply, retry));
       return;
     }
-    FramedMessage message = responses.range(result);
-    if (message.length() > LargeResponse.UNTRACKED_BYTES_MAX) {
-      reservation.reserve(message.length());
+    RangeResponse message = responses.range(result);
+    if (message.getSerializedSize() > KvReply.UNTRACKED_BYTES_MAX) {
+      reservation.reserve(message.getSerializedSize());
     }
-    LargeResponse.send(reply, message, reservation);
+    reply.send(message, reservation);
   }
 
   /**
@@ -148,7 +153,7 @@ final class KvReader {
    * not sorted by key.
    */
   private void materialized(
-      KvOp.Range range, ResponseBudget.Reservation reservation, UnaryReply reply) {
+      KvOp.Range range, ResponseBudget.Reservation reservation, KvReply<RangeResponse> reply) {
     ResponseMeter meter = new ResponseMeter(reservation, 1);
     KvOpResult.Range result = access.read(view -> RangeReader.execute(view, range, meter.reset()));
     List<MvccKeyValue> kvs = result.kvs();
@@ -163,18 +168,18 @@ final class KvReader {
     }
     if (bytes <= TwoPassRange.WHOLE_BYTES_MAX) {
       meter.shrinkTo(bytes);
-      LargeResponse.send(reply, responses.range(result, bytes), reservation);
+      responses.rangeLayout().sendWhole(result, bytes, reservation, reply);
       return;
     }
     meter.shrinkTo(heap);
     IncrementalRangeSender.Size size =
         new IncrementalRangeSender.Size(
             result.revision(), kvs.size(), bytes, largest, result.more(), result.count());
-    PairsLayout layout = responses.rangeLayout();
+    PairsLayout<RangeResponse> layout = responses.rangeLayout();
     FramedMessage begin = layout.begin(size);
     reservation.reserve(size.heldBytes());
     IncrementalRangeSender.send(
-        reply.stream(reservation::close),
+        reply.inParts(reservation::close),
         begin,
         layout,
         size,
@@ -191,12 +196,11 @@ final class KvReader {
     }
   }
 
-  private void txn(KvOp.Txn txn, ResponseBudget.Reservation reservation, UnaryReply reply) {
+  private void txn(
+      KvOp.Txn txn, ResponseBudget.Reservation reservation, KvReply<TxnResponse> reply) {
     ResponseMeter meter = new ResponseMeter(reservation, 2);
     KvOpResult.Txn result = access.read(view -> TxnPlan.read(view, txn, meter.reset()));
     access.metrics().read(result);
-    FramedMessage message = responses.of(result);
-    meter.shrinkTo(message.length());
-    LargeResponse.send(reply, message, reservation);
+    meter.send(responses.txn(result), reply);
   }
 }

@@ -19,8 +19,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The encoder of the KV service's responses. Ranges are on the hot path, so it writes them directly
- * into their frame, without protobuf messages.
+ * The responses of the KV service: protobuf messages, and an encoder for large ranges, which writes
+ * their pairs directly into the frame.
  */
 final class KvResponses {
   private static final int DELIMITED = 2;
@@ -28,107 +28,71 @@ final class KvResponses {
   private static final int RANGE_MORE = 3;
   private static final int RANGE_COUNT = 4;
   private static final int DELETE_PREV_KVS = 3;
-  private static final int STREAM_RANGE_RESPONSE = 1;
 
   private final MemberFacts facts;
-  private final PairsLayout rangeLayout = new RangeLayout();
+  private final PairsLayout<RangeResponse> rangeLayout = new RangeLayout();
 
   KvResponses(MemberFacts facts) {
     this.facts = facts;
   }
 
-  FramedMessage of(KvOpResult result) {
-    if (result instanceof KvOpResult.Put put) {
-      PutResponse.Builder response = PutResponse.newBuilder().setHeader(header(put.revision()));
-      MvccKeyValue previous = put.prevKv();
-      if (previous != null) {
-        response.setPrevKv(message(previous));
-      }
-      return FramedMessage.of(response.build());
-    }
-    if (result instanceof KvOpResult.DeleteRange delete) {
-      return FramedMessage.of(message(delete, header(delete.revision())));
-    }
-    if (result instanceof KvOpResult.Txn txn) {
-      return FramedMessage.of(message(txn, header(txn.revision())));
-    }
-    return range((KvOpResult.Range) result);
+  PutResponse put(KvOpResult.Put put) {
+    return message(put, header(put.revision()));
   }
 
-  /** A complete RangeResponse. */
-  FramedMessage range(KvOpResult.Range range) {
-    return range(range, pairsSize(range.kvs()));
+  DeleteRangeResponse deletion(KvOpResult.DeleteRange delete) {
+    return message(delete, header(delete.revision()));
   }
 
-  /** {@link #range(KvOpResult.Range)} for callers that know the sum of {@link #pairSize}. */
-  FramedMessage range(KvOpResult.Range range, long pairsSize) {
+  TxnResponse txn(KvOpResult.Txn txn) {
+    return message(txn, header(txn.revision()));
+  }
+
+  RangeResponse range(KvOpResult.Range range) {
+    return message(range, header(range.revision()));
+  }
+
+  /** A RangeResponse in one frame; {@code pairsBytes} is the sum of {@link #pairSize}. */
+  FramedMessage encoded(KvOpResult.Range range, long pairsBytes) {
     byte[] header = ResponseHeaderCodec.field(facts, range.revision(), facts.term());
-    long size = header.length + pairsSize + endSize(range.more(), range.count());
-    byte[] array = allocate(size);
-    return frame(
-        array,
+    int size = Math.toIntExact(header.length + pairsBytes + endSize(range.more(), range.count()));
+    byte[] array = new byte[FramedMessage.PREFIX_BYTES + size];
+    write(
+        CodedOutputStream.newInstance(array, FramedMessage.PREFIX_BYTES, size),
         out -> {
           out.writeRawBytes(header);
-          writeBody(out, range);
+          writePairs(out, RANGE_KVS, range.kvs());
+          writeEnd(out, range.more(), range.count());
         });
-  }
-
-  /** One RangeStreamResponse. The last one also has the header, {@code more} and the count. */
-  FramedMessage rangeStreamChunk(KvOpResult.Range range, boolean last) {
-    byte[] header =
-        last ? ResponseHeaderCodec.field(facts, range.revision(), facts.term()) : new byte[0];
-    KvOpResult.Range result =
-        last ? range : new KvOpResult.Range(range.revision(), range.kvs(), false, 0);
-    long contentSize = header.length + bodySize(result);
-    long size =
-        contentSize
-            + CodedOutputStream.computeTagSize(STREAM_RANGE_RESPONSE)
-            + CodedOutputStream.computeUInt32SizeNoTag(
-                (int) Math.min(contentSize, Integer.MAX_VALUE));
-    byte[] array = allocate(size);
-    return frame(
-        array,
-        out -> {
-          out.writeTag(STREAM_RANGE_RESPONSE, DELIMITED);
-          out.writeUInt32NoTag((int) contentSize);
-          out.writeRawBytes(header);
-          writeBody(out, result);
-        });
+    return FramedMessage.ofEncoded(array, array.length);
   }
 
   private interface Writer {
     void write(CodedOutputStream out) throws IOException;
   }
 
-  private static byte[] allocate(long size) {
-    if (size > FramedMessage.MESSAGE_BYTES_MAX) {
-      throw FramedMessage.tooLarge(size);
-    }
-    return new byte[FramedMessage.PREFIX_BYTES + (int) size];
-  }
-
-  private static FramedMessage frame(byte[] array, Writer writer) {
-    CodedOutputStream out =
-        CodedOutputStream.newInstance(
-            array, FramedMessage.PREFIX_BYTES, array.length - FramedMessage.PREFIX_BYTES);
-    write(out, writer);
-    return FramedMessage.ofEncoded(array, array.length);
-  }
-
   /** The layout of a RangeResponse. */
-  PairsLayout rangeLayout() {
+  PairsLayout<RangeResponse> rangeLayout() {
     return rangeLayout;
   }
 
   /** The layout of a DeleteRangeResponse for a deletion at {@code revision}. */
-  PairsLayout deletionLayout(long revision) {
+  PairsLayout<DeleteRangeResponse> deletionLayout(long revision) {
     return new DeletionLayout(revision);
   }
 
-  private final class RangeLayout implements PairsLayout {
+  private final class RangeLayout implements PairsLayout<RangeResponse> {
     @Override
-    public FramedMessage whole(KvOpResult.Range range, long pairsBytes) {
-      return range(range, pairsBytes);
+    public void sendWhole(
+        KvOpResult.Range range,
+        long pairsBytes,
+        ResponseBudget.Reservation reservation,
+        KvReply<RangeResponse> reply) {
+      if (KvReply.isTracked(pairsBytes)) {
+        reply.sendLarge(encoded(range, pairsBytes), reservation);
+      } else {
+        reply.send(range(range), reservation);
+      }
     }
 
     @Override
@@ -153,7 +117,7 @@ final class KvResponses {
     }
   }
 
-  private final class DeletionLayout implements PairsLayout {
+  private final class DeletionLayout implements PairsLayout<DeleteRangeResponse> {
     private final long revision;
 
     DeletionLayout(long revision) {
@@ -161,8 +125,13 @@ final class KvResponses {
     }
 
     @Override
-    public FramedMessage whole(KvOpResult.Range range, long pairsBytes) {
-      return of(new KvOpResult.DeleteRange(revision, range.count(), range.kvs()));
+    public void sendWhole(
+        KvOpResult.Range range,
+        long pairsBytes,
+        ResponseBudget.Reservation reservation,
+        KvReply<DeleteRangeResponse> reply) {
+      reply.send(
+          deletion(new KvOpResult.DeleteRange(revision, range.count(), range.kvs())), reservation);
     }
 
     @Override
@@ -220,26 +189,9 @@ final class KvResponses {
         + pair;
   }
 
-  private static long pairsSize(List<MvccKeyValue> kvs) {
-    long size = 0;
-    for (MvccKeyValue kv : kvs) {
-      size += pairSize(kv);
-    }
-    return size;
-  }
-
   private static int endSize(boolean more, long count) {
     return (more ? CodedOutputStream.computeBoolSize(RANGE_MORE, true) : 0)
         + ResponseHeaderCodec.size(RANGE_COUNT, count);
-  }
-
-  private static long bodySize(KvOpResult.Range range) {
-    return pairsSize(range.kvs()) + endSize(range.more(), range.count());
-  }
-
-  private static void writeBody(CodedOutputStream out, KvOpResult.Range range) throws IOException {
-    writePairs(out, RANGE_KVS, range.kvs());
-    writeEnd(out, range.more(), range.count());
   }
 
   private static void writePairs(CodedOutputStream out, int field, List<MvccKeyValue> kvs)
@@ -318,12 +270,7 @@ final class KvResponses {
     ResponseOp.Builder op = ResponseOp.newBuilder();
     ResponseHeader header = opHeader(result.revision());
     if (result instanceof KvOpResult.Put put) {
-      PutResponse.Builder response = PutResponse.newBuilder().setHeader(header);
-      MvccKeyValue previous = put.prevKv();
-      if (previous != null) {
-        response.setPrevKv(message(previous));
-      }
-      return op.setResponsePut(response).build();
+      return op.setResponsePut(message(put, header)).build();
     }
     if (result instanceof KvOpResult.DeleteRange delete) {
       return op.setResponseDeleteRange(message(delete, header)).build();
@@ -332,12 +279,31 @@ final class KvResponses {
       // etcd leaves the header of a nested transaction empty.
       return op.setResponseTxn(message(txn, ResponseHeader.getDefaultInstance())).build();
     }
-    KvOpResult.Range range = (KvOpResult.Range) result;
-    RangeResponse.Builder response =
-        RangeResponse.newBuilder().setHeader(header).setMore(range.more()).setCount(range.count());
-    List<MvccKeyValue> kvs = range.kvs();
+    return op.setResponseRange(message((KvOpResult.Range) result, header)).build();
+  }
+
+  private static PutResponse message(KvOpResult.Put put, ResponseHeader header) {
+    PutResponse.Builder response = PutResponse.newBuilder().setHeader(header);
+    MvccKeyValue previous = put.prevKv();
+    if (previous != null) {
+      response.setPrevKv(message(previous));
+    }
+    return response.build();
+  }
+
+  private static RangeResponse message(KvOpResult.Range range, ResponseHeader header) {
+    return pairs(range.kvs())
+        .setHeader(header)
+        .setMore(range.more())
+        .setCount(range.count())
+        .build();
+  }
+
+  /** A RangeResponse with nothing but pairs. */
+  static RangeResponse.Builder pairs(List<MvccKeyValue> kvs) {
+    RangeResponse.Builder response = RangeResponse.newBuilder();
     kvs.forEach(kv -> response.addKvs(message(kv)));
-    return op.setResponseRange(response).build();
+    return response;
   }
 
   /** A pair as a protobuf message. */

@@ -1,146 +1,157 @@
 package io.quorate.server.api;
 
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import io.quorate.base.EtcdError;
 import io.quorate.core.auth.AuthInfo;
 import io.quorate.core.mvcc.KvOp;
+import io.quorate.core.mvcc.KvOpResult;
 import io.quorate.core.statemachine.QuotaCost;
 import io.quorate.core.statemachine.StateMachineCommand;
-import io.quorate.net.grpc.FramedMessage;
 import io.quorate.net.grpc.MethodTable;
-import io.quorate.net.grpc.RequestContext;
-import io.quorate.net.grpc.UnaryReply;
-import io.quorate.node.MemberFacts;
+import io.quorate.net.grpc.pekko.Call;
+import io.quorate.net.grpc.pekko.GrpcService;
 import io.quorate.node.Node;
 import io.quorate.node.ReadAccess;
-import io.quorate.node.StoreMaintenance;
 import io.quorate.node.commands.KvRequests;
 import io.quorate.node.config.MemoryLimits;
-import io.quorate.node.members.RootRequests;
-import io.quorate.node.raft.RaftRequests;
+import io.quorate.node.threads.Dispatchers;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.CompactionResponse;
 import io.quorate.proto.etcd.DeleteRangeRequest;
+import io.quorate.proto.etcd.DeleteRangeResponse;
+import io.quorate.proto.etcd.KV;
+import io.quorate.proto.etcd.KVHandlerFactory;
 import io.quorate.proto.etcd.PutRequest;
+import io.quorate.proto.etcd.PutResponse;
 import io.quorate.proto.etcd.RangeRequest;
+import io.quorate.proto.etcd.RangeResponse;
+import io.quorate.proto.etcd.RangeStreamResponse;
 import io.quorate.proto.etcd.TxnRequest;
-import java.nio.ByteBuffer;
+import io.quorate.proto.etcd.TxnResponse;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
 
 /** The KV service: proposes writes to Raft and reads from the local store. */
-public final class KvService {
-  /** The full name of the service. */
-  public static final String NAME = "etcdserverpb.KV";
-
+final class KvService implements KV {
   /** How much etcd's envelope adds to a request in its log at most, in bytes. */
   private static final int ENVELOPE_BYTES = 15;
 
-  private final RaftRequests requests;
-  private final RootRequests rootRequests;
-  private final StoreMaintenance maintenance;
-  private final MemberFacts facts;
-  private final ReadAccess access;
-  private final KvResponses responses;
-  private final Authenticator authenticator;
-  private final ResponseBudget budget;
-  private final PageCounts pageCounts = new PageCounts();
-  private final QuotaGuard quota;
-  private final long txnOpsMax;
-  private final long requestBytesMax;
-
   /**
-   * The service of {@code node}.
+   * What all calls of a member share.
    *
-   * @param authenticator knows whom a call acts for
    * @param txnOpsMax how many operations one list of a transaction may have
    * @param requestBytesMax the largest write, in bytes
    */
-  KvService(Node node, Authenticator authenticator, long txnOpsMax, long requestBytesMax) {
-    this.requests = node.requests();
-    this.rootRequests = node.cluster().rootRequests();
-    this.maintenance = node.maintenance();
-    this.facts = node;
-    this.access = node.readAccess();
-    this.responses = new KvResponses(node);
-    this.budget = ResponseBudget.ofHeap();
-    this.authenticator = authenticator;
-    this.quota = new QuotaGuard(requests, node.memberId(), node::hasRoomFor);
-    this.txnOpsMax = txnOpsMax;
-    this.requestBytesMax = requestBytesMax;
+  record Shared(
+      Node node,
+      Authenticator authenticator,
+      ResponseBudget budget,
+      PageCounts pageCounts,
+      QuotaGuard quota,
+      long txnOpsMax,
+      long requestBytesMax) {
+    Shared(Node node, Authenticator authenticator, long txnOpsMax, long requestBytesMax) {
+      this(
+          node,
+          authenticator,
+          ResponseBudget.ofHeap(),
+          new PageCounts(),
+          new QuotaGuard(node.requests(), node.memberId(), node::hasRoomFor),
+          txnOpsMax,
+          requestBytesMax);
+    }
   }
 
-  /** The memory budget of large responses. */
-  ResponseBudget budget() {
-    return budget;
-  }
+  private final Shared shared;
+  private final Node node;
+  private final KvResponses responses;
+  private final Call call;
 
-  /** The numbers of keys that follow pages of lists. */
-  PageCounts pageCounts() {
-    return pageCounts;
+  private KvService(Shared shared, KvResponses responses, Call call) {
+    this.shared = shared;
+    this.node = shared.node();
+    this.responses = responses;
+    this.call = call;
   }
 
   /** Adds the methods of the service. */
-  public void addTo(MethodTable.Builder table) {
-    table
-        .unary(NAME, "Range", this::range)
-        .unary(NAME, "Put", this::put)
-        .unary(NAME, "DeleteRange", this::delete)
-        .unary(NAME, "Txn", this::txn)
-        .waitingUnary(NAME, "Compact", this::compact)
-        .serverStream(
-            NAME,
-            "RangeStream",
-            (context, out) ->
-                new RangeStreamHandler(
-                    access,
-                    range -> authenticator.permission(context, range),
-                    responses,
-                    requestBytesMax,
-                    out));
+  static void addTo(MethodTable.Builder table, Shared shared) {
+    KvResponses responses = new KvResponses(shared.node());
+    new GrpcService<KV>(
+            KV.description,
+            KVHandlerFactory::partial,
+            call -> new KvService(shared, responses, call))
+        .waitingIn("Compact")
+        .streamingOn(Dispatchers.READERS_PATH)
+        .addTo(table, shared.node().threads().system());
+    table.interceptUnary(
+        "/" + KV.name + "/Txn",
+        next ->
+            (context, array, offset, length, reply) -> {
+              TxnSize.check(array, offset, length, shared.txnOpsMax());
+              next.call(context, array, offset, length, reply);
+            });
   }
 
-  private void range(RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
-      throws InvalidProtocolBufferException {
-    RangeRequest request = RangeRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
+  @Override
+  public CompletionStage<RangeResponse> range(RangeRequest request) {
     KvOp.Range range = KvRequests.range(request);
-    reader(context, range).range(range, request.getSerializable(), reply);
+    KvReply<RangeResponse> reply = new KvReply<>(call);
+    reader(range).range(range, request.getSerializable(), reply);
+    return reply.stage();
   }
 
-  /** A reader for one request, which may read what its client may. */
-  private KvReader reader(RequestContext context, KvOp op) {
-    return new KvReader(
-        access.subjectTo(authenticator.permission(context, op)), pageCounts, responses, budget);
+  @Override
+  public Source<RangeStreamResponse, NotUsed> rangeStream(RangeRequest request) {
+    KvOp.Range range = RangeChunks.checked(KvRequests.range(request));
+    return new RangeChunks(access(range), responses, range, shared.requestBytesMax())
+        .source(request.getSerializable());
   }
 
-  private void put(RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
-      throws InvalidProtocolBufferException {
-    PutRequest request = PutRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
+  /** The store, as far as the client may read it for {@code op}. */
+  private ReadAccess access(KvOp op) {
+    return node.readAccess().subjectTo(shared.authenticator().permission(call.context(), op));
+  }
+
+  private KvReader reader(KvOp op) {
+    return new KvReader(access(op), shared.pageCounts(), responses, shared.budget());
+  }
+
+  @Override
+  public CompletionStage<PutResponse> put(PutRequest request) {
     KvOp.Put put = KvRequests.put(request);
-    quota.check(QuotaCost.of(put));
-    write(context, put, length, reply);
+    shared.quota().check(QuotaCost.of(put));
+    return write(put, new KvReply<>(call), result -> responses.put((KvOpResult.Put) result), null);
   }
 
-  private void delete(
-      RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
-      throws InvalidProtocolBufferException {
-    DeleteRangeRequest request =
-        DeleteRangeRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
-    write(context, KvRequests.delete(request), length, reply);
+  @Override
+  public CompletionStage<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
+    KvOp.DeleteRange delete = KvRequests.delete(request);
+    KvReply<DeleteRangeResponse> reply = new KvReply<>(call);
+    return write(
+        delete,
+        reply,
+        result -> responses.deletion((KvOpResult.DeleteRange) result),
+        delete.prevKv() ? new WriteResponder.Deletion(delete.keys(), reader(delete), reply) : null);
   }
 
-  private void txn(RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
-      throws InvalidProtocolBufferException {
-    TxnSize.check(array, offset, length, txnOpsMax);
-    TxnRequest request = TxnRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
-    KvOp.Txn txn = KvRequests.txn(request, txnOpsMax);
+  @Override
+  public CompletionStage<TxnResponse> txn(TxnRequest request) {
+    KvOp.Txn txn = KvRequests.txn(request, shared.txnOpsMax());
     TxnOverlap.check(txn);
+    KvReply<TxnResponse> reply = new KvReply<>(call);
     if (txn.isReadOnly()) {
-      reader(context, txn).txn(txn, isSerializable(request), reply);
-      return;
+      reader(txn).txn(txn, isSerializable(request), reply);
+      return reply.stage();
     }
-    quota.check(QuotaCost.of(txn));
-    write(context, txn, length, reply);
+    shared.quota().check(QuotaCost.of(txn));
+    // A waiting write keeps no decoded transaction, which is much larger than its entry.
+    return write(txn, reply, result -> responses.txn((KvOpResult.Txn) result), null);
   }
 
   private static boolean isSerializable(TxnRequest request) {
@@ -148,10 +159,15 @@ public final class KvService {
         && request.getFailureList().stream().allMatch(op -> op.getRequestRange().getSerializable());
   }
 
-  private void write(RequestContext context, KvOp op, int length, UnaryReply reply) {
-    AuthInfo client = authenticator.client(context);
+  private <T extends Message> CompletionStage<T> write(
+      KvOp op,
+      KvReply<T> reply,
+      Function<KvOpResult, T> response,
+      WriteResponder.@Nullable Deletion deletion) {
+    AuthInfo client = shared.authenticator().client(call.context());
+    int length = call.requestBytes();
     long size = ENVELOPE_BYTES + CodedOutputStream.computeUInt32SizeNoTag(length) + (long) length;
-    if (size > requestBytesMax) {
+    if (size > shared.requestBytesMax()) {
       throw EtcdError.REQUEST_TOO_LARGE.exception();
     }
     if (length > MemoryLimits.KEY_BYTES) {
@@ -159,15 +175,11 @@ public final class KvService {
     }
     if (returnsPairs(op)) {
       // Better to refuse the write than to apply it and have no memory for its response.
-      budget.checkNotExhausted();
+      shared.budget().checkNotExhausted();
     }
-    // A waiting write keeps no decoded transaction, which is much larger than its entry.
-    WriteResponder.Deletion deletion =
-        op instanceof KvOp.DeleteRange delete && delete.prevKv()
-            ? new WriteResponder.Deletion(delete.keys(), reader(context, op))
-            : null;
-    WriteResponder responder = new WriteResponder(deletion, responses, budget, reply);
-    requests.propose(client, new StateMachineCommand.Write(op), responder, responder);
+    WriteResponder<T> responder = new WriteResponder<>(deletion, response, shared.budget(), reply);
+    node.requests().propose(client, new StateMachineCommand.Write(op), responder, responder);
+    return reply.stage();
   }
 
   /** Whether the response to a write contains pairs. */
@@ -184,25 +196,22 @@ public final class KvService {
                 || txn.failure().stream().anyMatch(KvService::returnsPairs)));
   }
 
-  private void compact(
-      RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
-      throws InvalidProtocolBufferException {
-    CompactionRequest request = CompactionRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
-    AsyncReply.send(
-        rootRequests
-            .propose(
-                authenticator.requester(context),
-                new StateMachineCommand.Compact(request.getRevision()))
-            .thenCompose(
-                response ->
-                    request.getPhysical()
-                        ? maintenance.whenCompacted().thenApply(compacted -> response)
-                        : CompletableFuture.completedFuture(response)),
-        reply,
-        response ->
-            FramedMessage.of(
+  @Override
+  public CompletionStage<CompactionResponse> compact(CompactionRequest request) {
+    return node.cluster()
+        .rootRequests()
+        .propose(
+            shared.authenticator().requester(call.context()),
+            new StateMachineCommand.Compact(request.getRevision()))
+        .thenCompose(
+            response ->
+                request.getPhysical()
+                    ? node.maintenance().whenCompacted().thenApply(compacted -> response)
+                    : CompletableFuture.completedFuture(response))
+        .thenApply(
+            response ->
                 CompactionResponse.newBuilder()
-                    .setHeader(ResponseHeaderCodec.message(facts, facts.revision()))
-                    .build()));
+                    .setHeader(ResponseHeaderCodec.message(node, node.revision()))
+                    .build());
   }
 }

@@ -1,49 +1,63 @@
 package io.quorate.server.api;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.quorate.net.grpc.FramedMessage;
-import io.quorate.net.grpc.ResponseStream;
-import io.quorate.net.grpc.StreamHandler;
+import io.quorate.base.EtcdException;
+import io.quorate.net.grpc.pekko.Feed;
 import io.quorate.proto.etcd.Event;
 import io.quorate.proto.etcd.KeyValue;
-import io.quorate.proto.etcd.LeaderRequest;
 import io.quorate.proto.etcd.LeaderResponse;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.ResponseHeader;
 import io.quorate.proto.etcd.WatchCreateRequest;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
 
 /**
  * A stream of the leaders of an election, and of what they proclaim. It follows the key of a leader
  * until that is deleted, and then finds the next one. If the client reads too slowly, it stops the
- * watch, and later resumes it at the same revision. Thread-safe.
+ * watch, and later resumes it after the last event. Thread-safe.
  */
-final class LeaderObserver implements StreamHandler {
+final class LeaderObserver {
+  /** The size up to which a response does not depend on the budget. */
+  private static final int UNTRACKED_BYTES_MAX = 4 * 1024;
+
   private final ContenderCalls client;
-  private final ResponseStream out;
+  private final ByteString name;
+  private final ResponseBudget.Reservation reservation;
+  private final Feed<LeaderResponse> out = new Feed<>(LeaderResponse::getSerializedSize);
   private final ContenderWatch watch;
-  private ByteString name = ByteString.EMPTY;
 
-  LeaderObserver(ContenderCalls client, ResponseStream out) {
+  /**
+   * @param reservation holds large responses until the stream takes them, since each observer has
+   *     its own copy
+   */
+  LeaderObserver(ContenderCalls client, ByteString name, ResponseBudget.Reservation reservation) {
     this.client = client;
-    this.out = out;
-    this.watch = new ContenderWatch(client, lost -> out.close());
+    this.name = name;
+    this.reservation = reservation;
+    this.watch = new ContenderWatch(client, lost -> out.complete());
   }
 
-  @Override
-  public void onMessage(byte[] message) throws InvalidProtocolBufferException {
-    name = LeaderRequest.parseFrom(message).getName();
+  /** Starts to observe, and returns the responses. */
+  Source<LeaderResponse, NotUsed> start() {
     find();
+    return out.source()
+        .map(
+            response -> {
+              reservation.release(trackedBytes(response));
+              return response;
+            });
   }
 
-  @Override
-  public void onHalfClose() {
-    // The stream goes on until the client cancels it.
-  }
-
-  @Override
-  public void onCancel() {
+  /** The call is over. */
+  void close() {
     watch.close();
+    out.complete();
+    reservation.close();
+  }
+
+  private static int trackedBytes(LeaderResponse response) {
+    return response.getSerializedSize() > UNTRACKED_BYTES_MAX ? response.getSerializedSize() : 0;
   }
 
   private void find() {
@@ -52,7 +66,7 @@ final class LeaderObserver implements StreamHandler {
         .whenComplete(
             (first, failure) -> {
               if (failure != null) {
-                out.close();
+                out.complete();
               } else if (first.getKvsCount() == 0) {
                 awaitLeader(first.getHeader().getRevision());
               } else {
@@ -81,16 +95,24 @@ final class LeaderObserver implements StreamHandler {
   }
 
   private void announce(ResponseHeader header, KeyValue leader) {
-    if (offer(header, leader)) {
-      follow(leader.getKey(), header.getRevision() + 1);
-    } else {
-      out.onWritable(() -> announce(header, leader));
-    }
+    offer(header, leader);
+    out.whenEmpty(() -> follow(leader.getKey(), header.getRevision() + 1));
   }
 
+  /** Sends a leader; returns whether there is room for another one. */
   private boolean offer(ResponseHeader header, KeyValue leader) {
-    return out.offer(
-        FramedMessage.of(LeaderResponse.newBuilder().setHeader(header).setKv(leader).build()));
+    LeaderResponse response = LeaderResponse.newBuilder().setHeader(header).setKv(leader).build();
+    int bytes = trackedBytes(response);
+    try {
+      if (bytes > 0) {
+        reservation.reserve(bytes);
+      }
+    } catch (EtcdException refusal) {
+      watch.close();
+      out.fail(refusal);
+      return false;
+    }
+    return out.add(response);
   }
 
   private void follow(ByteString key, long revision) {
@@ -106,7 +128,7 @@ final class LeaderObserver implements StreamHandler {
             }
             if (!offer(response.getHeader(), event.getKv())) {
               watch.end();
-              out.onWritable(() -> follow(key, event.getKv().getModRevision()));
+              out.whenEmpty(() -> follow(key, event.getKv().getModRevision() + 1));
               return;
             }
           }

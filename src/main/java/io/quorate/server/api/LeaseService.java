@@ -1,28 +1,31 @@
 package io.quorate.server.api;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
+import io.quorate.base.EtcdException;
 import io.quorate.core.auth.AuthInfo;
 import io.quorate.core.lease.LeaseLimits;
 import io.quorate.core.lease.Lessor;
+import io.quorate.core.lease.RenewReply;
 import io.quorate.core.statemachine.AccessCheck;
 import io.quorate.core.statemachine.CommandResponse;
 import io.quorate.core.statemachine.StateMachineCommand;
-import io.quorate.net.grpc.FramedMessage;
-import io.quorate.net.grpc.MethodTable;
 import io.quorate.net.grpc.RequestContext;
-import io.quorate.net.grpc.ResponseStream;
-import io.quorate.net.grpc.StreamHandler;
-import io.quorate.net.grpc.UnaryReply;
+import io.quorate.net.grpc.pekko.Call;
+import io.quorate.net.grpc.pekko.GrpcService;
 import io.quorate.node.MemberFacts;
 import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.lease.LeaseActor;
 import io.quorate.node.lease.LeasePort;
 import io.quorate.node.lease.LeaseTimeToLive;
+import io.quorate.proto.etcd.Lease;
 import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.LeaseGrantResponse;
+import io.quorate.proto.etcd.LeaseHandlerFactory;
+import io.quorate.proto.etcd.LeaseKeepAliveRequest;
+import io.quorate.proto.etcd.LeaseKeepAliveResponse;
+import io.quorate.proto.etcd.LeaseLeasesRequest;
 import io.quorate.proto.etcd.LeaseLeasesResponse;
 import io.quorate.proto.etcd.LeaseRevokeRequest;
 import io.quorate.proto.etcd.LeaseRevokeResponse;
@@ -30,164 +33,176 @@ import io.quorate.proto.etcd.LeaseStatus;
 import io.quorate.proto.etcd.LeaseTimeToLiveRequest;
 import io.quorate.proto.etcd.LeaseTimeToLiveResponse;
 import io.quorate.proto.etcd.ResponseHeader;
-import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.jspecify.annotations.Nullable;
+import org.apache.pekko.stream.javadsl.Source;
 
 /**
  * The Lease service: proposes grants and revocations to Raft, and asks {@link LeaseActor} for the
  * rest.
  */
-public final class LeaseService {
-  /** The full name of the service. */
-  public static final String NAME = "etcdserverpb.Lease";
-
-  private final ActorRef<LeaseActor.Command> actor;
-  private final LeasePort port;
-  private final MemberFacts facts;
-  private final Authenticator authenticator;
-  private final Runnable quota;
-  private final StateQuota heap;
-  private final LongSupplier random;
-
+final class LeaseService implements Lease {
   /**
-   * The service of one member.
+   * What all calls of a member share.
    *
-   * @param authenticator knows whom a call acts for
    * @param quota refuses a grant for which there is no room
    * @param random generates 64 random bits, for the ids of leases that clients leave to the server
    */
-  LeaseService(
+  record Shared(
       ActorRef<LeaseActor.Command> actor,
       LeasePort port,
       MemberFacts facts,
       Authenticator authenticator,
       Runnable quota,
-      LongSupplier random) {
-    this.actor = actor;
-    this.port = port;
-    this.facts = facts;
-    this.authenticator = authenticator;
-    this.quota = quota;
-    this.heap = HeapGuard.leases(MemoryLimits.LEASES_BYTES, port::count, port::awaitApplied);
-    this.random = random;
+      LongSupplier random) {}
+
+  private final Shared shared;
+  private final LeasePort port;
+  private final Authenticator authenticator;
+  private final StateQuota heap;
+  private final RequestContext context;
+
+  private LeaseService(Shared shared, StateQuota heap, Call call) {
+    this.shared = shared;
+    this.port = shared.port();
+    this.authenticator = shared.authenticator();
+    this.heap = heap;
+    this.context = call.context();
   }
 
-  /** Adds all methods of the service except LeaseKeepAlive, which is {@link #keepAlive}. */
-  public void addUnaryTo(MethodTable.Builder table) {
-    table
-        .unary(NAME, "LeaseGrant", this::grant)
-        .unary(NAME, "LeaseRevoke", this::revoke)
-        .unary(NAME, "LeaseTimeToLive", this::timeToLive)
-        .unary(NAME, "LeaseLeases", this::leases);
+  /** The service of one member. */
+  static GrpcService<Lease> of(Shared shared) {
+    LeasePort port = shared.port();
+    StateQuota heap = HeapGuard.leases(MemoryLimits.LEASES_BYTES, port::count, port::awaitApplied);
+    return new GrpcService<>(
+        Lease.description,
+        LeaseHandlerFactory::partial,
+        call -> new LeaseService(shared, heap, call));
   }
 
-  /** Opens a LeaseKeepAlive stream. */
-  public StreamHandler keepAlive(RequestContext context, ResponseStream out) {
-    return new LeaseKeepAliveHandler(out, actor, facts, id -> mayRenew(context, id));
-  }
-
-  /** Whoever renews a lease keeps its keys alive, and must be allowed to write them. */
-  private @Nullable CompletionStage<Void> mayRenew(RequestContext context, long id) {
-    if (!authenticator.isOn()) {
-      return null;
-    }
-    AccessCheck access = authenticator.access(context);
-    access.auth().checkLoggedIn(access.client());
-    return access.isRoot() ? null : port.checkKeys(id, access::writeKey);
-  }
-
-  private void grant(RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
-      throws InvalidProtocolBufferException {
-    LeaseGrantRequest request = LeaseGrantRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
-    quota.run();
+  @Override
+  public CompletionStage<LeaseGrantResponse> leaseGrant(LeaseGrantRequest request) {
+    shared.quota().run();
     if (request.getTTL() > LeaseLimits.TTL_SECONDS_MAX) {
       throw EtcdError.LEASE_TTL_TOO_LARGE.exception();
     }
-    long id = request.getID() != 0 ? request.getID() : Lessor.randomId(random);
+    long id = request.getID() != 0 ? request.getID() : Lessor.randomId(shared.random());
     AuthInfo client = authenticator.client(context);
     StateMachineCommand command = new StateMachineCommand.LeaseGrant(id, request.getTTL());
-    AsyncReply.send(
-        heap.withRoomFor(1, () -> port.propose(client, command)),
-        reply,
-        response -> {
-          CommandResponse.Granted granted = (CommandResponse.Granted) response;
-          return FramedMessage.of(
-              LeaseGrantResponse.newBuilder()
-                  .setHeader(header(granted.revision()))
-                  .setID(granted.id())
-                  .setTTL(granted.ttl())
-                  .build());
-        });
+    return heap.withRoomFor(1, () -> port.propose(client, command))
+        .thenApply(CommandResponse.Granted.class::cast)
+        .thenApply(
+            granted ->
+                LeaseGrantResponse.newBuilder()
+                    .setHeader(header(granted.revision()))
+                    .setID(granted.id())
+                    .setTTL(granted.ttl())
+                    .build());
   }
 
-  private void revoke(
-      RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
-      throws InvalidProtocolBufferException {
-    LeaseRevokeRequest request =
-        LeaseRevokeRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
-    AsyncReply.send(
-        port.propose(
-            authenticator.client(context), new StateMachineCommand.LeaseRevoke(request.getID())),
-        reply,
-        response ->
-            FramedMessage.of(
-                LeaseRevokeResponse.newBuilder().setHeader(header(response.revision())).build()));
+  @Override
+  public CompletionStage<LeaseRevokeResponse> leaseRevoke(LeaseRevokeRequest request) {
+    return port.propose(
+            authenticator.client(context), new StateMachineCommand.LeaseRevoke(request.getID()))
+        .thenApply(
+            revoked ->
+                LeaseRevokeResponse.newBuilder().setHeader(header(revoked.revision())).build());
   }
 
-  private void timeToLive(
-      RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
-      throws InvalidProtocolBufferException {
-    LeaseTimeToLiveRequest request =
-        LeaseTimeToLiveRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
-    boolean keys = request.getKeys();
+  /**
+   * As in etcd, one lease is renewed at a time, so the responses have the order of the requests.
+   */
+  @Override
+  public Source<LeaseKeepAliveResponse, NotUsed> leaseKeepAlive(
+      Source<LeaseKeepAliveRequest, NotUsed> requests) {
+    return requests.mapAsync(
+        1, request -> mayRenew(request.getID()).thenCompose(permitted -> renew(request.getID())));
+  }
+
+  /** A renewal keeps the keys of the lease alive, so it needs the permission to write them. */
+  private CompletionStage<Void> mayRenew(long id) {
+    if (authenticator.isOn()) {
+      AccessCheck access = authenticator.access(context);
+      access.auth().checkLoggedIn(access.client());
+      if (!access.isRoot()) {
+        return port.checkKeys(id, access::writeKey);
+      }
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+
+  private CompletionStage<LeaseKeepAliveResponse> renew(long id) {
+    // Read before the renewal: if a later revision ends the lease, the response must not claim that
+    // the lease was renewed at that revision.
+    long revision = shared.facts().revision();
+    CompletableFuture<LeaseKeepAliveResponse> response = new CompletableFuture<>();
+    RenewReply reply =
+        new RenewReply() {
+          @Override
+          public void renewed(long ttlSeconds) {
+            response.complete(
+                LeaseKeepAliveResponse.newBuilder()
+                    .setHeader(header(revision))
+                    .setID(id)
+                    .setTTL(ttlSeconds)
+                    .build());
+          }
+
+          @Override
+          public void failed(EtcdException error) {
+            response.completeExceptionally(error);
+          }
+        };
+    shared.actor().tell(new LeaseActor.Renew(id, true, reply));
+    return response;
+  }
+
+  @Override
+  public CompletionStage<LeaseTimeToLiveResponse> leaseTimeToLive(LeaseTimeToLiveRequest request) {
     CompletableFuture<LeaseTimeToLive> ttl = new CompletableFuture<>();
-    AsyncReply.send(
-        ttl,
-        reply,
+    shared.actor().tell(new LeaseActor.TimeToLive(request.getID(), request.getKeys(), true, ttl));
+    return ttl.thenApply(
         found -> {
           found.keys().forEach(authenticator.access(context)::readKey);
-          return timeToLive(found);
+          return message(found);
         });
-    actor.tell(new LeaseActor.TimeToLive(request.getID(), keys, true, ttl));
   }
 
-  private FramedMessage timeToLive(LeaseTimeToLive ttl) {
+  private LeaseTimeToLiveResponse message(LeaseTimeToLive ttl) {
     LeaseTimeToLiveResponse.Builder response =
         LeaseTimeToLiveResponse.newBuilder()
-            .setHeader(header(facts.revision()))
+            .setHeader(header(shared.facts().revision()))
             .setID(ttl.id())
             .setTTL(ttl.remainingSeconds())
             .setGrantedTTL(ttl.grantedSeconds());
     for (Bytes key : ttl.keys()) {
       response.addKeys(UnsafeByteOperations.unsafeWrap(key.unsafeArray()));
     }
-    return FramedMessage.of(response.build());
+    return response.build();
   }
 
-  private void leases(
-      RequestContext context, byte[] array, int offset, int length, UnaryReply reply) {
+  @Override
+  public CompletionStage<LeaseLeasesResponse> leaseLeases(LeaseLeasesRequest request) {
     CompletableFuture<List<Long>> ids = new CompletableFuture<>();
-    AsyncReply.send(
-        ids.thenCompose(leases -> mayList(context, leases)),
-        reply,
-        leases -> {
-          LeaseLeasesResponse.Builder response =
-              LeaseLeasesResponse.newBuilder().setHeader(header(facts.revision()));
-          leases.forEach(id -> response.addLeases(LeaseStatus.newBuilder().setID(id)));
-          return FramedMessage.of(response.build());
-        });
-    actor.tell(new LeaseActor.ListIds(ids));
+    shared.actor().tell(new LeaseActor.ListIds(ids));
+    return ids.thenCompose(this::mayList)
+        .thenApply(
+            leases -> {
+              LeaseLeasesResponse.Builder response =
+                  LeaseLeasesResponse.newBuilder().setHeader(header(shared.facts().revision()));
+              leases.forEach(id -> response.addLeases(LeaseStatus.newBuilder().setID(id)));
+              return response.build();
+            });
   }
 
   /** As in etcd, a client may list leases only if it may read the keys of all of them. */
-  private CompletionStage<List<Long>> mayList(RequestContext context, List<Long> leases) {
+  private CompletionStage<List<Long>> mayList(List<Long> leases) {
     if (!authenticator.isOn()) {
       return CompletableFuture.completedStage(leases);
     }
@@ -217,6 +232,6 @@ public final class LeaseService {
   }
 
   private ResponseHeader header(long revision) {
-    return ResponseHeaderCodec.message(facts, revision);
+    return ResponseHeaderCodec.message(shared.facts(), revision);
   }
 }

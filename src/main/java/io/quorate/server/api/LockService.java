@@ -1,54 +1,52 @@
 package io.quorate.server.api;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.base.EtcdException;
 import io.quorate.net.grpc.LocalCalls;
-import io.quorate.net.grpc.MethodTable;
-import io.quorate.net.grpc.RequestContext;
-import io.quorate.net.grpc.UnaryReply;
+import io.quorate.net.grpc.pekko.Call;
+import io.quorate.net.grpc.pekko.GrpcService;
+import io.quorate.proto.etcd.Lock;
+import io.quorate.proto.etcd.LockHandlerFactory;
 import io.quorate.proto.etcd.LockRequest;
 import io.quorate.proto.etcd.LockResponse;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.proto.etcd.UnlockRequest;
 import io.quorate.proto.etcd.UnlockResponse;
-import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The Lock service: {@code Mutex} of etcd's client/v3/concurrency on the server's side. */
-final class LockService {
-  private static final String NAME = "v3lockpb.Lock";
+final class LockService implements Lock {
+  private final ContenderCalls client;
+  private final Call call;
 
-  private final LocalCalls calls;
-
-  LockService(LocalCalls calls) {
-    this.calls = calls;
+  private LockService(LocalCalls calls, Call call) {
+    this.client = new ContenderCalls(calls, call.context());
+    this.call = call;
   }
 
-  void addTo(MethodTable.Builder table) {
-    table.waitingUnary(NAME, "Lock", this::lock).unary(NAME, "Unlock", this::unlock);
+  /** The service, which makes {@code calls} on behalf of its clients. */
+  static GrpcService<Lock> of(LocalCalls calls) {
+    return new GrpcService<Lock>(
+            Lock.description, LockHandlerFactory::partial, call -> new LockService(calls, call))
+        .waitingIn("Lock");
   }
 
-  private void lock(RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
-      throws InvalidProtocolBufferException {
-    LockRequest request = LockRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
-    ContenderCalls client = new ContenderCalls(calls, context);
+  @Override
+  public CompletionStage<LockResponse> lock(LockRequest request) {
     Contender contender = new Contender(client, request.getName());
-    reply.onDone(contender::cancel);
-    ContenderCalls.reply(
+    call.onDone(contender::cancel);
+    return ContenderCalls.reported(
         contender
             .join(request.getLease(), ByteString.EMPTY)
             .thenCompose(contender::awaitTurn)
-            .thenCompose(place -> respond(client, place)),
-        reply);
+            .thenCompose(this::respond));
   }
 
   /** Checks that the key is still there, unless it was first at once. */
-  private static CompletionStage<LockResponse> respond(
-      ContenderCalls client, Contender.Place place) {
+  private CompletionStage<LockResponse> respond(Contender.Place place) {
     LockResponse.Builder response = LockResponse.newBuilder().setKey(place.key());
     if (place.isFirst()) {
       return CompletableFuture.completedFuture(response.setHeader(place.header()).build());
@@ -64,15 +62,12 @@ final class LockService {
             });
   }
 
-  private void unlock(
-      RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
-      throws InvalidProtocolBufferException {
-    UnlockRequest request = UnlockRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
-    ContenderCalls.reply(
-        new ContenderCalls(calls, context)
+  @Override
+  public CompletionStage<UnlockResponse> unlock(UnlockRequest request) {
+    return ContenderCalls.reported(
+        client
             .txn(TxnRequest.newBuilder().addSuccess(ContenderCalls.delete(request.getKey())))
             .thenApply(
-                response -> UnlockResponse.newBuilder().setHeader(response.getHeader()).build()),
-        reply);
+                response -> UnlockResponse.newBuilder().setHeader(response.getHeader()).build()));
   }
 }

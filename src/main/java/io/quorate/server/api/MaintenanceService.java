@@ -1,17 +1,14 @@
 package io.quorate.server.api;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
-import io.quorate.core.mvcc.KeyValueHash;
 import io.quorate.core.statemachine.Alarm;
 import io.quorate.core.statemachine.CommandResponse;
 import io.quorate.core.statemachine.Requester;
 import io.quorate.core.statemachine.StateMachineCommand;
-import io.quorate.net.grpc.FramedMessage;
-import io.quorate.net.grpc.MethodTable;
 import io.quorate.net.grpc.RequestContext;
-import io.quorate.net.grpc.UnaryReply;
+import io.quorate.net.grpc.pekko.Call;
+import io.quorate.net.grpc.pekko.GrpcService;
 import io.quorate.node.Node;
 import io.quorate.node.raft.RaftStatus;
 import io.quorate.node.threads.BulkWorkThrottle;
@@ -19,81 +16,92 @@ import io.quorate.proto.etcd.AlarmMember;
 import io.quorate.proto.etcd.AlarmRequest;
 import io.quorate.proto.etcd.AlarmResponse;
 import io.quorate.proto.etcd.AlarmType;
+import io.quorate.proto.etcd.DefragmentRequest;
 import io.quorate.proto.etcd.DefragmentResponse;
 import io.quorate.proto.etcd.DowngradeInfo;
 import io.quorate.proto.etcd.DowngradeRequest;
 import io.quorate.proto.etcd.DowngradeResponse;
 import io.quorate.proto.etcd.HashKVRequest;
 import io.quorate.proto.etcd.HashKVResponse;
+import io.quorate.proto.etcd.HashRequest;
 import io.quorate.proto.etcd.HashResponse;
+import io.quorate.proto.etcd.Maintenance;
+import io.quorate.proto.etcd.MaintenanceHandlerFactory;
 import io.quorate.proto.etcd.MoveLeaderRequest;
 import io.quorate.proto.etcd.MoveLeaderResponse;
 import io.quorate.proto.etcd.ResponseHeader;
+import io.quorate.proto.etcd.SnapshotRequest;
+import io.quorate.proto.etcd.SnapshotResponse;
+import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.etcd.StatusResponse;
-import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
 
 /**
  * The Maintenance service: alarms, status, defragmentation, hashes, snapshots, leadership transfer
  * and downgrades.
  */
-public final class MaintenanceService {
-  /** The full name of the service. */
-  public static final String NAME = "etcdserverpb.Maintenance";
-
+final class MaintenanceService implements Maintenance {
   private final Node node;
-  private final StateQuota alarmQuota;
   private final Authenticator authenticator;
   private final String version;
+  private final StateQuota alarmQuota;
   private final Downgrade downgrade;
+  private final RequestContext context;
+
+  private MaintenanceService(
+      Node node,
+      Authenticator authenticator,
+      String version,
+      StateQuota alarmQuota,
+      Downgrade downgrade,
+      Call call) {
+    this.node = node;
+    this.authenticator = authenticator;
+    this.version = version;
+    this.alarmQuota = alarmQuota;
+    this.downgrade = downgrade;
+    this.context = call.context();
+  }
 
   /**
    * The service of {@code node}.
    *
    * @param version the version of etcd's API
    */
-  MaintenanceService(Node node, Authenticator authenticator, String version) {
-    this.node = node;
-    this.alarmQuota = HeapGuard.alarms(node.state(), node.requests());
-    this.authenticator = authenticator;
-    this.version = version;
-    this.downgrade =
+  static GrpcService<Maintenance> of(Node node, Authenticator authenticator, String version) {
+    StateQuota alarmQuota = HeapGuard.alarms(node.state(), node.requests());
+    Downgrade downgrade =
         new Downgrade(
             node.requests(),
             node.cluster().rootRequests(),
             () -> node.state().summary().versions());
+    return new GrpcService<Maintenance>(
+            Maintenance.description,
+            MaintenanceHandlerFactory::partial,
+            call ->
+                new MaintenanceService(node, authenticator, version, alarmQuota, downgrade, call))
+        .waitingIn("Defragment", "Hash", "HashKV");
   }
 
-  /** Adds the methods of the service. */
-  public void addTo(MethodTable.Builder table) {
-    table
-        .unary(NAME, "Alarm", this::alarm)
-        .unary(NAME, "Status", (context, array, offset, length, reply) -> reply.ok(status()))
-        .waitingUnary(
-            NAME,
-            "Defragment",
-            (context, array, offset, length, reply) ->
-                AsyncReply.send(
-                    node.maintenance().defragment(),
-                    reply,
-                    done -> FramedMessage.of(DefragmentResponse.getDefaultInstance())))
-        .waitingUnary(NAME, "Hash", (context, array, offset, length, reply) -> hash(reply))
-        .waitingUnary(NAME, "HashKV", this::hashKv)
-        .unary(NAME, "MoveLeader", this::moveLeader)
-        .unary(NAME, "Downgrade", this::downgrade)
-        .serverStream(
-            NAME,
-            "Snapshot",
-            (context, out) ->
-                new SnapshotHandler(
-                    node.maintenance()::openSnapshot,
-                    BulkWorkThrottle.ofDiskReads(node.threads().system()),
-                    node.readAccess()
-                        .subjectTo(
-                            () -> authenticator.requester(context).checkRoot(node.state().auth())),
-                    storageVersion(),
-                    out));
+  @Override
+  public CompletionStage<DefragmentResponse> defragment(DefragmentRequest request) {
+    return node.maintenance()
+        .defragment()
+        .thenApply(done -> DefragmentResponse.getDefaultInstance());
+  }
+
+  @Override
+  public Source<SnapshotResponse, NotUsed> snapshot(SnapshotRequest request) {
+    return SnapshotParts.source(
+        node.maintenance()::openSnapshot,
+        BulkWorkThrottle.ofDiskReads(node.threads().system()),
+        () -> authenticator.requester(context).checkRoot(node.state().auth()),
+        node.readAccess().metrics()::snapshotSent,
+        storageVersion());
   }
 
   /** Quorate's storage follows the cluster version at once. */
@@ -105,7 +113,8 @@ public final class MaintenanceService {
     return ResponseHeaderCodec.message(node, node.revision());
   }
 
-  private FramedMessage status() {
+  @Override
+  public CompletionStage<StatusResponse> status(StatusRequest request) {
     RaftStatus raft = node.state().status();
     long applied = node.state().summary().appliedIndex();
     long inUse = node.state().summary().countedBytes();
@@ -130,7 +139,7 @@ public final class MaintenanceService {
     for (Alarm alarm : node.state().summary().alarms()) {
       response.addErrors(text(alarm));
     }
-    return FramedMessage.of(response.build());
+    return CompletableFuture.completedFuture(response.build());
   }
 
   private DowngradeInfo downgradeInfo() {
@@ -147,25 +156,22 @@ public final class MaintenanceService {
         .orElse(DowngradeInfo.getDefaultInstance());
   }
 
-  private void downgrade(
-      RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
-      throws InvalidProtocolBufferException {
-    DowngradeRequest request = DowngradeRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
-    AsyncReply.send(
+  @Override
+  public CompletionStage<DowngradeResponse> downgrade(DowngradeRequest request) {
+    var clusterVersion =
         switch (request.getAction()) {
           case VALIDATE -> downgrade.validate(request.getVersion());
           case ENABLE -> downgrade.enable(authenticator.requester(context), request.getVersion());
           case CANCEL -> downgrade.cancel(authenticator.requester(context));
           case UNRECOGNIZED ->
               throw new EtcdException(EtcdError.Code.UNKNOWN, "etcdserver: unknown method");
-        },
-        reply,
+        };
+    return clusterVersion.thenApply(
         cluster ->
-            FramedMessage.of(
-                DowngradeResponse.newBuilder()
-                    .setHeader(header())
-                    .setVersion(cluster.toString())
-                    .build()));
+            DowngradeResponse.newBuilder()
+                .setHeader(header())
+                .setVersion(cluster.toString())
+                .build());
   }
 
   /** An alarm in protobuf's text format, which omits zero values. */
@@ -175,20 +181,16 @@ public final class MaintenanceService {
     return member + "alarm:" + alarm.type();
   }
 
-  private void moveLeader(
-      RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
-      throws InvalidProtocolBufferException {
-    long target = MoveLeaderRequest.parseFrom(ByteBuffer.wrap(array, offset, length)).getTargetID();
-    AsyncReply.send(
-        node.cluster().moveLeader(target),
-        reply,
-        // etcd answers this method without a header.
-        leader -> FramedMessage.of(MoveLeaderResponse.getDefaultInstance()));
+  /** etcd responds without a header. */
+  @Override
+  public CompletionStage<MoveLeaderResponse> moveLeader(MoveLeaderRequest request) {
+    return node.cluster()
+        .moveLeader(request.getTargetID())
+        .thenApply(leader -> MoveLeaderResponse.getDefaultInstance());
   }
 
-  private void alarm(RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
-      throws InvalidProtocolBufferException {
-    AlarmRequest request = AlarmRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
+  @Override
+  public CompletionStage<AlarmResponse> alarm(AlarmRequest request) {
     Alarm.Type type =
         switch (request.getAlarm()) {
           case NONE -> Alarm.Type.NONE;
@@ -215,7 +217,7 @@ public final class MaintenanceService {
                 .thenApply(response -> ((CommandResponse.Alarms) response).alarms());
           }
         };
-    AsyncReply.send(alarms, reply, this::message);
+    return alarms.thenApply(this::message);
   }
 
   private List<Alarm> raised(Alarm.Type type) {
@@ -224,7 +226,7 @@ public final class MaintenanceService {
         .toList();
   }
 
-  private FramedMessage message(List<Alarm> alarms) {
+  private AlarmResponse message(List<Alarm> alarms) {
     AlarmResponse.Builder response = AlarmResponse.newBuilder().setHeader(header());
     for (Alarm alarm : alarms) {
       response.addAlarms(
@@ -232,32 +234,28 @@ public final class MaintenanceService {
               .setMemberID(alarm.member())
               .setAlarm(AlarmType.forNumber(alarm.type().code())));
     }
-    return FramedMessage.of(response.build());
+    return response.build();
   }
 
-  private void hash(UnaryReply reply) {
-    AsyncReply.send(
-        node.maintenance().hash(),
-        reply,
-        hash ->
-            FramedMessage.of(
-                HashResponse.newBuilder().setHeader(header()).setHash(hash.hash()).build()));
+  @Override
+  public CompletionStage<HashResponse> hash(HashRequest request) {
+    return node.maintenance()
+        .hash()
+        .thenApply(
+            hash -> HashResponse.newBuilder().setHeader(header()).setHash(hash.hash()).build());
   }
 
-  private void hashKv(
-      RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
-      throws InvalidProtocolBufferException {
-    HashKVRequest request = HashKVRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
-    AsyncReply.send(node.maintenance().hashOfRevision(request.getRevision()), reply, this::message);
-  }
-
-  private FramedMessage message(KeyValueHash hash) {
-    return FramedMessage.of(
-        HashKVResponse.newBuilder()
-            .setHeader(header())
-            .setHash(hash.hash())
-            .setCompactRevision(hash.compactRevision())
-            .setHashRevision(hash.revision())
-            .build());
+  @Override
+  public CompletionStage<HashKVResponse> hashKV(HashKVRequest request) {
+    return node.maintenance()
+        .hashOfRevision(request.getRevision())
+        .thenApply(
+            hash ->
+                HashKVResponse.newBuilder()
+                    .setHeader(header())
+                    .setHash(hash.hash())
+                    .setCompactRevision(hash.compactRevision())
+                    .setHashRevision(hash.revision())
+                    .build());
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.server.api;
 
+import com.google.protobuf.Message;
 import io.quorate.base.EtcdException;
 import io.quorate.core.mvcc.KvOpResult;
 import io.quorate.core.mvcc.MvccKeyValue;
@@ -7,9 +8,17 @@ import io.quorate.net.grpc.FramedMessage;
 import java.util.List;
 
 /** The encoding of a response that lists the pairs of a range, as a whole or in parts. */
-interface PairsLayout {
-  /** The complete response; {@code pairsBytes} is the sum of {@link KvResponses#pairSize}. */
-  FramedMessage whole(KvOpResult.Range range, long pairsBytes);
+interface PairsLayout<T extends Message> {
+  /**
+   * Sends the complete response, and closes {@code reservation} when it is sent.
+   *
+   * @param pairsBytes the sum of {@link KvResponses#pairSize}
+   */
+  void sendWhole(
+      KvOpResult.Range range,
+      long pairsBytes,
+      ResponseBudget.Reservation reservation,
+      KvReply<T> reply);
 
   /**
    * The first part: the prefix, and the fields before the pairs.

@@ -1,11 +1,14 @@
 package io.quorate.server.api;
 
 import io.quorate.base.EtcdError;
+import io.quorate.net.grpc.MethodTable;
 import io.quorate.net.grpc.ResponseStream;
 import io.quorate.net.grpc.StreamHandler;
 import io.quorate.net.grpc.StreamMethod;
+import io.quorate.net.grpc.UnaryHandler;
 import io.quorate.node.MemberFacts;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -14,7 +17,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * only after three checks in a row without a leader, since a client pays more for reconnecting than
  * for a refused request. Thread-safe.
  */
-public final class RequireLeaderInterceptor {
+public final class RequireLeaderInterceptor implements MethodTable.Interceptor {
+  private static final Set<String> PATHS =
+      Set.of("/etcdserverpb.Watch/Watch", "/etcdserverpb.Lease/LeaseKeepAlive");
   private static final String KEY = "hasleader";
   private static final String VALUE = "true";
   private static final int CHECKS_WITHOUT_LEADER_MAX = 3;
@@ -28,8 +33,16 @@ public final class RequireLeaderInterceptor {
     this.facts = facts;
   }
 
-  /** The method with this interceptor in front of it. */
-  public StreamMethod intercept(StreamMethod method) {
+  @Override
+  public UnaryHandler unary(String path, UnaryHandler next) {
+    return next;
+  }
+
+  @Override
+  public StreamMethod stream(String path, StreamMethod method) {
+    if (!PATHS.contains(path)) {
+      return method;
+    }
     return (context, out) -> {
       if (!VALUE.equals(context.metadata(KEY))) {
         return method.open(context, out);

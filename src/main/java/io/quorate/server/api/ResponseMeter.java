@@ -1,6 +1,8 @@
 package io.quorate.server.api;
 
+import com.google.protobuf.Message;
 import io.quorate.core.mvcc.PairMeter;
+import io.quorate.net.grpc.FramedMessage;
 
 /** Reserves memory for the pairs that one response collects. For one thread at a time. */
 final class ResponseMeter implements PairMeter {
@@ -24,7 +26,7 @@ final class ResponseMeter implements PairMeter {
   public void add(long more) {
     bytes += more * copies;
     // A small response does not depend on what others have left of the budget.
-    if (bytes > Math.max(reserved, LargeResponse.UNTRACKED_BYTES_MAX)) {
+    if (bytes > Math.max(reserved, KvReply.UNTRACKED_BYTES_MAX)) {
       reservation.reserve(bytes + STEP_BYTES - reserved);
       reserved = bytes + STEP_BYTES;
     }
@@ -34,6 +36,12 @@ final class ResponseMeter implements PairMeter {
   ResponseMeter reset() {
     bytes = 0;
     return this;
+  }
+
+  /** Sends the response that has the collected pairs; its encoding stays reserved. */
+  <T extends Message> void send(T message, KvReply<T> reply) {
+    shrinkTo(FramedMessage.PREFIX_BYTES + Integer.toUnsignedLong(message.getSerializedSize()));
+    reply.send(message, reservation);
   }
 
   /** Releases all but {@code kept} bytes. */

@@ -1,5 +1,6 @@
 package io.quorate.server.api;
 
+import com.google.protobuf.Message;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.core.mvcc.KvOp;
@@ -9,7 +10,6 @@ import io.quorate.core.mvcc.RangeReader;
 import io.quorate.core.mvcc.StoreView;
 import io.quorate.net.grpc.FramedMessage;
 import io.quorate.net.grpc.ResponseStream;
-import io.quorate.net.grpc.UnaryReply;
 import io.quorate.node.ReadAccess;
 import io.quorate.node.store.CompactionHold;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Both passes change to a new view of the store at intervals, since an open view pins pages.
  * From the first change on, a hold keeps compaction from removing rows of the revision.
  */
-final class TwoPassRange {
+final class TwoPassRange<T extends Message> {
   /** A response with pairs up to this size is sent as a whole. */
   static final int WHOLE_BYTES_MAX = 512 * 1024;
 
@@ -42,10 +42,10 @@ final class TwoPassRange {
 
   private final ReadAccess access;
   private final PageCounts pageCounts;
-  private final PairsLayout layout;
+  private final PairsLayout<T> layout;
   private final ResponseBudget.Reservation reservation;
   private final KvOp.Range range;
-  private final UnaryReply reply;
+  private final KvReply<T> reply;
 
   private long readRevision;
   private long headerRevision;
@@ -73,8 +73,8 @@ final class TwoPassRange {
       PageCounts pageCounts,
       ResponseBudget.Reservation reservation,
       KvOp.Range range,
-      PairsLayout layout,
-      UnaryReply reply) {
+      PairsLayout<T> layout,
+      KvReply<T> reply) {
     this.access = access;
     this.pageCounts = pageCounts;
     this.layout = layout;
@@ -109,12 +109,12 @@ final class TwoPassRange {
   }
 
   private void sendWhole(List<MvccKeyValue> whole) {
-    if (LargeResponse.isTracked(pairsBytes)) {
+    if (KvReply.isTracked(pairsBytes)) {
       reservation.reserve(pairsBytes);
     }
     releaseHold();
     KvOpResult.Range result = new KvOpResult.Range(headerRevision, whole, more, count);
-    LargeResponse.send(reply, layout.whole(result, pairsBytes), reservation);
+    layout.sendWhole(result, pairsBytes, reservation, reply);
   }
 
   private void sendParts() {
@@ -123,7 +123,7 @@ final class TwoPassRange {
             headerRevision, pairs, pairsBytes, pairBytesMax, more, count);
     FramedMessage begin = layout.begin(size);
     reservation.reserve(size.heldBytes());
-    ResponseStream out = reply.stream(this::release);
+    ResponseStream out = reply.inParts(this::release);
     IncrementalRangeSender.send(
         out, begin, layout, size, this::visitPairs, access.readerPool(), this::releaseHold);
   }

@@ -7,6 +7,7 @@ import io.quorate.base.EtcdException;
 import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.watch.Delivery;
 import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.grpc.MethodTable;
 import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.ResponseStream;
 import io.quorate.net.grpc.StreamHandler;
@@ -15,6 +16,7 @@ import io.quorate.node.MemberFacts;
 import io.quorate.node.ReadAccess;
 import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.watch.WatchActor;
+import io.quorate.proto.etcd.Watch;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.server.login.CertificateLogin;
@@ -28,14 +30,14 @@ import org.apache.pekko.actor.typed.ActorRef;
  * The Watch service. Each stream converts requests into messages to {@link WatchActor}, and the
  * actor sends the responses through the stream's {@link WatchResponseSender}.
  *
+ * <p>It is the one service without a generated handler: an event is encoded once for all the
+ * streams that get it, and a handler would encode it for each of them.
+ *
  * <p>All streams share one budget for queued bytes, and another one for the response that may
  * exceed the queue. Each stream gets an equal share, within limits, so that slow clients cannot
  * exhaust the memory, however many there are.
  */
 public final class WatchService implements StreamMethod {
-  /** The full name of the service. */
-  public static final String NAME = "etcdserverpb.Watch";
-
   private static final long BUDGET_BYTES = 64L << 20;
 
   // A short queue is better for a client that cannot keep up. Its watches become unsynced and then
@@ -85,6 +87,11 @@ public final class WatchService implements StreamMethod {
     this.requestBytesMax = requestBytesMax;
     this.guard = guard;
     this.encoder = new WatchEncoder(facts, requestBytesMax);
+  }
+
+  /** Adds the method of the service. */
+  void addTo(MethodTable.Builder table) {
+    table.bidiStream(Watch.name, "Watch", this);
   }
 
   @Override

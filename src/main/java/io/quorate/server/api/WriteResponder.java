@@ -1,14 +1,15 @@
 package io.quorate.server.api;
 
+import com.google.protobuf.Message;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.KvOpResult;
 import io.quorate.core.mvcc.PairMeter;
 import io.quorate.core.statemachine.CommandResponse;
-import io.quorate.net.grpc.FramedMessage;
-import io.quorate.net.grpc.UnaryReply;
 import io.quorate.node.request.Completion;
+import io.quorate.proto.etcd.DeleteRangeResponse;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,15 +17,17 @@ import org.jspecify.annotations.Nullable;
  * exceed the memory for responses. The previous pairs of a deletion are then read from the store in
  * parts. A transaction gets an error that says that it was applied.
  */
-final class WriteResponder implements Completion<CommandResponse>, PairMeter {
-  /** A deletion that returns its previous pairs, and a reader with the rights of its client. */
-  record Deletion(KeyRange keys, KvReader reader) {}
+final class WriteResponder<T extends Message> implements Completion<CommandResponse>, PairMeter {
+  /**
+   * A deletion that returns its previous pairs, and a reader with the permissions of its client.
+   */
+  record Deletion(KeyRange keys, KvReader reader, KvReply<DeleteRangeResponse> reply) {}
 
   private final @Nullable Deletion deletion;
-  private final KvResponses responses;
+  private final Function<KvOpResult, T> response;
   private final ResponseBudget.Reservation reservation;
   private final ResponseMeter meter;
-  private final UnaryReply reply;
+  private final KvReply<T> reply;
   // Used by the thread that applies the entry.
   private long pairsBytes;
   private boolean incomplete;
@@ -33,9 +36,12 @@ final class WriteResponder implements Completion<CommandResponse>, PairMeter {
    * @param deletion null for any other write
    */
   WriteResponder(
-      @Nullable Deletion deletion, KvResponses responses, ResponseBudget budget, UnaryReply reply) {
+      @Nullable Deletion deletion,
+      Function<KvOpResult, T> response,
+      ResponseBudget budget,
+      KvReply<T> reply) {
     this.deletion = deletion;
-    this.responses = responses;
+    this.response = response;
     this.reservation = budget.reservation();
     this.meter = new ResponseMeter(reservation, 2);
     this.reply = reply;
@@ -65,17 +71,15 @@ final class WriteResponder implements Completion<CommandResponse>, PairMeter {
   }
 
   @Override
-  public void done(CommandResponse response) {
-    KvOpResult result = ((CommandResponse.Written) response).result();
+  public void done(CommandResponse written) {
+    KvOpResult result = ((CommandResponse.Written) written).result();
     if (!incomplete) {
-      FramedMessage message = responses.of(result);
-      meter.shrinkTo(message.length());
-      LargeResponse.send(reply, message, reservation);
+      meter.send(response.apply(result), reply);
       return;
     }
     reservation.close();
     if (deletion != null) {
-      deletion.reader().deletedPairs(deletion.keys(), result.revision(), reply);
+      deletion.reader().deletedPairs(deletion.keys(), result.revision(), deletion.reply());
     } else {
       reply.fail(
           appliedButUnanswered(

@@ -36,7 +36,8 @@ public final class JsonGateway implements Gateway {
   }
 
   @Override
-  public boolean serves(String path) {
+  public boolean serves(RequestHead head) {
+    String path = head.decodedPath();
     return path.startsWith(ROOT) || path.startsWith(BETA_ROOT);
   }
 

@@ -67,7 +67,7 @@ final class JsonLines implements ResponseBody {
     int length = taken.getInt();
     BodyPart line = MessagePrinter.result(type, taken.array(), taken.position(), length);
     taken.position(taken.position() + length);
-    var unused = memory.reserve(line.length());
+    memory.add(line.length());
     memory.release(FramedMessage.PREFIX_BYTES + length);
     return line;
   }
@@ -97,7 +97,7 @@ final class JsonLines implements ResponseBody {
       return null;
     }
     BodyPart line = MessagePrinter.error(end);
-    var unused = memory.reserve(line.length());
+    memory.add(line.length());
     return line;
   }
 

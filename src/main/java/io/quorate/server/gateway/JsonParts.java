@@ -48,7 +48,7 @@ final class JsonParts implements ResponseBody {
     while (fields != null || readOn()) {
       BodyPart text = isEnded ? printer.end() : print();
       if (text.length() > 0) {
-        var unused = memory.reserve(text.length());
+        memory.add(text.length());
         return text;
       }
     }

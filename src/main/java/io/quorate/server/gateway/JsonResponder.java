@@ -61,7 +61,7 @@ record JsonResponder(Responder out, MessageType type, boolean isStream) implemen
   }
 
   private static boolean respond(Responder out, HeaderFields head, BodyPart body) {
-    var unused = out.memory().reserve(body.length());
+    out.memory().add(body.length());
     return out.respond(head, body, null);
   }
 }

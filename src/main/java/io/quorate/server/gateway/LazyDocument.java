@@ -33,7 +33,7 @@ final class LazyDocument implements BodyPart {
               message.unsafeArray(),
               FramedMessage.PREFIX_BYTES,
               message.length() - FramedMessage.PREFIX_BYTES);
-      var unused = memory.reserve(printed.length());
+      memory.add(printed.length());
       memory.release(message.length());
       document = printed;
     }

@@ -14,6 +14,8 @@ import io.quorate.proto.health.HealthCheckResponse;
 import io.quorate.proto.health.HealthCheckResponse.ServingStatus;
 import io.quorate.proto.health.HealthListResponse;
 import java.util.List;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,6 +26,8 @@ class HealthServiceTest {
   private static final byte[] OTHER =
       HealthCheckRequest.newBuilder().setService("etcdserverpb.KV").build().toByteArray();
 
+  private static final ActorTestKit KIT = ActorTestKit.create();
+
   private final HealthService health = new HealthService();
   private TestServer server;
   private ManagedChannel channel;
@@ -31,7 +35,7 @@ class HealthServiceTest {
   @BeforeEach
   void start() {
     MethodTable.Builder methods = MethodTable.builder();
-    health.addTo(methods);
+    health.service().addTo(methods, KIT.system());
     server = new TestServer(methods.build());
     channel = server.channel();
   }
@@ -39,6 +43,11 @@ class HealthServiceTest {
   @AfterEach
   void stop() {
     server.close();
+  }
+
+  @AfterAll
+  static void stopKit() {
+    KIT.shutdownTestKit();
   }
 
   private static ServingStatus status(byte[] message) {

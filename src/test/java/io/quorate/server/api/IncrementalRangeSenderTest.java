@@ -85,7 +85,7 @@ class IncrementalRangeSenderTest {
       long count = kvs.size() + (more ? 7L : 0);
       out = new FakeResponseStream();
       send(kvs, more, count);
-      byte[] whole = responses.range(new KvOpResult.Range(9, kvs, more, count)).message();
+      byte[] whole = responses.range(new KvOpResult.Range(9, kvs, more, count)).toByteArray();
       assertThat(out.messages()).hasSize(1);
       assertThat(out.messages().get(0)).isEqualTo(whole);
       assertThat(RangeResponse.parseFrom(whole).getSerializedSize()).isEqualTo(whole.length);

@@ -21,6 +21,7 @@ import io.quorate.net.grpc.TestServer;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.node.Node;
 import io.quorate.node.config.NodeSettings;
+import io.quorate.proto.etcd.KV;
 import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RangeRequest;
@@ -129,7 +130,7 @@ class KeysOnlyRangeTest {
                     NodeSettings.JoinPolicy.NONE)),
             ConfigFactory.defaultOverrides());
     MethodTable.Builder table = MethodTable.builder();
-    new KvService(node, TestClients.withoutUsers(), 128, 2 << 20).addTo(table);
+    KvService.addTo(table, new KvService.Shared(node, TestClients.withoutUsers(), 128, 2 << 20));
     server = new TestServer(table.build(), HttpRoutes.NONE, GrpcLimits.defaults());
     channel = server.channel();
     await().until(node.state()::isLeader);
@@ -161,7 +162,7 @@ class KeysOnlyRangeTest {
   }
 
   private static TestCall call(String method, MessageLite request) {
-    return TestCall.unary(channel, KvService.NAME + "/" + method, request.toByteArray());
+    return TestCall.unary(channel, KV.name + "/" + method, request.toByteArray());
   }
 
   private static List<RangeRequest> requests(Call call) {

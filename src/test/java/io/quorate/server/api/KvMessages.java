@@ -1,20 +1,15 @@
 package io.quorate.server.api;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.KvOpResult;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.node.commands.KvRequests;
 import io.quorate.proto.etcd.DeleteRangeRequest;
-import io.quorate.proto.etcd.DeleteRangeResponse;
 import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.PutRequest;
-import io.quorate.proto.etcd.PutResponse;
 import io.quorate.proto.etcd.RangeRequest;
-import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.proto.etcd.TxnRequest;
-import io.quorate.proto.etcd.TxnResponse;
 
 /** The decoder and the encoder of the KV service, for the simulator. */
 public final class KvMessages {
@@ -46,19 +41,14 @@ public final class KvMessages {
 
   /** The response as a client reads it. */
   public static Message encode(KvOpResult result) {
-    byte[] bytes = RESPONSES.of(result).message();
-    try {
-      if (result instanceof KvOpResult.Range) {
-        return RangeResponse.parseFrom(bytes);
-      }
-      if (result instanceof KvOpResult.Put) {
-        return PutResponse.parseFrom(bytes);
-      }
-      return result instanceof KvOpResult.Txn
-          ? TxnResponse.parseFrom(bytes)
-          : DeleteRangeResponse.parseFrom(bytes);
-    } catch (InvalidProtocolBufferException e) {
-      throw new AssertionError("a client cannot read " + result, e);
+    if (result instanceof KvOpResult.Range range) {
+      return RESPONSES.range(range);
     }
+    if (result instanceof KvOpResult.Put put) {
+      return RESPONSES.put(put);
+    }
+    return result instanceof KvOpResult.Txn txn
+        ? RESPONSES.txn(txn)
+        : RESPONSES.deletion((KvOpResult.DeleteRange) result);
   }
 }

@@ -19,6 +19,7 @@ import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.statemachine.AutoCompaction;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.StateMachineCommand;
+import io.quorate.net.grpc.FramedMessage;
 import io.quorate.net.grpc.GrpcLimits;
 import io.quorate.net.grpc.HttpRoutes;
 import io.quorate.net.grpc.MethodTable;
@@ -26,6 +27,7 @@ import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.TestCall;
 import io.quorate.net.grpc.TestServer;
 import io.quorate.net.grpc.UnaryReply;
+import io.quorate.net.grpc.pekko.TestCalls;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.node.Node;
 import io.quorate.node.ReadAccess;
@@ -33,6 +35,7 @@ import io.quorate.node.commands.KvRequests;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.DeleteRangeRequest;
+import io.quorate.proto.etcd.KV;
 import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RangeRequest;
@@ -92,12 +95,12 @@ class LargeRangeTest {
                     1,
                     NodeSettings.JoinPolicy.NONE)),
             ConfigFactory.defaultOverrides());
-    KvService kv = new KvService(node, TestClients.withoutUsers(), 128, 2 << 20);
+    KvService.Shared kv = new KvService.Shared(node, TestClients.withoutUsers(), 128, 2 << 20);
     budget = kv.budget();
     pageCounts = kv.pageCounts();
     MethodTable.Builder table = MethodTable.builder();
-    kv.addTo(table);
-    table.unary(KvService.NAME, "OutlivedRange", LargeRangeTest::outlivedRange);
+    KvService.addTo(table, kv);
+    table.unary(KV.name, "OutlivedRange", LargeRangeTest::outlivedRange);
     server = new TestServer(table.build(), HttpRoutes.NONE, GrpcLimits.defaults());
     channel = server.channel();
     await().ignoreExceptions().until(() -> put("first").isOk());
@@ -136,8 +139,10 @@ class LargeRangeTest {
         };
     ReadAccess access = node.readAccess().subjectTo(replaceMemtables);
     RangeRequest request = RangeRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
+    KvReply<RangeResponse> response = new KvReply<>(TestCalls.unary(context, reply));
+    response.stage().thenAccept(small -> reply.ok(FramedMessage.of(small)));
     new KvReader(access, new PageCounts(), new KvResponses(node), budget)
-        .range(KvRequests.range(request), true, reply);
+        .range(KvRequests.range(request), true, response);
   }
 
   private static void fill() {
@@ -156,7 +161,7 @@ class LargeRangeTest {
   }
 
   private static TestCall call(String method, MessageLite request) {
-    return TestCall.unary(channel, KvService.NAME + "/" + method, request.toByteArray());
+    return TestCall.unary(channel, KV.name + "/" + method, request.toByteArray());
   }
 
   private static RangeRequest.Builder all() {
@@ -166,11 +171,7 @@ class LargeRangeTest {
   /** A call that does not read its response; only a flow control window of 1 MiB arrives. */
   private static TestCall stalled(RangeRequest.Builder request) {
     return new TestCall(
-            channel,
-            KvService.NAME + "/Range",
-            MethodType.UNARY,
-            CallOptions.DEFAULT,
-            new Metadata())
+            channel, KV.name + "/Range", MethodType.UNARY, CallOptions.DEFAULT, new Metadata())
         .send(request.build().toByteArray())
         .end();
   }
@@ -424,11 +425,7 @@ class LargeRangeTest {
     for (int i = 0; i < 40; i++) {
       TestCall call =
           new TestCall(
-              own,
-              KvService.NAME + "/Range",
-              MethodType.UNARY,
-              CallOptions.DEFAULT,
-              new Metadata());
+              own, KV.name + "/Range", MethodType.UNARY, CallOptions.DEFAULT, new Metadata());
       calls.add(call.send(all().setLimit(100).build().toByteArray()).end());
     }
     await().untilAsserted(() -> assertThat(budget.reservedBytes()).isGreaterThan(40L * 400_000));

@@ -64,7 +64,7 @@ class LeaseServiceTest {
   private final Port port = new Port();
   private final FakeResponseStream out = new FakeResponseStream();
   private ActorRef<LeaseActor.Command> actor;
-  private LeaseService service;
+  private StreamMethod keepAlive;
   private final Map<String, UnaryHandler> handlers = new HashMap<>();
 
   /** The port to the other parts of the member: it applies proposals immediately. */
@@ -185,9 +185,14 @@ class LeaseServiceTest {
   @BeforeEach
   void start() {
     actor = kit.spawn(LeaseActor.create(LeaseLimits.of(10, 100), port, nanos::get));
-    service = new LeaseService(actor, port, facts, TestClients.withoutUsers(), () -> {}, () -> -5);
+    serve(TestClients.withoutUsers());
+    actor.tell(new LeaseActor.Promoted(1, SECOND));
+  }
+
+  private void serve(Authenticator clients) {
     MethodTable.Builder builder = MethodTable.builder();
-    service.addUnaryTo(builder);
+    LeaseService.of(new LeaseService.Shared(actor, port, facts, clients, () -> {}, () -> -5))
+        .addTo(builder, kit.system());
     builder.intercept(
         new MethodTable.Interceptor() {
           @Override
@@ -198,10 +203,10 @@ class LeaseServiceTest {
 
           @Override
           public StreamMethod stream(String path, StreamMethod next) {
+            keepAlive = next;
             return next;
           }
         });
-    actor.tell(new LeaseActor.Promoted(1, SECOND));
   }
 
   @AfterEach
@@ -295,9 +300,10 @@ class LeaseServiceTest {
   void renewsInOrderAndAnswersZeroForAnUnknownLease() throws Exception {
     grant(7, 60);
     grant(8, 90);
-    StreamHandler stream = service.keepAlive(CONTEXT, out);
+    StreamHandler stream = keepAlive.open(CONTEXT, out);
     assertThat(renewals(stream, 7, 9, 8, 7)).containsExactly("7:60", "9:0", "8:90", "7:60");
     stream.onHalfClose();
+    await().until(out::isClosed);
     assertThat(out.status()).isEqualTo("ok ");
   }
 
@@ -306,7 +312,7 @@ class LeaseServiceTest {
     grant(7, 60);
     port.leads = false;
     nanos.set(61 * SECOND);
-    StreamHandler stream = service.keepAlive(CONTEXT, out);
+    StreamHandler stream = keepAlive.open(CONTEXT, out);
     stream.onMessage(LeaseKeepAliveRequest.newBuilder().setID(7).build().toByteArray());
     assertThat(timeToLive(7, false).getTTL()).isEqualTo(-1);
     assertThat(port.proposed).hasSize(1);
@@ -321,7 +327,7 @@ class LeaseServiceTest {
     grant(7, 900);
     nanos.set(301 * SECOND);
     await().until(() -> port.proposed.size() == 2);
-    StreamHandler stream = service.keepAlive(CONTEXT, out);
+    StreamHandler stream = keepAlive.open(CONTEXT, out);
     assertThat(renewals(stream, 7)).containsExactly("7:900");
     assertThat(port.proposed.get(2))
         .isEqualTo(
@@ -335,7 +341,7 @@ class LeaseServiceTest {
   void aFollowerForwardsToTheLeader() throws Exception {
     grant(7, 60);
     actor.tell(new LeaseActor.Demoted());
-    StreamHandler stream = service.keepAlive(CONTEXT, out);
+    StreamHandler stream = keepAlive.open(CONTEXT, out);
     assertThat(renewals(stream, 7)).containsExactly("7:77");
     assertThat(timeToLive(7, false).getTTL()).isEqualTo(50);
     port.atLeader = -1;
@@ -348,7 +354,7 @@ class LeaseServiceTest {
   void aLeaderThatCannotConfirmItsLeadershipRenewsNothing() throws Exception {
     grant(7, 60);
     port.fresh = false;
-    StreamHandler stream = service.keepAlive(CONTEXT, out);
+    StreamHandler stream = keepAlive.open(CONTEXT, out);
     assertThat(renewals(stream, 7)).containsExactly("7:60");
     port.leads = false;
     assertThat(renewals(stream, 7)).as("from the leader").containsExactly("7:77");
@@ -364,10 +370,11 @@ class LeaseServiceTest {
 
   @Test
   void aRenewalWithoutPermissionEndsTheStream() throws Exception {
-    service = new LeaseService(actor, port, facts, TestClients.reading("a"), () -> {}, () -> 1);
-    service
-        .keepAlive(TestClients.context(), out)
+    serve(TestClients.reading("a"));
+    keepAlive
+        .open(TestClients.context(), out)
         .onMessage(LeaseKeepAliveRequest.newBuilder().setID(7).build().toByteArray());
+    await().until(out::isClosed);
     assertThat(out.status()).isEqualTo("permission_denied etcdserver: permission denied");
   }
 }

@@ -15,6 +15,8 @@ import io.quorate.net.http.ConnectionPolicy;
 import io.quorate.node.Node;
 import io.quorate.node.store.CompactionHold;
 import io.quorate.proto.etcd.CompactionRequest;
+import io.quorate.proto.etcd.KV;
+import io.quorate.proto.etcd.Maintenance;
 import io.quorate.proto.etcd.PutRequest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,8 +36,9 @@ class LongMaintenanceTest {
 
   private static TestServer serve(Node node) {
     MethodTable.Builder table = MethodTable.builder();
-    new KvService(node, TestClients.withoutUsers(), 128, 1024).addTo(table);
-    new MaintenanceService(node, TestClients.withoutUsers(), "3.7.3").addTo(table);
+    KvService.addTo(table, new KvService.Shared(node, TestClients.withoutUsers(), 128, 1024));
+    MaintenanceService.of(node, TestClients.withoutUsers(), "3.7.3")
+        .addTo(table, node.threads().system());
     table.unary("t.T", "Silent", (context, array, offset, length, reply) -> {});
     return new TestServer(table.build(), HttpRoutes.NONE, ONE_MILLISECOND);
   }
@@ -53,11 +56,11 @@ class LongMaintenanceTest {
 
       CompactionRequest compact =
           CompactionRequest.newBuilder().setRevision(3).setPhysical(true).build();
-      calls.add(TestCall.unary(channel, KvService.NAME + "/Compact", compact.toByteArray()));
+      calls.add(TestCall.unary(channel, KV.name + "/Compact", compact.toByteArray()));
       await()
           .until(() -> !member.node().maintenance().whenCompacted().toCompletableFuture().isDone());
       for (String method : List.of("Defragment", "Hash", "HashKV")) {
-        calls.add(TestCall.unary(channel, MaintenanceService.NAME + "/" + method, EMPTY));
+        calls.add(TestCall.unary(channel, Maintenance.name + "/" + method, EMPTY));
       }
       Status other = TestCall.unary(channel, "t.T/Silent", EMPTY).status();
       assertThat(other.getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);

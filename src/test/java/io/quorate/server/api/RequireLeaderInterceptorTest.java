@@ -54,7 +54,9 @@ class RequireLeaderInterceptorTest {
 
   @Test
   void cancelsAStreamAfterItsCurrentMessageAndOnlyOnce() throws Exception {
-    StreamHandler stream = interceptor.intercept((context, o) -> new Handler()).open(CONTEXT, out);
+    StreamHandler stream =
+        interceptor.stream("/etcdserverpb.Watch/Watch", (context, o) -> new Handler())
+            .open(CONTEXT, out);
     stream.onMessage(new byte[0]);
     scheduler.join();
     stream.onHalfClose();

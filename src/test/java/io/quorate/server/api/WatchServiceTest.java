@@ -276,7 +276,7 @@ class WatchServiceTest {
     start();
     RequireLeaderInterceptor leader = new RequireLeaderInterceptor(facts);
     RequestContext asks = RequestContext.of("/x/y", Map.of("hasleader", "true"));
-    StreamMethod guarded = leader.intercept(service);
+    StreamMethod guarded = leader.stream("/etcdserverpb.Watch/Watch", service);
     FakeResponseStream other = new FakeResponseStream();
     FakeResponseStream indifferent = new FakeResponseStream();
     guarded

@@ -1,71 +1,55 @@
 package io.quorate.server.api;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.core.auth.AuthState;
 import io.quorate.core.auth.User;
 import io.quorate.core.statemachine.CommandResponse;
 import io.quorate.core.statemachine.StateMachineCommand;
-import io.quorate.net.grpc.FramedMessage;
 import io.quorate.net.grpc.RequestContext;
-import io.quorate.net.grpc.UnaryHandler;
-import io.quorate.net.grpc.UnaryReply;
-import io.quorate.node.MemberFacts;
 import io.quorate.node.commands.AuthRequests;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.proto.etcd.AuthenticateRequest;
-import io.quorate.proto.etcd.AuthenticateResponse;
 import io.quorate.server.login.PasswordHasher;
 import io.quorate.server.login.TokenProvider;
-import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * The Authenticate call. It compares the password, and then proposes the login, so that all members
- * know the token. The log never has a password.
+ * A login. It compares the password, and then proposes the login, so that all members know the
+ * token. The log never has a password.
  *
  * <p>Users may change in between: then the password may be an old one, and is compared again.
  */
-final class LoginHandler implements UnaryHandler {
+final class Login {
   /** How often a password is compared at most because users have changed. */
   private static final int TRIES_MAX = 10;
 
   private final Supplier<AuthState> auth;
   private final RaftRequests requests;
-  private final MemberFacts facts;
   private final PasswordHasher passwords;
   private final TokenProvider tokens;
 
-  LoginHandler(
+  Login(
       Supplier<AuthState> auth,
       RaftRequests requests,
-      MemberFacts facts,
       PasswordHasher passwords,
       TokenProvider tokens) {
     this.auth = auth;
     this.requests = requests;
-    this.facts = facts;
     this.passwords = passwords;
     this.tokens = tokens;
   }
 
-  @Override
-  public void call(RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
-      throws InvalidProtocolBufferException {
-    AuthenticateRequest request =
-        AuthenticateRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
-    AsyncReply.send(
-        requests.readIndex().thenCompose(confirmed -> login(request, host(context), 1)),
-        reply,
-        token ->
-            FramedMessage.of(
-                AuthenticateResponse.newBuilder()
-                    .setHeader(ResponseHeaderCodec.message(facts, facts.revision()))
-                    .setToken(token)
-                    .build()));
+  /** The hasher of passwords. */
+  PasswordHasher passwords() {
+    return passwords;
+  }
+
+  /** Logs the client of {@code context} in. */
+  CompletionStage<String> token(AuthenticateRequest request, RequestContext context) {
+    return requests.readIndex().thenCompose(confirmed -> login(request, host(context), 1));
   }
 
   private static String host(RequestContext context) {

@@ -1,0 +1,98 @@
+package io.quorate.net.grpc.pekko;
+
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import io.quorate.net.grpc.MethodTable;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.dispatch.Dispatchers;
+import org.apache.pekko.grpc.ServiceDescription;
+import org.apache.pekko.grpc.Trailers;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.japi.Function;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.SystemMaterializer;
+
+/**
+ * A Pekko gRPC service: its description, its generated handler and its implementation. Each call
+ * gets its own instance of the implementation, since the generated interfaces have no parameter for
+ * the peer, its certificate or cancellation.
+ *
+ * @param <S> the generated interface
+ */
+public final class GrpcService<S> {
+  /** The method {@code partial} of a generated handler factory. */
+  public interface HandlerFactory<S> {
+    /** The handler of {@code implementation}. */
+    org.apache.pekko.japi.function.Function<HttpRequest, CompletionStage<HttpResponse>> partial(
+        S implementation,
+        String name,
+        Materializer materializer,
+        Function<ActorSystem, Function<Throwable, Trailers>> mapper,
+        ClassicActorSystemProvider system);
+  }
+
+  /** Creates the implementation for a call. */
+  public interface Implementation<S> {
+    /** The instance that serves {@code call}. */
+    S of(Call call);
+  }
+
+  private final ServiceDescription description;
+  private final HandlerFactory<S> factory;
+  private final Implementation<S> implementation;
+  private Set<String> waiting = Set.of();
+  private String dispatcher = Dispatchers.DefaultDispatcherId();
+
+  /** The service that {@code description} describes. */
+  public GrpcService(
+      ServiceDescription description, HandlerFactory<S> factory, Implementation<S> implementation) {
+    this.description = description;
+    this.factory = factory;
+    this.implementation = implementation;
+  }
+
+  /** Names the methods that may last long, see {@link MethodTable.Builder#waitingUnary}. */
+  public GrpcService<S> waitingIn(String... methods) {
+    waiting = Set.of(methods);
+    return this;
+  }
+
+  /** Runs the streams of the service on another dispatcher, since they block. */
+  public GrpcService<S> streamingOn(String dispatcherId) {
+    dispatcher = dispatcherId;
+    return this;
+  }
+
+  /** Adds all methods of the service. */
+  public void addTo(MethodTable.Builder table, ClassicActorSystemProvider system) {
+    String service = description.name();
+    Materializer materializer = SystemMaterializer.get(system).materializer();
+    String simpleName = service.substring(service.lastIndexOf('.') + 1);
+    for (MethodDescriptor each :
+        description.descriptor().findServiceByName(simpleName).getMethods()) {
+      String name = each.getName();
+      String path = "/" + service + "/" + name;
+      var mapper = Statuses.mapper(path, !each.isServerStreaming());
+      HandledMethod method =
+          new HandledMethod(
+              path,
+              each.isClientStreaming(),
+              call ->
+                  factory.partial(implementation.of(call), service, materializer, mapper, system),
+              materializer,
+              dispatcher);
+      if (each.isClientStreaming()) {
+        table.bidiStream(service, name, method);
+      } else if (each.isServerStreaming()) {
+        table.serverStream(service, name, method);
+      } else if (waiting.contains(name)) {
+        table.waitingUnary(service, name, method);
+      } else {
+        table.unary(service, name, method);
+      }
+    }
+  }
+}

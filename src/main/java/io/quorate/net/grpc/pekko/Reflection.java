@@ -1,0 +1,82 @@
+package io.quorate.net.grpc.pekko;
+
+import grpc.reflection.v1alpha.reflection.ServerReflection;
+import grpc.reflection.v1alpha.reflection.ServerReflectionHandler;
+import io.quorate.net.grpc.MethodTable;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.dispatch.Dispatchers;
+import org.apache.pekko.grpc.ServiceDescription;
+import org.apache.pekko.grpc.internal.ServerReflectionImpl;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.scaladsl.model.HttpRequest;
+import org.apache.pekko.stream.SystemMaterializer;
+import org.jspecify.annotations.Nullable;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * Pekko gRPC's server reflection, with which clients such as grpcurl need no proto files. It uses
+ * the Scala API, since the Java API takes no exception mapper and would log each malformed request
+ * as an error. Its classes are loaded by the first call.
+ */
+public final class Reflection {
+  /** Both versions of the service have the same messages. */
+  private static final List<String> NAMES =
+      List.of("grpc.reflection.v1.ServerReflection", "grpc.reflection.v1alpha.ServerReflection");
+
+  private static final String METHOD = "ServerReflectionInfo";
+
+  private final List<ServiceDescription> services;
+  private final ClassicActorSystemProvider system;
+  private @Nullable ServerReflection implementation;
+
+  /** The reflection of {@code services}. */
+  public Reflection(List<ServiceDescription> services, ClassicActorSystemProvider system) {
+    this.services = services;
+    this.system = system;
+  }
+
+  /** Adds the method of both versions. */
+  public void addTo(MethodTable.Builder table) {
+    for (String name : NAMES) {
+      table.bidiStream(
+          name,
+          METHOD,
+          new HandledMethod(
+              "/" + name + "/" + METHOD,
+              true,
+              call -> request -> handle(name, (HttpRequest) request),
+              SystemMaterializer.get(system).materializer(),
+              Dispatchers.DefaultDispatcherId()));
+    }
+  }
+
+  private CompletionStage<HttpResponse> handle(String name, HttpRequest request) {
+    var mapper =
+        org.apache.pekko.grpc.javadsl.package$.MODULE$.scalaAnonymousPartialFunction(
+            Statuses.mapper(name, false));
+    CompletableFuture<HttpResponse> response = new CompletableFuture<>();
+    ServerReflectionHandler.partial(implementation(), name, mapper, system)
+        .apply(request)
+        .onComplete(
+            result -> result.fold(response::completeExceptionally, response::complete),
+            system.classicSystem().dispatcher());
+    return response;
+  }
+
+  private synchronized ServerReflection implementation() {
+    if (implementation == null) {
+      implementation =
+          ServerReflectionImpl.apply(
+              list(services.stream().map(ServiceDescription::descriptor).toList()),
+              list(services.stream().map(ServiceDescription::name).toList()));
+    }
+    return implementation;
+  }
+
+  private static <T> scala.collection.immutable.List<T> list(List<T> elements) {
+    return CollectionConverters.asScala(elements).toList();
+  }
+}

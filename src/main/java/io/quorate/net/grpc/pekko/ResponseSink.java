@@ -1,0 +1,99 @@
+package io.quorate.net.grpc.pekko;
+
+import io.quorate.base.EtcdError;
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.grpc.GrpcStatus;
+import io.quorate.net.grpc.ResponseStream;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpEntity.ChunkStreamPart;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.Inlet;
+import org.apache.pekko.stream.SinkShape;
+import org.apache.pekko.stream.stage.AbstractInHandler;
+import org.apache.pekko.stream.stage.AsyncCallback;
+import org.apache.pekko.stream.stage.GraphStage;
+import org.apache.pekko.stream.stage.GraphStageLogic;
+
+/**
+ * Passes the chunks of a handler's response to the transport. It requests a chunk when the
+ * connection has taken the previous one, so all that a slow client holds is in the transport's
+ * queue, where it is accounted for.
+ */
+final class ResponseSink extends GraphStage<SinkShape<ChunkStreamPart>> {
+  private final Inlet<ChunkStreamPart> in = Inlet.create("ResponseSink.in");
+  private final SinkShape<ChunkStreamPart> shape = SinkShape.of(in);
+  private final ResponseStream out;
+  private final CompletionStage<?> over;
+  private final Runnable onStopped;
+
+  /**
+   * @param over cancels the stream when it completes
+   * @param onStopped runs when the stream has stopped, for whatever reason
+   */
+  ResponseSink(ResponseStream out, CompletionStage<?> over, Runnable onStopped) {
+    this.out = out;
+    this.over = over;
+    this.onStopped = onStopped;
+  }
+
+  @Override
+  public SinkShape<ChunkStreamPart> shape() {
+    return shape;
+  }
+
+  @Override
+  public GraphStageLogic createLogic(Attributes attributes) {
+    return new Logic();
+  }
+
+  private final class Logic extends GraphStageLogic {
+    private final AsyncCallback<Runnable> inStage = createAsyncCallback(Runnable::run);
+
+    Logic() {
+      super(shape);
+      setHandler(
+          in,
+          new AbstractInHandler() {
+            @Override
+            public void onPush() {
+              send(grab(in));
+            }
+
+            @Override
+            public void onUpstreamFailure(Throwable failure) {
+              out.close(failure);
+              completeStage();
+            }
+          });
+    }
+
+    @Override
+    public void preStart() {
+      over.thenRun(() -> inStage.invoke(this::completeStage));
+      if (out.isClosed()) {
+        completeStage();
+      } else {
+        pull(in);
+      }
+    }
+
+    private void send(ChunkStreamPart chunk) {
+      if (chunk.isLastChunk()) {
+        GrpcStatus status = Statuses.of(chunk.getTrailerHeaders());
+        out.close(status.code(), status.text());
+        completeStage();
+      } else if (out.offer(FramedMessage.raw(chunk.data().toArrayUnsafe()))) {
+        out.onWritable(0, () -> inStage.invoke(() -> tryPull(in)));
+      } else {
+        // The queue was empty, so it refuses only because the stream is closed.
+        completeStage();
+      }
+    }
+
+    @Override
+    public void postStop() {
+      out.close(EtcdError.STOPPED);
+      onStopped.run();
+    }
+  }
+}
