@@ -12,7 +12,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.quorate.net.grpc.MethodTable;
-import io.quorate.server.api.WatchService;
+import io.quorate.server.api.watch.WatchService;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

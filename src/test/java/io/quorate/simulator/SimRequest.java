@@ -6,7 +6,7 @@ import io.quorate.core.auth.AuthInfo;
 import io.quorate.core.statemachine.CommandCodec;
 import io.quorate.core.statemachine.Requester;
 import io.quorate.core.statemachine.StateMachineCommand;
-import io.quorate.server.api.KvMessages;
+import io.quorate.server.api.kv.KvMessages;
 import org.jspecify.annotations.Nullable;
 
 /** What a member is asked to do. */

@@ -8,6 +8,7 @@ import io.quorate.net.grpc.StreamMethod;
 import io.quorate.net.grpc.UnaryHandler;
 import io.quorate.proto.etcd.AlarmRequest;
 import io.quorate.proto.own.Backup;
+import io.quorate.server.api.common.Authenticator;
 import java.nio.ByteBuffer;
 import java.util.Map;
 

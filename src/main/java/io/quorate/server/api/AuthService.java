@@ -54,6 +54,10 @@ import io.quorate.proto.etcd.AuthUserRevokeRoleResponse;
 import io.quorate.proto.etcd.AuthenticateRequest;
 import io.quorate.proto.etcd.AuthenticateResponse;
 import io.quorate.proto.etcd.ResponseHeader;
+import io.quorate.server.api.common.Authenticator;
+import io.quorate.server.api.common.HeapGuard;
+import io.quorate.server.api.common.ResponseHeaderCodec;
+import io.quorate.server.api.common.StateQuota;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 

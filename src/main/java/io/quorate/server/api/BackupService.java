@@ -20,6 +20,8 @@ import io.quorate.proto.own.Backup;
 import io.quorate.proto.own.BackupHandlerFactory;
 import io.quorate.proto.own.ProofRequest;
 import io.quorate.proto.own.ProofResponse;
+import io.quorate.server.api.common.Authenticator;
+import io.quorate.server.api.common.ResponseHeaderCodec;
 import java.util.concurrent.CompletionStage;
 
 /** Quorate's own service for incremental backups: it proves which history the cluster has. */

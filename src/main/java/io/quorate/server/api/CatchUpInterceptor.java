@@ -12,6 +12,7 @@ import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.request.Completion;
 import io.quorate.node.request.ReadConfirmed;
+import io.quorate.server.api.common.Authenticator;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,6 +1,7 @@
 /**
- * The services of etcd's API on the gRPC transport: KV, Watch, Lease, Cluster, Maintenance, Auth,
- * Lock, Election and health. Connections call their handlers, which must not block.
+ * The services of etcd's API, which implement the interfaces that Pekko gRPC generates, and the
+ * interceptors in front of their handlers. They run on the threads of connections, so they must not
+ * block.
  */
 @NullMarked
 package io.quorate.server.api;

@@ -23,7 +23,7 @@ import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.proto.etcd.ResponseHeader;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchResponse;
-import io.quorate.server.api.KvMessages;
+import io.quorate.server.api.kv.KvMessages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

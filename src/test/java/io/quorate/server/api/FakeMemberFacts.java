@@ -3,10 +3,10 @@ package io.quorate.server.api;
 import io.quorate.node.MemberFacts;
 
 /** A member whose term, revision and leader are set by the test. */
-final class FakeMemberFacts implements MemberFacts {
-  volatile long term = 7;
-  volatile long revision = 1;
-  volatile boolean leader = true;
+public final class FakeMemberFacts implements MemberFacts {
+  public volatile long term = 7;
+  public volatile long revision = 1;
+  public volatile boolean leader = true;
 
   @Override
   public long clusterId() {

@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A response stream whose client reads only when the test says so. */
-class FakeResponseStream implements ResponseStream {
+public class FakeResponseStream implements ResponseStream {
   private final List<byte[]> messages = new ArrayList<>();
   private final List<FramedMessage> queue = new ArrayList<>();
   // The beginning of a message whose remaining parts have not been sent yet.
@@ -19,11 +19,11 @@ class FakeResponseStream implements ResponseStream {
   private boolean reading = true;
   private @Nullable Runnable action;
   private long actionBytes;
-  long bytesMax = 4 << 20;
-  boolean paused;
+  public long bytesMax = 4 << 20;
+  public boolean paused;
   private int pauses;
-  boolean closed;
-  @Nullable String status;
+  public boolean closed;
+  public @Nullable String status;
 
   @Override
   public synchronized boolean offer(FramedMessage message) {
@@ -59,7 +59,7 @@ class FakeResponseStream implements ResponseStream {
   }
 
   /** Lets the client stop reading, or read everything queued and continue. */
-  void read(boolean on) {
+  public void read(boolean on) {
     Runnable run = null;
     synchronized (this) {
       reading = on;
@@ -74,7 +74,7 @@ class FakeResponseStream implements ResponseStream {
     }
   }
 
-  synchronized List<byte[]> messages() {
+  public synchronized List<byte[]> messages() {
     return List.copyOf(messages);
   }
 
@@ -100,7 +100,7 @@ class FakeResponseStream implements ResponseStream {
     run.run();
   }
 
-  synchronized long actionBytes() {
+  public synchronized long actionBytes() {
     return actionBytes;
   }
 
@@ -134,7 +134,7 @@ class FakeResponseStream implements ResponseStream {
     return closed;
   }
 
-  synchronized @Nullable String status() {
+  public synchronized @Nullable String status() {
     return status;
   }
 }

@@ -34,6 +34,8 @@ import io.quorate.proto.etcd.LeaseRevokeResponse;
 import io.quorate.proto.etcd.LeaseStatus;
 import io.quorate.proto.etcd.LeaseTimeToLiveRequest;
 import io.quorate.proto.etcd.LeaseTimeToLiveResponse;
+import io.quorate.server.api.common.Authenticator;
+import io.quorate.server.api.common.ResponseHeaderCodec;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

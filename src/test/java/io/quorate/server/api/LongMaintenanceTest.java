@@ -18,6 +18,7 @@ import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.KV;
 import io.quorate.proto.etcd.Maintenance;
 import io.quorate.proto.etcd.PutRequest;
+import io.quorate.server.api.kv.KvService;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

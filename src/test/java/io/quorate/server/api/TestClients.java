@@ -6,6 +6,7 @@ import io.quorate.core.auth.Permission;
 import io.quorate.core.auth.Role;
 import io.quorate.core.auth.User;
 import io.quorate.net.grpc.RequestContext;
+import io.quorate.server.api.common.Authenticator;
 import io.quorate.server.login.TestLogins;
 import io.quorate.server.login.TokenProvider;
 import java.time.Duration;
@@ -13,19 +14,19 @@ import java.util.List;
 import java.util.Map;
 
 /** Clients for services that are tested without the others. */
-final class TestClients {
-  static final String USER = "alice";
+public final class TestClients {
+  public static final String USER = "alice";
 
   private TestClients() {}
 
   /** Authentication is disabled. */
-  static Authenticator withoutUsers() {
+  public static Authenticator withoutUsers() {
     return new Authenticator(
         () -> AuthState.INITIAL, TestLogins.tokens(Duration.ofMinutes(5)), false);
   }
 
   /** Authentication is enabled, and the client of {@link #context} may only read {@code key}. */
-  static Authenticator reading(String key) {
+  public static Authenticator reading(String key) {
     AuthState state = state(key);
     TokenProvider tokens = TestLogins.tokens(Duration.ofMinutes(5));
     tokens.remember("prefix", 1, USER);
@@ -33,7 +34,7 @@ final class TestClients {
   }
 
   /** Authentication is enabled, and {@link #USER} may only read {@code key}. */
-  static AuthState state(String key) {
+  public static AuthState state(String key) {
     Role role =
         new Role(
             "reader", List.of(new Permission(Permission.Type.READ, Bytes.utf8(key), Bytes.EMPTY)));
@@ -42,7 +43,7 @@ final class TestClients {
   }
 
   /** The context of a call by the client of {@link #reading}. */
-  static RequestContext context() {
+  public static RequestContext context() {
     return RequestContext.of("/etcdserverpb.KV/Range", Map.of("token", "prefix.1"));
   }
 }

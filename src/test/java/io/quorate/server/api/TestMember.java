@@ -26,6 +26,7 @@ import io.quorate.proto.etcd.AuthUserAddRequest;
 import io.quorate.proto.etcd.AuthUserGrantRoleRequest;
 import io.quorate.proto.etcd.AuthenticateRequest;
 import io.quorate.proto.etcd.AuthenticateResponse;
+import io.quorate.server.api.common.Authenticator;
 import io.quorate.server.login.TestLogins;
 import io.quorate.server.login.TokenProvider;
 import java.io.IOException;
@@ -36,9 +37,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A complete member with users, whose clients make calls with tokens. */
-final class TestMember implements AutoCloseable {
+public final class TestMember implements AutoCloseable {
   /** The token of a client that has not logged in. */
-  static final String NOBODY = "";
+  public static final String NOBODY = "";
 
   /** The password of each user is its name, and this. */
   private static final String PASSWORD_END = "-password";
@@ -49,7 +50,7 @@ final class TestMember implements AutoCloseable {
   private final TestServer server;
   private final ManagedChannel channel;
 
-  TestMember(Path folder) throws IOException {
+  public TestMember(Path folder) throws IOException {
     ClusterMember self =
         new ClusterMember(1, "m0", List.of("http://127.0.0.1:2380"), List.of(), false);
     TokenProvider tokens = TestLogins.tokens(Duration.ofMinutes(5));
@@ -89,21 +90,21 @@ final class TestMember implements AutoCloseable {
     await().until(node.state()::isLeader);
   }
 
-  Node node() {
+  public Node node() {
     return node;
   }
 
   /** The users that the member knew when it was started. */
-  List<User> usersAtStart() {
+  public List<User> usersAtStart() {
     return usersAtStart;
   }
 
-  Authenticator clients() {
+  public Authenticator clients() {
     return clients;
   }
 
   /** Adds a user with a role, which must exist unless it is root. */
-  void addUser(String token, String name, String role) {
+  public void addUser(String token, String name, String role) {
     call(
         token,
         "Auth/UserAdd",
@@ -115,7 +116,7 @@ final class TestMember implements AutoCloseable {
   }
 
   /** Returns the token of a user. */
-  String login(String name) {
+  public String login(String name) {
     AuthenticateRequest request =
         AuthenticateRequest.newBuilder().setName(name).setPassword(name + PASSWORD_END).build();
     try {
@@ -126,23 +127,23 @@ final class TestMember implements AutoCloseable {
   }
 
   /** Makes a call that must succeed. */
-  byte[] call(String token, String method, MessageLite request) {
+  public byte[] call(String token, String method, MessageLite request) {
     return start(token, method, request, MethodType.UNARY).only();
   }
 
   /** The text of the status of a call; empty if it succeeds. */
-  String refusal(String token, String method, MessageLite request) {
+  public String refusal(String token, String method, MessageLite request) {
     Status status = start(token, method, request, MethodType.UNARY).status();
     return String.valueOf(status.isOk() ? "" : status.getDescription());
   }
 
   /** Begins a stream with one message. */
-  TestCall stream(String token, String method, MessageLite request) {
+  public TestCall stream(String token, String method, MessageLite request) {
     return start(token, method, request, MethodType.BIDI_STREAMING);
   }
 
   /** Begins a stream without a message. */
-  TestCall open(String token, String method) {
+  public TestCall open(String token, String method) {
     return call(channel, "etcdserverpb." + method, MethodType.BIDI_STREAMING, token);
   }
 
@@ -153,7 +154,7 @@ final class TestMember implements AutoCloseable {
   }
 
   /** Begins a call with a token. */
-  static TestCall call(ManagedChannel channel, String path, MethodType type, String token) {
+  public static TestCall call(ManagedChannel channel, String path, MethodType type, String token) {
     Metadata headers = new Metadata();
     if (!token.isEmpty()) {
       headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);

@@ -22,7 +22,7 @@ import io.quorate.proto.etcd.LeaseTimeToLiveResponse;
 import io.quorate.proto.etcd.ResponseHeader;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchResponse;
-import io.quorate.server.api.KvMessages;
+import io.quorate.server.api.kv.KvMessages;
 import io.quorate.simulator.SimFault;
 import io.quorate.simulator.SimRequest;
 import io.quorate.simulator.SimStats;

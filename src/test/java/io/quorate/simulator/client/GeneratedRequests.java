@@ -16,7 +16,7 @@ import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.LeaseRevokeRequest;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.WatchCreateRequest;
-import io.quorate.server.api.KvMessages;
+import io.quorate.server.api.kv.KvMessages;
 import io.quorate.simulator.SimRequest;
 import io.quorate.simulator.check.EventHistory;
 import io.quorate.simulator.check.RightsModel;

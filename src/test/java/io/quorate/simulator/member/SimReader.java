@@ -13,7 +13,7 @@ import io.quorate.core.mvcc.TxnPlan;
 import io.quorate.proto.etcd.HashKVRequest;
 import io.quorate.proto.etcd.HashKVResponse;
 import io.quorate.proto.etcd.RangeRequest;
-import io.quorate.server.api.KvMessages;
+import io.quorate.server.api.kv.KvMessages;
 import io.quorate.simulator.check.SimModel;
 import java.util.List;
 

@@ -1,0 +1,165 @@
+package io.quorate.server.api.concurrency;
+
+import com.google.protobuf.ByteString;
+import io.quorate.base.EtcdError;
+import io.quorate.proto.etcd.Event;
+import io.quorate.proto.etcd.KeyValue;
+import io.quorate.proto.etcd.RangeRequest;
+import io.quorate.proto.etcd.RangeResponse;
+import io.quorate.proto.etcd.ResponseHeader;
+import io.quorate.proto.etcd.TxnRequest;
+import io.quorate.proto.etcd.TxnResponse;
+import io.quorate.proto.etcd.WatchCreateRequest;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A client that waits for a lock or for leadership. It puts its key, and then waits for the
+ * deletion of the youngest key that is older, until there is none. If the client gives up, its key
+ * is deleted. Thread-safe.
+ */
+final class Contender {
+  private static final Logger LOG = LoggerFactory.getLogger(Contender.class);
+
+  /**
+   * The place of a contender.
+   *
+   * @param key its key
+   * @param lease the lease of the key
+   * @param revision the revision at which the key was created
+   * @param value the value that the key had before, or null if it is new
+   * @param isFirst whether no older key was there
+   * @param header the header of the response to the put
+   */
+  record Place(
+      ByteString key,
+      long lease,
+      long revision,
+      @Nullable ByteString value,
+      boolean isFirst,
+      ResponseHeader header) {}
+
+  private final ContenderCalls client;
+  private final ByteString name;
+  private final CompletableFuture<Place> turn = new CompletableFuture<>();
+  private final ContenderWatch watch;
+
+  Contender(ContenderCalls client, ByteString name) {
+    this.client = client;
+    this.name = name;
+    this.watch = new ContenderWatch(client, turn::completeExceptionally);
+  }
+
+  /**
+   * Puts the key of this contender, unless its lease has one.
+   *
+   * @param lease 0 for a new one
+   */
+  CompletionStage<Place> join(long lease, ByteString value) {
+    return client
+        .lease(lease)
+        .thenCompose(
+            id -> {
+              ByteString key = ContenderCalls.key(name, id);
+              return client
+                  .txn(
+                      TxnRequest.newBuilder()
+                          .addCompare(ContenderCalls.isCreated(key, 0))
+                          .addSuccess(ContenderCalls.put(key, value, id))
+                          .addSuccess(ContenderCalls.get(ContenderCalls.first(name)))
+                          .addFailure(ContenderCalls.get(RangeRequest.newBuilder().setKey(key)))
+                          .addFailure(ContenderCalls.get(ContenderCalls.first(name))))
+                  .thenApply(response -> place(key, id, response));
+            });
+  }
+
+  private static Place place(ByteString key, long lease, TxnResponse response) {
+    KeyValue own =
+        response.getSucceeded()
+            ? KeyValue.newBuilder().setCreateRevision(response.getHeader().getRevision()).build()
+            : response.getResponses(0).getResponseRange().getKvs(0);
+    KeyValue first = response.getResponses(1).getResponseRange().getKvs(0);
+    return new Place(
+        key,
+        lease,
+        own.getCreateRevision(),
+        response.getSucceeded() ? null : own.getValue(),
+        first.getCreateRevision() == own.getCreateRevision(),
+        response.getHeader());
+  }
+
+  /** Completes when the contender at {@code place} is first. If it fails, the key is deleted. */
+  CompletionStage<Place> awaitTurn(Place place) {
+    var unused =
+        turn.whenComplete(
+            (first, failure) -> {
+              if (failure != null) {
+                withdraw(place);
+              }
+            });
+    if (place.isFirst()) {
+      turn.complete(place);
+    } else {
+      awaitPredecessor(place);
+    }
+    return turn;
+  }
+
+  private void awaitPredecessor(Place place) {
+    client
+        .range(
+            ContenderCalls.first(name)
+                .setSortOrder(RangeRequest.SortOrder.DESCEND)
+                .setMaxCreateRevision(place.revision() - 1)
+                .setKeysOnly(true))
+        .whenComplete(
+            (older, failure) -> {
+              if (failure != null) {
+                turn.completeExceptionally(failure);
+              } else if (older.getKvsCount() == 0) {
+                turn.complete(place);
+              } else {
+                awaitDeletion(place, older);
+              }
+            });
+  }
+
+  private void awaitDeletion(Place place, RangeResponse older) {
+    watch.begin(
+        WatchCreateRequest.newBuilder().setKey(older.getKvs(0).getKey()),
+        older.getHeader().getRevision(),
+        response -> {
+          if (response.getEventsList().stream()
+              .anyMatch(event -> event.getType() == Event.EventType.DELETE)) {
+            watch.end();
+            awaitPredecessor(place);
+          }
+        });
+  }
+
+  /** The client has given up, or has its response. */
+  void cancel() {
+    turn.completeExceptionally(EtcdError.CANCELED.exception());
+    watch.close();
+  }
+
+  private void withdraw(Place place) {
+    client
+        .txn(
+            TxnRequest.newBuilder()
+                .addCompare(ContenderCalls.isCreated(place.key(), place.revision()))
+                .addSuccess(ContenderCalls.delete(place.key())))
+        .whenComplete(
+            (deleted, failure) -> {
+              if (failure != null) {
+                LOG.atDebug()
+                    .addKeyValue("lease", place.lease())
+                    .addKeyValue("error", failure.getMessage())
+                    .log("the key of a client that gave up stays until its lease ends");
+              }
+            });
+  }
+}

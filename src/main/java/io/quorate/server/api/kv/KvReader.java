@@ -1,0 +1,207 @@
+package io.quorate.server.api.kv;
+
+import io.quorate.base.EtcdError;
+import io.quorate.base.EtcdException;
+import io.quorate.core.mvcc.KeyRange;
+import io.quorate.core.mvcc.KvOp;
+import io.quorate.core.mvcc.KvOpResult;
+import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.mvcc.RangeReader;
+import io.quorate.core.mvcc.StoreView;
+import io.quorate.core.mvcc.TxnPlan;
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.node.ReadAccess;
+import io.quorate.node.request.Completion;
+import io.quorate.node.request.ReadConfirmed;
+import io.quorate.proto.etcd.DeleteRangeResponse;
+import io.quorate.proto.etcd.RangeResponse;
+import io.quorate.proto.etcd.TxnResponse;
+import io.quorate.server.api.common.ResponseBudget;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * The read path of the KV service: it executes ranges and read-only transactions and sends their
+ * responses, within one memory budget.
+ */
+final class KvReader {
+  private final ReadAccess access;
+  private final PageCounts pageCounts;
+  private final KvResponses responses;
+  private final ResponseBudget budget;
+
+  KvReader(ReadAccess access, PageCounts pageCounts, KvResponses responses, ResponseBudget budget) {
+    this.access = access;
+    this.pageCounts = pageCounts;
+    this.responses = responses;
+    this.budget = budget;
+  }
+
+  private interface Read {
+    void run(ResponseBudget.Reservation reservation);
+  }
+
+  /** Responds to a range. */
+  void range(KvOp.Range range, boolean serializable, KvReply<RangeResponse> reply) {
+    access.metrics().rangeRead();
+    boolean single = range.keys().isSingle();
+    if (single || range.countOnly()) {
+      // At an earlier revision even one key may take long, since it can have many later versions.
+      boolean inPlace = single && range.revision() <= 0;
+      read(
+          serializable,
+          inPlace,
+          reply,
+          reservation -> pointOrCount(range, inPlace, reservation, reply));
+    } else if (range.isByKey()) {
+      read(
+          serializable,
+          false,
+          reply,
+          reservation ->
+              new TwoPassRange<>(
+                      access, pageCounts, reservation, range, responses.rangeLayout(), reply)
+                  .run());
+    } else {
+      read(serializable, false, reply, reservation -> materialized(range, reservation, reply));
+    }
+  }
+
+  /** Responds to a deletion of {@code keys} at {@code revision}, with the previous pairs. */
+  void deletedPairs(KeyRange keys, long revision, KvReply<DeleteRangeResponse> reply) {
+    KvOp.Range before =
+        new KvOp.Range(
+            keys, 0, revision - 1, KvOp.Sort.NONE, false, false, KvOp.RevisionBounds.NONE);
+    PairsLayout<DeleteRangeResponse> layout = responses.deletionLayout(revision);
+    Read read =
+        reservation -> {
+          try {
+            new TwoPassRange<>(access, pageCounts, reservation, before, layout, reply).run();
+          } catch (EtcdException refusal) {
+            throw layout.refusal(refusal);
+          }
+        };
+    read(true, false, reply, read);
+  }
+
+  /** Responds to a read-only transaction. */
+  void txn(KvOp.Txn txn, boolean serializable, KvReply<TxnResponse> reply) {
+    read(serializable, false, reply, reservation -> txn(txn, reservation, reply));
+  }
+
+  private void read(boolean serializable, boolean inPlace, KvReply<?> reply, Read read) {
+    Runnable task = () -> execute(reply, read);
+    Runnable run = inPlace ? task : () -> access.readerPool().execute(task);
+    if (serializable) {
+      run.run();
+      return;
+    }
+    access
+        .requests()
+        .readIndex(
+            new Completion<ReadConfirmed>() {
+              @Override
+              public void done(ReadConfirmed confirmed) {
+                run.run();
+              }
+
+              @Override
+              public void failed(EtcdException error) {
+                reply.fail(error);
+              }
+            });
+  }
+
+  private void execute(KvReply<?> reply, Read read) {
+    if (reply.isDone()) {
+      return;
+    }
+    ResponseBudget.Reservation reservation = budget.reservation();
+    try {
+      read.run(reservation);
+    } catch (EtcdException refusal) {
+      reservation.close();
+      reply.fail(refusal);
+    } catch (RuntimeException failure) {
+      reservation.close();
+      reply.fail(new EtcdException(EtcdError.Code.INTERNAL, "etcdserver: " + failure));
+      throw failure;
+    }
+  }
+
+  private void pointOrCount(
+      KvOp.Range range,
+      boolean inPlace,
+      ResponseBudget.Reservation reservation,
+      KvReply<RangeResponse> reply) {
+    Function<StoreView, KvOpResult.Range> read = view -> RangeReader.execute(view, range);
+    KvOpResult.Range result = inPlace ? access.tryRead(read) : access.read(read);
+    if (result == null) {
+      reservation.close();
+      Read retry = newReservation -> pointOrCount(range, false, newReservation, reply);
+      access.readerPool().execute(() -> execute(reply, retry));
+      return;
+    }
+    RangeResponse message = responses.range(result);
+    if (message.getSerializedSize() > KvReply.UNTRACKED_BYTES_MAX) {
+      reservation.reserve(message.getSerializedSize());
+    }
+    reply.send(message, reservation);
+  }
+
+  /**
+   * Responds to a range that must be read completely before its first pair is known, because it is
+   * not sorted by key.
+   */
+  private void materialized(
+      KvOp.Range range, ResponseBudget.Reservation reservation, KvReply<RangeResponse> reply) {
+    ResponseMeter meter = new ResponseMeter(reservation, 1);
+    KvOpResult.Range result = access.read(view -> RangeReader.execute(view, range, meter.reset()));
+    List<MvccKeyValue> kvs = result.kvs();
+    long bytes = 0;
+    int largest = 0;
+    long heap = 0;
+    for (MvccKeyValue kv : kvs) {
+      int pair = KvResponses.pairSize(kv);
+      bytes += pair;
+      largest = Math.max(largest, pair);
+      heap += kv.heapBytes();
+    }
+    if (bytes <= TwoPassRange.WHOLE_BYTES_MAX) {
+      meter.shrinkTo(bytes);
+      responses.rangeLayout().sendWhole(result, bytes, reservation, reply);
+      return;
+    }
+    meter.shrinkTo(heap);
+    IncrementalRangeSender.Size size =
+        new IncrementalRangeSender.Size(
+            result.revision(), kvs.size(), bytes, largest, result.more(), result.count());
+    PairsLayout<RangeResponse> layout = responses.rangeLayout();
+    FramedMessage begin = layout.begin(size);
+    reservation.reserve(size.heldBytes());
+    IncrementalRangeSender.send(
+        reply.inParts(reservation::close),
+        begin,
+        layout,
+        size,
+        (last, sentPairs, visitor) -> visitPairs(kvs, sentPairs, visitor),
+        access.readerPool(),
+        () -> {});
+  }
+
+  private static void visitPairs(
+      List<MvccKeyValue> kvs, long sentPairs, RangeReader.Visitor visitor) {
+    int i = (int) sentPairs;
+    while (i < kvs.size() && visitor.visit(kvs.get(i))) {
+      i++;
+    }
+  }
+
+  private void txn(
+      KvOp.Txn txn, ResponseBudget.Reservation reservation, KvReply<TxnResponse> reply) {
+    ResponseMeter meter = new ResponseMeter(reservation, 2);
+    KvOpResult.Txn result = access.read(view -> TxnPlan.read(view, txn, meter.reset()));
+    access.metrics().read(result);
+    meter.send(responses.txn(result), reply);
+  }
+}

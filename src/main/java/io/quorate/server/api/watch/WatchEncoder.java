@@ -1,0 +1,381 @@
+package io.quorate.server.api.watch;
+
+import com.google.protobuf.CodedOutputStream;
+import io.quorate.base.Bytes;
+import io.quorate.core.mvcc.Event;
+import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.watch.Delivery;
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.node.MemberFacts;
+import io.quorate.proto.etcd.WatchResponse;
+import io.quorate.server.api.common.ResponseHeaderCodec;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A hand-written encoder for the events of watches. It encodes an event once for all watches, and a
+ * list of events once for all watches that share it. It writes the responses of one delivery into
+ * one array, each with its gRPC prefix. The field numbers are those of {@code watch.proto} and
+ * {@code mvcc.proto}.
+ *
+ * <p>Not thread-safe: only the thread that owns the hub may use an instance.
+ */
+final class WatchEncoder {
+  /** The size of the cache of encoded events, in bytes, without the current list. */
+  private static final int CACHED_BYTES_MAX = 1 << 20;
+
+  /**
+   * Responses with events of at least this size share them in memory, rather than copy them for
+   * each watch.
+   */
+  private static final int SHARED_BYTES_MIN = 8 << 10;
+
+  private static final int VARINT = 0;
+  private static final int DELIMITED = 2;
+  private static final byte[] NONE = {};
+  private static final byte[] FRAGMENT = {7 << 3 | VARINT, 1};
+
+  private final MemberFacts facts;
+  private final int requestBytesMax;
+  // Events have identity semantics.
+  private final Map<Event, byte[]> cachedEvents = new HashMap<>();
+  private final Map<Event, byte[]> cachedEventsWithPrevious = new HashMap<>();
+  private long cachedBytes;
+
+  private @Nullable List<Event> eventList;
+  private boolean eventListHasPrevious;
+  private byte[] eventListBytes = NONE;
+
+  private byte[] header = NONE;
+  private long headerRevision = -1;
+  private long headerTerm = -1;
+
+  /**
+   * An encoder for the responses of one member.
+   *
+   * @param requestBytesMax responses of at least this size are fragmented if the client permits it
+   */
+  WatchEncoder(MemberFacts facts, int requestBytesMax) {
+    this.facts = facts;
+    this.requestBytesMax = requestBytesMax;
+  }
+
+  /** Passes all responses of {@code delivery} to {@code out}, in order. */
+  void encode(Delivery.Events delivery, Consumer<FramedMessage> out) {
+    byte[] head = header(delivery.revision());
+    byte[] events = eventList(delivery.events(), delivery.prevKv());
+    if (delivery.fragment()
+        && delivery.events().size() > 1
+        && head.length + idSize(Long.MAX_VALUE) + events.length >= requestBytesMax) {
+      out.accept(fragments(delivery, head));
+    } else if (events.length >= SHARED_BYTES_MIN) {
+      sendShared(delivery, head, out);
+    } else {
+      out.accept(concatenated(delivery, head, events));
+    }
+  }
+
+  /** Writes small responses one after the other into one array. */
+  private static FramedMessage concatenated(Delivery.Events delivery, byte[] head, byte[] events) {
+    long[] ids = delivery.watchIds();
+    long total = 0;
+    for (int i = 0; i < delivery.count(); i++) {
+      total += FramedMessage.PREFIX_BYTES + head.length + idSize(ids[i]) + events.length;
+    }
+    ResponseBuffer buffer = new ResponseBuffer(total);
+    for (int i = 0; i < delivery.count(); i++) {
+      buffer.begin(head.length + idSize(ids[i]) + events.length);
+      buffer.put(head);
+      buffer.putId(ids[i]);
+      buffer.put(events);
+    }
+    return buffer.framed();
+  }
+
+  /**
+   * Sends a small head for each watch, followed by the events, which all watches of all streams
+   * share in memory.
+   */
+  private void sendShared(Delivery.Events delivery, byte[] head, Consumer<FramedMessage> out) {
+    FramedMessage events = FramedMessage.raw(eventListBytes);
+    for (int i = 0; i < delivery.count(); i++) {
+      long id = delivery.watchIds()[i];
+      ResponseBuffer buffer =
+          new ResponseBuffer(FramedMessage.PREFIX_BYTES + head.length + idSize(id));
+      buffer.begin(head.length + idSize(id) + events.length());
+      buffer.put(head);
+      buffer.putId(id);
+      out.accept(buffer.framed());
+      out.accept(events);
+    }
+  }
+
+  /**
+   * Fragments responses as etcd does: a fragment has at least one event, and more as long as it
+   * stays below the limit. All fragments but the last have the flag {@code fragment}.
+   */
+  private FramedMessage fragments(Delivery.Events delivery, byte[] head) {
+    int base = head.length + idSize(Long.MAX_VALUE) + FRAGMENT.length;
+    List<Event> events = delivery.events();
+    int[] ends = new int[events.size()];
+    int parts = 0;
+    int from = 0;
+    long total = 0;
+    while (from < events.size()) {
+      long bytes = base;
+      int to = from;
+      do {
+        bytes += event(events.get(to++), delivery.prevKv()).length;
+      } while (to < events.size()
+          && bytes + event(events.get(to), delivery.prevKv()).length < requestBytesMax);
+      ends[parts++] = to;
+      total += FramedMessage.PREFIX_BYTES + bytes;
+      from = to;
+    }
+    ResponseBuffer buffer = new ResponseBuffer(total * delivery.count());
+    for (int i = 0; i < delivery.count(); i++) {
+      from = 0;
+      for (int part = 0; part < parts; part++) {
+        buffer.putPart(
+            head,
+            delivery.watchIds()[i],
+            part < parts - 1 ? FRAGMENT : NONE,
+            encoded(events.subList(from, ends[part]), delivery.prevKv()));
+        from = ends[part];
+      }
+    }
+    return buffer.framed();
+  }
+
+  private byte[][] encoded(List<Event> events, boolean previous) {
+    byte[][] all = new byte[events.size()][];
+    for (int i = 0; i < all.length; i++) {
+      all[i] = event(events.get(i), previous);
+    }
+    return all;
+  }
+
+  private static int idSize(long id) {
+    return id == 0 ? 0 : CodedOutputStream.computeInt64Size(2, id);
+  }
+
+  private byte[] header(long revision) {
+    long term = facts.term();
+    if (revision != headerRevision || term != headerTerm) {
+      header = ResponseHeaderCodec.field(facts, revision, term);
+      headerRevision = revision;
+      headerTerm = term;
+    }
+    return header;
+  }
+
+  private byte[] eventList(List<Event> events, boolean previous) {
+    if (events == eventList && previous == eventListHasPrevious) {
+      return eventListBytes;
+    }
+    int size = 0;
+    for (int i = 0; i < events.size(); i++) {
+      size = Math.addExact(size, event(events.get(i), previous).length);
+    }
+    byte[] bytes = new byte[size];
+    int at = 0;
+    for (int i = 0; i < events.size(); i++) {
+      byte[] event = event(events.get(i), previous);
+      System.arraycopy(event, 0, bytes, at, event.length);
+      at += event.length;
+    }
+    eventList = events;
+    eventListHasPrevious = previous;
+    eventListBytes = bytes;
+    return bytes;
+  }
+
+  /** An event as a field of a response, with its tag and length. */
+  private byte[] event(Event event, boolean previous) {
+    boolean withPrevious = previous && event.prevKv() != null;
+    Map<Event, byte[]> cache = withPrevious ? cachedEventsWithPrevious : cachedEvents;
+    byte[] bytes = cache.get(event);
+    if (bytes == null) {
+      bytes = encode(event, withPrevious);
+      cachedBytes += bytes.length;
+      if (cachedBytes > CACHED_BYTES_MAX) {
+        cachedEvents.clear();
+        cachedEventsWithPrevious.clear();
+        cachedBytes = bytes.length;
+      }
+      cache.put(event, bytes);
+    }
+    return bytes;
+  }
+
+  /** The fields of a response that precede its events. Any thread. */
+  static byte[] head(MemberFacts facts, long watchId, long revision, boolean fragment) {
+    return WatchResponse.newBuilder()
+        .setHeader(ResponseHeaderCodec.message(facts, revision))
+        .setWatchId(watchId)
+        .setFragment(fragment)
+        .build()
+        .toByteArray();
+  }
+
+  /** A response of {@code head} and {@code events}, with their previous pairs. Any thread. */
+  static FramedMessage message(byte[] head, List<Event> events) {
+    int size = Math.toIntExact(head.length + size(events));
+    ResponseBuffer buffer = new ResponseBuffer((long) FramedMessage.PREFIX_BYTES + size);
+    buffer.begin(size);
+    buffer.put(head);
+    events.forEach(event -> buffer.put(encode(event, true)));
+    return buffer.framed();
+  }
+
+  /** {@code events} as fields of a response, with their previous pairs. Any thread. */
+  static byte[] encode(List<Event> events) {
+    ResponseBuffer buffer = new ResponseBuffer(size(events));
+    events.forEach(event -> buffer.put(encode(event, true)));
+    return buffer.array;
+  }
+
+  /** The size of {@link #encode(List)}, in bytes. */
+  static long size(List<Event> events) {
+    return events.stream().mapToLong(event -> delimited(bodySize(event, event.prevKv()))).sum();
+  }
+
+  private static int bodySize(Event event, @Nullable MvccKeyValue prevKv) {
+    return (event.isDelete() ? 2 : 0)
+        + delimited(size(event.kv()))
+        + (prevKv == null ? 0 : delimited(size(prevKv)));
+  }
+
+  private static byte[] encode(Event event, boolean previous) {
+    MvccKeyValue prevKv = previous ? event.prevKv() : null;
+    int body = bodySize(event, prevKv);
+    byte[] bytes = new byte[delimited(body)];
+    CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+    try {
+      out.writeTag(11, DELIMITED);
+      out.writeUInt32NoTag(body);
+      if (event.isDelete()) {
+        out.writeEnum(1, 1);
+      }
+      out.writeTag(2, DELIMITED);
+      out.writeUInt32NoTag(size(event.kv()));
+      write(out, event.kv());
+      if (prevKv != null) {
+        out.writeTag(3, DELIMITED);
+        out.writeUInt32NoTag(size(prevKv));
+        write(out, prevKv);
+      }
+      out.checkNoSpaceLeft();
+    } catch (IOException e) {
+      throw new IllegalStateException("event does not fit its computed size", e);
+    }
+    return bytes;
+  }
+
+  /** The size of a length-delimited field whose number is below 16. */
+  private static int delimited(int size) {
+    return 1 + CodedOutputStream.computeUInt32SizeNoTag(size) + size;
+  }
+
+  private static int size(MvccKeyValue kv) {
+    return bytesSize(kv.key())
+        + longSize(2, kv.createRevision())
+        + longSize(3, kv.modRevision())
+        + longSize(4, kv.version())
+        + bytesSize(kv.value())
+        + longSize(6, kv.lease());
+  }
+
+  private static int bytesSize(Bytes bytes) {
+    return bytes.isEmpty() ? 0 : delimited(bytes.size());
+  }
+
+  private static int longSize(int field, long value) {
+    return value == 0 ? 0 : CodedOutputStream.computeInt64Size(field, value);
+  }
+
+  private static void write(CodedOutputStream out, MvccKeyValue kv) throws IOException {
+    write(out, 1, kv.key());
+    write(out, 2, kv.createRevision());
+    write(out, 3, kv.modRevision());
+    write(out, 4, kv.version());
+    write(out, 5, kv.value());
+    write(out, 6, kv.lease());
+  }
+
+  private static void write(CodedOutputStream out, int field, Bytes bytes) throws IOException {
+    if (!bytes.isEmpty()) {
+      out.writeByteArray(field, bytes.unsafeArray());
+    }
+  }
+
+  private static void write(CodedOutputStream out, int field, long value) throws IOException {
+    if (value != 0) {
+      out.writeInt64(field, value);
+    }
+  }
+
+  /** An array that several responses are written to. */
+  private static final class ResponseBuffer {
+    private final byte[] array;
+    private int at;
+
+    ResponseBuffer(long bytesMax) {
+      if (bytesMax > FramedMessage.MESSAGE_BYTES_MAX) {
+        throw FramedMessage.tooLarge(bytesMax);
+      }
+      array = new byte[(int) bytesMax];
+    }
+
+    void begin(int size) {
+      array[at] = 0;
+      array[at + 1] = (byte) (size >>> 24);
+      array[at + 2] = (byte) (size >>> 16);
+      array[at + 3] = (byte) (size >>> 8);
+      array[at + 4] = (byte) size;
+      at += FramedMessage.PREFIX_BYTES;
+    }
+
+    void put(byte[] bytes) {
+      System.arraycopy(bytes, 0, array, at, bytes.length);
+      at += bytes.length;
+    }
+
+    /** Writes the watch id; protobuf omits 0. */
+    void putId(long id) {
+      if (id == 0) {
+        return;
+      }
+      array[at++] = 2 << 3 | VARINT;
+      long rest = id;
+      while ((rest & ~0x7fL) != 0) {
+        array[at++] = (byte) ((rest & 0x7f) | 0x80);
+        rest >>>= 7;
+      }
+      array[at++] = (byte) rest;
+    }
+
+    void putPart(byte[] head, long id, byte[] fragment, byte[][] events) {
+      int size = head.length + idSize(id) + fragment.length;
+      for (byte[] event : events) {
+        size += event.length;
+      }
+      begin(size);
+      put(head);
+      putId(id);
+      put(fragment);
+      for (byte[] event : events) {
+        put(event);
+      }
+    }
+
+    FramedMessage framed() {
+      return FramedMessage.raw(at == array.length ? array : Arrays.copyOf(array, at));
+    }
+  }
+}

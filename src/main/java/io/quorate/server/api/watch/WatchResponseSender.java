@@ -1,0 +1,208 @@
+package io.quorate.server.api.watch;
+
+import io.quorate.core.watch.Delivery;
+import io.quorate.core.watch.WatchSink;
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.grpc.ResponseStream;
+import io.quorate.proto.etcd.WatchResponse;
+import io.quorate.server.api.common.ResponseHeaderCodec;
+import java.util.ArrayDeque;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sender of the watch hub's responses on one stream. It encodes them and puts them into the
+ * queue of the stream; what the full queue refuses waits in a small queue here. While the stream is
+ * full, the reading of its requests is paused. The threads of the hub and of the connection share
+ * this object; its lock is held only briefly.
+ *
+ * <p>Events that only the store has wait in that queue as a description. When their turn comes, a
+ * {@link StoredEventsSender} sends them, and the stream is full until it has ended.
+ */
+final class WatchResponseSender implements WatchSink {
+  /** How a sender reaches the hub; any thread. */
+  interface Hub {
+    /** The stream was full, and has room again. */
+    void writable();
+
+    /** Ends the watch of {@code stored} with {@code last}, and then runs {@code then}. */
+    void undelivered(Delivery.Stored stored, Delivery last, Runnable then);
+  }
+
+  private sealed interface Waiting {}
+
+  private record Encoded(FramedMessage message) implements Waiting {}
+
+  private record InStore(Delivery.Stored stored) implements Waiting {}
+
+  private final ResponseStream out;
+  private final WatchEncoder encoder;
+  private final StoredEventsSender.Settings settings;
+  private final LongSupplier budgetBytes;
+  private final LongSupplier responseBytes;
+  private final Hub hub;
+  private final ArrayDeque<Waiting> overflow = new ArrayDeque<>();
+  private boolean waiting;
+  private volatile @Nullable StoredEventsSender sending;
+
+  /**
+   * A sender for the stream {@code out}.
+   *
+   * @param budgetBytes how much the stream may queue at the moment
+   * @param responseBytes how many bytes of events one response may hold at the moment
+   */
+  WatchResponseSender(
+      ResponseStream out,
+      WatchEncoder encoder,
+      StoredEventsSender.Settings settings,
+      LongSupplier budgetBytes,
+      LongSupplier responseBytes,
+      Hub hub) {
+    this.out = out;
+    this.encoder = encoder;
+    this.settings = settings;
+    this.budgetBytes = budgetBytes;
+    this.responseBytes = responseBytes;
+    this.hub = hub;
+  }
+
+  @Override
+  public long writableBytes() {
+    if (out.isClosed()) {
+      // A closed stream drops everything; the hub will be told that it is closed.
+      return Long.MAX_VALUE;
+    }
+    boolean wait;
+    long budget = budgetBytes.getAsLong();
+    synchronized (this) {
+      long room = overflow.isEmpty() ? budget - out.queuedBytes() : 0;
+      if (room > 0) {
+        return room;
+      }
+      wait = !waiting;
+      waiting = true;
+    }
+    if (wait) {
+      out.pauseRequests();
+      out.onWritable(budget / 2, this::onWritable);
+    }
+    return 0;
+  }
+
+  @Override
+  public long responseBytes() {
+    return responseBytes.getAsLong();
+  }
+
+  @Override
+  public void send(Delivery delivery) {
+    if (delivery instanceof Delivery.Events events) {
+      encoder.encode(events, message -> offer(new Encoded(message)));
+    } else if (delivery instanceof Delivery.Stored stored) {
+      offer(new InStore(stored));
+    } else {
+      offer(new Encoded(FramedMessage.of(response(delivery))));
+    }
+  }
+
+  /** The stream was closed. */
+  void close() {
+    StoredEventsSender sender = sending;
+    if (sender != null) {
+      sender.release();
+    }
+  }
+
+  private void offer(Waiting response) {
+    boolean wait = false;
+    synchronized (this) {
+      if (!overflow.isEmpty() || !isQueued(response)) {
+        if (out.isClosed()) {
+          return;
+        }
+        overflow.add(response);
+        wait = !waiting;
+        waiting = true;
+      }
+    }
+    if (wait) {
+      out.pauseRequests();
+      out.onWritable(budgetBytes.getAsLong() / 2, this::onWritable);
+    }
+  }
+
+  private boolean isQueued(Waiting response) {
+    return response instanceof Encoded encoded && out.offer(encoded.message());
+  }
+
+  private void onWritable() {
+    Waiting next;
+    synchronized (this) {
+      next = overflow.peek();
+      while (next != null && isQueued(next)) {
+        overflow.remove();
+        next = overflow.peek();
+      }
+      waiting = next != null;
+      if (out.isClosed()) {
+        return;
+      }
+    }
+    if (next == null) {
+      out.resumeRequests();
+      hub.writable();
+    } else if (next instanceof InStore inStore) {
+      sendFromStore(inStore.stored());
+    } else {
+      out.onWritable(budgetBytes.getAsLong() / 2, this::onWritable);
+    }
+  }
+
+  private void sendFromStore(Delivery.Stored stored) {
+    sending =
+        StoredEventsSender.start(
+            settings,
+            stored,
+            out,
+            last -> {
+              if (last == null) {
+                onSentFromStore();
+              } else {
+                hub.undelivered(stored, last, this::onSentFromStore);
+              }
+            });
+  }
+
+  private void onSentFromStore() {
+    synchronized (this) {
+      overflow.remove();
+    }
+    onWritable();
+  }
+
+  private WatchResponse response(Delivery delivery) {
+    WatchResponse.Builder response = WatchResponse.newBuilder();
+    long revision = 0;
+    if (delivery instanceof Delivery.Created created) {
+      revision = created.revision();
+      response.setWatchId(created.watchId()).setCreated(true);
+    } else if (delivery instanceof Delivery.Refused refusal) {
+      revision = refusal.revision();
+      response.setWatchId(Delivery.NO_ID).setCreated(true).setCanceled(true);
+      response.setCancelReason(refusal.reason());
+    } else if (delivery instanceof Delivery.Canceled canceled) {
+      revision = canceled.revision();
+      response.setWatchId(canceled.watchId()).setCanceled(true);
+    } else if (delivery instanceof Delivery.Aborted aborted) {
+      revision = aborted.revision();
+      response.setWatchId(aborted.watchId()).setCanceled(true).setCancelReason(aborted.reason());
+    } else if (delivery instanceof Delivery.Compacted compacted) {
+      response.setWatchId(compacted.watchId()).setCanceled(true);
+      response.setCompactRevision(compacted.compactRevision());
+    } else if (delivery instanceof Delivery.Progress progress) {
+      revision = progress.revision();
+      response.setWatchId(progress.watchId());
+    }
+    return response.setHeader(ResponseHeaderCodec.message(settings.facts(), revision)).build();
+  }
+}
