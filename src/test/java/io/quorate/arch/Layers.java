@@ -447,13 +447,7 @@ final class Layers {
             .onlyDependOnClassesThat()
             .resideInAnyPackage("java..", "javax..", "org.jspecify..", root + "..", "")
             .as("x509 needs no library, since the client's artifact has it"));
-    rules.put(
-        "handlers",
-        noClasses()
-            .that(new PackagePredicate("outside of net.grpc", name -> !name.equals("net.grpc")))
-            .should()
-            .callMethodWhere(DescribedPredicate.describe("adds a method", Layers::bypassesHandlers))
-            .as("generated handlers of Pekko gRPC serve every method but Watch"));
+    rules.put("handlers", servedByGeneratedHandlers());
     rules.put("lmdbjava", importedOnlyBy("storage.lmdb", "org.lmdbjava.."));
     rules.put("opentelemetry", importedOnlyBy("server.ops.tracing", "io.opentelemetry.."));
     rules.put(
@@ -481,6 +475,14 @@ final class Layers {
       below = below.substring(0, below.lastIndexOf('.'));
     }
     return below;
+  }
+
+  private ArchRule servedByGeneratedHandlers() {
+    return noClasses()
+        .that(new PackagePredicate("outside of net.grpc", name -> !name.equals("net.grpc")))
+        .should()
+        .callMethodWhere(DescribedPredicate.describe("adds a method", Layers::bypassesHandlers))
+        .as("generated handlers of Pekko gRPC serve every method but Watch");
   }
 
   private static boolean bypassesHandlers(JavaAccess<?> call) {

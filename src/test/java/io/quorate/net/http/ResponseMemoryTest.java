@@ -85,6 +85,23 @@ class ResponseMemoryTest {
   }
 
   @Test
+  void theStateOfAHandlerCountsAsStreamsUntilItIsReleased() {
+    ConnectionMemory connection = connection("a");
+    StreamMemory stream = new StreamMemory(connection);
+    Runnable release = stream.holdState(4 * ResponseMemory.STREAM_BYTES);
+    while (connection.openStream()) {
+      // Takes all others.
+    }
+    connection.streamClosed();
+    assertThat(stream.holdState(2 * ResponseMemory.STREAM_BYTES)).isNull();
+    stream.close();
+    assertThat(stream.holdState(2 * ResponseMemory.STREAM_BYTES)).isNull();
+    release.run();
+    assertThat(stream.holdState(5 * ResponseMemory.STREAM_BYTES)).isNotNull();
+    assertThat(connection.openStream()).isFalse();
+  }
+
+  @Test
   void closesTheLargestStalledConnectionsUntilTheRestFits() {
     StreamMemory reads = new StreamMemory(connection("reads"));
     ConnectionMemory little = connection("little");

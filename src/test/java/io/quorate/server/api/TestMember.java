@@ -147,6 +147,11 @@ public final class TestMember implements AutoCloseable {
     return call(channel, "etcdserverpb." + method, MethodType.BIDI_STREAMING, token);
   }
 
+  /** The connection of the clients. */
+  public ManagedChannel channel() {
+    return channel;
+  }
+
   private TestCall start(String token, String method, MessageLite request, MethodType type) {
     TestCall call = call(channel, "etcdserverpb." + method, type, token);
     call.read(2).send(request.toByteArray());

@@ -24,6 +24,7 @@ import org.apache.pekko.stream.SystemMaterializer;
  */
 public final class GrpcService<S> {
   /** The method {@code partial} of a generated handler factory. */
+  @SuppressWarnings("deprecation") // The generated handlers take this type of function.
   public interface HandlerFactory<S> {
     /** The handler of {@code implementation}. */
     org.apache.pekko.japi.function.Function<HttpRequest, CompletionStage<HttpResponse>> partial(

@@ -20,6 +20,7 @@ final class Statuses {
   private Statuses() {}
 
   /** The mapper for a method; grpc-go has different texts for unary and streaming ones. */
+  @SuppressWarnings("deprecation") // The generated handlers take this type of function.
   static Function<ActorSystem, Function<Throwable, Trailers>> mapper(String path, boolean unary) {
     Function<Throwable, Trailers> mapper = failure -> trailers(path, failure, unary);
     return system -> mapper;
