@@ -55,6 +55,7 @@ public final class JarSplitter {
           "platform/freeports",
           "proto",
           "net/discovery",
+          "net/dns",
           "tools/cli",
           "net/x509");
 

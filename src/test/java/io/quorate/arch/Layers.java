@@ -118,7 +118,8 @@ final class Layers {
           Map.entry("storage.journal", Set.of("base", "platform.files", "core.raft")),
           // Shared with the client, so it uses nothing but the JDK.
           Map.entry("net.x509", Set.of("base")),
-          Map.entry("net.tls", Set.of("base", "net.x509")),
+          Map.entry("net.tls", Set.of("base", "net.dns", "net.x509")),
+          Map.entry("net.dns", Set.of()),
           Map.entry("net.urls", Set.of("base")),
           Map.entry("net.sockets", Set.of("base")),
           Map.entry(
@@ -154,13 +155,14 @@ final class Layers {
                   "proto",
                   "server.config",
                   "net.grpc")),
-          Map.entry("net.discovery", Set.of("base", "net.tls")),
+          Map.entry("net.discovery", Set.of("base", "net.dns", "net.tls")),
           // From flags to a running member: each of these builds on the ones before it.
           Map.entry(
               "server.config",
               Set.of(
                   "base",
                   "platform.files",
+                  "platform.process",
                   "net.tls",
                   "net.urls",
                   "net.discovery",
@@ -309,7 +311,6 @@ final class Layers {
               "tools.bench",
               Set.of(
                   "base",
-                  "chaos",
                   "platform.files",
                   "platform.freeports",
                   "platform.html",

@@ -1,33 +1,20 @@
 package io.quorate.net.discovery;
 
 import io.quorate.base.IpAddresses;
+import io.quorate.net.dns.DnsQuery;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Hashtable;
 import java.util.List;
-import javax.naming.Context;
 import javax.naming.NameNotFoundException;
-import javax.naming.NamingEnumeration;
 import javax.naming.NamingException;
-import javax.naming.directory.Attribute;
-import javax.naming.directory.InitialDirContext;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A DNS client based on JNDI, which supports SRV records. Error messages are those of Go. Every
- * method blocks, for a few seconds in each search domain.
+ * A DNS client that supports SRV records. Error messages are those of Go. Every method blocks, for
+ * a few seconds in each search domain.
  */
 final class DnsClient {
-  /** The time-out of the first try; it doubles with each one. */
-  private static final String TIMEOUT_MILLIS = "1000";
-
-  private static final String TRIES = "3";
-
-  /** The maximum number of records for a name; further ones are ignored. */
-  private static final int RECORDS_MAX = 256;
-
   private final String server;
   private final SearchList search;
 
@@ -102,7 +89,8 @@ final class DnsClient {
     NamingException failure = null;
     for (String candidate : search.candidates(name)) {
       try {
-        List<String> found = query(candidate, type);
+        List<String> found =
+            DnsQuery.records(server.isEmpty() ? "dns:" : "dns://" + server, candidate, type);
         if (!found.isEmpty()) {
           return found;
         }
@@ -116,30 +104,6 @@ final class DnsClient {
       throw failed(name, failure);
     }
     return List.of();
-  }
-
-  // BanJNDI guards against directories that return objects; DNS returns only text.
-  @SuppressWarnings({"BanJNDI", "JdkObsolete"})
-  private List<String> query(String name, String type) throws NamingException {
-    Hashtable<String, String> environment = new Hashtable<>();
-    environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
-    environment.put(Context.PROVIDER_URL, server.isEmpty() ? "dns:" : "dns://" + server);
-    environment.put("com.sun.jndi.dns.timeout.initial", TIMEOUT_MILLIS);
-    environment.put("com.sun.jndi.dns.timeout.retries", TRIES);
-    List<String> records = new ArrayList<>();
-    InitialDirContext context = new InitialDirContext(environment);
-    try {
-      @Nullable Attribute found = context.getAttributes(name, new String[] {type}).get(type);
-      if (found != null) {
-        NamingEnumeration<?> all = found.getAll();
-        while (all.hasMore() && records.size() < RECORDS_MAX) {
-          records.add(String.valueOf(all.next()));
-        }
-      }
-    } finally {
-      context.close();
-    }
-    return records;
   }
 
   private DiscoveryException noSuchHost(String name) {

@@ -1,5 +1,6 @@
 package io.quorate.net.tls;
 
+import io.quorate.net.dns.DnsQuery;
 import io.quorate.net.x509.CertificateNames;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -7,14 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Hashtable;
 import java.util.List;
 import java.util.Optional;
-import javax.naming.Context;
 import javax.naming.NamingException;
-import javax.naming.directory.Attribute;
-import javax.naming.directory.InitialDirContext;
 
 /**
  * Looks up names and addresses. Like Go, it finds all names of an address: those in the hosts file,
@@ -27,11 +23,6 @@ record SystemResolver(Path hostsFile, String dnsUrl) implements PeerAddressCheck
   /** The hosts file and the DNS servers of this machine. */
   static final SystemResolver DEFAULT = new SystemResolver(Path.of("/etc/hosts"), "dns:");
 
-  /** The time-out of the first try; it doubles with each one. */
-  private static final String TIMEOUT_MILLIS = "1000";
-
-  private static final String TRIES = "3";
-
   @Override
   public List<InetAddress> addressesOf(String name) throws IOException {
     return List.of(InetAddress.getAllByName(name));
@@ -41,7 +32,7 @@ record SystemResolver(Path hostsFile, String dnsUrl) implements PeerAddressCheck
   public List<String> namesOf(InetAddress address) throws IOException {
     try {
       List<String> listed = listedNames(address);
-      return (listed.isEmpty() ? pointers(reverseName(address)) : listed)
+      return (listed.isEmpty() ? DnsQuery.records(dnsUrl, reverseName(address), "PTR") : listed)
           .stream().map(name -> name.replaceFirst("\\.$", "")).toList();
     } catch (NamingException e) {
       throw new IOException("lookup " + address.getHostAddress() + ": " + e.getExplanation(), e);
@@ -71,24 +62,5 @@ record SystemResolver(Path hostsFile, String dnsUrl) implements PeerAddressCheck
       name.append(isIpv4 ? value + "." : String.format("%x.%x.", value & 0xf, value >> 4));
     }
     return name + (isIpv4 ? "in-addr.arpa" : "ip6.arpa");
-  }
-
-  // BanJNDI guards against directories that return objects; DNS returns only text.
-  @SuppressWarnings({"BanJNDI", "JdkObsolete"})
-  private List<String> pointers(String name) throws NamingException {
-    Hashtable<String, String> environment = new Hashtable<>();
-    environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
-    environment.put(Context.PROVIDER_URL, dnsUrl);
-    environment.put("com.sun.jndi.dns.timeout.initial", TIMEOUT_MILLIS);
-    environment.put("com.sun.jndi.dns.timeout.retries", TRIES);
-    InitialDirContext context = new InitialDirContext(environment);
-    try {
-      Attribute found = context.getAttributes(name, new String[] {"PTR"}).get("PTR");
-      return found == null
-          ? List.of()
-          : Collections.list(found.getAll()).stream().map(String::valueOf).toList();
-    } finally {
-      context.close();
-    }
   }
 }

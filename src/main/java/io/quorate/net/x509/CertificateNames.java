@@ -1,6 +1,7 @@
 package io.quorate.net.x509;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.IpAddresses;
 import io.quorate.base.LogSanitizer;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -47,8 +48,6 @@ public record CertificateNames(
   private static final int SUBJECT_FIELD = 4;
 
   private static final byte[] COMMON_NAME = {0x55, 0x04, 0x03};
-  private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
-  private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
   private static final Pattern LABEL = Pattern.compile("[a-z0-9_][a-z0-9_-]*");
 
   /** The subject alternative names of {@code certificate}. */
@@ -96,12 +95,12 @@ public record CertificateNames(
 
   /** Parses {@code host} as an IP address; empty if it is a name. Does no lookup. */
   public static Optional<InetAddress> address(String host) {
-    boolean isIpv6 = host.contains(":");
+    boolean isBracketed = host.startsWith("[") && host.endsWith("]") && host.contains(":");
+    String bare = isBracketed ? host.substring(1, host.length() - 1) : host;
     try {
-      return isIpv6 || IPV4.matcher(host).matches()
-          ? Optional.of(
-              InetAddress.getByName(isIpv6 && !host.startsWith("[") ? "[" + host + "]" : host))
-          : Optional.empty();
+      return IpAddresses.canonical(bare).isEmpty()
+          ? Optional.empty()
+          : Optional.of(InetAddress.getByName(bare.contains(":") ? "[" + bare + "]" : bare));
     } catch (UnknownHostException e) {
       return Optional.empty();
     }
