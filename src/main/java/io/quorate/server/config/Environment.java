@@ -2,19 +2,19 @@ package io.quorate.server.config;
 
 import io.quorate.base.BadValueException;
 import io.quorate.base.GoText;
+import io.quorate.platform.process.FlagVariables;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The {@code ETCD_*} environment variables, each of which sets a flag. */
 public final class Environment {
   private static final Logger LOG = LoggerFactory.getLogger(Environment.class);
-  private static final String PREFIX = "ETCD_";
+  static final FlagVariables VARIABLES = new FlagVariables("ETCD_");
   private static final String VERSION = "ETCD_VERSION";
   private static final String ARCHITECTURE = "ETCD_UNSUPPORTED_ARCH";
 
@@ -28,7 +28,7 @@ public final class Environment {
   public static List<Runnable> apply(Map<String, String> env, FlagValues values)
       throws ConfigException {
     List<Runnable> lines = new ArrayList<>();
-    Set<String> used = new HashSet<>();
+    Set<String> used = new HashSet<>(Set.of(ARCHITECTURE));
     for (Flag flag : FlagTable.all()) {
       String variable = flag.variable();
       String value = env.getOrDefault(variable, "");
@@ -51,7 +51,13 @@ public final class Environment {
                   .addKeyValue("variable-value", Secrets.hide(flag.name(), value))
                   .log("recognized and used environment variable"));
     }
-    warnOfRest(lines, env, used);
+    for (String unknown : VARIABLES.unknown(env, used).toList()) {
+      lines.add(
+          () ->
+              LOG.atWarn()
+                  .addKeyValue("environment-variable", unknown)
+                  .log("unrecognized environment variable"));
+    }
     return lines;
   }
 
@@ -67,21 +73,5 @@ public final class Environment {
               + ": "
               + e.getMessage());
     }
-  }
-
-  private static void warnOfRest(List<Runnable> lines, Map<String, String> env, Set<String> used) {
-    new TreeMap<>(env)
-        .forEach(
-            (variable, value) -> {
-              if (variable.startsWith(PREFIX)
-                  && !variable.equals(ARCHITECTURE)
-                  && !used.contains(variable)) {
-                lines.add(
-                    () ->
-                        LOG.atWarn()
-                            .addKeyValue("environment-variable", variable + "=" + value)
-                            .log("unrecognized environment variable"));
-              }
-            });
   }
 }

@@ -3,7 +3,6 @@ package io.quorate.server.config;
 import io.quorate.base.BadValueException;
 import io.quorate.base.GoText;
 import io.quorate.net.urls.EtcdUrl;
-import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -109,7 +108,7 @@ public record Flag(String name, Kind kind, String defaultValue, Support support)
 
   /** The environment variable that sets the flag. */
   String variable() {
-    return "ETCD_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
+    return Environment.VARIABLES.name(name);
   }
 
   /**

@@ -44,7 +44,7 @@ public final class CtlMain {
     Map<String, String> variables;
     try {
       arguments = ProcessInput.arguments(List.of(args));
-      variables = ProcessInput.variables(Environment.PREFIX);
+      variables = ProcessInput.variables(Environment.VARIABLES.prefix());
     } catch (IllegalArgumentException e) {
       err.line("Error: " + e.getMessage()).flush();
       System.exit(Exit.BAD_ARGUMENTS);

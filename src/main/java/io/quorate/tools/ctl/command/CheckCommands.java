@@ -109,7 +109,7 @@ final class CheckCommands {
   /** Deletes the keys, and returns the revision. */
   private static long delete(Session session) {
     KeyRange keys = KeyRange.prefix(session.flags().text("prefix"));
-    try (Connection connection = session.connect(session.endpoints(), CLEANUP_WITHIN)) {
+    try (Connection connection = session.connector().connect(CLEANUP_WITHIN)) {
       return connection
           .call(
               RpcMethods.DELETE,
@@ -125,7 +125,7 @@ final class CheckCommands {
     long revision = delete(session);
     if (flags.isSet("auto-compact")) {
       out.line("Compacting with revision " + revision).flush();
-      try (Connection connection = session.connect(session.endpoints(), CLEANUP_WITHIN)) {
+      try (Connection connection = session.connector().connect(CLEANUP_WITHIN)) {
         connection.call(
             RpcMethods.COMPACT,
             CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
@@ -133,9 +133,10 @@ final class CheckCommands {
       out.line("Compacted with revision " + revision).flush();
     }
     if (flags.isSet("auto-defrag")) {
-      for (String endpoint : session.endpoints()) {
+      for (String endpoint : session.connector().endpoints()) {
         out.line("Defragmenting " + GoText.quote(endpoint)).flush();
-        try (Connection connection = session.connect(List.of(endpoint), CLEANUP_WITHIN)) {
+        try (Connection connection =
+            session.connector().connect(List.of(endpoint), CLEANUP_WITHIN)) {
           connection.call(RpcMethods.DEFRAGMENT, DefragmentRequest.getDefaultInstance());
         }
         out.line("Defragmented " + GoText.quote(endpoint)).flush();
@@ -213,7 +214,7 @@ final class CheckCommands {
   /** The resident memory of the first endpoint in bytes. */
   private static double memory(Session session, String when) {
     try {
-      return MemoryMetric.read(session.tls(), session.endpoints().get(0));
+      return MemoryMetric.read(session.connector().tls(), session.connector().endpoints().get(0));
     } catch (CommandException e) {
       throw new CommandException(
           Exit.ERROR,

@@ -79,7 +79,7 @@ final class ElectCommand {
       session.err().line("Error: context canceled").flush();
       return Exit.ERROR;
     }
-    connection.await(campaign.join().resign(), session.timeout());
+    connection.await(campaign.join().resign(), session.connector().timeout());
     return Exit.SUCCESS;
   }
 

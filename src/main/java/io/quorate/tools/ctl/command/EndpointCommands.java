@@ -62,7 +62,9 @@ final class EndpointCommands {
   /** The endpoints of the flags, or with {@code --cluster} the client URLs of all members. */
   static List<String> endpoints(Session session) {
     if (!session.flags().isSet("cluster")) {
-      return session.endpoints().stream().filter(endpoint -> !endpoint.isEmpty()).toList();
+      return session.connector().endpoints().stream()
+          .filter(endpoint -> !endpoint.isEmpty())
+          .toList();
     }
     try (Connection connection = session.connect()) {
       return connection
@@ -130,7 +132,8 @@ final class EndpointCommands {
   private static Health health(Session session, String endpoint) {
     long begin = System.nanoTime();
     String error = "";
-    try (Connection connection = session.connect(List.of(endpoint), session.timeout())) {
+    try (Connection connection =
+        session.connector().connect(List.of(endpoint), session.connector().timeout())) {
       begin = System.nanoTime();
       RangeRequest read =
           RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("health")).build();
@@ -212,7 +215,8 @@ final class EndpointCommands {
       Session session, String what, List<String> failures, Question<T> question) {
     List<Answer<T>> answers = new ArrayList<>();
     for (String endpoint : endpoints(session)) {
-      try (Connection connection = session.connect(List.of(endpoint), session.timeout())) {
+      try (Connection connection =
+          session.connector().connect(List.of(endpoint), session.connector().timeout())) {
         answers.add(new Answer<>(endpoint, question.ask(connection)));
       } catch (CommandException e) {
         failures.add(e.text());

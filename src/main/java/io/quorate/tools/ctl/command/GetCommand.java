@@ -53,7 +53,7 @@ final class GetCommand {
     Connection connection = session.connect();
     RangeResponse response =
         flags.isSet("stream")
-            ? RangeStream.read(connection, request, session.timeout())
+            ? RangeStream.read(connection, request, session.connector().timeout())
             : connection.call(method(request), request);
     if (flags.isSet("count-only") && session.format() != Format.FIELDS) {
       throw CommandException.badArguments("--count-only is only for `--write-out=fields`");

@@ -210,7 +210,9 @@ final class LeaseCommands {
         new LeaseKeeper(connection.channel(), id, once, response -> print(session, response));
     boolean isAlive =
         withBadConnection(
-            () -> connection.await(keeper.start(), once ? session.timeout() : Connection.FOREVER));
+            () ->
+                connection.await(
+                    keeper.start(), once ? session.connector().timeout() : Connection.FOREVER));
     if (once && !isAlive) {
       throw new CommandException(Exit.BAD_CONNECTION, "etcdserver: requested lease not found");
     }

@@ -74,7 +74,7 @@ final class LockCommand {
       return Exit.ERROR;
     }
     int exit = program.join();
-    connection.await(acquisition.join().release(), session.timeout());
+    connection.await(acquisition.join().release(), session.connector().timeout());
     return exit;
   }
 
@@ -96,7 +96,7 @@ final class LockCommand {
                   Long.toString(held.fence())));
     } finally {
       program.complete(exit);
-      connection.await(held.release(), session.timeout());
+      connection.await(held.release(), session.connector().timeout());
     }
     return exit;
   }

@@ -139,7 +139,8 @@ final class MaintenanceCommands {
     boolean hasFailed = false;
     for (String endpoint : EndpointCommands.endpoints(session)) {
       long begin = System.nanoTime();
-      try (Connection connection = session.connect(List.of(endpoint), session.timeout())) {
+      try (Connection connection =
+          session.connector().connect(List.of(endpoint), session.connector().timeout())) {
         connection.call(RpcMethods.DEFRAGMENT, DefragmentRequest.getDefaultInstance());
         session
             .out()
@@ -182,8 +183,9 @@ final class MaintenanceCommands {
       throw CommandException.badArguments(String.valueOf(e.getMessage()));
     }
     // Only the leader itself can do it.
-    for (String endpoint : session.endpoints()) {
-      try (Connection connection = session.connect(List.of(endpoint), session.timeout())) {
+    for (String endpoint : session.connector().endpoints()) {
+      try (Connection connection =
+          session.connector().connect(List.of(endpoint), session.connector().timeout())) {
         StatusResponse status =
             connection.call(RpcMethods.STATUS, StatusRequest.getDefaultInstance());
         long leader = status.getLeader();
@@ -200,7 +202,7 @@ final class MaintenanceCommands {
       }
     }
     throw CommandException.badArguments(
-        "no leader endpoint given at [" + String.join(" ", session.endpoints()) + "]");
+        "no leader endpoint given at [" + String.join(" ", session.connector().endpoints()) + "]");
   }
 
   static Command downgrade() {

@@ -81,7 +81,8 @@ final class MirrorCommand {
           "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one");
     }
     Connection source = session.connect();
-    MirrorCommand mirror = new MirrorCommand(flags, session.connectToDestination(arguments.get(0)));
+    MirrorCommand mirror =
+        new MirrorCommand(flags, session.connector().connectToDestination(arguments.get(0)));
     long revision = flags.number("rev");
     Watch all = Watch.prefix(flags.text("prefix"));
     Items<WatchSignal> signals = new Items<>();

@@ -35,7 +35,7 @@ final class SnapshotCommand {
     if (arguments.size() != 1) {
       throw CommandException.badArguments("snapshot save expects one argument <filename>");
     }
-    List<String> endpoints = session.endpoints();
+    List<String> endpoints = session.connector().endpoints();
     if (endpoints.size() != 1) {
       throw new CommandException(
           Exit.INTERRUPTED,
@@ -45,7 +45,9 @@ final class SnapshotCommand {
     }
     // The time-out of short commands counts only if somebody has set it.
     Duration limit =
-        session.flags().isGiven("command-timeout") ? session.timeout() : ClientBuilder.TIMEOUT_MAX;
+        session.flags().isGiven("command-timeout")
+            ? session.connector().timeout()
+            : ClientBuilder.TIMEOUT_MAX;
     Path file = Typed.path("the name of the file", arguments.get(0));
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     ProgressBar bar = ProgressBar.of(err, "saving");
@@ -55,7 +57,7 @@ final class SnapshotCommand {
     } catch (CommandException e) {
       throw e.exit() == Exit.ERROR ? e.with(Exit.INTERRUPTED) : e;
     }
-    try (Connection connection = session.connect(endpoints, limit)) {
+    try (Connection connection = session.connector().connect(endpoints, limit)) {
       SnapshotSave.save(
           connection.client().maintenance().snapshot(),
           file,

@@ -8,7 +8,6 @@ import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.session.Connection;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -95,10 +94,7 @@ final class Workload {
   }
 
   private void awaitTurn(long afterNanos) throws InterruptedException {
-    long left = afterNanos - (System.nanoTime() - beginNanos);
-    if (left > 0) {
-      boolean unused = new CountDownLatch(1).await(left, TimeUnit.NANOSECONDS);
-    }
+    TimeUnit.NANOSECONDS.sleep(afterNanos - (System.nanoTime() - beginNanos));
   }
 
   private void put(ByteString key, ByteString value) {

@@ -1,13 +1,12 @@
 package io.quorate.tools.ctl.flags;
 
+import io.quorate.platform.process.FlagVariables;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
@@ -15,15 +14,10 @@ import java.util.function.BiConsumer;
  * etcd a flag and its variable must not both be given, and unknown variables are reported.
  */
 public final class Environment {
-  /** How the names of all variables begin. */
-  public static final String PREFIX = "ETCDCTL_";
+  /** The variables of etcdctl. */
+  public static final FlagVariables VARIABLES = new FlagVariables("ETCDCTL_");
 
   private Environment() {}
-
-  /** The variable for a flag. */
-  public static String variable(String flag) {
-    return PREFIX + flag.replace('-', '_').toUpperCase(Locale.ROOT);
-  }
 
   /**
    * Sets the flags that were not given.
@@ -41,7 +35,7 @@ public final class Environment {
       BiConsumer<String, String> warnings) {
     Set<String> known = new HashSet<>(others);
     for (Flag flag : global) {
-      String name = variable(flag.name());
+      String name = VARIABLES.name(flag.name());
       String value = variables.getOrDefault(name, "");
       if (value.isEmpty()) {
         continue;
@@ -57,17 +51,13 @@ public final class Environment {
                 + ": unset the variable or leave out the flag");
       }
       try {
-        flags.setMissing(flag, value);
+        flags.set(flag, value);
       } catch (CommandException e) {
         warnings.accept("ignored environment variable: " + e.text(), name + "=" + value);
       }
     }
-    new TreeMap<>(variables)
-        .forEach(
-            (name, value) -> {
-              if (name.startsWith(PREFIX) && !known.contains(name)) {
-                warnings.accept("unrecognized environment variable", name + "=" + value);
-              }
-            });
+    VARIABLES
+        .unknown(variables, known)
+        .forEach(each -> warnings.accept("unrecognized environment variable", each));
   }
 }

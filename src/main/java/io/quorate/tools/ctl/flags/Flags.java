@@ -143,7 +143,8 @@ public final class Flags {
     return next;
   }
 
-  private void set(Flag flag, String value) {
+  /** Sets a flag; throws a {@link CommandException} if the value is wrong. */
+  void set(Flag flag, String value) {
     try {
       flag.check(value);
     } catch (NumberFormatException e) {
@@ -157,15 +158,6 @@ public final class Flags {
 
   private static CommandException refused(String why) {
     return new CommandException(Exit.ERROR, why);
-  }
-
-  /**
-   * Sets a flag that was not given.
-   *
-   * @throws CommandException if the value is wrong
-   */
-  void setMissing(Flag flag, String value) {
-    set(flag, value);
   }
 
   /** Whether the flag was given, or a variable for it. */

@@ -1,0 +1,158 @@
+package io.quorate.tools.ctl.session;
+
+import io.quorate.base.GoText;
+import io.quorate.client.ClientBuilder;
+import io.quorate.client.wire.ChannelSettings;
+import io.quorate.client.wire.ChannelSettings.Credentials;
+import io.quorate.client.wire.ChannelSettings.Timeouts;
+import io.quorate.client.wire.TlsSettings;
+import io.quorate.net.discovery.DiscoveryException;
+import io.quorate.net.discovery.DnsSettings;
+import io.quorate.net.discovery.SrvClients;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
+import io.quorate.tools.ctl.flags.Flags;
+import io.quorate.tools.ctl.output.Output;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/** Finds the endpoints and the credentials that the flags give, and owns the connections. */
+public final class Connector {
+  private static final long REQUEST_BYTES_MAX = 2 * 1024 * 1024;
+
+  private final Flags flags;
+  private final Prompt prompt;
+  private final Output err;
+  private final Queue<Connection> connections = new ConcurrentLinkedQueue<>();
+  private Optional<Credentials> credentials = Optional.empty();
+  private boolean hasAskedForCredentials;
+
+  Connector(Flags flags, Prompt prompt, Output err) {
+    this.flags = flags;
+    this.prompt = prompt;
+    this.err = err;
+  }
+
+  /** The time-out of a request. */
+  public Duration timeout() {
+    return flags.duration("command-timeout");
+  }
+
+  /** The endpoints of the flags, or of DNS with {@code --discovery-srv}. */
+  public List<String> endpoints() {
+    String domain = flags.text("discovery-srv");
+    return domain.isEmpty() ? flags.list("endpoints") : discovered(domain);
+  }
+
+  private List<String> discovered(String domain) {
+    List<String> found;
+    try {
+      found = SrvClients.find(domain, flags.text("discovery-srv-name"), DnsSettings.SYSTEM);
+    } catch (DiscoveryException e) {
+      throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()));
+    }
+    if (flags.isSet("insecure-discovery")) {
+      return found;
+    }
+    List<String> secure = new ArrayList<>();
+    for (String url : found) {
+      if (url.startsWith("http://")) {
+        err.line("ignoring discovered insecure endpoint " + GoText.quote(url)).flush();
+      } else {
+        secure.add(url);
+      }
+    }
+    return secure;
+  }
+
+  /** Connects to all endpoints. */
+  public Connection connect() {
+    return connect(timeout());
+  }
+
+  /** The same with another time-out of each request. */
+  public Connection connect(Duration timeout) {
+    return connect(endpoints(), timeout);
+  }
+
+  /**
+   * Connects to some endpoints.
+   *
+   * @param timeout the time-out of each request
+   */
+  public Connection connect(List<String> endpoints, Duration timeout) {
+    TlsSettings tls = tls();
+    boolean isTls = !flags.isSet("insecure-transport") || !tls.isDefault();
+    String token = flags.text("auth-jwt-token");
+    return connect(endpoints, new Access(tls, isTls, credentials(token), token), timeout);
+  }
+
+  /** The TLS settings that the flags give. */
+  public TlsSettings tls() {
+    Optional<String> domain =
+        Optional.of(flags.text("discovery-srv"))
+            .filter(name -> !name.isEmpty() && !flags.isSet("insecure-discovery"));
+    return Endpoints.tls(flags, "", !flags.isSet("insecure-skip-tls-verify"), domain);
+  }
+
+  private synchronized Optional<Credentials> credentials(String token) {
+    if (!hasAskedForCredentials && token.isEmpty()) {
+      credentials =
+          Endpoints.credentials(flags.text("user"), flags.text("password"), prompt, "Password: ");
+      hasAskedForCredentials = true;
+    }
+    return credentials;
+  }
+
+  /** Connects to the cluster of {@code make-mirror}, whose flags begin with {@code dest-}. */
+  public Connection connectToDestination(String endpoint) {
+    TlsSettings tls = Endpoints.tls(flags, "dest-", true, Optional.empty());
+    boolean isTls = !flags.isSet("dest-insecure-transport") || !tls.isDefault();
+    Optional<Credentials> user =
+        Endpoints.credentials(
+            flags.text("dest-user"), flags.text("dest-password"), prompt, "Destination Password: ");
+    return connect(List.of(endpoint), new Access(tls, isTls, user, ""), timeout());
+  }
+
+  /** How to get in: TLS, also for endpoints without a scheme, and a user or a token. */
+  record Access(TlsSettings tls, boolean isTls, Optional<Credentials> user, String token) {}
+
+  private Connection connect(List<String> endpoints, Access access, Duration timeout) {
+    if (timeout.isNegative() || timeout.isZero()) {
+      throw new CommandException(Exit.ERROR, Connection.DEADLINE);
+    }
+    Duration most =
+        timeout.compareTo(ClientBuilder.TIMEOUT_MAX) < 0 ? timeout : ClientBuilder.TIMEOUT_MAX;
+    ChannelSettings settings =
+        new ChannelSettings(
+            Endpoints.parse(endpoints, access.isTls()),
+            access.tls(),
+            access.user(),
+            new Timeouts(most, most),
+            false,
+            1);
+    Connection.Limits limits =
+        new Connection.Limits(
+            most,
+            limit("max-request-bytes", REQUEST_BYTES_MAX),
+            limit("max-recv-bytes", Integer.MAX_VALUE));
+    Connection connection = Connection.open(settings, limits, new Log(err));
+    connections.add(connection);
+    connection.authenticate(access.token(), flags.duration("dial-timeout"));
+    return connection;
+  }
+
+  /** Closes all connections. */
+  void close() {
+    connections.forEach(Connection::close);
+  }
+
+  private long limit(String flag, long initial) {
+    long given = flags.number(flag);
+    return given == 0 ? initial : given;
+  }
+}
