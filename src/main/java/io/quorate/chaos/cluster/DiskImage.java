@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * An ext4 file system in a sparse file, mounted through a loop device. The kernel frees the device
@@ -19,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 final class DiskImage {
   private static final Duration PROGRAM_WITHIN = Duration.ofSeconds(60);
   private static final int UNMOUNT_TRIES_MAX = 100;
-  private static final long UNMOUNT_PAUSE_NANOS = 100_000_000;
+  private static final long UNMOUNT_PAUSE_MILLIS = 100;
   private static final long MEBIBYTE = 1 << 20;
   private static final Path MOUNTS = Path.of("/proc/self/mountinfo");
 
@@ -194,7 +193,7 @@ final class DiskImage {
         if (left == 0) {
           throw busy;
         }
-        LockSupport.parkNanos(UNMOUNT_PAUSE_NANOS);
+        Processes.sleep(UNMOUNT_PAUSE_MILLIS);
       }
     }
   }

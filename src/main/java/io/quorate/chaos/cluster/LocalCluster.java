@@ -41,7 +41,6 @@ public final class LocalCluster implements AutoCloseable {
    * @param diskMebibytes the size of each disk; 0 for plain folders
    * @param setsClocks whether clocks must be adjustable, if possible
    * @param flags flags of each member after those with its name and addresses
-   * @param environment variables of each member in addition to those of the harness
    * @param seed the seed of random network faults
    */
   public record Setup(
@@ -50,12 +49,10 @@ public final class LocalCluster implements AutoCloseable {
       int diskMebibytes,
       boolean setsClocks,
       List<String> flags,
-      Map<String, String> environment,
       long seed) {
     /** Copies the collections and checks the numbers. */
     public Setup {
       flags = List.copyOf(flags);
-      environment = Map.copyOf(environment);
       if (members < 1 || members > MEMBERS_MAX) {
         throw new IllegalArgumentException(members + " members, there can be 1 to " + MEMBERS_MAX);
       }
@@ -66,27 +63,22 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Creates a setup with disks of {@link #DISK_MEBIBYTES} MiB, correct clocks and no flags. */
     public static Setup of(MemberProgram program, int members, long seed) {
-      return new Setup(program, members, DISK_MEBIBYTES, false, List.of(), Map.of(), seed);
+      return new Setup(program, members, DISK_MEBIBYTES, false, List.of(), seed);
     }
 
     /** Returns the same setup with these flags. */
     public Setup withFlags(List<String> others) {
-      return new Setup(program, members, diskMebibytes, setsClocks, others, environment, seed);
-    }
-
-    /** Returns the same setup with this environment. */
-    public Setup withEnvironment(Map<String, String> others) {
-      return new Setup(program, members, diskMebibytes, setsClocks, flags, others, seed);
+      return new Setup(program, members, diskMebibytes, setsClocks, others, seed);
     }
 
     /** Returns the same setup with disks of this size; 0 for plain folders. */
     public Setup withDisks(int mebibytes) {
-      return new Setup(program, members, mebibytes, setsClocks, flags, environment, seed);
+      return new Setup(program, members, mebibytes, setsClocks, flags, seed);
     }
 
     /** Returns the same setup with adjustable clocks, if possible. */
     public Setup withClocks() {
-      return new Setup(program, members, diskMebibytes, true, flags, environment, seed);
+      return new Setup(program, members, diskMebibytes, true, flags, seed);
     }
   }
 
@@ -150,7 +142,7 @@ public final class LocalCluster implements AutoCloseable {
             ? FaketimeClock.library()
             : Optional.empty();
     MemberProcess.LaunchOptions launch =
-        new MemberProcess.LaunchOptions(setup.program(), setup.flags(), setup.environment(), clock);
+        new MemberProcess.LaunchOptions(setup.program(), setup.flags(), clock);
     MemberProcess member =
         new MemberProcess(name, memberFolder, disk(memberFolder), listenPorts, launch);
     members.add(member);

@@ -2,7 +2,10 @@ package io.quorate.chaos.cluster;
 
 import io.quorate.base.SeededRandom;
 import io.quorate.platform.files.FileTrees;
+import io.quorate.platform.process.HostCommand;
 import io.quorate.platform.process.MemberProgram;
+import io.quorate.platform.process.MemberProgram.Placement;
+import io.quorate.platform.process.MemberProgram.Urls;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -11,11 +14,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +41,7 @@ public final class MemberProcess implements AutoCloseable {
 
   private static final Duration SIGNAL_WITHIN = Duration.ofSeconds(10);
   private static final long POLL_MILLIS = 10;
-  private static final int LOG_BYTES_SHOWN_MAX = 4096;
+  private static final int READ_BYTES = 4096;
   private static final String HOST = "127.0.0.1";
 
   /**
@@ -63,14 +64,9 @@ public final class MemberProcess implements AutoCloseable {
    *
    * @param program the program
    * @param flags flags after those with its name and addresses
-   * @param environment variables in addition to those of the harness
    * @param clockLibrary libfaketime, if its clock must be adjustable
    */
-  record LaunchOptions(
-      MemberProgram program,
-      List<String> flags,
-      Map<String, String> environment,
-      Optional<Path> clockLibrary) {}
+  record LaunchOptions(MemberProgram program, List<String> flags, Optional<Path> clockLibrary) {}
 
   private final String name;
   private final Path folder;
@@ -162,11 +158,7 @@ public final class MemberProcess implements AutoCloseable {
     }
     cleanUpClock();
     logOffset = Files.exists(logFile()) ? Files.size(logFile()) : 0;
-    ProcessBuilder builder =
-        new ProcessBuilder(commandLine())
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()));
-    builder.environment().putAll(launch.environment());
+    ProcessBuilder builder = builder();
     if (launch.clockLibrary().isPresent()) {
       builder.environment().putAll(clock().environment(launch.clockLibrary().get()));
     }
@@ -177,20 +169,16 @@ public final class MemberProcess implements AutoCloseable {
         folder.resolve(PID_FILE), child.pid() + " " + Processes.began(child.pid()).orElse("0"));
   }
 
-  private List<String> commandLine() {
-    List<String> line = new ArrayList<>(launch.program().command());
-    line.addAll(List.of("--name", name, "--data-dir", dataDir().toString()));
-    line.addAll(List.of("--listen-client-urls", directEndpoint()));
-    line.addAll(List.of("--advertise-client-urls", endpoint()));
-    line.addAll(List.of("--listen-peer-urls", "http://" + HOST + ":" + ports.peers()));
-    line.addAll(List.of("--initial-advertise-peer-urls", peerUrl()));
-    line.addAll(List.of("--initial-cluster", initialCluster));
-    line.addAll(List.of("--initial-cluster-state", initialState));
+  private ProcessBuilder builder() {
+    List<String> flags = new ArrayList<>();
     if (launch.program().kind() == MemberProgram.Kind.QUORATE) {
-      line.addAll(List.of("--fleet-port", Integer.toString(ports.fleet())));
+      flags.addAll(List.of("--fleet-port", Integer.toString(ports.fleet())));
     }
-    line.addAll(launch.flags());
-    return line;
+    flags.addAll(launch.flags());
+    Urls clients = new Urls(directEndpoint(), endpoint());
+    Urls peers = new Urls("http://" + HOST + ":" + ports.peers(), peerUrl());
+    Placement at = new Placement(name, dataDir(), clients, peers, initialCluster, initialState);
+    return launch.program().member(at, flags, logFile());
   }
 
   /**
@@ -213,7 +201,7 @@ public final class MemberProcess implements AutoCloseable {
           throw new IOException(name + " is not ready within " + within + "\n" + logTail());
         }
         // Read its last output once more after the exit.
-        isOver = awaitsExit(child, POLL_MILLIS);
+        isOver = HostCommand.exitsWithin(child, POLL_MILLIS);
       }
     }
   }
@@ -223,7 +211,7 @@ public final class MemberProcess implements AutoCloseable {
    * is ready.
    */
   private static boolean readTo(RandomAccessFile log, StringBuilder line) throws IOException {
-    byte[] piece = new byte[LOG_BYTES_SHOWN_MAX];
+    byte[] piece = new byte[READ_BYTES];
     for (int length = log.read(piece); length > 0; length = log.read(piece)) {
       line.append(new String(piece, 0, length, StandardCharsets.ISO_8859_1));
       if (line.indexOf(READY) >= 0) {
@@ -258,17 +246,8 @@ public final class MemberProcess implements AutoCloseable {
   }
 
   private void awaitExit(Process child) throws IOException {
-    if (!awaitsExit(child, STOP_WITHIN.toMillis())) {
+    if (!HostCommand.exitsWithin(child, STOP_WITHIN.toMillis())) {
       throw new IOException(name + " is not gone within " + STOP_WITHIN + "\n" + logTail());
-    }
-  }
-
-  private static boolean awaitsExit(Process child, long millis) throws IOException {
-    try {
-      return child.waitFor(millis, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
     }
   }
 
@@ -293,7 +272,7 @@ public final class MemberProcess implements AutoCloseable {
     Process child = running();
     long deadline = System.nanoTime() + SIGNAL_WITHIN.toNanos();
     while (isStopped(child.pid()) != isStopped) {
-      if (System.nanoTime() > deadline || awaitsExit(child, POLL_MILLIS)) {
+      if (System.nanoTime() > deadline || HostCommand.exitsWithin(child, POLL_MILLIS)) {
         throw new IOException(
             name
                 + " has threads in the states "
@@ -357,20 +336,9 @@ public final class MemberProcess implements AutoCloseable {
     return child;
   }
 
-  /** Returns the last whole lines of the log, at most {@value #LOG_BYTES_SHOWN_MAX} bytes. */
+  /** Returns the last whole lines of the log. */
   public String logTail() throws IOException {
-    try (RandomAccessFile log = new RandomAccessFile(logFile().toFile(), "r")) {
-      long from = Math.max(0, log.length() - LOG_BYTES_SHOWN_MAX);
-      log.seek(from);
-      byte[] piece = new byte[LOG_BYTES_SHOWN_MAX];
-      int length = Math.max(0, log.read(piece));
-      String text = new String(piece, 0, length, StandardCharsets.UTF_8);
-      return "end of " + logFile() + ":\n" + (from == 0 ? text : afterLine(text));
-    }
-  }
-
-  private static String afterLine(String text) {
-    return text.substring(text.indexOf('\n') + 1);
+    return "end of " + logFile() + ":\n" + HostCommand.tail(logFile());
   }
 
   /** Kills it for good. Its disk stays mounted. */

@@ -11,13 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 
 /** Reads {@code /proc} and sends signals. */
 final class Processes {
   private static final Duration SIGNAL_WITHIN = Duration.ofSeconds(10);
 
-  private static final long POLL_NANOS = 10_000_000;
+  private static final long POLL_MILLIS = 10;
 
   /** The index of the start time after the name, in clock ticks. */
   private static final int START_FIELD = 19;
@@ -81,7 +80,16 @@ final class Processes {
       if (System.nanoTime() > deadline) {
         throw new IOException("process " + pid + " is not gone within " + within);
       }
-      LockSupport.parkNanos(POLL_NANOS);
+      sleep(POLL_MILLIS);
+    }
+  }
+
+  /** Sleeps during a cleanup, which an interrupt shortens but must not abort. */
+  static void sleep(long millis) {
+    try {
+      Thread.sleep(millis);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 

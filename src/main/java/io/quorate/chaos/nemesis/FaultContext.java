@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -35,7 +34,7 @@ record FaultContext(
     Optional<ChannelSettings.Credentials> login,
     HistoryRecorder recorder,
     CountDownLatch stopped) {
-  private static final long POLL_NANOS = 20_000_000;
+  private static final long POLL_MILLIS = 20;
 
   /** Returns the local cluster, which faults of processes, disks and the network need. */
   LocalCluster cluster() {
@@ -106,10 +105,7 @@ record FaultContext(
         return false;
       }
       // Do not wait for the latch: it stays open after an early end, and this loop would spin.
-      LockSupport.parkNanos(POLL_NANOS);
-      if (Thread.interrupted()) {
-        throw new InterruptedException("while waiting");
-      }
+      Thread.sleep(POLL_MILLIS);
     }
     return true;
   }

@@ -1,7 +1,6 @@
 package io.quorate.chaos.nemesis;
 
 import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -79,10 +78,5 @@ public enum Kind {
   /** Returns the kind with this label, if there is one. */
   public static Optional<Kind> of(String label) {
     return Arrays.stream(values()).filter(each -> each.label().equals(label)).findFirst();
-  }
-
-  /** Returns the labels of all kinds. */
-  public static List<String> labels() {
-    return Arrays.stream(values()).map(Kind::label).toList();
   }
 }

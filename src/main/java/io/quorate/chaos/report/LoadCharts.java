@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.Histogram;
 
 /** Draws throughput, failures and latency over time. */
 final class LoadCharts {
@@ -103,9 +104,9 @@ final class LoadCharts {
     long least = Long.MAX_VALUE;
     long most = 1;
     for (OperationStatistics each : perBucket) {
-      if (each.latencies().count() > 0) {
-        least = Math.min(least, each.latencies().quantileNanos(500));
-        most = Math.max(most, each.latencies().maxNanos());
+      if (each.latencies().getTotalCount() > 0) {
+        least = Math.min(least, each.latencies().getValueAtPercentile(50));
+        most = Math.max(most, each.latencies().getMaxValue());
       }
     }
     int low = 6;
@@ -124,10 +125,10 @@ final class LoadCharts {
   }
 
   private double log(int bucket, int perMille) {
-    LatencyHistogram latencies = perBucket.get(bucket).latencies();
-    return latencies.count() == 0
+    Histogram latencies = perBucket.get(bucket).latencies();
+    return latencies.getTotalCount() == 0
         ? Double.NaN
-        : Math.log10((double) Math.max(1, latencies.quantileNanos(perMille)));
+        : Math.log10((double) Math.max(1, latencies.getValueAtPercentile(perMille / 10.0)));
   }
 
   private Plot plot(double top, double height, double min, double max) {

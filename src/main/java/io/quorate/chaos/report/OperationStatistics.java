@@ -4,22 +4,26 @@ import io.quorate.chaos.history.Fact;
 import io.quorate.chaos.history.OperationOutcome;
 import java.util.EnumMap;
 import java.util.Map;
+import org.HdrHistogram.Histogram;
 
 /** The outcomes and latencies of some operations. */
 final class OperationStatistics {
+  /** Latencies are at most 1 % too large. Each bucket of the timeline has a histogram. */
+  private static final int SIGNIFICANT_DIGITS = 2;
+
   private final Map<OperationOutcome, Long> counts = new EnumMap<>(OperationOutcome.class);
-  private final LatencyHistogram latencies = new LatencyHistogram();
+  private final Histogram latencies = new Histogram(SIGNIFICANT_DIGITS);
 
   void add(Fact.Operation operation) {
     counts.merge(operation.outcome(), 1L, Long::sum);
     if (operation.outcome() == OperationOutcome.DONE) {
-      latencies.add(operation.span().end() - operation.span().begin());
+      latencies.recordValue(operation.span().end() - operation.span().begin());
     }
   }
 
   void addAll(OperationStatistics other) {
     other.counts.forEach((outcome, count) -> counts.merge(outcome, count, Long::sum));
-    latencies.addAll(other.latencies);
+    latencies.add(other.latencies);
   }
 
   long count(OperationOutcome outcome) {
@@ -31,7 +35,7 @@ final class OperationStatistics {
   }
 
   /** Returns the latencies of the answered operations. */
-  LatencyHistogram latencies() {
+  Histogram latencies() {
     return latencies;
   }
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import org.HdrHistogram.Histogram;
 
 /** The sections of the page with the timeline, the faults and the workloads. */
 final class StatisticsSections {
@@ -153,19 +154,19 @@ final class StatisticsSections {
   }
 
   private static void workload(HtmlTable table, String name, OperationStatistics statistics) {
-    LatencyHistogram latencies = statistics.latencies();
+    Histogram latencies = statistics.latencies();
     table
         .cell(ReportText.truncateWithLength(name, FactText.TEXT_CHARS_MAX))
         .cell(ReportText.count(statistics.count(OperationOutcome.DONE)))
         .cell(ReportText.count(statistics.count(OperationOutcome.REFUSED)))
         .cell(ReportText.count(statistics.count(OperationOutcome.UNKNOWN)))
-        .cell(latency(latencies, latencies.quantileNanos(500)))
-        .cell(latency(latencies, latencies.quantileNanos(990)))
-        .cell(latency(latencies, latencies.maxNanos()));
+        .cell(latency(latencies, latencies.getValueAtPercentile(50)))
+        .cell(latency(latencies, latencies.getValueAtPercentile(99)))
+        .cell(latency(latencies, latencies.getMaxValue()));
   }
 
   /** Formats a latency, or a dash without any answer. */
-  static String latency(LatencyHistogram latencies, long nanos) {
-    return latencies.count() == 0 ? "–" : ReportText.duration(nanos);
+  static String latency(Histogram latencies, long nanos) {
+    return latencies.getTotalCount() == 0 ? "–" : ReportText.duration(nanos);
   }
 }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.HdrHistogram.Histogram;
 
 /** The summary of a run for a terminal of {@link #COLUMNS_MAX} columns. */
 public final class Summary {
@@ -127,14 +128,14 @@ public final class Summary {
         statistics.workloads().entrySet().stream().limit(WORKLOADS_MAX).toList();
     for (Map.Entry<String, OperationStatistics> each : workloads) {
       OperationStatistics statistics = each.getValue();
-      LatencyHistogram latencies = statistics.latencies();
+      Histogram latencies = statistics.latencies();
       line(
           row(
               each.getKey(),
               ReportText.count(statistics.count(OperationOutcome.DONE)),
               ReportText.count(statistics.all() - statistics.count(OperationOutcome.DONE)),
-              StatisticsSections.latency(latencies, latencies.quantileNanos(500)),
-              StatisticsSections.latency(latencies, latencies.quantileNanos(990))));
+              StatisticsSections.latency(latencies, latencies.getValueAtPercentile(50)),
+              StatisticsSections.latency(latencies, latencies.getValueAtPercentile(99))));
     }
     more(statistics.workloads().size() - WORKLOADS_MAX);
   }

@@ -11,6 +11,7 @@ import io.quorate.platform.html.PageStyle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.Histogram;
 
 /** Draws load, leaders and faults over one time axis. */
 final class TimelineChart {
@@ -151,15 +152,15 @@ final class TimelineChart {
             + " refused, "
             + ReportText.count(statistics.count(OperationOutcome.UNKNOWN))
             + " unknown";
-    LatencyHistogram latencies = statistics.latencies();
-    return latencies.count() == 0
+    Histogram latencies = statistics.latencies();
+    return latencies.getTotalCount() == 0
         ? counts
         : counts
             + "; median "
-            + ReportText.duration(latencies.quantileNanos(500))
+            + ReportText.duration(latencies.getValueAtPercentile(50))
             + ", 99 of 100 "
-            + ReportText.duration(latencies.quantileNanos(990))
+            + ReportText.duration(latencies.getValueAtPercentile(99))
             + ", longest "
-            + ReportText.duration(latencies.maxNanos());
+            + ReportText.duration(latencies.getMaxValue());
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.platform.process;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 /** Runs programs of this machine. */
 public final class HostCommand {
   private static final int OUTPUT_BYTES_MAX = 64 * 1024;
+  private static final int TAIL_BYTES_MAX = 4096;
 
   /** Folders with programs for root, which PATH may lack. */
   private static final String MORE_FOLDERS = ":/usr/sbin:/sbin:/usr/bin:/bin";
@@ -46,7 +48,7 @@ public final class HostCommand {
       child.getOutputStream().close();
       CompletableFuture<String> output =
           CompletableFuture.supplyAsync(() -> read(child.getInputStream()));
-      if (!child.waitFor(within.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!exitsWithin(child, within.toMillis())) {
         throw new IOException(String.join(" ", line) + ": not done within " + within);
       }
       String said = output.join();
@@ -55,11 +57,29 @@ public final class HostCommand {
             String.join(" ", line) + ": status " + child.exitValue() + ": " + said.strip());
       }
       return said;
+    } finally {
+      child.destroyForcibly();
+    }
+  }
+
+  /** Waits at most {@code millis} for {@code child} to exit, and returns whether it has. */
+  public static boolean exitsWithin(Process child, long millis) throws IOException {
+    try {
+      return child.waitFor(millis, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
-    } finally {
-      child.destroyForcibly();
+    }
+  }
+
+  /** Returns the last whole lines of a log, at most {@value #TAIL_BYTES_MAX} bytes. */
+  public static String tail(Path file) throws IOException {
+    try (RandomAccessFile log = new RandomAccessFile(file.toFile(), "r")) {
+      long from = Math.max(0, log.length() - TAIL_BYTES_MAX);
+      log.seek(from);
+      byte[] piece = new byte[TAIL_BYTES_MAX];
+      String text = new String(piece, 0, Math.max(0, log.read(piece)), StandardCharsets.UTF_8);
+      return from == 0 ? text : text.substring(text.indexOf('\n') + 1);
     }
   }
 

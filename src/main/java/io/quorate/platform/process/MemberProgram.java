@@ -1,6 +1,7 @@
 package io.quorate.platform.process;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,18 @@ public record MemberProgram(List<String> command, Kind kind, String version) {
     /** The original etcd. */
     ETCD
   }
+
+  /** The URL on which a member listens, and the one that it advertises. */
+  public record Urls(String listen, String advertise) {}
+
+  /**
+   * What distinguishes a member from the others.
+   *
+   * @param initialCluster the members, as {@code name=url,name=url}
+   * @param state {@code new}, or {@code existing} if it joins a cluster
+   */
+  public record Placement(
+      String name, Path dataDir, Urls clients, Urls peers, String initialCluster, String state) {}
 
   /** Copies the list. */
   public MemberProgram {
@@ -56,6 +69,22 @@ public record MemberProgram(List<String> command, Kind kind, String version) {
         String.join(" ", command)
             + " is neither Quorate nor etcd, --version says: "
             + said.strip());
+  }
+
+  /** Prepares a member with further {@code flags}, whose output is appended to {@code log}. */
+  public ProcessBuilder member(Placement at, List<String> flags, Path log) {
+    List<String> line = new ArrayList<>(command);
+    line.addAll(List.of("--name", at.name(), "--data-dir", at.dataDir().toString()));
+    line.addAll(List.of("--listen-client-urls", at.clients().listen()));
+    line.addAll(List.of("--advertise-client-urls", at.clients().advertise()));
+    line.addAll(List.of("--listen-peer-urls", at.peers().listen()));
+    line.addAll(List.of("--initial-advertise-peer-urls", at.peers().advertise()));
+    line.addAll(List.of("--initial-cluster", at.initialCluster()));
+    line.addAll(List.of("--initial-cluster-state", at.state()));
+    line.addAll(flags);
+    return new ProcessBuilder(line)
+        .redirectErrorStream(true)
+        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
   }
 
   /** Returns name and version for people. */

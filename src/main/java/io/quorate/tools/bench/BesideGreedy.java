@@ -9,7 +9,7 @@ record BesideGreedy(Load load, Habit habit) implements Load {
   public Measurement run(Connections connections, int clients, int requests, Observer observer)
       throws IOException {
     try (GreedyClient greedy = GreedyClient.start(connections.of(0).settings(), habit)) {
-      Load.await(greedy.began(), () -> 0, observer);
+      Load.await(greedy.began(), observer);
       return load.run(connections, clients, requests, observer);
     }
   }

@@ -1,6 +1,5 @@
 package io.quorate.tools.bench;
 
-import io.quorate.chaos.report.LatencyHistogram;
 import io.quorate.platform.html.Markup;
 import java.util.List;
 import java.util.stream.Stream;
@@ -66,8 +65,7 @@ final class CasePlot {
 
   /** Returns the latency that all but a share of the answers were within. */
   private static double nanos(Results.Turns turns, double slower) {
-    LatencyHistogram latencies = turns.latencies();
-    return Math.max(1, latencies.nanosWithout((long) (latencies.count() * slower)));
+    return Math.max(1, turns.latencies().getValueAtPercentile(100 * (1 - slower)));
   }
 
   void draw() {

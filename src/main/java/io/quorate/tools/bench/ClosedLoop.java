@@ -42,7 +42,7 @@ final class ClosedLoop implements Load {
     }
     List<Client> ready = new ArrayList<>();
     for (CompletableFuture<Client> each : prepared) {
-      ready.add(Load.await(each, () -> 0, observer));
+      ready.add(Load.await(each, observer));
     }
     observer.onPrepared();
     long begin = System.nanoTime();
@@ -84,7 +84,7 @@ final class ClosedLoop implements Load {
         ended.completeExceptionally(failure);
         return;
       }
-      connection.latencies().add(System.nanoTime() - sentAt);
+      connection.latencies().recordValue(System.nanoTime() - sentAt);
       sendNext();
     }
   }

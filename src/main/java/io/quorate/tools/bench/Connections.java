@@ -1,10 +1,10 @@
 package io.quorate.tools.bench;
 
-import io.quorate.chaos.report.LatencyHistogram;
 import io.quorate.client.wire.ChannelSettings;
 import io.quorate.client.wire.GrpcChannel;
 import java.util.ArrayList;
 import java.util.List;
+import org.HdrHistogram.Histogram;
 
 /**
  * The connections of a load, spread over the members of a cluster. There is one I/O thread for each
@@ -18,7 +18,7 @@ final class Connections implements AutoCloseable {
    * @param channel the channel, with one I/O thread
    * @param latencies the histogram of that thread, which alone changes it
    */
-  record Connection(ChannelSettings settings, GrpcChannel channel, LatencyHistogram latencies) {}
+  record Connection(ChannelSettings settings, GrpcChannel channel, Histogram latencies) {}
 
   private final List<Connection> all = new ArrayList<>();
   private final int threads;
@@ -33,7 +33,7 @@ final class Connections implements AutoCloseable {
     for (int i = 0; i < count; i++) {
       ChannelSettings member = members.get(i % members.size());
       if (i < threads) {
-        all.add(new Connection(member, GrpcChannel.open(member), new LatencyHistogram()));
+        all.add(new Connection(member, GrpcChannel.open(member), Load.newHistogram()));
       } else {
         Connection first = all.get(i % threads);
         all.add(new Connection(member, first.channel().openSibling(member), first.latencies()));
@@ -51,9 +51,9 @@ final class Connections implements AutoCloseable {
   }
 
   /** Returns all latencies, after the last answer. */
-  LatencyHistogram latencies() {
-    LatencyHistogram sum = new LatencyHistogram();
-    all.subList(0, threads).forEach(each -> sum.addAll(each.latencies()));
+  Histogram latencies() {
+    Histogram sum = Load.newHistogram();
+    all.subList(0, threads).forEach(each -> sum.add(each.latencies()));
     return sum;
   }
 

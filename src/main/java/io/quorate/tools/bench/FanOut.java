@@ -6,7 +6,6 @@ import io.quorate.client.wire.GrpcStream;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.Event;
 import io.quorate.proto.etcd.PutRequest;
-import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.tools.bench.Connections.Connection;
@@ -41,7 +40,7 @@ final class FanOut implements Load {
       var stream = connection.channel().stream(RpcMethods.WATCH, turn.new Watcher(connection));
       connection.channel().open(stream);
     }
-    Load.await(turn.created, () -> 0, observer);
+    Load.await(turn.created, observer);
     observer.onPrepared();
     long begin = System.nanoTime();
     int writers = connections.count();
@@ -106,7 +105,7 @@ final class FanOut implements Load {
       for (int i = 0; i < Integer.BYTES; i++) {
         put = (put << Byte.SIZE) | (value.byteAt(i) & 0xff);
       }
-      connection.latencies().add(System.nanoTime() - sentAt.get(put));
+      connection.latencies().recordValue(System.nanoTime() - sentAt.get(put));
       if (missing.decrementAndGet(put) == 0) {
         if (unfinished.decrementAndGet() == 0) {
           ended.complete(true);
@@ -128,10 +127,7 @@ final class FanOut implements Load {
       @Override
       public void onOpen(GrpcStream<WatchRequest, WatchResponse> stream) {
         stream.request(RESPONSES);
-        WatchRequest create =
-            WatchRequest.newBuilder()
-                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(KEY))
-                .build();
+        WatchRequest create = Loads.watch(KEY);
         for (int i = 0; i < WATCHES_PER_STREAM; i++) {
           stream.send(create);
         }

@@ -9,7 +9,6 @@ import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RangeRequest;
-import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
 import java.util.ArrayList;
@@ -141,10 +140,7 @@ final class GreedyClient implements AutoCloseable {
     @Override
     public void onOpen(GrpcStream<WatchRequest, WatchResponse> stream) {
       stream.request(1);
-      stream.send(
-          WatchRequest.newBuilder()
-              .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ALL))
-              .build());
+      stream.send(Loads.watch(ALL));
     }
 
     @Override

@@ -1,17 +1,21 @@
 package io.quorate.tools.bench;
 
-import io.quorate.chaos.report.LatencyHistogram;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.DoubleSupplier;
+import org.HdrHistogram.Histogram;
 
 /** Requests of many clients, and how to measure their answers. */
 interface Load {
   /** How long the requests of one turn, or the preparation of their clients, may take. */
   long TURN_SECONDS_MAX = 300;
+
+  /** The precision of latencies. */
+  int SIGNIFICANT_DIGITS = 3;
 
   /** How often the progress is shown. */
   long PROGRESS_MILLIS = 200;
@@ -25,8 +29,7 @@ interface Load {
    * @param nanos the time from the first request to the last answer
    * @param latencies the latency of each answer
    */
-  record Measurement(
-      int clients, int requests, long answers, long nanos, LatencyHistogram latencies) {
+  record Measurement(int clients, int requests, long answers, long nanos, Histogram latencies) {
     /** Returns the number of answers in a second. */
     double rate() {
       return answers * 1e9 / nanos;
@@ -36,8 +39,8 @@ interface Load {
      * Returns the latencies without coordinated omission, at the mean pace of a client in this
      * turn.
      */
-    LatencyHistogram correctedLatencies() {
-      return latencies.correctedForOmission(Math.max(1, nanos * clients / requests));
+    Histogram correctedLatencies() {
+      return latencies.copyCorrectedForCoordinatedOmission(Math.max(1, nanos * clients / requests));
     }
   }
 
@@ -48,6 +51,11 @@ interface Load {
 
     /** This share of the turn is done. */
     void onProgress(double share);
+
+    /** How long the turn may take. */
+    default long secondsMax() {
+      return TURN_SECONDS_MAX;
+    }
   }
 
   /**
@@ -60,6 +68,16 @@ interface Load {
   Measurement run(Connections connections, int clients, int requests, Observer observer)
       throws IOException;
 
+  /** An empty histogram of latencies in nanoseconds. */
+  static Histogram newHistogram() {
+    return new Histogram(SIGNIFICANT_DIGITS);
+  }
+
+  /** Waits for {@code done}, which has no measurable progress. */
+  static <T> T await(CompletionStage<T> done, Observer observer) throws IOException {
+    return await(done.toCompletableFuture(), () -> 0, observer);
+  }
+
   /** Waits for {@code done}, and shows the progress meanwhile. */
   static <T> T await(CompletableFuture<T> done, DoubleSupplier share, Observer observer)
       throws IOException {
@@ -69,12 +87,12 @@ interface Load {
         return done.get(PROGRESS_MILLIS, TimeUnit.MILLISECONDS);
       } catch (TimeoutException e) {
         observer.onProgress(share.getAsDouble());
-        if (System.nanoTime() - begin > TimeUnit.SECONDS.toNanos(TURN_SECONDS_MAX)) {
-          throw new IOException("no end within " + TURN_SECONDS_MAX + " s", e);
+        if (System.nanoTime() - begin > TimeUnit.SECONDS.toNanos(observer.secondsMax())) {
+          throw new IOException("no end within " + observer.secondsMax() + " s", e);
         }
       } catch (ExecutionException e) {
-        Throwable cause = e.getCause();
-        throw new IOException(cause == null ? e.toString() : cause.getMessage(), e);
+        Throwable cause = e.getCause() == null ? e : e.getCause();
+        throw new IOException(cause.getMessage(), cause);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new IOException("interrupted", e);

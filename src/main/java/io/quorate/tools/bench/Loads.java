@@ -11,8 +11,11 @@ import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.TxnRequest;
+import io.quorate.proto.etcd.WatchCreateRequest;
+import io.quorate.proto.etcd.WatchRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,6 +28,9 @@ import java.util.stream.LongStream;
 final class Loads {
   /** The number of keys that a list returns. */
   static final int LISTED = 1_000;
+
+  /** The prefix of the keys of a large store. */
+  static final String OBJECTS = "/registry/things/";
 
   private static final int VALUE_BYTES = 256;
   private static final int KEY_BYTES = 32;
@@ -57,14 +63,17 @@ final class Loads {
 
   /** Writes a random key. */
   static Load randomPuts() {
-    return calls(channel -> put(channel, randomKey()));
+    return calls(Loads::putRandom);
+  }
+
+  static CompletionStage<PutResponse> putRandom(GrpcChannel channel) {
+    return put(channel, randomKey());
   }
 
   /** Writes or reads a random key, at random. */
   static Load putsAndGets() {
     return calls(
-        channel ->
-            ThreadLocalRandom.current().nextBoolean() ? put(channel, randomKey()) : read(channel));
+        channel -> ThreadLocalRandom.current().nextBoolean() ? putRandom(channel) : read(channel));
   }
 
   /** Writes {@code count} keys, which follow a random one, in a transaction. */
@@ -99,7 +108,7 @@ final class Loads {
         channel -> channel.call(RpcMethods.RANGE, request, answer -> checked(answer, keys)));
   }
 
-  private static RangeResponse checked(RangeResponse answer, int keys) {
+  static RangeResponse checked(RangeResponse answer, int keys) {
     if (answer.getKvsCount() != keys) {
       throw new IllegalStateException(
           "a read returned " + answer.getKvsCount() + " keys instead of " + keys);
@@ -140,7 +149,7 @@ final class Loads {
   }
 
   /** Each client sends the same kind of requests, once it is connected. */
-  private static Load calls(Function<GrpcChannel, CompletionStage<?>> send) {
+  static Load calls(Function<GrpcChannel, CompletionStage<?>> send) {
     return new ClosedLoop(
         connection ->
             read(connection.channel()).thenApply(ready -> () -> send.apply(connection.channel())));
@@ -160,6 +169,18 @@ final class Loads {
       txns.add(channel.call(RpcMethods.TXN, txn, Function.identity()));
     }
     return CompletableFuture.allOf(txns.toArray(CompletableFuture[]::new));
+  }
+
+  /** A key of 32 bytes below {@link #OBJECTS}, like those of Kubernetes. */
+  static ByteString objectKey(long number) {
+    return ByteString.copyFromUtf8(OBJECTS + "object-" + HexFormat.of().toHexDigits((int) number));
+  }
+
+  /** The request that creates a watch of {@code key}. */
+  static WatchRequest watch(ByteString key) {
+    return WatchRequest.newBuilder()
+        .setCreateRequest(WatchCreateRequest.newBuilder().setKey(key))
+        .build();
   }
 
   /** Confirms that the member of {@code channel} answers a linearizable read. */
@@ -185,7 +206,7 @@ final class Loads {
     return PutRequest.newBuilder().setKey(ByteString.copyFrom(key)).setValue(VALUE).build();
   }
 
-  private static TxnRequest txn(List<PutRequest> puts) {
+  static TxnRequest txn(List<PutRequest> puts) {
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     puts.forEach(each -> txn.addSuccess(RequestOp.newBuilder().setRequestPut(each)));
     return txn.build();

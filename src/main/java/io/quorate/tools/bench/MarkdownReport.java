@@ -13,11 +13,7 @@ final class MarkdownReport {
             .collect(Collectors.joining());
     String failures =
         results.failures().stream().map(each -> "\n" + each + "\n").collect(Collectors.joining());
-    return facts
-        + "\n"
-        + FigureTable.ofCases(results).toMarkdown()
-        + failures
-        + "\n"
-        + FigureTable.ofTotals(results).toMarkdown();
+    String cases = results.rows().isEmpty() ? "" : "\n" + FigureTable.ofCases(results).toMarkdown();
+    return facts + cases + failures + "\n" + FigureTable.ofTotals(results).toMarkdown();
   }
 }

@@ -4,76 +4,70 @@ import io.quorate.client.wire.ChannelSettings;
 import io.quorate.client.wire.Endpoint;
 import io.quorate.client.wire.TlsSettings;
 import io.quorate.platform.freeports.FreePorts;
-import io.quorate.tools.bench.BenchPlan.Server;
+import io.quorate.platform.process.HostCommand;
+import io.quorate.platform.process.MemberProgram.Placement;
+import io.quorate.platform.process.MemberProgram.Urls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
-/** A new cluster on this machine, and what its members have used. Its log has only errors. */
+/**
+ * A new cluster on this machine, and what its members have used. Its log has only errors. Another
+ * thread may close it at any time.
+ */
 final class MeasuredCluster implements AutoCloseable {
   /** The address of all members. */
   static final String HOST = "127.0.0.1";
 
-  private static final Duration LISTEN_WITHIN = Duration.ofMinutes(3);
   private static final Duration STOP_WITHIN = Duration.ofSeconds(20);
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
   private static final long POLL_MILLIS = 5;
   private static final long QUOTA_BYTES = 8L << 30;
-  private static final int LOG_LINES_SHOWN_MAX = 5;
   private static final String ANONYMOUS = "RssAnon:";
 
-  private final List<Process> members = new ArrayList<>();
+  private final Map<Integer, Process> members = new TreeMap<>();
   private final List<Endpoint> endpoints = new ArrayList<>();
-  private final String name;
+  private final List<String> peerUrls = new ArrayList<>();
+  private final Server server;
+  private final int count;
   private final Path folder;
   private final Path log;
   private final Optional<ServerCertificate> certificate;
+  private boolean isClosed;
 
   /**
    * Starts the members, and returns at once.
    *
-   * @param server the server to start
-   * @param count the number of members
+   * @param count the number of members; ports are chosen for one more, the {@link #spare}
    * @param folder a new folder for data and log
    * @param certificate the certificate for TLS; empty without TLS
    */
   MeasuredCluster(Server server, int count, Path folder, Optional<ServerCertificate> certificate)
       throws IOException {
-    this.name = server.name();
+    this.server = server;
+    this.count = count;
     this.folder = folder;
     this.log = Files.createDirectories(folder).resolve("log");
     this.certificate = certificate;
-    List<Integer> ports = FreePorts.find(2 * count);
-    boolean isTls = certificate.isPresent();
-    List<String> initialCluster = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      endpoints.add(new Endpoint(isTls, HOST, ports.get(i)));
-      initialCluster.add("m" + i + "=" + new Endpoint(isTls, HOST, ports.get(count + i)));
+    List<Integer> ports = FreePorts.find(2 * (count + 1));
+    for (int i = 0; i <= count; i++) {
+      endpoints.add(new Endpoint(certificate.isPresent(), HOST, ports.get(2 * i)));
+      peerUrls.add(new Endpoint(certificate.isPresent(), HOST, ports.get(2 * i + 1)).toString());
     }
     try {
       for (int i = 0; i < count; i++) {
-        String peerUrl = new Endpoint(isTls, HOST, ports.get(count + i)).toString();
-        List<String> line = new ArrayList<>(server.command());
-        line.add("--name=m" + i);
-        line.add("--data-dir=" + folder.resolve("m" + i));
-        line.add("--listen-client-urls=" + endpoints.get(i));
-        line.add("--advertise-client-urls=" + endpoints.get(i));
-        line.add("--listen-peer-urls=" + peerUrl);
-        line.add("--initial-advertise-peer-urls=" + peerUrl);
-        line.add("--initial-cluster=" + String.join(",", initialCluster));
-        line.add("--quota-backend-bytes=" + QUOTA_BYTES);
-        line.add("--log-level=error");
-        certificate.ifPresent(each -> line.addAll(each.memberFlags()));
-        members.add(launch(line));
+        launch(i);
       }
     } catch (IOException e) {
       close();
@@ -81,29 +75,74 @@ final class MeasuredCluster implements AutoCloseable {
     }
   }
 
-  private Process launch(List<String> line) throws IOException {
-    ProcessBuilder builder =
-        new ProcessBuilder(line)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    // Flags of the user's own members, which would win over the defaults.
-    builder.environment().keySet().removeIf(name -> name.startsWith("ETCD_"));
-    Process member = builder.start();
-    member.getOutputStream().close();
-    return member;
+  /** The number of the member that may join the cluster later. */
+  int spare() {
+    return count;
   }
 
-  /** Waits until all members accept connections. */
-  void awaitListening() throws IOException {
-    long deadline = System.nanoTime() + LISTEN_WITHIN.toNanos();
-    for (int i = 0; i < members.size(); i++) {
-      while (!isListening(endpoints.get(i))) {
-        if (System.nanoTime() > deadline) {
-          throw failure("does not listen within " + LISTEN_WITHIN.toSeconds() + " s");
-        }
-        if (hasEnded(members.get(i), POLL_MILLIS)) {
-          throw failure("ended with status " + members.get(i).exitValue());
-        }
+  String peerUrl(int member) {
+    return peerUrls.get(member);
+  }
+
+  /** Starts a member that does not run, and returns at once. */
+  synchronized void launch(int member) throws IOException {
+    if (isClosed) {
+      throw new IOException("the run was ended");
+    }
+    List<String> cluster = new ArrayList<>();
+    for (int i = 0; i < Math.max(count, member + 1); i++) {
+      cluster.add("m" + i + "=" + peerUrl(i));
+    }
+    String endpoint = endpoints.get(member).toString();
+    Placement at =
+        new Placement(
+            "m" + member,
+            folder.resolve("m" + member),
+            new Urls(endpoint, endpoint),
+            new Urls(peerUrl(member), peerUrl(member)),
+            String.join(",", cluster),
+            member == spare() ? "existing" : "new");
+    List<String> flags =
+        new ArrayList<>(List.of("--quota-backend-bytes=" + QUOTA_BYTES, "--log-level=error"));
+    certificate.ifPresent(each -> flags.addAll(each.memberFlags()));
+    flags.addAll(server.flags());
+    ProcessBuilder builder = server.program().member(at, flags, log);
+    // Flags of the user's own members, which would win over the defaults.
+    builder.environment().keySet().removeIf(name -> name.startsWith("ETCD_"));
+    members.put(member, builder.start());
+  }
+
+  /** Kills a member with SIGKILL, and waits for its exit. */
+  synchronized void kill(int member) {
+    process(member).destroyForcibly().onExit().join();
+    members.remove(member);
+  }
+
+  private Process process(int member) {
+    return Objects.requireNonNull(members.get(member));
+  }
+
+  /** Waits until every member but the spare has answered a linearizable read. */
+  void awaitAnswers(Load.Observer observer) throws IOException {
+    for (int i = 0; i < count; i++) {
+      awaitListening(i, observer);
+    }
+    try (Connections connections = new Connections(clientSettings(), count)) {
+      for (int i = 0; i < count; i++) {
+        Load.await(Loads.read(connections.of(i).channel()), observer);
+      }
+    }
+  }
+
+  /** Waits until a member accepts connections. */
+  void awaitListening(int member, Load.Observer observer) throws IOException {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(observer.secondsMax());
+    while (!isListening(endpoints.get(member))) {
+      if (System.nanoTime() - deadline > 0) {
+        throw failure("does not listen within " + observer.secondsMax() + " s");
+      }
+      if (HostCommand.exitsWithin(process(member), POLL_MILLIS)) {
+        throw failure("exited with status " + process(member).exitValue());
       }
     }
   }
@@ -117,22 +156,10 @@ final class MeasuredCluster implements AutoCloseable {
     }
   }
 
-  private static boolean hasEnded(Process member, long millis) throws IOException {
-    try {
-      return member.waitFor(millis, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
-    }
-  }
-
   private IOException failure(String what) throws IOException {
-    try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
-      List<String> all = lines.toList();
-      List<String> last = all.subList(Math.max(0, all.size() - LOG_LINES_SHOWN_MAX), all.size());
-      String output = last.isEmpty() ? "" : "; its output ends with:\n" + String.join("\n", last);
-      return new IOException("a member of " + name + " " + what + output);
-    }
+    String tail = HostCommand.tail(log).strip();
+    String output = tail.isEmpty() ? "" : "; its output ends with:\n" + tail;
+    return new IOException("a member of " + server.name() + " " + what + output);
   }
 
   /** Returns the folder with its data. */
@@ -140,19 +167,34 @@ final class MeasuredCluster implements AutoCloseable {
     return folder;
   }
 
-  /** Returns the settings of a client for each member. */
+  Server server() {
+    return server;
+  }
+
+  /** Returns the settings of a client for each member but the spare. */
   List<ChannelSettings> clientSettings() {
+    return IntStream.range(0, count).mapToObj(i -> clientSettings(i, CALL_TIMEOUT)).toList();
+  }
+
+  /** Returns the settings of a client of one member. */
+  ChannelSettings clientSettings(int member, Duration timeout) {
     TlsSettings tls =
         certificate.map(ServerCertificate::clientSettings).orElse(TlsSettings.DEFAULT);
-    ChannelSettings.Timeouts timeouts = new ChannelSettings.Timeouts(CALL_TIMEOUT, CALL_TIMEOUT);
-    return endpoints.stream()
-        .map(each -> new ChannelSettings(List.of(each), tls, Optional.empty(), timeouts, false, 1))
-        .toList();
+    ChannelSettings.Timeouts timeouts = new ChannelSettings.Timeouts(timeout, timeout);
+    return new ChannelSettings(
+        List.of(endpoints.get(member)), tls, Optional.empty(), timeouts, false, 1);
+  }
+
+  /** Returns the flags with which a tool reaches the first member. */
+  List<String> toolFlags() {
+    List<String> flags = new ArrayList<>(List.of("--endpoints=" + endpoints.get(0)));
+    certificate.ifPresent(each -> flags.addAll(each.clientFlags()));
+    return flags;
   }
 
   /** Returns the CPU time of all members so far in seconds; NaN if the system does not tell. */
   double cpuSeconds() {
-    return members.stream()
+    return members.values().stream()
         .mapToDouble(
             each ->
                 each.info().totalCpuDuration().map(cpu -> cpu.toNanos() / 1e9).orElse(Double.NaN))
@@ -162,7 +204,7 @@ final class MeasuredCluster implements AutoCloseable {
   /** Returns the anonymous memory of all members in MiB; NaN if the system does not tell. */
   double anonymousMebibytes() throws IOException {
     double kibibytes = 0;
-    for (Process member : members) {
+    for (Process member : members.values()) {
       Path status = Path.of("/proc", Long.toString(member.pid()), "status");
       if (!Files.exists(status)) {
         return Double.NaN;
@@ -178,9 +220,10 @@ final class MeasuredCluster implements AutoCloseable {
 
   /** Stops all members, and kills those that do not stop in time. */
   @Override
-  public void close() {
-    members.forEach(Process::destroy);
-    for (Process member : members) {
+  public synchronized void close() {
+    isClosed = true;
+    members.values().forEach(Process::destroy);
+    for (Process member : members.values()) {
       try {
         if (!member.waitFor(STOP_WITHIN.toMillis(), TimeUnit.MILLISECONDS)) {
           member.destroyForcibly().waitFor();

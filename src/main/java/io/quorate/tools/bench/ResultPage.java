@@ -33,10 +33,19 @@ final class ResultPage {
 
   private String page() {
     String title = results.isComparison() ? String.join(" and ", results.servers()) : "Quorate";
-    PageStyle.begin(out, title + ": rate and latency", STYLE);
+    PageStyle.begin(out, title + ": benchmark", STYLE);
     out.element("h1", title).open("dl");
     results.facts().forEach(each -> out.element("dt", each.name()).element("dd", each.value()));
     out.close().line();
+    if (!results.rows().isEmpty()) {
+      cases();
+    }
+    results.failures().forEach(out::note);
+    table(FigureTable.ofTotals(results));
+    return out.close().close().line().page();
+  }
+
+  private void cases() {
     legend();
     out.open("div", "class", "cards");
     results.rows().forEach(each -> new CasePlot(out, each).draw());
@@ -46,9 +55,6 @@ final class ResultPage {
         "Rate: answers in a second. p50 and p99: latency in ms. CPU: time of all members for a"
             + " request in µs. Medians of the rounds.");
     table(FigureTable.ofCases(results));
-    results.failures().forEach(out::note);
-    table(FigureTable.ofTotals(results));
-    return out.close().close().line().page();
   }
 
   private void legend() {

@@ -1,7 +1,7 @@
 package io.quorate.tools.bench;
 
-import io.quorate.chaos.report.LatencyHistogram;
 import java.util.List;
+import org.HdrHistogram.Histogram;
 
 /**
  * The results of a run.
@@ -30,7 +30,7 @@ record Results(
    * @param turns the figures of each turn; none if one has failed
    * @param latencies the latencies of all turns
    */
-  record Turns(List<Figures> turns, LatencyHistogram latencies) {
+  record Turns(List<Figures> turns, Histogram latencies) {
     Figures median() {
       return Figures.median(turns);
     }

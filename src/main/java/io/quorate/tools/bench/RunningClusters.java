@@ -1,7 +1,6 @@
 package io.quorate.tools.bench;
 
 import io.quorate.platform.files.FileTrees;
-import io.quorate.tools.bench.BenchPlan.Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -98,6 +98,11 @@ record ServerCertificate(Path certificate, Path key) {
     return flags;
   }
 
+  /** Returns the flags of a tool. */
+  List<String> clientFlags() {
+    return List.of("--cacert=" + certificate, "--cert=" + certificate, "--key=" + key);
+  }
+
   /** Returns the settings of a client. */
   TlsSettings clientSettings() {
     return new TlsSettings(

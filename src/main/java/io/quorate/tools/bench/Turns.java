@@ -1,7 +1,5 @@
 package io.quorate.tools.bench;
 
-import io.quorate.chaos.report.LatencyHistogram;
-import io.quorate.tools.bench.BenchPlan.Server;
 import io.quorate.tools.bench.Load.Measurement;
 import io.quorate.tools.bench.Results.Row;
 import io.quorate.tools.bench.Results.Total;
@@ -12,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
+import org.HdrHistogram.Histogram;
 
 /**
  * The turns of a run. The servers run side by side, so that other load of the machine affects both,
@@ -24,10 +23,19 @@ final class Turns {
   private static final long MICROS = 1_000_000;
   private static final double NANOS_PER_MILLI = 1e6;
 
-  private final BenchPlan plan;
+  private final Plan plan;
   private final RunningClusters clusters;
   private final ProgressLine progress;
   private final List<String> failures = new ArrayList<>();
+
+  /**
+   * What a run measures.
+   *
+   * @param servers Quorate, or before it the server that it is compared with
+   * @param rounds how many rounds count
+   * @param cases the cases, in order
+   */
+  record Plan(List<Server> servers, int rounds, List<BenchCase> cases) {}
 
   /** Measures a turn of a server. */
   private interface Turn {
@@ -41,9 +49,9 @@ final class Turns {
    * @param startCpuSeconds their CPU time until then
    */
   private record Measured(
-      Figures figures, LatencyHistogram latencies, double startSeconds, double startCpuSeconds) {}
+      Figures figures, Histogram latencies, double startSeconds, double startCpuSeconds) {}
 
-  Turns(BenchPlan plan, RunningClusters clusters, ProgressLine progress) {
+  Turns(Plan plan, RunningClusters clusters, ProgressLine progress) {
     this.plan = plan;
     this.clusters = clusters;
     this.progress = progress;
@@ -72,7 +80,6 @@ final class Turns {
       }
       totals.add(new Total("anonymous memory afterwards, MiB", memory));
     }
-    progress.clear();
     return new Results(List.of(), serverNames(), rows, totals, failures);
   }
 
@@ -141,24 +148,13 @@ final class Turns {
     long begin = System.nanoTime();
     MeasuredCluster cluster = clusters.start(plan.servers().get(server));
     try {
-      awaitAnswers(cluster, new Meter(cluster, label));
+      cluster.awaitAnswers(new Meter(cluster, label));
       double seconds = (System.nanoTime() - begin) / 1e9;
       double cpu = cluster.cpuSeconds();
       Measured measured = warm(cluster, BenchCase.YOUNG, label);
       return new Measured(measured.figures(), measured.latencies(), seconds, cpu);
     } finally {
       clusters.stop(cluster);
-    }
-  }
-
-  /** Waits until every member has answered a linearizable read. */
-  private void awaitAnswers(MeasuredCluster cluster, Load.Observer observer) throws IOException {
-    cluster.awaitListening();
-    try (Connections connections = new Connections(cluster.clientSettings(), plan.members())) {
-      for (int i = 0; i < plan.members(); i++) {
-        Load.await(
-            Loads.read(connections.of(i).channel()).toCompletableFuture(), () -> 0, observer);
-      }
     }
   }
 
@@ -180,9 +176,9 @@ final class Turns {
     progress.update(label);
     MeasuredCluster cluster = clusters.start(server);
     Meter meter = new Meter(cluster, label);
-    awaitAnswers(cluster, meter);
+    cluster.awaitAnswers(meter);
     try (Connections connections = new Connections(cluster.clientSettings(), 1)) {
-      Load.await(Loads.writeKeys(connections.of(0).channel()), () -> 0, meter);
+      Load.await(Loads.writeKeys(connections.of(0).channel()), meter);
     }
     return cluster;
   }
@@ -196,12 +192,12 @@ final class Turns {
       seen = subject.load().run(connections, subject.clients(), subject.requests(), meter);
     }
     double cpu = cluster.cpuSeconds() - meter.cpuSeconds;
-    LatencyHistogram latencies = seen.correctedLatencies();
+    Histogram latencies = seen.correctedLatencies();
     Figures figures =
         new Figures(
             seen.rate(),
-            latencies.quantileNanos(500) / NANOS_PER_MILLI,
-            latencies.quantileNanos(990) / NANOS_PER_MILLI,
+            latencies.getValueAtPercentile(50) / NANOS_PER_MILLI,
+            latencies.getValueAtPercentile(99) / NANOS_PER_MILLI,
             cpu * MICROS / seen.requests());
     return new Measured(figures, latencies, Double.NaN, Double.NaN);
   }
@@ -209,8 +205,8 @@ final class Turns {
   private Row row(BenchCase subject, List<List<Measured>> seen) {
     List<Results.Turns> servers = new ArrayList<>();
     for (List<Measured> turns : seen) {
-      LatencyHistogram latencies = new LatencyHistogram();
-      turns.forEach(each -> latencies.addAll(each.latencies()));
+      Histogram latencies = Load.newHistogram();
+      turns.forEach(each -> latencies.add(each.latencies()));
       servers.add(new Results.Turns(turns.stream().map(Measured::figures).toList(), latencies));
     }
     Row row = new Row(subject.name(), subject.meaning(), servers);

@@ -1,7 +1,8 @@
 /**
- * {@code quorate bench}: the same load on Quorate and on etcd, in turns. {@code Turns} starts both
- * clusters and runs the {@code BenchCase}s; a {@code Load} sends the requests, over the same client
- * for both; {@code Results} and what renders them are pure.
+ * {@code quorate bench}: the same load on Quorate and on etcd, over the same client. {@code
+ * Benchmark} starts the servers and writes the report. {@code Turns} interleaves the rounds of the
+ * {@code BenchCase}s, and each subcommand is a {@code Scenario}. A {@code Load} sends the requests;
+ * {@code Results} and what renders them are pure.
  */
 @NullMarked
 package io.quorate.tools.bench;

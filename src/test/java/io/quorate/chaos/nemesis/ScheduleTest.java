@@ -65,6 +65,6 @@ class ScheduleTest {
   void findsAKindByItsName() {
     assertThat(Kind.of("kill-leader")).contains(Kind.KILL_LEADER);
     assertThat(Kind.of("KILL")).isEmpty();
-    assertThat(Kind.labels()).doesNotHaveDuplicates().hasSameSizeAs(ALL);
+    assertThat(ALL).extracting(Kind::label).doesNotHaveDuplicates();
   }
 }

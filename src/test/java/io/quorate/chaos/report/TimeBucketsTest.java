@@ -36,7 +36,7 @@ class TimeBucketsTest {
     assertThat(buckets.statistics())
         .hasSize(450)
         .allSatisfy(each -> assertThat(each.count(OperationOutcome.DONE)).isEqualTo(8))
-        .allSatisfy(each -> assertThat(each.latencies().count()).isEqualTo(8));
+        .allSatisfy(each -> assertThat(each.latencies().getTotalCount()).isEqualTo(8));
   }
 
   @Test

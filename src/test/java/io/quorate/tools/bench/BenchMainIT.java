@@ -8,6 +8,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,6 +72,35 @@ class BenchMainIT {
     assertThat(Files.readString(results.resolve("results.html"))).contains(failure);
   }
 
+  private List<String> figuresOf(String... args) {
+    List<String> line = new ArrayList<>(List.of(args));
+    line.add("--program=" + String.join(" ", ClassPathProgram.command()));
+    line.addAll(List.of("--peers=", "--out=" + folder.resolve("results")));
+    assertThat(run(line.toArray(String[]::new))).as(err::toString).isZero();
+    return out.toString()
+        .lines()
+        .filter(each -> each.matches("\\| .* \\| [0-9,.]+ \\|"))
+        .map(each -> each.split("\\|", -1)[1].strip())
+        .toList();
+  }
+
+  @Test
+  void measuresAMemberAtRestWithIdleClients() {
+    assertThat(figuresOf("rest", "--puts=10", "--connections=3", "--watches=150", "--seconds=1"))
+        .contains("start to the first answer, s", "anonymous memory at rest, MiB");
+  }
+
+  @Test
+  void measuresAFailover() {
+    assertThat(figuresOf("failover", "--kills=1")).contains("longest outage of writes, s");
+  }
+
+  @Test
+  void measuresTheStepsOnAStore() {
+    assertThat(figuresOf("large", "--keys=1200", "--value-bytes=8", "--rate=50", "--seconds=1"))
+        .contains("list, s", "snapshot, p99 of writes, ms", "join, s", "restart, s", "delete, s");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -78,11 +109,14 @@ class BenchMainIT {
         "--rounds=x | Invalid value for option '--rounds': 'x' is not an int",
         "--scale=NaN | --scale is above 0 and at most 100.0, not NaN",
         "--only=put-1,pit | --only has pit, which is none of young, put-1,",
+        "failover --members=2 | --members is 3 to 7, not 2",
+        "rest --seconds=0 | --seconds is 1 to 3600, not 0",
+        "large --only=lost | --only has lost, which is none of get, list,",
         "--unknown | Unknown option: '--unknown'",
         "--etcd=/nowhere/etcd | --etcd: Cannot run program \"/nowhere/etcd\"",
       })
   void refusesWrongFlagsInOneLine(String flag, String why) {
-    assertThat(run("--program=true", "--peers=", flag)).isEqualTo(2);
+    assertThat(run(("--program=true --peers= " + flag).split(" "))).isEqualTo(2);
     assertThat(err.toString()).startsWith("quorate bench: " + why).hasLineCount(1);
     assertThat(out.toString()).isEmpty();
   }

@@ -2,11 +2,11 @@ package io.quorate.tools.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.chaos.report.LatencyHistogram;
 import io.quorate.tools.bench.Results.Row;
 import io.quorate.tools.bench.Results.Total;
 import java.util.Arrays;
 import java.util.List;
+import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 
 class FigureTableTest {
@@ -15,8 +15,8 @@ class FigureTableTest {
 
   /** A server with these turns, whose answers took 1 ms. */
   static Results.Turns turns(Figures... figures) {
-    LatencyHistogram latencies = new LatencyHistogram();
-    latencies.add(1_000_000);
+    Histogram latencies = Load.newHistogram();
+    latencies.recordValue(1_000_000);
     return new Results.Turns(Arrays.asList(figures), latencies);
   }
 

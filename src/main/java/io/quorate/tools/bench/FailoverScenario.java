@@ -1,0 +1,83 @@
+package io.quorate.tools.bench;
+
+import io.quorate.client.wire.ChannelSettings;
+import io.quorate.proto.etcd.StatusResponse;
+import io.quorate.tools.bench.Results.Fact;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code quorate bench failover}. */
+@Command(
+    name = "failover",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    description = {
+      "Kills the leader with SIGKILL while a client writes to a follower 1,000 times a second, and",
+      "measures the longest time without a successful write.",
+      ""
+    })
+final class FailoverScenario extends Scenario {
+  private static final int MEMBERS_MIN = 3;
+  private static final int KILLS_MAX = 1_000;
+  private static final int WRITES_PER_SECOND = 1_000;
+
+  /** How long the client writes before and after a kill. */
+  private static final Duration WRITING = Duration.ofSeconds(1);
+
+  @Option(
+      names = "--kills",
+      paramLabel = "N",
+      description = "how often to kill the leader; default: ${DEFAULT-VALUE}")
+  private int kills = 20;
+
+  FailoverScenario() {
+    super(MEMBERS_MIN);
+  }
+
+  @Override
+  void checkFlags() {
+    check("--members", members(), MEMBERS_MIN, MEMBERS_MAX);
+    check("--kills", kills, 1, KILLS_MAX);
+  }
+
+  @Override
+  Fact load() {
+    return new Fact("kills", Integer.toString(kills));
+  }
+
+  @Override
+  void run(MeasuredCluster cluster, Sheet sheet) throws IOException {
+    List<Double> outages = new ArrayList<>();
+    for (int kill = 1; kill <= kills; kill++) {
+      sheet.begin("kill " + kill + " of " + kills);
+      int leader = leader(cluster, sheet);
+      ChannelSettings follower = cluster.clientSettings().get((leader + 1) % members());
+      try (SteadyWriter writer = new SteadyWriter(follower, WRITES_PER_SECOND)) {
+        writer.take(WRITING, sheet);
+        cluster.kill(leader);
+        outages.add(writer.take(WRITING, sheet).gapSeconds());
+      }
+      cluster.launch(leader);
+      cluster.awaitAnswers(sheet);
+    }
+    sheet.put("median outage of writes, s", Figures.median(outages, Double::doubleValue));
+    sheet.put("longest outage of writes, s", Collections.max(outages));
+  }
+
+  private int leader(MeasuredCluster cluster, Sheet sheet) throws IOException {
+    try (Connections connections = new Connections(cluster.clientSettings(), members())) {
+      for (int i = 0; i < members(); i++) {
+        StatusResponse status = sheet.status(connections.of(i).channel());
+        if (status.getLeader() == status.getHeader().getMemberId()) {
+          return i;
+        }
+      }
+    }
+    throw new IOException("the cluster has no leader");
+  }
+}

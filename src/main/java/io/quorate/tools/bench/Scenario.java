@@ -1,0 +1,140 @@
+package io.quorate.tools.bench;
+
+import com.google.protobuf.MessageLite;
+import io.quorate.client.wire.GrpcChannel;
+import io.quorate.client.wire.RpcMethod;
+import io.quorate.client.wire.RpcMethods;
+import io.quorate.proto.etcd.StatusRequest;
+import io.quorate.proto.etcd.StatusResponse;
+import io.quorate.tools.bench.Results.Total;
+import io.quorate.tools.cli.ProgressLine;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * A benchmark that runs a sequence of steps on a new cluster of each server, one server after the
+ * other.
+ */
+abstract class Scenario extends Benchmark {
+  /** How long one step may take. */
+  static final Duration STEP_WITHIN = Duration.ofHours(1);
+
+  /** Work that takes time. */
+  interface Step {
+    void run() throws IOException;
+  }
+
+  Scenario(int members) {
+    super(members);
+  }
+
+  /** Measures {@code cluster}, whose members answer. */
+  abstract void run(MeasuredCluster cluster, Sheet sheet) throws IOException;
+
+  @Override
+  final Results measure(List<Server> servers, RunningClusters clusters, ProgressLine progress)
+      throws IOException {
+    List<Sheet> sheets = servers.stream().map(each -> new Sheet(each.name(), progress)).toList();
+    List<String> failures = new ArrayList<>();
+    Set<String> names = new LinkedHashSet<>();
+    // Quorate runs first, since it has every figure, and so determines their order.
+    for (int i = servers.size() - 1; i >= 0; i--) {
+      Sheet sheet = sheets.get(i);
+      MeasuredCluster cluster = clusters.start(servers.get(i));
+      try {
+        sheet.time("start to the first answer", () -> cluster.awaitAnswers(sheet));
+        run(cluster, sheet);
+      } catch (IOException e) {
+        if (clusters.isClosed()) {
+          throw e;
+        }
+        failures.add(sheet.step + " on " + sheet.server + " failed: " + e.getMessage());
+      } finally {
+        clusters.stop(cluster);
+      }
+      names.addAll(sheet.figures.keySet());
+    }
+    List<Total> totals = new ArrayList<>();
+    for (String name : names) {
+      totals.add(new Total(name, sheets.stream().map(each -> each.get(name)).toList()));
+    }
+    List<String> titles = servers.stream().map(Server::name).toList();
+    return new Results(List.of(), titles, List.of(), totals, failures);
+  }
+
+  static void sleep(Duration time) throws IOException {
+    try {
+      Thread.sleep(time.toMillis());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
+    }
+  }
+
+  /** Collects the figures of one server, of which less is better, and shows the progress. */
+  static final class Sheet implements Load.Observer {
+    private final Map<String, Double> figures = new LinkedHashMap<>();
+    private final String server;
+    private final ProgressLine progress;
+    private String step = "";
+
+    private Sheet(String server, ProgressLine progress) {
+      this.server = server;
+      this.progress = progress;
+    }
+
+    /** Names what happens from now on. */
+    void begin(String name) {
+      step = name;
+      onProgress(0);
+    }
+
+    /** Runs a step, and records its duration. */
+    void time(String name, Step work) throws IOException {
+      begin(name);
+      long begin = System.nanoTime();
+      work.run();
+      put(name + ", s", (System.nanoTime() - begin) / 1e9);
+    }
+
+    void put(String name, double figure) {
+      figures.put(name, figure);
+      progress.print(server + ": " + name + ": " + FigureTable.number(figure, 2));
+    }
+
+    private double get(String name) {
+      return figures.getOrDefault(name, Double.NaN);
+    }
+
+    /** Calls a method, and waits for its response. */
+    <Q extends MessageLite, A extends MessageLite> A call(
+        GrpcChannel channel, RpcMethod<Q, A> method, Q request) throws IOException {
+      return Load.await(channel.call(method, request, Function.identity()), this);
+    }
+
+    StatusResponse status(GrpcChannel channel) throws IOException {
+      return call(channel, RpcMethods.STATUS, StatusRequest.getDefaultInstance());
+    }
+
+    @Override
+    public void onPrepared() {}
+
+    @Override
+    public void onProgress(double share) {
+      progress.update(
+          server + ": " + step + (share > 0 ? ", " + Math.round(share * 100) + " %" : ""));
+    }
+
+    @Override
+    public long secondsMax() {
+      return STEP_WITHIN.toSeconds();
+    }
+  }
+}
