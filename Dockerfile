@@ -1,7 +1,7 @@
 # Builds the image with a container engine; k8s/image/build makes the same one without.
 # k8s/image/root makes its content, and k8s/image/check tests it.
 #
-#   docker build -t quorate:0.1.0 .
+#   docker build -t quorate .
 
 FROM maven:3.9-eclipse-temurin-25 AS build
 RUN apt-get update

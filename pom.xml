@@ -18,6 +18,9 @@
   </licenses>
 
   <properties>
+    <!-- The version of etcd whose API Quorate implements. bin/build.sh reads both versions here. -->
+    <etcd.version>3.7.3</etcd.version>
+
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
@@ -32,7 +35,6 @@
     <protobuf.version>3.25.5</protobuf.version>
     <grpc.version>1.67.1</grpc.version>
     <netty.version>4.1.137.Final</netty.version>
-    <asm.version>9.7.1</asm.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
     <logback.version>1.5.21</logback.version>
     <slf4j.version>2.0.18</slf4j.version>
@@ -55,17 +57,15 @@
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
 
-    <!-- The flags every JVM of Quorate runs with; bin/quorate passes the same ones. -->
-    <jvm.opens>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</jvm.opens>
     <argLine/>
 
     <!-- Where the client's artifact keeps the libraries that it brings. -->
     <client.shaded>io.quorate.client.shaded</client.shaded>
+    <client.skip>false</client.skip>
 
-    <!-- Who only wants to run it may build with a compiler that knows more warnings. -->
-    <warnings.fail>true</warnings.fail>
     <!-- Where everything is built; bin/quorate builds aside and moves the result. -->
     <build.folder>${project.basedir}/target</build.folder>
+    <dist>${build.folder}/dist</dist>
     <!-- Tests that are slow by nature have a tag, and a profile of that name runs them alone. -->
     <test.groups/>
     <test.excluded.groups>clusters | proof</test.excluded.groups>
@@ -231,12 +231,6 @@
       <groupId>org.lmdbjava</groupId>
       <artifactId>lmdbjava</artifactId>
       <version>${lmdbjava.version}</version>
-    </dependency>
-    <!-- Packing what the build ships; in the store's class path already. -->
-    <dependency>
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm</artifactId>
-      <version>${asm.version}</version>
     </dependency>
     <!-- The process. -->
     <dependency>
@@ -416,6 +410,21 @@
 
   <build>
     <directory>${build.folder}</directory>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+        <excludes>
+          <exclude>io/quorate/version.txt</exclude>
+        </excludes>
+      </resource>
+      <resource>
+        <directory>src/main/resources</directory>
+        <includes>
+          <include>io/quorate/version.txt</include>
+        </includes>
+        <filtering>true</filtering>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -498,6 +507,39 @@
               </target>
             </configuration>
           </execution>
+          <!-- Tests use LMDB as members do. -->
+          <execution>
+            <id>test-flags</id>
+            <phase>process-test-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <copy file="conf/jvm.options" tofile="${build.folder}/test-jvm.options">
+                  <filterchain>
+                    <linecontainsregexp>
+                      <regexp pattern="^--add-opens="/>
+                    </linecontainsregexp>
+                  </filterchain>
+                </copy>
+              </target>
+            </configuration>
+          </execution>
+          <!-- The launcher loads every jar in lib, so none may remain from an earlier build. -->
+          <execution>
+            <id>dist</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <delete dir="${dist}"/>
+                <copy file="${project.build.outputDirectory}/io/quorate/version.txt" todir="${dist}"/>
+              </target>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -506,8 +548,7 @@
         <version>3.14.1</version>
         <configuration>
           <release>17</release>
-          <fork>true</fork>
-          <showWarnings>true</showWarnings>
+          <parameters>true</parameters>
         </configuration>
         <executions>
           <!-- Generated messages first and leniently, so that our own sources can be strict. -->
@@ -533,46 +574,6 @@
               <compileSourceRoots>
                 <root>${project.basedir}/src/main/java</root>
               </compileSourceRoots>
-              <failOnWarning>${warnings.fail}</failOnWarning>
-              <parameters>true</parameters>
-              <compilerArgs combine.children="append">
-                <arg>-Xlint:all,-processing,-serial,-classfile,-options</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-              </compilerArgs>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${errorprone.version}</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>${nullaway.version}</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
-          </execution>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <failOnWarning>${warnings.fail}</failOnWarning>
-              <parameters>true</parameters>
-              <compilerArgs>
-                <arg>-Xlint:all,-processing,-serial,-classfile,-options</arg>
-              </compilerArgs>
             </configuration>
           </execution>
         </executions>
@@ -592,28 +593,10 @@
               <outputDirectory>${project.build.directory}/client</outputDirectory>
               <resources>
                 <resource>
-                  <directory>${project.basedir}/conf</directory>
+                  <directory>src/packages</directory>
                   <filtering>true</filtering>
                   <includes>
                     <include>quorate-client.pom</include>
-                  </includes>
-                </resource>
-              </resources>
-            </configuration>
-          </execution>
-          <execution>
-            <id>version</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-resources</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/dist</outputDirectory>
-              <resources>
-                <resource>
-                  <directory>${project.basedir}/conf</directory>
-                  <includes>
-                    <include>version.txt</include>
                   </includes>
                 </resource>
               </resources>
@@ -625,23 +608,11 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <version>3.4.2</version>
-        <!-- The artifact for Maven, with all classes. JarSplitter makes the jars of dist from it.
-             dist/quorate.jar finds dist/lib by its manifest: one short class path, always in the
-             same order, which is what archives of classes are checked against. -->
         <configuration>
-          <outputDirectory>${project.build.directory}/artifact</outputDirectory>
+          <outputDirectory>${dist}</outputDirectory>
           <finalName>quorate</finalName>
-          <!-- JarSplitter removes the class path, so the next build needs a new jar. -->
-          <forceCreation>true</forceCreation>
           <archive>
-            <manifest>
-              <mainClass>io.quorate.server.Main</mainClass>
-              <addClasspath>true</addClasspath>
-              <classpathPrefix>lib/</classpathPrefix>
-              <useUniqueVersions>false</useUniqueVersions>
-            </manifest>
             <manifestEntries>
-              <Add-Opens>java.base/java.nio java.base/sun.nio.ch</Add-Opens>
               <Implementation-Version>${project.version}</Implementation-Version>
             </manifestEntries>
           </archive>
@@ -651,16 +622,37 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <version>3.8.1</version>
+        <configuration>
+          <includeScope>runtime</includeScope>
+          <!-- Annotations, and parts of Guava and ASM that nothing loads. Exclusions would take
+               them from the projects that depend on Quorate, too. -->
+          <excludeArtifactIds>
+            annotations, checker-qual, error_prone_annotations, j2objc-annotations, jspecify,
+            jsr305, failureaccess, listenablefuture, asm-commons
+          </excludeArtifactIds>
+        </configuration>
         <executions>
           <execution>
-            <id>dist</id>
+            <id>lib</id>
             <phase>package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
-              <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
-              <includeScope>runtime</includeScope>
+              <outputDirectory>${dist}/lib</outputDirectory>
+              <excludeGroupIds>software.amazon</excludeGroupIds>
+            </configuration>
+          </execution>
+          <!-- Only quorate utl has the AWS SDK on its class path. -->
+          <execution>
+            <id>s3</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${dist}/lib/s3</outputDirectory>
+              <includeGroupIds>software.amazon</includeGroupIds>
             </configuration>
           </execution>
         </executions>
@@ -679,6 +671,7 @@
               <goal>shade</goal>
             </goals>
             <configuration>
+              <skip>${client.skip}</skip>
               <outputFile>${project.build.directory}/client/quorate-client.jar</outputFile>
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <artifactSet>
@@ -740,10 +733,6 @@
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <manifestEntries>
                     <Automatic-Module-Name>io.quorate.client</Automatic-Module-Name>
-                    <!-- Of the server's jar. -->
-                    <Class-Path/>
-                    <Main-Class/>
-                    <Add-Opens/>
                     <Implementation-Version>${project.version}</Implementation-Version>
                   </manifestEntries>
                 </transformer>
@@ -770,53 +759,11 @@
           </execution>
         </executions>
       </plugin>
-      <!-- After the two of dist, so that the folder is complete. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <version>3.6.2</version>
         <executions>
-          <execution>
-            <id>split</id>
-            <phase>package</phase>
-            <goals>
-              <goal>java</goal>
-            </goals>
-            <configuration>
-              <mainClass>io.quorate.pack.JarSplitter</mainClass>
-              <arguments>
-                <argument>${project.build.directory}/artifact/quorate.jar</argument>
-                <argument>${project.build.directory}/dist</argument>
-              </arguments>
-            </configuration>
-          </execution>
-          <execution>
-            <id>pack</id>
-            <phase>package</phase>
-            <goals>
-              <goal>java</goal>
-            </goals>
-            <configuration>
-              <mainClass>io.quorate.pack.JarOptimizer</mainClass>
-              <arguments>
-                <argument>${project.build.directory}/artifact</argument>
-                <argument>${project.build.directory}/dist</argument>
-              </arguments>
-            </configuration>
-          </execution>
-          <execution>
-            <id>merge</id>
-            <phase>package</phase>
-            <goals>
-              <goal>java</goal>
-            </goals>
-            <configuration>
-              <mainClass>io.quorate.pack.ReferenceConfMerger</mainClass>
-              <arguments>
-                <argument>${project.build.directory}/dist/quorate.jar</argument>
-              </arguments>
-            </configuration>
-          </execution>
           <!-- Members that tests start load their classes from it, as those of users do. -->
           <execution>
             <id>archive</id>
@@ -831,7 +778,7 @@
                 <argument>archive</argument>
               </arguments>
               <environmentVariables>
-                <QUORATE_DIST>${project.build.directory}/dist</QUORATE_DIST>
+                <QUORATE_DIST>${dist}</QUORATE_DIST>
               </environmentVariables>
             </configuration>
           </execution>
@@ -843,7 +790,7 @@
         <version>3.6.1</version>
         <configuration>
           <!-- The JDK reads disabledSchemes once, which in a test JVM may be before HttpTransport sets it. -->
-          <argLine>@{argLine} ${jvm.opens} ${test.compiler} -Xmx1g -Djdk.http.auth.tunneling.disabledSchemes= -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</argLine>
+          <argLine>@{argLine} "@${build.folder}/test-jvm.options" ${test.compiler} -Xmx1g -Djdk.http.auth.tunneling.disabledSchemes= -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</argLine>
           <failIfNoTests>true</failIfNoTests>
           <trimStackTrace>false</trimStackTrace>
           <forkCount>${test.forks}</forkCount>
@@ -907,8 +854,61 @@
   </build>
 
   <profiles>
-    <!-- mvn install -DskipTests: for those who only want the artifacts. It neither compiles tests nor
-         checks the sources, since the checks do not run on every Java that can compile. -->
+    <!-- Warnings, Error Prone and NullAway; .mvn/jvm.config opens the compiler to them. -->
+    <profile>
+      <id>checked</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <failOnWarning>true</failOnWarning>
+                  <compilerArgs>
+                    <arg>-Xlint:all,-processing,-serial,-classfile,-options</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                  </compilerArgs>
+                  <annotationProcessorPaths>
+                    <path>
+                      <groupId>com.google.errorprone</groupId>
+                      <artifactId>error_prone_core</artifactId>
+                      <version>${errorprone.version}</version>
+                    </path>
+                    <path>
+                      <groupId>com.uber.nullaway</groupId>
+                      <artifactId>nullaway</artifactId>
+                      <version>${nullaway.version}</version>
+                    </path>
+                  </annotationProcessorPaths>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <failOnWarning>true</failOnWarning>
+                  <compilerArgs>
+                    <arg>-Xlint:all,-processing,-serial,-classfile,-options</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- -DskipTests: for those who only want the artifacts. It neither compiles tests nor checks the
+         sources, since the checks are slow and do not run on every Java that can compile. -->
     <profile>
       <id>unchecked</id>
       <activation>
@@ -919,7 +919,6 @@
       </activation>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <warnings.fail>false</warnings.fail>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
@@ -1010,10 +1009,13 @@
                       <dst>/usr/lib/systemd/system/quorate.service</dst>
                     </data>
                     <data>
-                      <type>file</type>
-                      <src>src/packages/quorate.yml</src>
-                      <dst>/etc/quorate/quorate.yml</dst>
+                      <type>directory</type>
+                      <src>conf</src>
                       <conffile>true</conffile>
+                      <mapper>
+                        <type>perm</type>
+                        <prefix>/etc/quorate</prefix>
+                      </mapper>
                     </data>
                   </dataSet>
                 </configuration>

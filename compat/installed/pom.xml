@@ -12,10 +12,9 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- The artifacts, in the order of the class path. -->
+    <!-- The artifacts, in the order of the class path. InstallIT passes quorate.version. -->
     <first>quorate</first>
     <second>quorate-client</second>
-    <quorate.version>0.1.0</quorate.version>
   </properties>
 
   <dependencies>

@@ -12,9 +12,8 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- The jar as it is built; its manifest names its libraries. -->
+    <!-- The jar as it is built; JUnit5IT adds its libraries to the class path. -->
     <quorate.jar>${project.basedir}/../../target/dist/quorate.jar</quorate.jar>
-    <quorate.chaos.jar>${project.basedir}/../../target/dist/quorate-chaos.jar</quorate.chaos.jar>
   </properties>
 
   <dependencies>
@@ -30,14 +29,6 @@
       <version>0</version>
       <scope>system</scope>
       <systemPath>${quorate.jar}</systemPath>
-    </dependency>
-    <!-- The Maven artifact contains it too. -->
-    <dependency>
-      <groupId>io.quorate</groupId>
-      <artifactId>quorate-chaos</artifactId>
-      <version>0</version>
-      <scope>system</scope>
-      <systemPath>${quorate.chaos.jar}</systemPath>
     </dependency>
   </dependencies>
 

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- Builds the image with Jib, without a daemon or a registry. k8s/image/build calls it with the
-     base image in image.folder. It compiles nothing. -->
+     base image in image.folder, and the tag in image.name. It compiles nothing. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
@@ -8,13 +8,13 @@
 
   <groupId>io.quorate</groupId>
   <artifactId>quorate-image</artifactId>
-  <version>0.1.0</version>
+  <version>1</version>
   <packaging>jar</packaging>
   <name>Quorate image</name>
 
   <properties>
     <image.folder>${project.basedir}/../../target/image</image.folder>
-    <image.name>quorate:${project.version}</image.name>
+    <image.name>quorate</image.name>
     <image.architecture>amd64</image.architecture>
     <home>/opt/quorate</home>
   </properties>

@@ -11,13 +11,17 @@
   <fileSets>
     <fileSet>
       <directory>bin</directory>
+      <includes>
+        <include>quorate</include>
+      </includes>
       <fileMode>0755</fileMode>
     </fileSet>
     <fileSet>
       <directory>.</directory>
       <outputDirectory/>
       <includes>
-        <include>conf/version.txt</include>
+        <include>bin/build.sh</include>
+        <include>conf/**</include>
         <include>docs/**</include>
         <include>CHANGELOG.md</include>
         <include>CONTRIBUTING.md</include>
@@ -27,12 +31,13 @@
       </includes>
       <fileMode>0644</fileMode>
     </fileSet>
-    <!-- Without the archive of classes, which is valid only for the Java that made it. -->
+    <!-- Without the CDS archives, which are valid only for the JVM that wrote them. -->
     <fileSet>
       <directory>${project.build.directory}/dist</directory>
       <outputDirectory/>
       <includes>
-        <include>*.jar</include>
+        <include>quorate.jar</include>
+        <include>version.txt</include>
         <include>lib/**</include>
       </includes>
       <fileMode>0644</fileMode>

@@ -27,6 +27,9 @@ class BuildChecksTest {
   private String build(String goal, String body) throws Exception {
     assumeTrue(hasMaven(), "skipped: the checks of the build, since mvn is not on PATH");
     Files.copy(Path.of("pom.xml"), tree.resolve("pom.xml"));
+    Files.copy(
+        Path.of(".mvn/jvm.config"),
+        Files.createDirectory(tree.resolve(".mvn")).resolve("jvm.config"));
     Path sources = Files.createDirectories(tree.resolve("src/main/java/a"));
     Files.writeString(
         sources.resolve("package-info.java"),

@@ -232,7 +232,6 @@ final class Layers {
                   "server.bootstrap")),
           Map.entry("junit", Set.of("base", "client", "embedded")),
           // Runs in the build, on the jar of all others, and finds settings as a member does.
-          Map.entry("pack", Set.of("node")),
           Map.entry("platform.process", Set.of("base")),
           Map.entry("platform.html", Set.of("base")),
           Map.entry("client", Set.of("base", "proto", "net.x509")),
@@ -374,7 +373,6 @@ final class Layers {
   /** The entries of the table that contradict the order of the folders. */
   static List<String> importsAgainstTheOrder() {
     return MAY_IMPORT.entrySet().stream()
-        .filter(entry -> !entry.getKey().equals("pack"))
         .flatMap(
             entry ->
                 entry.getValue().stream()

@@ -36,7 +36,7 @@ class TidyTest {
           "pom.xml");
 
   /** Places where every file is text, whatever its name. */
-  private static final List<String> TEXTS = List.of("bin/", "k8s/", "Dockerfile");
+  private static final List<String> TEXTS = List.of("bin/", "conf/", "k8s/", "Dockerfile");
 
   private static final Set<String> ENDINGS =
       Set.of(".java", ".proto", ".md", ".xml", ".conf", ".sh", ".txt", ".yaml", ".yml");

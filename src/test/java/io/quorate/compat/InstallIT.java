@@ -2,6 +2,7 @@ package io.quorate.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.server.Version;
 import io.quorate.testkit.ProgramRunner;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
@@ -93,8 +94,9 @@ class InstallIT {
 
   private static void testWithMaven(List<String> order, String endpoint) throws Exception {
     String first = "-Dfirst=" + order.get(0);
+    String version = "-Dquorate.version=" + Version.QUORATE;
     String second = "-Dsecond=" + order.get(1);
-    String output = run(TESTS_WITHIN, project(), maven("test", first, second, endpoint));
+    String output = run(TESTS_WITHIN, project(), maven("test", first, second, version, endpoint));
     assertThat(output).contains("Tests run: 3, Failures: 0, Errors: 0, Skipped: 0");
   }
 
@@ -115,6 +117,7 @@ class InstallIT {
                 repository(),
                 "-Pfirst=" + order.get(0),
                 "-Psecond=" + order.get(1),
+                "-PquorateVersion=" + Version.QUORATE,
                 "classPath"));
     String classPath =
         built.lines().filter(line -> line.startsWith(CLASS_PATH)).findFirst().orElseThrow();

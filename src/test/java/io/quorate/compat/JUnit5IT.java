@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testkit.ProgramRunner;
 import io.quorate.testkit.Servers;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,12 +40,22 @@ class JUnit5IT {
                 "-B",
                 "test",
                 "-Dquorate.jar=" + jar,
-                "-Dquorate.chaos.jar=" + jar.resolveSibling("quorate-chaos.jar")),
+                "-Dmaven.test.additionalClasspath=" + librariesOf(jar)),
             project,
             folder.resolve("output.txt"),
             "",
             RUN_WITHIN);
     assertThat(result.exit()).as(result.output()).isZero();
     assertThat(result.output()).contains("Tests run: 6, Failures: 0, Errors: 0, Skipped: 0");
+  }
+
+  private static String librariesOf(Path jar) throws IOException {
+    try (Stream<Path> files = Files.list(jar.resolveSibling("lib"))) {
+      return files
+          .filter(Files::isRegularFile)
+          .map(Path::toString)
+          .sorted()
+          .collect(Collectors.joining(","));
+    }
   }
 }

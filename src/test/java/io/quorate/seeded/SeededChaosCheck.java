@@ -111,6 +111,7 @@ class SeededChaosCheck {
     Path real = launcher.getParent().resolveSibling("target/dist/quorate.jar");
     assertThat(real).as("the jar of %s", launcher).isRegularFile();
     Path dist = Files.createDirectories(folder.resolve("dist"));
+    Files.createSymbolicLink(dist.resolve("lib"), real.resolveSibling("lib"));
     Manifest manifest = new Manifest();
     Attributes main = manifest.getMainAttributes();
     main.put(Attributes.Name.MANIFEST_VERSION, "1.0");

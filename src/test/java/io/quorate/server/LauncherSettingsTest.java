@@ -3,6 +3,7 @@ package io.quorate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -10,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The heap and the locale that the launcher gives to Java. */
+/** The flags, the heap and the locale that the launcher gives to Java. */
 class LauncherSettingsTest extends LauncherTree {
   @Test
   void heapAndFurtherFlagsCanBeSet() throws Exception {
@@ -29,6 +30,67 @@ class LauncherSettingsTest extends LauncherTree {
                 .lines()
                 .filter(line -> line.matches("-Xmx[0-9]+m")))
         .hasSize(1);
+  }
+
+  @Test
+  void flagsApplyToTheirCommandsAndVersions() throws Exception {
+    makeJar();
+    Files.writeString(
+        home.resolve("conf/jvm.options"),
+        """
+        [serve ctl]
+          # -Dcomment
+        -Dboth=a b *
+        21:-Dsince=21
+        22:-Dsince=22
+
+        [utl]
+        -Dutl
+        [serve]
+        -XX:+UseZGC
+        -Xmx2g""");
+    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "21").toString());
+    String conf = "-Dquorate.conf=" + home.toRealPath() + "/conf";
+    assertThat(flags(env, "serve"))
+        .containsExactly("-Dboth=a b *", "-Dsince=21", "-Xmx2g", "-XX:+UseZGC", conf);
+    assertThat(flags(env, "utl")).containsExactly("-Dutl", conf, "-cp");
+    Map<String, String> overriding =
+        Map.of("QUORATE_JAVA", temp + "/jdk", "QUORATE_HEAP", "1g", "QUORATE_GC", "G1GC");
+    assertThat(flags(overriding, "serve"))
+        .containsExactly("-Dboth=a b *", "-Dsince=21", "-Xmx1g", "-XX:+UseG1GC", conf);
+  }
+
+  private List<String> flags(Map<String, String> env, String command) throws Exception {
+    Run run = run(env, launcher.toString(), command);
+    assertThat(run.err()).isEmpty();
+    return run.out().lines().filter(line -> line.startsWith("-")).toList();
+  }
+
+  @Test
+  void otherConfigurationDirectoryNeedNotHaveFlags() throws Exception {
+    makeJar();
+    Path conf = temp.resolve("other conf");
+    Map<String, String> env =
+        Map.of("QUORATE_JAVA", jdk("jdk", "17").toString(), "QUORATE_CONF", conf.toString());
+    assertThat(run(env, launcher.toString(), "serve"))
+        .isEqualTo(
+            new Run(1, "", "quorate: the configuration directory " + conf + " is missing\n"));
+    Files.createDirectory(conf);
+    assertThat(flags(env, "serve")).contains("-Dquorate.conf=" + conf, "-XX:+UseG1GC");
+    Files.writeString(conf.resolve("jvm.options"), "[serve]\n-Dother\n");
+    assertThat(flags(env, "serve")).contains("-Dother").doesNotContain("-XX:+UseG1GC");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', -Xmx1g", "[serve], Xmx1g", "[serve], [ctl", "[ctl], 1:-Da"})
+  void wrongLineIsReported(String section, String line) throws Exception {
+    makeJar();
+    Path file = home.toRealPath().resolve("conf/jvm.options");
+    Files.writeString(file, section + "\n" + line + "\n");
+    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "17").toString());
+    String why = "\" is not a flag in a section such as [serve]\n";
+    assertThat(run(env, launcher.toString(), "serve"))
+        .isEqualTo(new Run(1, "", "quorate: " + file + ": \"" + line + why));
   }
 
   @Test
@@ -108,6 +170,7 @@ class LauncherSettingsTest extends LauncherTree {
             .replace("/sys/fs/cgroup", "cgroup"));
     Files.writeString(temp.resolve("membership"), "5:pids:/other\n" + membership + "\n");
     script(temp.resolve("cgroup/a.slice/q.service/memory.max"), "max\n");
+    script(temp.resolve("cgroup/a.slice/other.service/memory.max"), (300 << 20) + "\n");
     script(temp.resolve("cgroup").resolve(file), (400 << 20) + "\n");
     Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "17").toString());
     assertThat(run(env, launcher.toString(), "serve").out().lines()).contains("-Xmx100m");

@@ -1,10 +1,8 @@
 package io.quorate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.WaitLimit;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,31 +11,21 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** How the launcher finds Java, builds the jar, and chooses the program. */
+/** How the launcher finds Java, and chooses the program and its jars. */
 class LauncherTest extends LauncherTree {
-  /** Records the call, and creates a jar in the given directory. */
-  private static final String FAKE_MAVEN =
-      """
-      #!/bin/sh
-      echo called >> "$(dirname "$0")/calls"
-      sleep 0.3
-      for arg in "$@"; do
-        case $arg in
-          -Dbuild.folder=*) folder=${arg#*=} ;;
-        esac
-      done
-      mkdir -p "$folder/dist"
-      echo jar > "$folder/dist/quorate.jar"
-      """;
-
   @Test
-  void answersVersionFromAFileWithoutJavaOrJar() throws Exception {
+  void answersVersionWithoutJavaOrJar() throws Exception {
     Map<String, String> nothing = Map.of("PATH", "");
-    String expected = Files.readString(Path.of("conf/version.txt"));
-    assertThat(run(nothing, launcher.toString(), "--version").out()).isEqualTo(expected);
-    assertThat(run(nothing, launcher.toString(), "serve", "--version").out()).isEqualTo(expected);
-    assertThat(expected).startsWith("etcd Version: 3.7.3\nQuorate Version: ");
+    Files.writeString(home.resolve("quorate.jar"), "jar");
+    Files.writeString(home.resolve("version.txt"), "etcd Version: 1\nQuorate Version: 2\n");
+    assertThat(run(nothing, launcher.toString(), "--version"))
+        .isEqualTo(new Run(0, "etcd Version: 1\nQuorate Version: 2\n", ""));
+    Files.copy(Path.of("pom.xml"), home.resolve("pom.xml"));
+    Run expected = new Run(0, Version.text(), "");
+    assertThat(run(nothing, launcher.toString(), "--version")).isEqualTo(expected);
+    assertThat(run(nothing, launcher.toString(), "serve", "--version")).isEqualTo(expected);
   }
 
   @Test
@@ -52,11 +40,7 @@ class LauncherTest extends LauncherTree {
     Run run = result(process, outputs.get(0));
     assertThat(run.err()).isEmpty();
     assertThat(run.out().lines()).contains("pid=" + process.pid());
-    assertThat(run.out())
-        .endsWith(
-            "-cp\n"
-                + home.toRealPath()
-                + "/target/dist/quorate.jar\nio.quorate.server.Main\n--data-dir\na b\n\n");
+    assertThat(run.out()).endsWith("\nio.quorate.server.Main\n--data-dir\na b\n\n");
   }
 
   @Test
@@ -69,6 +53,7 @@ class LauncherTest extends LauncherTree {
         Map.of("PATH", tools + ":" + PATH, "QUORATE_JAVA", jdk.resolve("bin/java").toString());
     assertThat(run(env, "/bin/sh", "-c", "exec etcd --name x").out())
         .endsWith("io.quorate.server.Main\n--name\nx\n");
+    Files.copy(Path.of("pom.xml"), home.resolve("pom.xml"));
     assertThat(run(env, tools.resolve("etcd").toString(), "--version").out())
         .startsWith("etcd Version: 3.7.3\n");
   }
@@ -79,7 +64,7 @@ class LauncherTest extends LauncherTree {
     Path etcdctl = Files.createSymbolicLink(tools.resolve("etcdctl"), launcher);
     Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "17").toString());
     String dist = home.toRealPath() + "/target/dist/";
-    String own = "-cp\n" + dist + "quorate-ctl.jar";
+    String own = "-cp\n" + dist + "quorate.jar";
     assertThat(run(env, etcdctl.toString(), "get", "a b", "--keys-only").out())
         .endsWith(own + "\nio.quorate.tools.ctl.CtlMain\nget\na b\n--keys-only\n");
   }
@@ -131,6 +116,15 @@ class LauncherTest extends LauncherTree {
     makeArchiveNameVisible(path, "99.1.0+1-G1GC.aot");
   }
 
+  @Test
+  void unpackedJdkDoesNotReplaceAnInstalledOne() throws Exception {
+    makeJar();
+    jdk(".sdkman/candidates/java/100", "100");
+    String path = jdk("jdk99", "99") + "/bin:" + PATH;
+    run(Map.of("PATH", path, "HOME", temp.toString()), launcher.toString(), "archive");
+    assertThat(home.resolve("target/dist/archive/99+1-G1GC.aot")).exists();
+  }
+
   private void makeArchiveNameVisible(String path, String name) throws Exception {
     run(Map.of("PATH", path), launcher.toString(), "archive");
     assertThat(home.resolve("target/dist/archive").resolve(name)).exists();
@@ -171,9 +165,10 @@ class LauncherTest extends LauncherTree {
     // A copy of the launcher that finds only what the test has made.
     Files.writeString(
         launcher,
-        Files.readString(launcher).replaceAll("/(usr|opt|Library)/[^ ]*(jvm|java|jdk)[^ ]*", ""));
+        Files.readString(launcher)
+            .replaceAll(" (/usr|/opt|/Library|~)/[^ ]*(jvm|java|jdk)[^ ]*", " /none"));
     Path bare = Files.createDirectories(temp.resolve("bare"));
-    for (String program : List.of("sh", "readlink")) {
+    for (String program : List.of("sh", "readlink", "sed")) {
       Files.createSymbolicLink(bare.resolve(program), Path.of("/usr/bin", program));
     }
     Run none = run(Map.of("PATH", bare.toString()), launcher.toString(), "serve");
@@ -199,137 +194,33 @@ class LauncherTest extends LauncherTree {
     Files.writeString(home.resolve("quorate.jar"), "jar");
     Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "17").toString());
     assertThat(run(env, launcher.toString(), "serve").out())
-        .endsWith("-cp\n" + home.toRealPath() + "/quorate.jar\nio.quorate.server.Main\n");
-  }
-
-  @Test
-  void utlRunsFromTheJarOfMembers() throws Exception {
-    makeJar();
-    Map<String, String> env =
-        Map.of("QUORATE_JAVA", jdk("jdk", "17").toString(), "QUORATE_HEAP", "1g");
-    Run utl = run(env, launcher.toString(), "utl", "snapshot", "a b", "");
-    assertThat(utl.err()).isEmpty();
-    assertThat(utl.out())
-        .endsWith(
-            "-cp\n"
-                + home.toRealPath()
-                + "/target/dist/quorate.jar:"
-                + home.toRealPath()
-                + "/target/dist/lib/quorate-s3.jar\n"
-                + "io.quorate.tools.utl.UtlMain\nsnapshot\na b\n\n");
-    // Like a member, it needs access to direct buffers for LMDB. Standard error is a file in this
-    // test.
-    assertThat(utl.out().lines())
-        .contains(
-            "-Xmx1g",
-            "--add-opens=java.base/java.nio=ALL-UNNAMED",
-            "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-            "-Dquorate.terminal=false");
+        .contains("\nCLASSPATH=" + home.toRealPath() + "/quorate.jar\n");
   }
 
   @ParameterizedTest
-  @CsvSource({"chaos, io.quorate.chaos.ChaosMain", "bench, io.quorate.tools.bench.BenchMain"})
-  void harnessHasItsOwnJar(String verb, String main) throws Exception {
+  @CsvSource({
+    "serve, server.Main, a netty-b",
+    "ctl, tools.ctl.CtlMain, netty-b",
+    "utl, tools.utl.UtlMain, a netty-b s3/c",
+    "chaos, chaos.ChaosMain, a netty-b",
+    "bench, tools.bench.BenchMain, a netty-b"
+  })
+  void eachCommandGetsItsJarsInOrder(String command, String main, String jars) throws Exception {
     makeJar();
-    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "17").toString());
-    Run missing = run(env, launcher.toString(), verb, "--x");
-    assertThat(missing.exitCode()).isEqualTo(1);
-    assertThat(missing.err()).contains("quorate-chaos.jar is missing");
     Path dist = home.toRealPath().resolve("target/dist");
-    Files.writeString(dist.resolve("quorate-chaos.jar"), "jar");
-    assertThat(run(env, launcher.toString(), verb, "--x").out())
-        .endsWith(
-            "-cp\n"
-                + dist.resolve("quorate.jar")
-                + ":"
-                + dist.resolve("quorate-chaos.jar")
-                + "\n"
-                + main
-                + "\n--x\n");
-  }
-
-  @Test
-  void missingJarIsOneLineWhereNothingMayBeBuilt() throws Exception {
-    Path etcd = Files.createSymbolicLink(home.resolve("bin/etcd"), Path.of("quorate"));
-    for (Run run :
-        List.of(
-            run(Map.of(), etcd.toString()),
-            run(Map.of("QUORATE_NO_BUILD", "1"), launcher.toString(), "serve"),
-            run(Map.of(), launcher.toString(), "serve"))) {
-      assertThat(run.exitCode()).isEqualTo(1);
-      assertThat(run.err().lines()).hasSize(1);
-      assertThat(run.err()).contains("quorate.jar").contains("missing");
+    for (String jar : List.of("s3/c", "netty-b", "a")) {
+      script(dist.resolve("lib/" + jar + ".jar"), "jar");
     }
-  }
-
-  @Test
-  void buildsOnceWhenTwoStartTogether() throws Exception {
-    Files.writeString(home.resolve("pom.xml"), "");
-    script(tools.resolve("mvn"), FAKE_MAVEN);
-    Map<String, String> env =
-        Map.of("PATH", tools + ":" + PATH, "QUORATE_JAVA", jdk("jdk", "21").toString());
-    Process first = start(env, List.of(launcher.toString(), "serve", "--name=a"));
-    await().until(() -> Files.exists(home.resolve("target/.lock/pid")));
-    Run second = run(env, launcher.toString(), "serve", "--name=b");
-    assertThat(first.waitFor(WaitLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
-    Run one = result(first, outputs.get(0));
-    assertThat(one.out()).endsWith("--name=a\n");
-    assertThat(second.out()).endsWith("--name=b\n");
-    assertThat(one.err().lines()).hasSize(1);
-    assertThat(one.err()).contains("building");
-    assertThat(second.err()).isEmpty();
-    assertThat(Files.readString(tools.resolve("calls")).lines()).hasSize(1);
-    assertThat(one.out()).contains("-XX:SharedArchiveFile=");
-    try (var left = Files.list(home.resolve("target"))) {
-      assertThat(left.map(path -> path.getFileName().toString()))
-          .containsExactlyInAnyOrder("dist", "build.log");
+    StringBuilder classPath = new StringBuilder(dist + "/quorate.jar");
+    for (String jar : jars.split(" ")) {
+      classPath.append(':').append(dist.resolve("lib/" + jar + ".jar"));
     }
-  }
-
-  @Test
-  void takesOverTheLockOfADeadBuilder() throws Exception {
-    Files.writeString(home.resolve("pom.xml"), "");
-    script(tools.resolve("mvn"), FAKE_MAVEN);
-    Files.createDirectories(home.resolve("target/.lock"));
-    Process dead = new ProcessBuilder("/bin/true").start();
-    dead.waitFor();
-    Files.writeString(home.resolve("target/.lock/pid"), dead.pid() + "\n");
-    Run run =
-        run(
-            Map.of("PATH", tools + ":" + PATH, "QUORATE_JAVA", jdk("jdk", "21").toString()),
-            launcher.toString(),
-            "serve");
-    assertThat(run.exitCode()).isZero();
-    assertThat(home.resolve("target/.lock")).doesNotExist();
-  }
-
-  @Test
-  void failedBuildNamesItsLogAndLeavesNoLock() throws Exception {
-    Files.writeString(home.resolve("pom.xml"), "");
-    script(tools.resolve("mvn"), "#!/bin/sh\necho broken\nexit 1\n");
-    Run run =
-        run(
-            Map.of("PATH", tools + ":" + PATH, "QUORATE_JAVA", jdk("jdk", "21").toString()),
-            launcher.toString(),
-            "serve");
-    assertThat(run.exitCode()).isEqualTo(1);
-    assertThat(run.err()).endsWith("the build failed, see " + home + "/target/build.log\n");
-    assertThat(Files.readString(home.resolve("target/build.log"))).isEqualTo("broken\n");
-    assertThat(home.resolve("target/.lock")).doesNotExist();
-  }
-
-  @Test
-  void jarOfAnotherVersionIsBuiltAnew() throws Exception {
-    makeJar();
-    Files.writeString(home.resolve("target/dist/version.txt"), "etcd Version: 1\n");
-    Files.writeString(home.resolve("pom.xml"), "");
-    script(tools.resolve("mvn"), FAKE_MAVEN);
-    Run run =
-        run(
-            Map.of("PATH", tools + ":" + PATH, "QUORATE_JAVA", jdk("jdk", "21").toString()),
-            launcher.toString(),
-            "serve");
-    assertThat(run.err()).contains("building");
+    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "17").toString());
+    Run run = run(env, launcher.toString(), command, "a b", "", "*");
+    assertThat(run.err()).isEmpty();
+    assertThat(run.out())
+        .contains((command.equals("serve") ? "\nCLASSPATH=" : "\n-cp\n") + classPath + "\n")
+        .endsWith("\nio.quorate." + main + "\na b\n\n*\n");
   }
 
   @Test
@@ -339,17 +230,13 @@ class LauncherTest extends LauncherTree {
     assertThat(run(Map.of(), launcher.toString(), "nonsense").exitCode()).isEqualTo(2);
   }
 
-  @Test
-  void everyRealJavaTakesItsFlags() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"serve", "ctl", "utl", "chaos", "bench"})
+  void realJavaTakesTheFlags(String command) throws Exception {
     makeJar();
     Run run =
-        run(
-            Map.of("QUORATE_JAVA", System.getProperty("java.home")),
-            launcher.toString(),
-            "serve",
-            "--version=x");
+        run(Map.of("QUORATE_JAVA", System.getProperty("java.home")), launcher.toString(), command);
     // The jar is invalid; the JVM reports that only after it has accepted all flags.
-    assertThat(run.err()).contains("io.quorate.server.Main");
-    assertThat(run.err().getBytes(StandardCharsets.UTF_8)).isNotEmpty();
+    assertThat(run.err()).startsWith("Error: Could not find or load main class io.quorate.");
   }
 }

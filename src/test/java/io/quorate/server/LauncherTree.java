@@ -30,6 +30,7 @@ abstract class LauncherTree {
       #!/bin/sh
       echo "pid=$$"
       echo "LC_ALL=$LC_ALL"
+      echo "CLASSPATH=$CLASSPATH"
       for arg in "$@"; do
         echo "$arg"
         case $arg in
@@ -53,7 +54,9 @@ abstract class LauncherTree {
     Files.createDirectories(home.resolve("conf"));
     launcher = home.resolve("bin/quorate");
     Files.copy(Path.of("bin/quorate"), launcher, StandardCopyOption.COPY_ATTRIBUTES);
-    Files.copy(Path.of("conf/version.txt"), home.resolve("conf/version.txt"));
+    for (String file : List.of("bin/build.sh", "conf/jvm.options")) {
+      Files.copy(Path.of(file), home.resolve(file));
+    }
   }
 
   void makeJar() throws IOException {

@@ -305,8 +305,8 @@ class ServeTest {
   void versionNamesEtcdFirst() throws Exception {
     assertThat(run("--name=a", "--version")).isEqualTo(ExitStatus.exit(0));
     assertThat(out.toString(StandardCharsets.UTF_8))
-        .startsWith("etcd Version: 3.7.3\n")
-        .isEqualTo(Files.readString(Path.of("conf/version.txt")));
+        .isEqualTo(
+            "etcd Version: " + Version.ETCD + "\nQuorate Version: " + Version.QUORATE + "\n");
     assertThat(Files.readString(Path.of("pom.xml")))
         .contains("<artifactId>quorate</artifactId>\n  <version>" + Version.QUORATE + "</version>");
   }

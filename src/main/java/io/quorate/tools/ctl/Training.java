@@ -23,6 +23,9 @@ final class Training {
   /** The member may start on a busy machine. */
   private static final String START_WITHIN = "--command-timeout=60s";
 
+  /** The system property with the class path of a member, which has more jars than this one. */
+  private static final String MEMBER_CLASS_PATH = "quorate.train.members";
+
   private static final long STOP_SECONDS_MAX = 20;
 
   private static final List<List<String>> COMMANDS =
@@ -83,10 +86,8 @@ final class Training {
   private static Process start(Path folder, String client, String peer) throws IOException {
     return new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--add-opens=java.base/java.nio=ALL-UNNAMED",
-            "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
             "-cp",
-            members(),
+            System.getProperty(MEMBER_CLASS_PATH, System.getProperty("java.class.path")),
             "io.quorate.server.Main",
             "--data-dir=" + folder.resolve("member"),
             "--auto-tls",
@@ -98,14 +99,6 @@ final class Training {
         .redirectErrorStream(true)
         .redirectOutput(Redirect.DISCARD)
         .start();
-  }
-
-  /** The jar of members lies beside that of this program. */
-  private static String members() {
-    String own = System.getProperty("java.class.path");
-    return own.endsWith("quorate-ctl.jar")
-        ? Path.of(own).resolveSibling("quorate.jar").toString()
-        : own;
   }
 
   private static int execute(String client, List<String> command) {

@@ -3,6 +3,7 @@ package io.quorate.server.bootstrap.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.BadValueException;
+import io.quorate.server.Version;
 import io.quorate.server.config.Flag;
 import io.quorate.server.config.FlagTable;
 import java.io.IOException;
@@ -350,19 +351,13 @@ class KubernetesManifestsTest {
 
   @Test
   void imageIsThatOfThisVersionAndItsUser() throws IOException {
-    String version =
-        Files.readString(Path.of("conf/version.txt"))
-            .lines()
-            .filter(line -> line.startsWith("Quorate Version: "))
-            .map(line -> line.substring("Quorate Version: ".length()))
-            .findFirst()
-            .orElseThrow();
-    Node images = documents(BASE.resolve("kustomization.yaml")).get(0).at("images");
-    Node image = images.item("name", container.at("image").text());
-    assertThat(image.at("newTag").text()).isEqualTo(version);
+    for (Path folder : List.of(BASE, K8S.resolve("components/backup"))) {
+      Node images = documents(folder.resolve("kustomization.yaml")).get(0).at("images");
+      Node image = images.item("name", container.at("image").text());
+      assertThat(image.at("newTag").text()).isEqualTo(Version.QUORATE);
+    }
     String jib = Files.readString(K8S.resolve("image/pom.xml"));
     String docker = Files.readString(Path.of("Dockerfile"));
-    assertThat(jib).contains("<version>" + version + "</version>");
     int user = pod.at("securityContext", "runAsUser").number();
     String both = user + ":" + pod.at("securityContext", "runAsGroup").number();
     assertThat(jib).contains("<user>" + both + "</user>");

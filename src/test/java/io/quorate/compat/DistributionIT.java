@@ -1,0 +1,113 @@
+package io.quorate.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.objectweb.asm.ClassReader;
+
+/** Checks the jars in {@code target/dist}, and which of them the launcher gives to a command. */
+class DistributionIT {
+  private static final Path LIB = Path.of("target/dist/lib");
+
+  /** The tag of a class in the constant pool (JVM specification, section 4.4.1). */
+  private static final int CLASS_CONSTANT = 7;
+
+  /** The class path of this test names the files of Maven's repository. */
+  @Test
+  void everyLibraryHasTheChecksumOfMavens() throws Exception {
+    Map<Path, Path> ofMaven = new HashMap<>();
+    for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
+      ofMaven.put(Path.of(entry).getFileName(), Path.of(entry));
+    }
+    List<Path> shipped;
+    try (Stream<Path> files = Files.walk(LIB)) {
+      shipped = files.filter(Files::isRegularFile).toList();
+    }
+    assertThat(shipped).hasSizeGreaterThan(50);
+    for (Path jar : shipped) {
+      Path original = ofMaven.get(jar.getFileName());
+      assertThat(original).as("the original of %s", jar).isNotNull();
+      assertThat(Files.isSameFile(jar, original)).isFalse();
+      assertThat(sha256(jar)).as("%s", jar).isEqualTo(sha256(original));
+    }
+  }
+
+  private static byte[] sha256(Path file) throws Exception {
+    return MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(file));
+  }
+
+  @Test
+  void onlyUtlHasTheAwsSdkAndNoCommandASecondNetty() throws Exception {
+    try (URLClassLoader utl = loaderOf("utl");
+        URLClassLoader bench = loaderOf("bench")) {
+      assertThat(utl.findResource("software/amazon/awssdk/services/s3/S3Client.class")).isNotNull();
+      assertThat(bench.findResource("software/amazon/")).isNull();
+      assertThat(utl.findResource("software/amazon/awssdk/http/nio/netty/")).isNull();
+      assertThat(utl.findResource("io/grpc/netty/")).isNull();
+    }
+  }
+
+  @Test
+  void ctlHasEveryClassThatItsOwnClassesName() throws Exception {
+    Set<String> found = new TreeSet<>(Set.of("io/quorate/tools/ctl/CtlMain"));
+    Deque<String> unread = new ArrayDeque<>(found);
+    List<String> missing = new ArrayList<>();
+    try (URLClassLoader ctl = loaderOf("ctl")) {
+      while (!unread.isEmpty()) {
+        String name = unread.pop();
+        try (InputStream in = ctl.getResourceAsStream(name + ".class")) {
+          if (in == null) {
+            missing.add(name);
+          } else if (name.startsWith("io/quorate/")) {
+            classesIn(new ClassReader(in)).filter(found::add).forEach(unread::add);
+          }
+        }
+      }
+    }
+    assertThat(found).anyMatch(name -> name.startsWith("io/netty/"));
+    assertThat(missing).isEmpty();
+  }
+
+  private static Stream<String> classesIn(ClassReader read) {
+    char[] buffer = new char[read.getMaxStringLength()];
+    return IntStream.range(1, read.getItemCount())
+        .map(read::getItem)
+        .filter(at -> at > 0 && read.readByte(at - 1) == CLASS_CONSTANT)
+        .mapToObj(at -> read.readUTF8(at, buffer))
+        .filter(name -> !name.startsWith("["));
+  }
+
+  /** Lets the launcher start echo instead of java, to learn the class path of a tool. */
+  private static URLClassLoader loaderOf(String command) throws IOException, InterruptedException {
+    Process process =
+        new ProcessBuilder("env", "QUORATE_JAVA=/bin/echo", "bin/quorate", command).start();
+    String line = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).isZero();
+    String classPath =
+        line.substring(line.indexOf("-cp ") + "-cp ".length(), line.lastIndexOf(' '));
+    List<URL> jars = new ArrayList<>();
+    for (String jar : classPath.split(File.pathSeparator)) {
+      jars.add(Path.of(jar).toUri().toURL());
+    }
+    return new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+  }
+}

@@ -1,0 +1,157 @@
+package io.quorate.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.base.WaitLimit;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** How {@code bin/build.sh} compiles a checkout and trains the CDS archives. */
+class LauncherBuildTest extends LauncherTree {
+  /** Records the call, waits while the file hold exists, and creates a jar. */
+  private static final String FAKE_MAVEN =
+      """
+      #!/bin/sh
+      echo "$*" >> "$(dirname "$0")/calls"
+      echo '[INFO] Compiling 12 source files with javac'
+      while [ -e "$(dirname "$0")/hold" ]; do sleep 0.05; done
+      for arg in "$@"; do
+        case $arg in
+          -Dbuild.folder=*) folder=${arg#*=} ;;
+        esac
+      done
+      mkdir -p "$folder/dist"
+      echo jar > "$folder/dist/quorate.jar"
+      """;
+
+  private Map<String, String> env;
+
+  @BeforeEach
+  void makeCheckout() throws IOException {
+    Files.copy(Path.of("pom.xml"), home.resolve("pom.xml"));
+    script(tools.resolve("mvn"), FAKE_MAVEN);
+    env = Map.of("PATH", tools + ":" + PATH, "QUORATE_JAVA", jdk("jdk", "21").toString());
+  }
+
+  private List<String> files(String folder) throws IOException {
+    try (Stream<Path> files = Files.list(home.resolve(folder))) {
+      return files.map(file -> file.getFileName().toString()).sorted().toList();
+    }
+  }
+
+  private void awaitArchives() {
+    await()
+        .atMost(Duration.ofSeconds(WaitLimit.SECONDS))
+        .ignoreExceptions()
+        .until(() -> files("target/dist/archive").equals(List.of("21+1-G1GC.jsa", "21+1-ctl.jsa")));
+  }
+
+  @Test
+  void missingJarIsOneLineWhereNothingMayBeBuilt() throws Exception {
+    Path etcd = Files.createSymbolicLink(home.resolve("bin/etcd"), Path.of("quorate"));
+    Run link = run(Map.of(), etcd.toString());
+    Run forbidden = run(Map.of("QUORATE_NO_BUILD", "1"), launcher.toString(), "serve");
+    Files.delete(home.resolve("pom.xml"));
+    for (Run run : List.of(link, forbidden, run(Map.of(), launcher.toString(), "serve"))) {
+      assertThat(run.exitCode()).isEqualTo(1);
+      assertThat(run.err().lines()).hasSize(1);
+      assertThat(run.err()).contains("quorate.jar").contains("missing");
+    }
+  }
+
+  @Test
+  void buildsOnceWhenTwoStartTogether() throws Exception {
+    Path hold = Files.createFile(tools.resolve("hold"));
+    List<Process> both = new ArrayList<>();
+    try {
+      both.add(start(env, List.of(launcher.toString(), "serve", "--name=a")));
+      awaitMessage(0, "quorate:   compiling 12 source files\n");
+      both.add(start(env, List.of(launcher.toString(), "serve", "--name=b")));
+      awaitMessage(1, "quorate: waiting for another build\n");
+    } finally {
+      Files.delete(hold);
+    }
+    for (Process process : both) {
+      assertThat(process.waitFor(WaitLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
+    }
+    assertThat(result(both.get(0), outputs.get(0)).out()).endsWith("--name=a\n");
+    assertThat(result(both.get(1), outputs.get(1)).out()).endsWith("--name=b\n");
+    assertThat(Files.readAllLines(tools.resolve("calls")))
+        .singleElement()
+        .asString()
+        .contains("-DskipTests -Dclient.skip");
+    awaitArchives();
+    assertThat(files("target")).containsExactly("build.log", "dist");
+    assertThat(run(env, launcher.toString(), "serve").out()).contains("-XX:SharedArchiveFile=");
+  }
+
+  private void awaitMessage(int process, String message) {
+    Path err = outputs.get(process).redirectError().file().toPath();
+    await()
+        .atMost(Duration.ofSeconds(WaitLimit.SECONDS))
+        .until(() -> Files.readString(err).contains(message));
+  }
+
+  @Test
+  void takesOverTheLockOfADeadBuilder() throws Exception {
+    Files.createDirectories(home.resolve("target/.lock"));
+    Process dead = new ProcessBuilder("/bin/true").start();
+    dead.waitFor();
+    Files.writeString(home.resolve("target/.lock/pid"), dead.pid() + "\n");
+    assertThat(run(env, launcher.toString(), "build").exitCode()).isZero();
+    assertThat(files("target")).containsExactly("build.log", "dist");
+    assertThat(files("target/dist/archive")).hasSize(2);
+  }
+
+  @Test
+  void failedBuildNamesItsLogAndKeepsTheJar() throws Exception {
+    makeJar();
+    script(tools.resolve("mvn"), "#!/bin/sh\necho broken\nexit 1\n");
+    Run run = run(env, launcher.toString(), "build");
+    assertThat(run.exitCode()).isEqualTo(1);
+    assertThat(run.err())
+        .endsWith("the build failed, see " + home.toRealPath() + "/target/build.log\n");
+    assertThat(Files.readString(home.resolve("target/build.log"))).isEqualTo("broken\n");
+    assertThat(files("target")).containsExactly("build.log", "dist");
+    assertThat(files("target/dist")).containsExactly("quorate.jar");
+  }
+
+  @Test
+  void onlyAJarOfAnotherVersionIsBuiltAgain() throws Exception {
+    makeJar();
+    Files.writeString(home.resolve("target/dist/version.txt"), Version.text());
+    assertThat(run(env, launcher.toString(), "ctl").err()).isEmpty();
+    Files.writeString(home.resolve("target/dist/version.txt"), "etcd Version: 1\n");
+    Run run = run(env, launcher.toString(), "ctl");
+    assertThat(run.err()).contains("building");
+    assertThat(run.out()).contains("-XX:SharedArchiveFile=").doesNotContain("-Dquorate.train");
+  }
+
+  @Test
+  void trainingSeesNoSettingsOfTheUserAndItsResultIsTested() throws Exception {
+    makeJar();
+    Path java = temp.resolve("jdk/bin/java");
+    String record = "{ env; echo \"$*\"; } >> '" + temp.resolve("seen") + "'\n";
+    String crash = "case $* in *SharedArchiveFile*) exit 134 ;; esac\n";
+    script(java, Files.readString(java) + record + crash);
+    Map<String, String> user =
+        Map.of("QUORATE_JAVA", java.toString(), "ETCD_NAME", "a", "QUORATE_JAVA_OPTS", "-Down");
+    Run run = run(user, launcher.toString(), "archive");
+    assertThat(run.exitCode()).isEqualTo(1);
+    assertThat(run.err()).endsWith("wrote no archive; starts are slower without it\n");
+    assertThat(files("target/dist/archive")).isEmpty();
+    assertThat(Files.readString(temp.resolve("seen")))
+        .contains("-Dquorate.train=")
+        .doesNotContain("ETCD_NAME", "-Down", "-Dquorate.conf");
+  }
+}
