@@ -28,8 +28,8 @@ public final class EtcdException extends RuntimeException {
   public static EtcdException responseTooLarge(long bytesMax, String remedy) {
     return new EtcdException(
         EtcdError.Code.RESOURCE_EXHAUSTED,
-        ("etcdserver: response needs more than the %d MiB of memory that it may take: "
-                + "%s, or raise QUORATE_HEAP")
+        ("etcdserver: response needs more than the %d MiB of memory available to"
+                + " it: %s, or raise QUORATE_HEAP")
             .formatted(bytesMax >> 20, remedy));
   }
 }

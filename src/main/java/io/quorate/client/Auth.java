@@ -230,7 +230,7 @@ public final class Auth {
           case READ -> Permission.Access.READ;
           case UNRECOGNIZED ->
               throw new IllegalStateException(
-                  "the client does not know permissions of type " + message.getPermTypeValue());
+                  "the client does not support permissions of type " + message.getPermTypeValue());
         },
         // Only the role root has an interval without a first key.
         message.getKey().isEmpty()

@@ -119,7 +119,7 @@ public final class ClientBuilder {
   private static Duration positive(Duration duration) {
     if (duration.isNegative() || duration.isZero() || duration.compareTo(TIMEOUT_MAX) > 0) {
       throw new IllegalArgumentException(
-          "a time-out is above 0 and at most " + TIMEOUT_MAX + ", not " + duration);
+          "a timeout must be positive and at most " + TIMEOUT_MAX + ", not " + duration);
     }
     return duration;
   }

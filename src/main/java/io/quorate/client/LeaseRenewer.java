@@ -227,7 +227,7 @@ final class LeaseRenewer implements GrpcChannel.CloseListener {
     if (ttlSeconds <= 0) {
       schedule.remove(id);
       leases.remove(id);
-      lease.lose(new LeaseState.Lost(LeaseState.Reason.GONE, "the lease does not exist any more"));
+      lease.lose(new LeaseState.Lost(LeaseState.Reason.GONE, "the lease no longer exists"));
     } else {
       Duration ttl = Duration.ofSeconds(ttlSeconds);
       lease.renewed(ttl, schedule.renewed(id, ttl.toNanos()));

@@ -43,7 +43,7 @@ public final class Leases {
   /** Rounds up to whole seconds, the unit of the API. */
   static long seconds(Duration ttl) {
     if (ttl.isNegative() || ttl.isZero()) {
-      throw new IllegalArgumentException("the time to live of a lease is above 0, not " + ttl);
+      throw new IllegalArgumentException("the TTL of a lease must be positive, not " + ttl);
     }
     return ttl.plusNanos(999_999_999).toSeconds();
   }

@@ -227,7 +227,7 @@ final class RangeSubscription extends BufferedSubscription<KeyValue>
           GrpcStream<RangeRequest, RangeStreamResponse> dropped = stream;
           stream = null;
           if (dropped != null) {
-            dropped.cancel("the subscriber has left");
+            dropped.cancel("the subscriber has cancelled");
           }
         });
   }

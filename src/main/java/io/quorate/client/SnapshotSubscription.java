@@ -200,7 +200,7 @@ final class SnapshotSubscription extends BufferedSubscription<Bytes>
       return lastFailure;
     }
     return active != null && active.isOpen()
-        ? "the member sends nothing"
+        ? "the member is sending nothing"
         : channel.describeFailures();
   }
 
@@ -213,7 +213,7 @@ final class SnapshotSubscription extends BufferedSubscription<Bytes>
           GrpcStream<SnapshotRequest, SnapshotResponse> dropped = stream;
           stream = null;
           if (dropped != null) {
-            dropped.cancel("the subscriber has left");
+            dropped.cancel("the subscriber has cancelled");
           }
         });
   }

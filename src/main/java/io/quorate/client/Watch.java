@@ -49,7 +49,8 @@ public record Watch(
       throw new IllegalArgumentException("quiet is " + quiet + ", below " + QUIET_MIN);
     }
     if (begin instanceof Begin.At at && at.revision() <= 0) {
-      throw new IllegalArgumentException("a watch begins at revision 1 or later: " + at.revision());
+      throw new IllegalArgumentException(
+          "a watch must start at revision 1 or later: " + at.revision());
     }
   }
 

@@ -290,7 +290,7 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
     channel.execute(
         () -> {
           nextCheck.ifPresent(check -> check.cancel(false));
-          closeStream("the subscriber has left");
+          closeStream("the subscriber has cancelled");
         });
   }
 }

@@ -76,7 +76,7 @@ final class ClusterDir implements AutoCloseable {
     ProcessLock lock =
         ProcessLock.tryLock(path.resolve(LOCK))
             .orElseThrow(
-                () -> new IOException("another process has locked the new folder " + path));
+                () -> new IOException("another process has locked the new directory " + path));
     return new ClusterDir(path, lock);
   }
 
@@ -123,7 +123,7 @@ final class ClusterDir implements AutoCloseable {
         LOG.atDebug()
             .addKeyValue("folder", candidate)
             .setCause(e)
-            .log("could not remove an abandoned folder");
+            .log("could not remove an abandoned directory");
       }
     }
   }
@@ -138,7 +138,9 @@ final class ClusterDir implements AutoCloseable {
     } finally {
       lock.get().close();
     }
-    LOG.atDebug().addKeyValue("folder", folder).log("removed the folder of an ended process");
+    LOG.atDebug()
+        .addKeyValue("folder", folder)
+        .log("removed the directory of a process that has exited");
   }
 
   /** The path of the folder. */
@@ -184,7 +186,7 @@ final class ClusterDir implements AutoCloseable {
         return;
       } catch (IOException e) {
         if (tries == REMOVE_TRIES_MAX) {
-          LOG.atWarn().addKeyValue("folder", path).setCause(e).log("failed to remove a folder");
+          LOG.atWarn().addKeyValue("folder", path).setCause(e).log("failed to remove a directory");
           return;
         }
       }

@@ -92,7 +92,8 @@ record ClusterLayout(List<MemberPorts> members) {
     List<String> expected = names(options);
     if (!found.equals(expected)) {
       throw new QuorateException(
-          "folder " + folder + " has members " + found + ", but the options say " + expected, null);
+          "folder " + folder + " has members " + found + ", but the options specify " + expected,
+          null);
     }
     return new ClusterLayout(members);
   }

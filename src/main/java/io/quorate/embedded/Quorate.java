@@ -82,7 +82,7 @@ public final class Quorate implements AutoCloseable {
     } catch (StartException e) {
       throw new QuorateException(String.valueOf(e.getMessage()), e);
     } catch (IOException e) {
-      throw new QuorateException("cannot create the folder of the cluster: " + e, e);
+      throw new QuorateException("cannot create the cluster directory: " + e, e);
     }
   }
 

@@ -136,7 +136,7 @@ public final class QuorateMember {
               cause ->
                   answering.completeExceptionally(
                       new QuorateException(
-                          "member " + name + " has ended: " + cause.getMessage(), cause)));
+                          "member " + name + " has stopped: " + cause.getMessage(), cause)));
     }
     return answering;
   }

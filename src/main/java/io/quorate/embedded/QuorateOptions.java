@@ -36,13 +36,13 @@ public record QuorateOptions(
   public QuorateOptions {
     flags = List.copyOf(flags);
     if (members != 1 && members != 3) {
-      throw new IllegalArgumentException("a cluster has 1 or 3 members, not " + members);
+      throw new IllegalArgumentException("a cluster must have 1 or 3 members, not " + members);
     }
     if (name.length() > NAME_CHARS_MAX || !name.matches("[A-Za-z0-9][A-Za-z0-9._-]*")) {
       throw new IllegalArgumentException("member names cannot begin with \"" + name + "\"");
     }
     if (startTimeout.isZero() || startTimeout.isNegative()) {
-      throw new IllegalArgumentException("the start time-out must be above 0, not " + startTimeout);
+      throw new IllegalArgumentException("the start timeout must be positive, not " + startTimeout);
     }
   }
 

@@ -124,7 +124,7 @@ final class NodeLeasePort implements LeasePort {
         key -> {
           bytes[0] += KEY_OVERHEAD_BYTES + key.size();
           if (bytes[0] > bytesMax) {
-            throw EtcdException.responseTooLarge(bytesMax, "ask without the keys");
+            throw EtcdException.responseTooLarge(bytesMax, "omit the keys");
           }
           keys.add(key);
         };

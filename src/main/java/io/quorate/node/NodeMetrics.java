@@ -246,19 +246,22 @@ public final class NodeMetrics implements MetricsSource, MemberChanges.Promotion
     writeStore(page);
     page.counter("etcd_debugging_lease_granted_total", "Leases granted.", leasesGranted)
         .counter("etcd_debugging_lease_revoked_total", "Leases revoked.", leasesRevoked)
-        .counter("etcd_debugging_lease_renewed_total", "Renewals, at the leader.", leasesRenewed)
+        .counter(
+            "etcd_debugging_lease_renewed_total",
+            "Lease renewals seen by the leader.",
+            leasesRenewed)
         .counter(
             "etcd_debugging_server_lease_expired_total",
-            "Leases that expired, at the leader.",
+            "Leases expired by the leader.",
             leasesExpired)
-        .histogram("etcd_debugging_lease_ttl_total", "Times to live, in seconds.", leaseTtl);
+        .histogram("etcd_debugging_lease_ttl_total", "Lease TTLs in seconds.", leaseTtl);
   }
 
   private void writeConsensus(MetricsText page) {
-    page.counter("etcd_server_leader_changes_seen_total", "Changes of the leader.", leaderChanges)
+    page.counter("etcd_server_leader_changes_seen_total", "Leader changes.", leaderChanges)
         .counter(
             "etcd_server_heartbeat_send_failures_total",
-            "Late heartbeats of this leader.",
+            "Heartbeats that this leader sent late.",
             heartbeatsLate)
         .gauge("etcd_server_proposals_pending", "Pending proposals.", proposals.size())
         .counter(
@@ -272,7 +275,10 @@ public final class NodeMetrics implements MetricsSource, MemberChanges.Promotion
         // A read that meets a change of leader asks the next leader, so no round fails.
         .counter("etcd_server_read_indexes_failed_total", "ReadIndex rounds that failed.", 0)
         .counter("etcd_server_slow_apply_total", "Batches that were applied slowly.", slowApplies)
-        .counter("etcd_server_learner_promote_successes", "Learners promoted here.", promotions)
+        .counter(
+            "etcd_server_learner_promote_successes",
+            "Learner promotions by this member.",
+            promotions)
         .gauge(
             "etcd_server_snapshot_apply_in_progress_total",
             "Whether a snapshot is being installed.",
@@ -280,16 +286,17 @@ public final class NodeMetrics implements MetricsSource, MemberChanges.Promotion
     page.family(
         "etcd_server_learner_promote_failures",
         MetricsText.Type.COUNTER,
-        "Learners that were not promoted here.");
+        "Failed learner promotions by this member.");
     failedPromotions.forEach(
         (reason, count) -> page.sample(MetricsText.labels("Reason", reason), count.value()));
   }
 
   private void writeDisk(MetricsText page) {
     page.gauge("etcd_disk_wal_write_bytes_total", "Bytes written to the log.", walBytes.value())
-        .histogram("etcd_disk_wal_write_duration_seconds", "Writes of the log.", walWrite)
-        .histogram("etcd_disk_wal_fsync_duration_seconds", "Fsyncs of the log.", walSync)
-        .histogram("etcd_disk_backend_commit_duration_seconds", "Commits of the store.", commit)
+        .histogram("etcd_disk_wal_write_duration_seconds", "Duration of log writes.", walWrite)
+        .histogram("etcd_disk_wal_fsync_duration_seconds", "Duration of log fsyncs.", walSync)
+        .histogram(
+            "etcd_disk_backend_commit_duration_seconds", "Duration of store commits.", commit)
         .histogram(
             "etcd_disk_backend_defrag_duration_seconds", "Defragmentations.", defragmentation)
         .gauge(
@@ -304,7 +311,7 @@ public final class NodeMetrics implements MetricsSource, MemberChanges.Promotion
     page.counter("etcd_mvcc_range_total", "Ranges read by this member.", ranges)
         .counter("etcd_mvcc_put_total", "Puts applied by this member.", puts)
         .counter("etcd_mvcc_delete_total", "Deletions applied by this member.", deletes)
-        .counter("etcd_mvcc_txn_total", "Transactions of several operations.", txns)
+        .counter("etcd_mvcc_txn_total", "Transactions with several operations.", txns)
         .histogram("etcd_mvcc_hash_duration_seconds", "Hashes of the store.", hash)
         .histogram("etcd_mvcc_hash_rev_duration_seconds", "Hashes at a revision.", hashOfRevision)
         .gauge(
@@ -313,7 +320,7 @@ public final class NodeMetrics implements MetricsSource, MemberChanges.Promotion
             putBytes.value())
         .gauge(
             "etcd_debugging_mvcc_db_compaction_last",
-            "The end of the last compaction, in seconds since 1970; 0 since the start.",
+            "Unix time at which the last compaction finished; 0 if none has run since startup.",
             compactedSeconds)
         .counter(
             "etcd_debugging_mvcc_db_compaction_keys_total",
@@ -321,11 +328,11 @@ public final class NodeMetrics implements MetricsSource, MemberChanges.Promotion
             compactedRows)
         .histogram(
             "etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds",
-            "Steps of compactions.",
+            "Duration of compaction steps.",
             compactionStep)
         .histogram(
             "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
-            "Compactions, from the first step to the last.",
+            "Total duration of compactions.",
             compaction);
   }
 }

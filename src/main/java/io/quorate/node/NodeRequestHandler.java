@@ -114,8 +114,8 @@ final class NodeRequestHandler implements PeerRequest.Handler {
     if (encoded.size() >= LinkLimits.REQUEST_BYTES_MAX) {
       throw new EtcdException(
           EtcdError.Code.RESOURCE_EXHAUSTED,
-          "etcdserver: the keys of the lease exceed what the leader can pass on: "
-              + "ask without the keys, or ask the leader");
+          "etcdserver: the keys of the lease exceed what the leader can forward: omit the"
+              + " keys, or send the request to the leader");
     }
     return encoded;
   }

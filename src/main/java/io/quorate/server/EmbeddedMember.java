@@ -80,11 +80,11 @@ public final class EmbeddedMember {
     CommandLine line = CommandLine.parse(given);
     line.checkNoArguments();
     if (line.isHelp()) {
-      throw ConfigException.verify("--help is not for an embedded member");
+      throw ConfigException.verify("--help is not supported by an embedded member");
     }
     for (String flag : REFUSED_FLAGS) {
       if (line.values().isSet(flag)) {
-        throw ConfigException.verify("--" + flag + " is not for an embedded member");
+        throw ConfigException.verify("--" + flag + " is not supported by an embedded member");
       }
     }
     List<String> all = new ArrayList<>(given);

@@ -115,7 +115,7 @@ public final class MemberServer implements RunningMember {
           NodeFlags.raftLogSettings(request.config(), overrides));
     } catch (IOException | RuntimeException e) {
       callContext.tracing().close().toCompletableFuture().join();
-      throw new StartException("cannot open the data: " + e.getMessage(), e);
+      throw new StartException("cannot open the data directory: " + e.getMessage(), e);
     }
   }
 

@@ -291,17 +291,17 @@ public final class Serve {
       throws StartException {
     ServerConfig config = request.config();
     if (cause instanceof QuarantinedException) {
-      LOG.atError()
-          .addKeyValue("reason", cause.getMessage())
-          .log("store is damaged; starting again");
+      LOG.atError().addKeyValue("reason", cause.getMessage()).log("store is damaged; restarting");
     } else if (cause instanceof RebuildException) {
       LOG.atError()
           .addKeyValue("reason", cause.getMessage())
-          .log("store is damaged; starting again to rebuild its keys");
+          .log("store is damaged; restarting to rebuild its keys");
     } else if (isJournalCorruption(cause) && mayBeReplaced(config)) {
       if (!SoundMajority.await(request)) {
         throw new MemberFailedException(
-            cause + "; the data stays, since no majority of the members runs without this one");
+            cause
+                + "; keeping the data, because the other members have no quorum without"
+                + " this one");
       }
       LOG.atError()
           .addKeyValue("reason", cause.getMessage())
@@ -393,7 +393,7 @@ public final class Serve {
   private static String help() {
     try (InputStream text = Serve.class.getResourceAsStream("help.txt")) {
       if (text == null) {
-        throw new IllegalStateException("the jar holds no help text");
+        throw new IllegalStateException("the jar contains no help text");
       }
       return new String(text.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {

@@ -23,9 +23,9 @@ class ClientBuilderTest {
     assertThatThrownBy(() -> Client.at("ftp://127.0.0.1:1"))
         .hasMessage("cannot use endpoint ftp://127.0.0.1:1: its scheme is ftp, not http or https");
     assertThatThrownBy(() -> builder.callTimeout(Duration.ZERO))
-        .hasMessage("a time-out is above 0 and at most PT24H, not PT0S");
+        .hasMessage("a timeout must be positive and at most PT24H, not PT0S");
     assertThatThrownBy(() -> builder.attemptTimeout(Duration.ofDays(2)))
-        .hasMessage("a time-out is above 0 and at most PT24H, not PT48H");
+        .hasMessage("a timeout must be positive and at most PT24H, not PT48H");
     assertThatThrownBy(() -> builder.ioThreads(0)).hasMessage("1 to 64 threads, not 0");
   }
 }

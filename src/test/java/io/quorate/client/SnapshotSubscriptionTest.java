@@ -227,7 +227,7 @@ class SnapshotSubscriptionTest {
   @Test
   void timesOutBeforeTheFirstPart() {
     service.snapshot(List.of(), null);
-    assertUnavailable(read(impatient), "the member sends nothing");
+    assertUnavailable(read(impatient), "the member is sending nothing");
     await().until(() -> service.cancelled() == 1);
   }
 
@@ -236,7 +236,7 @@ class SnapshotSubscriptionTest {
     service.snapshot(parts.subList(0, 5), null);
     SignalRecorder<Bytes> recorder = read(impatient);
     assertThat(recorder.items()).hasSize(5);
-    assertUnavailable(recorder, "the member sends nothing");
+    assertUnavailable(recorder, "the member is sending nothing");
   }
 
   @Test

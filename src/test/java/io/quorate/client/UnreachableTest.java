@@ -140,7 +140,7 @@ class UnreachableTest {
       }
       assertThat(Await.failure(client.get("k")))
           .isExactlyInstanceOf(ClientException.Unavailable.class)
-          .hasMessageContaining("20000 calls wait already")
+          .hasMessageContaining("20000 calls are already waiting")
           .hasMessageContaining(broken.endpoint());
     }
   }

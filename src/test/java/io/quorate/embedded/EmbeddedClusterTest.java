@@ -202,8 +202,8 @@ class EmbeddedClusterTest {
         .hasMessage(
             "folder "
                 + dir
-                + " has members [quorate-1],"
-                + " but the options say [quorate-1, quorate-2, quorate-3]");
+                + " has members [quorate-1], but the options specify [quorate-1,"
+                + " quorate-2, quorate-3]");
   }
 
   @Test
@@ -308,10 +308,10 @@ class EmbeddedClusterTest {
         "--heartbeat-interval=0 | --heartbeat-interval must be >0 (set to 0ms)",
         "--no-such-flag=1 | flag provided but not defined: -no-such-flag",
         "word | \"word\" is not a valid flag",
-        "--auth-token=jwt,ttl | auth: invalid auth options: ttl is no option=value",
-        "--name=other | --name is not for an embedded member",
-        "--log-level=debug | --log-level is not for an embedded member",
-        "--help | --help is not for an embedded member",
+        "--auth-token=jwt,ttl | auth: invalid auth options: ttl is not of the form option=value",
+        "--name=other | --name is not supported by an embedded member",
+        "--log-level=debug | --log-level is not supported by an embedded member",
+        "--help | --help is not supported by an embedded member",
       })
   void flagsAreRefusedInTheWordsOfTheCommandLine(String flag, String message) throws IOException {
     List<Path> folders = foldersInMemory();
@@ -380,10 +380,10 @@ class EmbeddedClusterTest {
   void boundsOfOptionsAreChecked() {
     QuorateOptions options = QuorateOptions.defaults();
     assertThatThrownBy(() -> options.withMembers(2))
-        .hasMessage("a cluster has 1 or 3 members, not 2");
+        .hasMessage("a cluster must have 1 or 3 members, not 2");
     assertThatThrownBy(() -> options.withName("a=b"))
         .hasMessage("member names cannot begin with \"a=b\"");
     assertThatThrownBy(() -> options.withStartTimeout(Duration.ZERO))
-        .hasMessage("the start time-out must be above 0, not PT0S");
+        .hasMessage("the start timeout must be positive, not PT0S");
   }
 }

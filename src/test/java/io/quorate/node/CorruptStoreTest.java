@@ -149,7 +149,7 @@ class CorruptStoreTest extends InProcessCluster {
         .until(
             () ->
                 join(waiting.cluster().partialSnapshot().handle((rows, why) -> "" + why))
-                    .contains("no room"));
+                    .contains("enough disk space"));
     assertThat(waiting.isQuarantined()).isTrue();
     assertThat(store(id).resolve("quarantined/gen-1/data.mdb")).isRegularFile();
     freeBytesMin = 0;

@@ -130,7 +130,7 @@ class ClientTlsIT {
     assertServed(client(strict, good));
     assertServed(client(strict, revoked));
     assertRefused(client(strict));
-    awaitLine(strict, "no certificate was given");
+    awaitLine(strict, "no certificate was presented");
     assertRefused(client(strict, untrusted));
     awaitLine(strict, "signed by an unknown authority");
     // The running server reads the new list. Open connections stay, as with etcd.

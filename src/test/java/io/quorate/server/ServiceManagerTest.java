@@ -28,6 +28,6 @@ class ServiceManagerTest {
   @Test
   void saysWhyItCannotSend() {
     assertThat(send(dir.resolve("missing").toString())).isEqualTo("No such file or directory");
-    assertThat(send("vsock:2:1")).isEqualTo("not a path of a Unix socket");
+    assertThat(send("vsock:2:1")).isEqualTo("not a Unix socket path");
   }
 }

@@ -150,7 +150,7 @@ final class Contender<T> {
               if (failure != null) {
                 retry(failure, () -> findPredecessor(claim));
               } else if (!response.succeeded()) {
-                fail(keyLost("key " + claim.key() + " does not exist any more"));
+                fail(keyLost("key " + claim.key() + " no longer exists"));
               } else if (response.range(0).first().isPresent()) {
                 failures = 0;
                 awaitDeletion(response.range(0).kvs().get(0).key(), response.revision(), claim);

@@ -29,7 +29,7 @@ final class ContenderQueue {
       throw new IllegalArgumentException("the name must not be empty");
     }
     if (ttl.isNegative() || ttl.isZero()) {
-      throw new IllegalArgumentException("the time to live of a lease is above 0, not " + ttl);
+      throw new IllegalArgumentException("the TTL of a lease must be positive, not " + ttl);
     }
     this.client = client;
     this.name = name;

@@ -153,7 +153,7 @@ public final class Election {
           client.txn(Txn.when(claim.guard()).then(said)),
           response -> {
             if (!response.succeeded()) {
-              throw Contender.keyLost("key " + claim.key() + " does not exist any more");
+              throw Contender.keyLost("key " + claim.key() + " no longer exists");
             }
             return response.revision();
           });

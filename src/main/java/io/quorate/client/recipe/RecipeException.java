@@ -72,7 +72,7 @@ public abstract class RecipeException extends RuntimeException {
 
     /** Creates an exception; {@code waiting} is the limit. */
     public Crowded(int waiting) {
-      super("" + waiting + " wait already, which is the limit");
+      super("" + waiting + " are already waiting, which is the limit");
     }
   }
 

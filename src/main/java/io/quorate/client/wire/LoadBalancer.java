@@ -127,7 +127,7 @@ final class LoadBalancer {
           } else {
             call.reject(
                 Code.RESOURCE_EXHAUSTED,
-                PENDING_CALLS_MAX + " calls wait already; " + describeFailures());
+                PENDING_CALLS_MAX + " calls are already waiting; " + describeFailures());
           }
         });
   }

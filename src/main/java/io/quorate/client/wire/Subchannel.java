@@ -307,7 +307,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
           if (mayBeBusy && !probed.isSilentFor(TimeUnit.MILLISECONDS.toNanos(PROBE_MILLIS_MAX))) {
             balancer.schedule(PROBE_MILLIS_MAX, () -> enforceTimeout(probed, probe, true));
           } else {
-            probed.cancel(probe, "it does not respond to a probe in time");
+            probed.cancel(probe, "it did not respond to a probe in time");
           }
         });
   }

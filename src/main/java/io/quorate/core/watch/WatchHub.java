@@ -43,7 +43,7 @@ public final class WatchHub {
   private static final String EMPTY_RANGE = "mvcc: watcher range is empty";
   private static final String DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream";
   private static final String NO_ROOM =
-      "no memory for another watch: the others take the %d bytes that they may have";
+      "no memory for another watch: existing watches use the limit of %d bytes";
   private static final int JITTER_SHARE = 10;
 
   private final WatchLimits limits;

@@ -199,6 +199,6 @@ public final class StatefulSetApi {
 
   private DiscoveryException failed(String why) {
     return new DiscoveryException(
-        "cannot ask Kubernetes for the replicas of StatefulSet " + name + ": " + why);
+        "cannot query Kubernetes for the replica count of StatefulSet " + name + ": " + why);
   }
 }

@@ -75,7 +75,7 @@ final class HttpRouter {
     @Override
     public void send(int status, String contentType, Map<String, String> headers, byte[] body) {
       if (!exchange.memory().reserve(body.length)) {
-        send(503, TEXT, utf8("too many responses are not read\n"));
+        send(503, TEXT, utf8("too many unread responses\n"));
         return;
       }
       exchange.respond(

@@ -74,7 +74,7 @@ public final class RequestMemory implements Extension {
       heldBytes -= first.giveUp();
       if (!isExhausted) {
         isExhausted = true;
-        LOG.warn("giving up requests that arrive slowly: together they hold {} bytes", bytesMax);
+        LOG.warn("aborting slow requests: together they hold {} bytes", bytesMax);
       }
     }
   }

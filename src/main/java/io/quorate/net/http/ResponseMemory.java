@@ -149,7 +149,7 @@ final class ResponseMemory implements Extension {
     long refused = refusals.getAndSet(0);
     if (refused > 0) {
       LOG.warn(
-          "refused {} responses, because clients do not read {} bytes of others",
+          "refused {} responses, because clients have not read {} bytes of earlier responses",
           refused,
           heldBytes.get());
     }

@@ -164,7 +164,7 @@ final class Dialler {
           url.toString(),
           new RefusedException(
               Preface.Refusal.TLS,
-              "closed without a response: it speaks no TLS, or refuses our certificate"));
+              "closed without a response: the peer does not use TLS, or rejects our certificate"));
     }
   }
 

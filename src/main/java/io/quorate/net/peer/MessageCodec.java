@@ -104,7 +104,8 @@ public final class MessageCodec {
   static Message decode(ByteReader in) {
     int version = in.get();
     if (version != VERSION) {
-      throw new IllegalArgumentException("message of version " + version + ", known is " + VERSION);
+      throw new IllegalArgumentException(
+          "message of version " + version + ", supported is " + VERSION);
     }
     Message.Kind kind = Message.Kind.of(in.get());
     Message message = fields(kind, in.getLong(), in.getLong(), in.getLong(), in);

@@ -180,7 +180,7 @@ final class PeerAcceptor {
     synchronized (this) {
       if (preface.type() == ConnectionType.BULK_TRANSFER) {
         if (transfers >= LinkLimits.TRANSFERS_MAX) {
-          throw new RefusedException(Refusal.OVERLOADED, "too many transfers at a time");
+          throw new RefusedException(Refusal.OVERLOADED, "too many concurrent transfers");
         }
         transfers++;
       }
@@ -262,7 +262,7 @@ final class PeerAcceptor {
       refusals.logInbound(
           address, new RefusedException(Refusal.TLS, TlsContext.describeFailure(cause)));
     } else if (cause != null) {
-      LOG.debug("connection from {} ended: {}", address, Dialler.text(cause));
+      LOG.debug("connection from {} closed: {}", address, Dialler.text(cause));
     }
   }
 

@@ -43,7 +43,7 @@ public final class PeerMetrics implements MetricsSource {
     write(
         page,
         "etcd_network_peer_received_failures_total",
-        "Connections of members that ended with a failure.",
+        "Peer connections that failed.",
         "From",
         peer -> peer.receivedFailures);
     page.family(
@@ -52,12 +52,12 @@ public final class PeerMetrics implements MetricsSource {
         "Whether the link to a member is open.");
     peers.forEach((id, peer) -> page.sample(pair(id), peer.isOpen() ? 1 : 0));
     page.family(
-        "etcd_network_disconnected_peers_total", MetricsText.Type.COUNTER, "Links that broke.");
+        "etcd_network_disconnected_peers_total", MetricsText.Type.COUNTER, "Peer disconnections.");
     peers.forEach((id, peer) -> page.sample(pair(id), peer.disconnects.value()));
     page.family(
         "etcd_network_peer_round_trip_time_seconds",
         MetricsText.Type.HISTOGRAM,
-        "From a heartbeat of this leader to its answer.");
+        "Round-trip time of heartbeats sent by this leader.");
     peers.forEach((id, peer) -> page.samples(label("To", id), peer.roundTrip));
     writeSnapshots(page, "send", "To", peer -> peer.sending);
     writeSnapshots(page, "receive", "From", peer -> peer.receiving);
@@ -82,22 +82,23 @@ public final class PeerMetrics implements MetricsSource {
     write(
         page,
         prefix + "_success",
-        "Snapshots that arrived.",
+        "Snapshots transferred successfully.",
         label,
         peer -> transfers.apply(peer).arrived);
     write(
         page,
         prefix + "_failures",
-        "Snapshots that did not arrive whole.",
+        "Snapshot transfers that failed.",
         label,
         peer -> transfers.apply(peer).failed);
-    page.family(prefix + "_inflights_total", MetricsText.Type.GAUGE, "Snapshots on their way.");
+    page.family(
+        prefix + "_inflights_total", MetricsText.Type.GAUGE, "Snapshot transfers in progress.");
     peers.forEach(
         (id, peer) -> page.sample(label(label, id), transfers.apply(peer).inFlight.get()));
     page.family(
         prefix + "_total_duration_seconds",
         MetricsText.Type.HISTOGRAM,
-        "How long snapshots were on their way.");
+        "Duration of snapshot transfers.");
     peers.forEach((id, peer) -> page.samples(label(label, id), transfers.apply(peer).duration));
   }
 

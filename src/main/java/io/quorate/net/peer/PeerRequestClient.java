@@ -100,7 +100,7 @@ final class PeerRequestClient {
 
   private static LinkException rejection(Connection target) {
     return target.queue.isClosed()
-        ? new LinkException(Reason.UNREACHABLE, "the connection has just ended")
+        ? new LinkException(Reason.UNREACHABLE, "the connection has just closed")
         : new LinkException(Reason.TOO_MANY, "too many requests in flight");
   }
 

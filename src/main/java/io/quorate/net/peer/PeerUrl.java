@@ -36,7 +36,8 @@ public record PeerUrl(boolean tls, String host, int port, SocketAddress address,
       throw new IllegalArgumentException("peer URL without host and port: " + url);
     }
     if (!url.isHttp()) {
-      throw new IllegalArgumentException("peer URL is none of http, https, unix, unixs: " + url);
+      throw new IllegalArgumentException(
+          "peer URL scheme must be http, https, unix or unixs: " + url);
     }
     SocketAddress address = InetSocketAddress.createUnresolved(url.host(), url.port());
     return new PeerUrl(url.isTls(), url.host(), url.port(), address, url.text());

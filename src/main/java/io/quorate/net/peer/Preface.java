@@ -148,7 +148,7 @@ record Preface(ConnectionType type, long cluster, long sender, long receiver) {
     try {
       ByteReader in = new ByteReader(frame);
       if (in.getInt() != MAGIC) {
-        throw new RefusedException(Refusal.NOT_A_PEER, "the first frame is no preface");
+        throw new RefusedException(Refusal.NOT_A_PEER, "the first frame is not a preface");
       }
       int version = in.get();
       if (version != VERSION) {

@@ -137,7 +137,7 @@ final class PrefaceStage extends GraphStage<FlowShape<ByteString, ByteString>> {
             new RefusedException(
                 Refusal.NOT_A_PEER,
                 tls
-                    ? "the other side speaks TLS"
+                    ? "the peer uses TLS"
                     : "a first frame of " + Integer.toUnsignedString(length) + " bytes"));
       } else if (gathered.size() < Frames.HEAD_BYTES + length) {
         pullNext();

@@ -99,7 +99,7 @@ final class Acceptor implements ReadySelector.Listener {
           new SocketStage(ready, () -> CompletableFuture.completedFuture(channel), halfClose);
       onAccept.accept(Sockets.Accepted.of(remote, Flow.fromGraph(stage)));
     } catch (IllegalStateException | IOException e) {
-      LOG.debug("an accepted connection has ended: {}", e.getMessage());
+      LOG.debug("an accepted connection has closed: {}", e.getMessage());
       channel.close();
     }
   }

@@ -95,7 +95,7 @@ final class ReadySelector implements Extension {
     }
     if (isOver) {
       channel.close();
-      throw new IOException("the actor system has ended");
+      throw new IOException("the actor system has terminated");
     }
   }
 
@@ -177,7 +177,7 @@ final class ReadySelector implements Extension {
       completeFreed(closed);
       executor.execute(this::select);
     } catch (ClosedSelectorException e) {
-      LOG.debug("the actor system has ended");
+      LOG.debug("the actor system has terminated");
     } catch (IOException e) {
       LOG.error("sockets have failed", e);
       close();

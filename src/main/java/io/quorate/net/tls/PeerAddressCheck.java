@@ -131,7 +131,7 @@ public final class PeerAddressCheck {
         .exceptionallyCompose(
             failure -> {
               Throwable cause = failure.getCause();
-              String why = cause == null ? "DNS does not answer in time" : cause.getMessage();
+              String why = cause == null ? "DNS lookup timed out" : cause.getMessage();
               return CompletableFuture.failedFuture(mismatch(names, String.valueOf(why)));
             });
   }

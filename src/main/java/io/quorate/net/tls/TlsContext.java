@@ -237,7 +237,7 @@ public final class TlsContext {
     if (failure.isEmpty()) {
       LOG.info("reloaded {}", files);
     } else {
-      LOG.warn("cannot use {}, what it held before stays in use: {}", files, failure);
+      LOG.warn("cannot use {}, keeping its previous contents: {}", files, failure);
     }
   }
 
@@ -245,7 +245,7 @@ public final class TlsContext {
     if (failure.isEmpty()) {
       logChange(files, failure);
     } else {
-      LOG.warn("cannot use {}, all certificates are refused: {}", files, failure);
+      LOG.warn("cannot use {}, rejecting all certificates: {}", files, failure);
     }
   }
 
@@ -301,15 +301,15 @@ public final class TlsContext {
         ALERT.matcher(LogSanitizer.sanitize(String.valueOf(failure.getMessage()))).replaceFirst("");
     String alert = "Received fatal alert: ";
     if (text.startsWith(alert)) {
-      return "the other side ends the TLS handshake: " + text.substring(alert.length());
+      return "the peer aborted the TLS handshake: " + text.substring(alert.length());
     }
     if (text.startsWith("Unsupported or unrecognized SSL message")
         || text.startsWith("Unrecognized SSL message")) {
-      return "the other side speaks no TLS";
+      return "the peer does not use TLS";
     }
     if (text.startsWith("Empty client certificate chain")
         || text.startsWith("Empty server certificate chain")) {
-      return "no certificate was given";
+      return "no certificate was presented";
     }
     return text;
   }

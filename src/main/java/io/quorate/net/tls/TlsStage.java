@@ -382,7 +382,7 @@ public final class TlsStage
     private void completeIfDone() {
       if (isCipherInClosed && (needsInput || isClosed(plainOut))) {
         if (isHandshaking && failure == null && hasReceived) {
-          fail(new SSLException("the other side hung up during the TLS handshake"));
+          fail(new SSLException("the peer closed the connection during the TLS handshake"));
         } else {
           completeStage();
         }

@@ -99,7 +99,7 @@ final class ChainSearch {
       // Before the signature, whose check may be expensive with other keys and algorithms.
       ParsedCertificate.checkKey(ca);
       if (!Signatures.hasAcceptedAlgorithm(child)) {
-        throw refusal(child, "is signed with the refused algorithm " + child.getSigAlgName());
+        throw refusal(child, "is signed with the insecure algorithm " + child.getSigAlgName());
       }
       if (!Signatures.isSigned(child, ca.getPublicKey())) {
         return false;

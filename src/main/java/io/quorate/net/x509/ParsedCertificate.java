@@ -84,7 +84,7 @@ record ParsedCertificate(
       throw refusal(x509, "is not valid before " + begin);
     }
     if (now.isAfter(end)) {
-      throw refusal(x509, "has expired at " + end);
+      throw refusal(x509, "expired at " + end);
     }
     for (String oid :
         Objects.requireNonNullElse(x509.getCriticalExtensionOIDs(), Set.<String>of())) {
@@ -106,7 +106,7 @@ record ParsedCertificate(
     int intermediatesMax =
         isTrusted && x509.getVersion() < 3 ? Integer.MAX_VALUE : x509.getBasicConstraints();
     if (intermediatesMax < 0) {
-      throw refusal(x509, "is no CA by its basic constraints");
+      throw refusal(x509, "is not a CA according to its basic constraints");
     }
     if (below.size() - 1 > intermediatesMax) {
       throw refusal(x509, "allows at most " + intermediatesMax + " intermediate CAs");

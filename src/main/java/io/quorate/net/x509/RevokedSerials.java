@@ -84,7 +84,7 @@ final class RevokedSerials {
       to++;
     }
     if (!has(file, to, END)) {
-      throw new GeneralSecurityException("tls: malformed PEM: a revocation list has no end");
+      throw new GeneralSecurityException("tls: malformed PEM: unterminated revocation list");
     }
     try {
       ByteBuffer lists = Base64.getMimeDecoder().decode(ByteBuffer.wrap(file, from, to - from));

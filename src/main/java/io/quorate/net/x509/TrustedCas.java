@@ -45,7 +45,7 @@ public record TrustedCas(List<X509Certificate> all, List<X509Certificate> named)
   static TrustedCas parse(String pem) throws GeneralSecurityException {
     List<X509Certificate> all = List.copyOf(Pem.certificates(pem));
     if (all.isEmpty()) {
-      throw new GeneralSecurityException("tls: failed to find a certificate of an authority");
+      throw new GeneralSecurityException("tls: failed to find a CA certificate");
     }
     int bytes =
         all.stream()

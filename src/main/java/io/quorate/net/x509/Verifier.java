@@ -51,7 +51,7 @@ public record Verifier(
           null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the JDK cannot do TLS", e);
+      throw new IllegalStateException("the JDK does not support TLS", e);
     }
   }
 
@@ -79,14 +79,14 @@ public record Verifier(
         throw new CertificateException(
             "certificate has the common name "
                 + CertificateNames.quoted(name)
-                + ", allowed is "
+                + ", expected "
                 + allowedCommonNames);
       }
     }
     if (!allowedHostnames.isEmpty()
         && allowedHostnames.stream().noneMatch(CertificateNames.of(shown.get(0))::isFor)) {
       throw new CertificateException(
-          "certificate is for none of the allowed hosts " + allowedHostnames);
+          "certificate is not valid for any of the allowed hosts " + allowedHostnames);
     }
     for (X509Certificate certificate : shown) {
       if (revoked.contains(certificate.getSerialNumber())) {

@@ -270,7 +270,10 @@ public final class DataDir implements AutoCloseable {
     for (String name : names) {
       if (!VOLUME_ROOT.contains(name)) {
         throw new DataDirException(
-            "data directory " + root + " is not empty and not ours: it holds " + name);
+            "data directory "
+                + root
+                + " is not empty and does not belong to Quorate: it contains "
+                + name);
       }
     }
   }
@@ -295,7 +298,7 @@ public final class DataDir implements AutoCloseable {
       // A process that crashed before it had an identity leaves only a lock file.
       if (!UNINITIALIZED_FILES.contains(name)) {
         throw new DataDirException(
-            "data directory " + root + " is not ours: it holds member/" + name);
+            "data directory " + root + " does not belong to Quorate: it contains member/" + name);
       }
     }
   }
@@ -305,7 +308,7 @@ public final class DataDir implements AutoCloseable {
     for (String name : ETCD) {
       if (Files.exists(root.resolve(DataDirLayout.MEMBER).resolve(name))) {
         throw new DataDirException(
-            "data directory %s belongs to etcd: it holds member/%s; convert it with \"%s\""
+            "data directory %s belongs to etcd: it contains member/%s; convert it with \"%s\""
                 .formatted(root, name, "quorate utl import"));
       }
     }
@@ -348,7 +351,7 @@ public final class DataDir implements AutoCloseable {
     if (!others.isEmpty()) {
       LOG.atWarn()
           .addKeyValue("data-dir", dir)
-          .log("directory is open to other users; mode 0700 is recommended");
+          .log("directory is accessible to other users; mode 0700 is recommended");
     }
   }
 

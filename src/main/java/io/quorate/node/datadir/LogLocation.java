@@ -35,7 +35,7 @@ final class LogLocation {
       link(walDir.get().resolve(JOURNAL));
     }
     if (Files.isSymbolicLink(inDataDir) && !Files.isDirectory(inDataDir)) {
-      throw new DataDirException("the log is missing: " + inDataDir + " is a link to nothing");
+      throw new DataDirException("the log is missing: " + inDataDir + " is a dangling link");
     }
     DataDir.create(inDataDir);
     return inDataDir;
@@ -45,8 +45,7 @@ final class LogLocation {
     if (Files.exists(inDataDir, LinkOption.NOFOLLOW_LINKS)) {
       Path present = Files.isSymbolicLink(inDataDir) ? target() : inDataDir;
       if (!present.equals(target)) {
-        throw new DataDirException(
-            "the log is in " + present + ", but --wal-dir asks for " + target);
+        throw new DataDirException("the log is in " + present + ", but --wal-dir is " + target);
       }
       return;
     }

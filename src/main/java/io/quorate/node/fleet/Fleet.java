@@ -132,7 +132,7 @@ public final class Fleet {
         .thenAccept(
             terminated -> {
               if (!terminated) {
-                LOG.warn("the fleet has not ended within {}", TERMINATION_LIMIT);
+                LOG.warn("the fleet has not stopped within {}", TERMINATION_LIMIT);
               }
             });
   }

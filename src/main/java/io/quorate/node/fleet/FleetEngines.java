@@ -125,7 +125,7 @@ final class FleetEngines implements SSLEngineProvider {
       empty.init(new KeyManager[0], new TrustManager[0], null);
       return new PlainEngine(empty.createSSLEngine());
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the JDK has no TLS", e);
+      throw new IllegalStateException("the JDK does not support TLS", e);
     }
   }
 }

@@ -57,7 +57,7 @@ final class RefusedCertificates {
     long now = System.nanoTime();
     logged.values().removeIf(then -> now - then >= REPEAT_INTERVAL.toNanos());
     if (logged.size() < REASONS_MAX && logged.putIfAbsent(reason, now) == null) {
-      LOG.atWarn().addKeyValue("error", reason).log("the fleet has refused a certificate");
+      LOG.atWarn().addKeyValue("error", reason).log("the fleet rejected a certificate");
     }
   }
 

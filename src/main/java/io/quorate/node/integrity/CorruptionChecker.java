@@ -191,7 +191,7 @@ public final class CorruptionChecker {
     } else if (!(forFinding && findingAlarmed)) {
       LOG.atError()
           .addKeyValue("finding", reason)
-          .log("no majority has a sound store; raising the CORRUPT alarm");
+          .log("no majority has an intact store; raising the CORRUPT alarm");
       Alarm alarm = new Alarm(state.memberId(), Alarm.Type.CORRUPT);
       requests.propose(StateMachineCommand.ChangeAlarm.of(true, alarm));
     }

@@ -21,11 +21,13 @@ import org.slf4j.LoggerFactory;
  */
 public enum QuarantineExit {
   /** The kept store has intact revisions. */
-  TAKE_BACK("end the quarantine: the revisions of the kept store are intact"),
+  TAKE_BACK("lift the quarantine: the revisions of the quarantined store are intact"),
   /** The log has all entries. */
-  REPLAY("end the quarantine: the next start builds the store again from the log"),
+  REPLAY("lift the quarantine: the next start rebuilds the store from the log"),
   /** The kept store has damaged rows, but the others can be read. The last resort. */
-  SALVAGE("end the quarantine: the kept store is damaged, and its other rows can be read");
+  SALVAGE(
+      "lift the quarantine: the quarantined store is damaged, but its other rows are"
+          + " readable");
 
   private static final Logger LOG = LoggerFactory.getLogger(QuarantineExit.class);
 

@@ -46,7 +46,7 @@ public final class Rebuild {
     boolean searched = Files.exists(storeDir.resolve(SEARCHED));
     try {
       if (requested) {
-        LOG.warn("rebuilding the tables that follow from the revisions");
+        LOG.warn("rebuilding the tables derived from the revisions");
         LOG.atWarn().addKeyValue("rows", DerivedTables.rebuild(disk)).log("rebuilt the tables");
       }
       if (!searched && DerivedTables.hasDroppedKeys(disk)) {

@@ -99,7 +99,7 @@ public final class StoreVerifier {
     if (begun < 0 || status == UNKNOWN || KILLED.contains(status)) {
       throw new IOException(
           "the store cannot be verified: "
-              + (text.isEmpty() ? "the process that reads it ended with status " + status : text));
+              + (text.isEmpty() ? "the process that reads it exited with status " + status : text));
     }
     return switch (status) {
       case 0 -> Optional.empty();

@@ -230,7 +230,7 @@ public record ClusterMembers(
         .thenApply(List::of)
         .exceptionally(
             failure -> {
-              LOG.debug("{} does not name its members: {}", url, failure.getMessage());
+              LOG.debug("{} did not return its member list: {}", url, failure.getMessage());
               return List.of();
             });
   }

@@ -248,7 +248,7 @@ public final class MemberChanges {
     List<String> peerUrls = wanted.peerUrls();
     if (!settings.joinPolicy().mayJoin().test(peerUrls)) {
       return CompletableFuture.failedFuture(
-          failedPrecondition("no process at " + peerUrls + " may join without an operator"));
+          failedPrecondition("no process at " + peerUrls + " may join automatically"));
     }
     if (!state.isLeader()) {
       return forwardToLeader(PeerRequest.JOIN, request, forwarded);

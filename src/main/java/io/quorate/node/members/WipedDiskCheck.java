@@ -210,7 +210,8 @@ public final class WipedDiskCheck {
     if (System.nanoTime() - beginNanos >= LOG_WAITING_AFTER.toNanos()
         && loggedWaiting.compareAndSet(false, true)) {
       LOG.info(
-          "member {} has an empty log, and waits until the others confirm that it never started",
+          "member {} has an empty log, waiting for the other members to confirm that it"
+              + " never started",
           Long.toHexString(state.memberId()));
     }
   }

@@ -218,7 +218,7 @@ public final class RaftActor extends AbstractBehavior<RaftCommand> {
       dependencies.owner().onHeartbeatLate();
     }
     if (stalledPart != null && raft.resign()) {
-      LOG.warn("transferring leadership: the {} stalls", stalledPart);
+      LOG.warn("transferring leadership: the {} is stalled", stalledPart);
     }
     submitter.tick(raft, now);
   }

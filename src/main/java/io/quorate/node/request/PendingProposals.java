@@ -146,7 +146,7 @@ public final class PendingProposals {
       repropose.accept(each.proposal());
     }
     if (!lost.isEmpty()) {
-      LOG.info("proposing {} proposals again that cannot commit before term {}", lost.size(), term);
+      LOG.info("retrying {} proposals that cannot commit before term {}", lost.size(), term);
     }
   }
 

@@ -58,7 +58,9 @@ public final class SnapshotRoom {
     pauseNanos = Math.min(PAUSE_MAX.toNanos(), Math.max(PAUSE_MIN.toNanos(), 2 * pauseNanos));
     LOG.atError()
         .addKeyValue("free-bytes", usableAtBegin)
-        .log("no room for a snapshot beside the present store; free or add disk space");
+        .log(
+            "not enough disk space for a snapshot in addition to the current store;"
+                + " free or add disk space");
     throw noRoom();
   }
 
@@ -68,6 +70,6 @@ public final class SnapshotRoom {
   }
 
   private static IllegalStateException noRoom() {
-    return new IllegalStateException("the member has no room for a snapshot beside its store");
+    return new IllegalStateException("the member does not have enough disk space for a snapshot");
   }
 }

@@ -110,7 +110,7 @@ public final class SnapshotSender {
     raft.tell(new RaftCommand.SnapshotBegun(request.to(), index));
     String to = Long.toHexString(request.to());
     LOG.info(
-        "sending snapshot at index {} to member {}, from revision {} on",
+        "sending snapshot at index {} to member {}, starting at revision {}",
         index,
         to,
         reader.resumed());

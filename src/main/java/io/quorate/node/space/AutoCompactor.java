@@ -110,7 +110,7 @@ public final class AutoCompactor extends AbstractBehavior<AutoCompactor.Command>
       getContext()
           .getLog()
           .warn(
-              "automatic compaction up to revision {} failed, next try in {}: {}",
+              "automatic compaction up to revision {} failed, retrying in {}: {}",
               outcome.revision(),
               Duration.ofNanos(compaction.pollIntervalNanos()),
               String.valueOf(failure));

@@ -123,7 +123,7 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
       getContext()
           .getLog()
           .warn(
-              "less than {} bytes of the disk are free: raising NOSPACE",
+              "less than {} bytes of disk space are free: raising NOSPACE",
               dependencies.freeBytesMin());
     }
     loggedShortage = isDiskShort;

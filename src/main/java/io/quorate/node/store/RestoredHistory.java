@@ -36,7 +36,7 @@ public final class RestoredHistory implements AutoCloseable {
     StoreMeta meta = disk.meta();
     if (meta == null) {
       disk.close();
-      throw new BadSnapshotException("the snapshot is not one of Quorate: it has no state");
+      throw new BadSnapshotException("the file is not a Quorate snapshot: it has no state");
     }
     this.view = disk.openView();
     this.replay = new HistoryReplay(meta, view, disk.diskBytes());

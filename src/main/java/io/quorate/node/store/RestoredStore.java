@@ -44,7 +44,7 @@ public final class RestoredStore {
     try (LmdbStore disk = new LmdbStore(dir, InitialStore.MAP_BYTES)) {
       StoreMeta before = disk.meta();
       if (before == null) {
-        throw new BadSnapshotException("the snapshot is not one of Quorate: it has no state");
+        throw new BadSnapshotException("the file is not a Quorate snapshot: it has no state");
       }
       if (bump < 0 || bump > Long.MAX_VALUE / 2 - before.revision()) {
         throw new BadSnapshotException(

@@ -88,7 +88,7 @@ public final class UnixDatagrams implements AutoCloseable {
   public static UnixDatagrams to(String path) throws IOException {
     byte[] name = path.getBytes(StandardCharsets.UTF_8);
     if (name.length == 0 || name.length >= PATH_BYTES_MAX || (name[0] != '/' && name[0] != '@')) {
-      throw new IOException("not a path of a Unix socket");
+      throw new IOException("not a Unix socket path");
     }
     ByteBuffer address = ByteBuffer.allocate(Short.BYTES + name.length);
     address.order(ByteOrder.nativeOrder()).putShort((short) AF_UNIX).put(name);

@@ -40,7 +40,7 @@ public final class FreePorts {
       } catch (IOException | IllegalArgumentException e) {
         first.close();
         if (left == 0) {
-          throw new IOException("no two free ports in a row", e);
+          throw new IOException("no two consecutive free ports", e);
         }
       }
     }

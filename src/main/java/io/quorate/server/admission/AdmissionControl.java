@@ -174,7 +174,10 @@ public final class AdmissionControl implements MetricsSource {
           .addKeyValue("class", each.name)
           .addKeyValue("refused", refused - each.refused)
           .addKeyValue("waiting", each.gate.waiting())
-          .log(refuses ? "refusing calls, because too many wait" : "refusing no more calls");
+          .log(
+              refuses
+                  ? "rejecting calls because too many are queued"
+                  : "no longer rejecting calls");
     }
     each.refused = refused;
     each.refuses = refuses;
@@ -182,11 +185,11 @@ public final class AdmissionControl implements MetricsSource {
 
   @Override
   public void writeTo(MetricsText page) {
-    gauge(page, "budget", "What the calls of a class may occupy.", Gate::budget);
-    gauge(page, "used", "What the calls of a class occupy.", Gate::used);
-    gauge(page, "waiting", "Calls that wait for room.", Gate::waiting);
-    counter(page, "queued_total", "Calls that had to wait for room.", Gate::queued);
-    counter(page, "refused_total", "Calls that were refused for want of room.", Gate::refused);
+    gauge(page, "budget", "Budget of each class of calls.", Gate::budget);
+    gauge(page, "used", "Budget in use by each class of calls.", Gate::used);
+    gauge(page, "waiting", "Calls currently queued.", Gate::waiting);
+    counter(page, "queued_total", "Calls that were queued.", Gate::queued);
+    counter(page, "refused_total", "Calls rejected because of overload.", Gate::refused);
   }
 
   private void gauge(MetricsText page, String name, String help, Function<Gate, Number> value) {

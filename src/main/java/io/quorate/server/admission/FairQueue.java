@@ -51,7 +51,7 @@ public final class FairQueue<T> {
    */
   public record Bounds(int callsMax, long costMax, long waitNanosMax) {
     public Bounds {
-      Check.that(callsMax >= 0 && costMax > 0 && waitNanosMax > 0, "a bound below its least");
+      Check.that(callsMax >= 0 && costMax > 0 && waitNanosMax > 0, "a limit is below its minimum");
     }
   }
 

@@ -26,7 +26,7 @@ public final class ForcedStart {
               .map(MemberIdentity.InitialMember::toMember)
               .toList());
     } catch (IOException | RuntimeException e) {
-      throw new StartException("cannot open the data: " + e.getMessage(), e);
+      throw new StartException("cannot open the data directory: " + e.getMessage(), e);
     }
     dir.initialize(alone);
   }

@@ -37,7 +37,7 @@ final class OwnerCheck {
     if (expectsOthers(config.bootstrap())) {
       throw new StartException(
           refusal
-              + "; it was restored as a cluster of one: restore it with the --name,"
+              + "; it was restored as a single-member cluster: restore it with the --name,"
               + " --initial-cluster and --initial-advertise-peer-urls of this member");
     }
     dataDir.initialize(

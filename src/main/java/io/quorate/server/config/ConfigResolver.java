@@ -214,7 +214,7 @@ public final class ConfigResolver {
     try {
       return workingDir.resolve(text).normalize();
     } catch (InvalidPathException e) {
-      throw ConfigException.verify("--" + flag + " is no path: " + e.getMessage());
+      throw ConfigException.verify("--" + flag + " is not a valid path: " + e.getMessage());
     }
   }
 
@@ -248,7 +248,7 @@ public final class ConfigResolver {
     long port = values.number(FlagTable.FLEET_PORT);
     if (port < -1 || port > PORT_MAX) {
       throw ConfigException.verify(
-          "--fleet-port is " + port + ", but a port is between 0 and " + PORT_MAX);
+          "--fleet-port is " + port + ", but a port must be between 0 and " + PORT_MAX);
     }
     return (int) port;
   }

@@ -73,7 +73,7 @@ public record LogRotation(
               + " is "
               + value
               + ", expected "
-              + (preset instanceof Boolean ? "true or false" : "a whole number"));
+              + (preset instanceof Boolean ? "true or false" : "an integer"));
     }
     @SuppressWarnings("unchecked") // it was checked above
     T checked = (T) value;

@@ -90,7 +90,7 @@ public record LoginSettings(Tokens tokens, int bcryptCost) {
     for (int i = 1; i < parts.length; i++) {
       String[] pair = parts[i].split("=", -1);
       if (pair.length != 2) {
-        throw invalid(parts[i] + " is no option=value");
+        throw invalid(parts[i] + " is not of the form option=value");
       }
       if (options.put(pair[0], pair[1]) != null) {
         throw invalid(pair[0] + " is given twice");

@@ -46,7 +46,7 @@ public record StatefulSetPods(String name, int ordinal, List<EtcdUrl> advertised
               + GoText.quote(name)
               + ", but --name is "
               + GoText.quote(pod)
-              + ", which is none of its pods "
+              + ", which is not one of its pods "
               + name
               + "-0, "
               + name

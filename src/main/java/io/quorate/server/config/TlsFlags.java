@@ -188,7 +188,7 @@ public final class TlsFlags {
     try {
       return text.isEmpty() ? Optional.empty() : Optional.of(workingDir.resolve(text));
     } catch (InvalidPathException e) {
-      throw ConfigException.start("--" + flag + " is no path: " + e.getMessage());
+      throw ConfigException.start("--" + flag + " is not a valid path: " + e.getMessage());
     }
   }
 
@@ -198,7 +198,7 @@ public final class TlsFlags {
       LOG.atWarn()
           .addKeyValue("flag", "--" + flag)
           .log(
-              "the only allowed name is empty, so certificates with a name are refused;"
+              "the only allowed name is empty, so certificates with a name are rejected;"
                   + " remove the setting to allow all names");
     }
     return names;

@@ -113,7 +113,7 @@ final class TlsProtocol {
     }
     boolean isNone = !asked.isEmpty() && asked.stream().noneMatch(known::contains);
     if (isNone) {
-      throw ConfigException.start("--cipher-suites has " + text + ", of which Java has none");
+      throw ConfigException.start("--cipher-suites has " + text + ", none of which Java supports");
     }
     asked.stream().filter(known::contains).forEach(suites::add);
     return suites;
@@ -123,7 +123,7 @@ final class TlsProtocol {
     try {
       return Set.of(SSLContext.getDefault().getSupportedSSLParameters().getCipherSuites());
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the JDK cannot do TLS", e);
+      throw new IllegalStateException("the JDK does not support TLS", e);
     }
   }
 }

@@ -86,7 +86,7 @@ public final class YamlFile {
     try {
       root = YamlDocument.parse(bytes(path)).orElse(null);
     } catch (BadValueException e) {
-      throw ConfigException.verify("config file " + path + " is no YAML: " + e.getMessage());
+      throw ConfigException.verify("config file " + path + " is not valid YAML: " + e.getMessage());
     }
     YamlFile file = new YamlFile(path);
     if (root instanceof MappingNode) {
@@ -95,7 +95,7 @@ public final class YamlFile {
       }
       file.applySecurity();
     } else if (root != null && !YamlValues.isNull(root)) {
-      throw ConfigException.verify("config file " + path + " holds no mapping");
+      throw ConfigException.verify("config file " + path + " does not contain a mapping");
     }
     return file.values;
   }
@@ -264,8 +264,8 @@ public final class YamlFile {
     boolean mayBeList = LISTS.contains(flag.name());
     return switch (flag.kind()) {
       case BOOL -> Boolean.toString(YamlValues.bool(value));
-      case UINT, UINT32, INT -> YamlValues.whole(value, "a whole number");
-      case DURATION -> YamlValues.whole(value, "a whole number of nanoseconds") + "ns";
+      case UINT, UINT32, INT -> YamlValues.whole(value, "an integer");
+      case DURATION -> YamlValues.whole(value, "an integer number of nanoseconds") + "ns";
       case STRING, URLS, ORIGINS, STATE, GATES, STAGES, FALLBACK ->
           mayBeList && value instanceof SequenceNode
               ? String.join(",", YamlValues.strings(value))

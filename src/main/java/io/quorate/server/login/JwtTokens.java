@@ -67,7 +67,7 @@ final class JwtTokens implements TokenProvider {
       try {
         token = probe.issue("", 0, new AuthInfo("", 1));
       } catch (EtcdException e) {
-        throw JwtKeys.refusal("the key does not fit " + keys.method());
+        throw JwtKeys.refusal("the key does not match " + keys.method());
       }
       if (probe.verify(token, 0) == null) {
         throw JwtKeys.refusal("public and private keys don't match");

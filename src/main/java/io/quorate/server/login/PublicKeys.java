@@ -37,7 +37,7 @@ final class PublicKeys {
     if (key instanceof EdECPrivateKey edwards) {
       return ofEdwards(edwards);
     }
-    throw new InvalidKeyException("a private key of this kind needs its public key");
+    throw new InvalidKeyException("a private key of this type needs its public key");
   }
 
   /**

@@ -75,7 +75,9 @@ public final class FileJournal extends AsyncWriteJournal {
           .addKeyValue("file", torn.file())
           .addKeyValue("offset", torn.offset())
           .addKeyValue("removed-bytes", torn.bytes())
-          .log("cut the log at an incomplete record; unless a crash caused it, writes are lost");
+          .log(
+              "truncated the log at an incomplete record; unless a crash caused it,"
+                  + " writes are lost");
     }
   }
 

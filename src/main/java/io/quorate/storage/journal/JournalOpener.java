@@ -61,7 +61,7 @@ final class JournalOpener {
       String lacking = state.incompletePersistenceId();
       if (lacking != null) {
         throw new CorruptJournalException(
-            paths.get(0), 0, "the segment before it is gone, but " + lacking + " needs it");
+            paths.get(0), 0, "the previous segment is missing, but " + lacking + " needs it");
       }
     }
   }
@@ -121,7 +121,7 @@ final class JournalOpener {
       throw reader.corruptRecord("header cannot be read: " + e.getMessage());
     }
     if (!path.equals(Segment.pathOf(settings.directory(), header.segment()))) {
-      throw reader.corruptRecord("header is that of segment " + header.segment());
+      throw reader.corruptRecord("header belongs to segment " + header.segment());
     }
     if (previous == null) {
       nextRecordNumber = reader.recordNumber();
@@ -134,7 +134,7 @@ final class JournalOpener {
           previous.end(),
           "the segment ends here, but the next one says it ended at " + header.previousEnd());
     } else if (!header.equals(state.newHeader(header.segment(), header.previousEnd()))) {
-      throw reader.corruptRecord("header contradicts the segments before it");
+      throw reader.corruptRecord("header contradicts the preceding segments");
     }
     return new Segment(path, header, size, reader.position());
   }

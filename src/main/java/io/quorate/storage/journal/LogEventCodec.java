@@ -115,7 +115,7 @@ public final class LogEventCodec {
       require(!from.hasRemaining(), "%d bytes after the event", from.remaining());
       return event;
     } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("event is cut short", e);
+      throw new IllegalArgumentException("event is truncated", e);
     }
   }
 
@@ -128,7 +128,7 @@ public final class LogEventCodec {
       }
       return readAppended(copy);
     } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("event is cut short", e);
+      throw new IllegalArgumentException("event is truncated", e);
     }
   }
 

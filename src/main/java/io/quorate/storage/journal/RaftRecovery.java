@@ -131,7 +131,7 @@ public final class RaftRecovery {
     boolean other = store.origin() == Origin.INSTALLED && logged != store.meta().term();
     if (store.origin() == Origin.APPLIED && logged != 0 && logged != store.meta().term()) {
       throw new IllegalStateException(
-          "journal holds entry %d of term %d, but the store one of term %d"
+          "journal holds entry %d of term %d, but the store has term %d"
               .formatted(applied, logged, store.meta().term()));
     }
     if (last >= applied && !other) {

@@ -112,7 +112,7 @@ final class ReadOnlyDisk implements JournalDisk {
 
     @Override
     public void truncate(long bytes) {
-      repairs.add("cuts off the torn record at offset " + bytes + " of " + path);
+      repairs.add("truncates the torn record at offset " + bytes + " of " + path);
     }
 
     @Override

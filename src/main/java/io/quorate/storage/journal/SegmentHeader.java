@@ -77,6 +77,6 @@ record SegmentHeader(long segment, long previousEnd, List<PersistenceIdRow> pers
     if (LogEventCodec.decode(event) instanceof LogEvent.LogReset reset) {
       return GroupState.initial(reset.group()).after(reset);
     }
-    throw new IllegalArgumentException("state of a group is no reset");
+    throw new IllegalArgumentException("state of a group is not a reset");
   }
 }

@@ -195,7 +195,7 @@ public final class SegmentedLog implements Closeable {
     try {
       background.submit(() -> {}).get(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
     } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException e) {
-      throw new IOException("background work of the journal did not end", e);
+      throw new IOException("background work of the journal did not finish", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
@@ -236,7 +236,7 @@ public final class SegmentedLog implements Closeable {
     background.shutdown();
     try {
       if (!background.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
-        LOG.warn("journal in {} closed before its background tasks ended", settings.directory());
+        LOG.warn("journal in {} closed before its background tasks finished", settings.directory());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -388,7 +388,7 @@ public final class SegmentedLog implements Closeable {
     try {
       background.execute(task);
     } catch (RejectedExecutionException e) {
-      Check.that(isClosed(), "background of the journal is gone");
+      Check.that(isClosed(), "background executor of the journal has stopped");
     }
   }
 

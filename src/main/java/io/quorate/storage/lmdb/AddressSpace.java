@@ -61,7 +61,7 @@ final class AddressSpace {
     LOG.atWarn()
         .addKeyValue("wanted-bytes", mapBytes)
         .addKeyValue("map-bytes", taken)
-        .log("address space is limited, and with it the size of the store");
+        .log("address space is limited, which limits the size of the store");
     return open.apply(taken);
   }
 }

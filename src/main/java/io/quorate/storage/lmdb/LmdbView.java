@@ -92,7 +92,7 @@ final class LmdbView implements DiskView {
     RevisionRow found = at(revision, withValue);
     if (found == null) {
       throw new CorruptStoreException(
-          "key " + key + " points to revision " + revision + ", which is not there");
+          "key " + key + " points to revision " + revision + ", which does not exist");
     }
     return found;
   }

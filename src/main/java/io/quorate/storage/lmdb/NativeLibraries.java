@@ -105,7 +105,7 @@ public final class NativeLibraries {
         reasons.append("; ").append(e);
       }
     }
-    throw new IOException("no folder can hold the native library of LMDB" + reasons);
+    throw new IOException("no usable directory for the native LMDB library" + reasons);
   }
 
   /** Tries it with a file of the size of the libraries. Removes {@code folder} if it cannot. */

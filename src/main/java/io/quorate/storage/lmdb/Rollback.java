@@ -106,7 +106,7 @@ final class Rollback {
     ByteBuffer found = generation.revs().get(txn, key);
     if (found == null) {
       throw new CorruptStoreException(
-          "revision " + row.revision() + " supersedes " + previous + ", which is not there");
+          "revision " + row.revision() + " supersedes " + previous + ", which does not exist");
     }
     return codec.decode(key, found);
   }

@@ -181,12 +181,13 @@ public final class SnapshotFile implements AutoCloseable {
       throw new BadSnapshotException(
           "snapshot "
               + path
-              + " is one of etcd (bbolt), not of Quorate: convert it with \"quorate utl import\"");
+              + " is an etcd (bbolt) snapshot, not a Quorate snapshot: convert it with"
+              + " \"quorate utl import\"");
     }
   }
 
   private BadSnapshotException foreign() {
-    return new BadSnapshotException("snapshot " + path + " is not one of Quorate");
+    return new BadSnapshotException("snapshot " + path + " is not a Quorate snapshot");
   }
 
   private MetaPage readMetaPage(long at) throws IOException {
@@ -270,7 +271,7 @@ public final class SnapshotFile implements AutoCloseable {
   private void readFully(ByteBuffer buffer, long at) throws IOException {
     while (buffer.hasRemaining()) {
       if (channel.read(buffer, at + buffer.position()) < 0) {
-        throw new BadSnapshotException("snapshot " + path + " became shorter while it was read");
+        throw new BadSnapshotException("snapshot " + path + " shrank while it was being read");
       }
     }
   }

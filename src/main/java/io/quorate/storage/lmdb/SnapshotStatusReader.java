@@ -46,7 +46,7 @@ final class SnapshotStatusReader implements AutoCloseable {
 
   private static BadSnapshotException foreign(Path file, RuntimeException e) {
     return new BadSnapshotException(
-        "snapshot " + file + " is not one of Quorate: " + e.getMessage());
+        "snapshot " + file + " is not a Quorate snapshot: " + e.getMessage());
   }
 
   SnapshotFile.SnapshotStatus status(LongConsumer progress) throws BadSnapshotException {
@@ -87,7 +87,7 @@ final class SnapshotStatusReader implements AutoCloseable {
     }
     if (state == null) {
       throw new BadSnapshotException(
-          "snapshot " + file + " is not one of Quorate: its store has no metadata");
+          "snapshot " + file + " is not a Quorate snapshot: its store has no metadata");
     }
     return state;
   }

@@ -48,7 +48,7 @@ final class BackendExport {
   void run() throws IOException {
     LmdbStore.DiskState state = LmdbStore.stateOf(disk);
     if (state == null) {
-      throw new BadSnapshotException("the snapshot is not one of Quorate: it has no state");
+      throw new BadSnapshotException("the file is not a Quorate snapshot: it has no state");
     }
     if (state.unfinished()) {
       throw new BadSnapshotException(

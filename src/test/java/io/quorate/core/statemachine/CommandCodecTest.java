@@ -273,7 +273,8 @@ class CommandCodecTest {
     assertThatThrownBy(() -> StoreMeta.decode(Bytes.wrap(later)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
-            "store format 5, but this version only knows formats up to 4; Quorate 0.1.0 reads it");
+            "store format 5, but this version only knows formats up to 4; Quorate 0.1.0"
+                + " reads it");
   }
 
   @Test

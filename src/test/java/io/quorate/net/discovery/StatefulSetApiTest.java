@@ -19,7 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class StatefulSetApiTest {
-  private static final String FAILED = "cannot ask Kubernetes for the replicas of StatefulSet q: ";
+  private static final String FAILED =
+      "cannot query Kubernetes for the replica count of StatefulSet q: ";
 
   @TempDir Path folder;
 

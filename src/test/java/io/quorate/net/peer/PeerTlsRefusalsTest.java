@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PeerTlsRefusalsTest {
   private static final String HERE = "127.0.0.1";
   private static final String CLOSED =
-      "closed without a response: it speaks no TLS, or refuses our certificate";
+      "closed without a response: the peer does not use TLS, or rejects our certificate";
 
   private static ActorSystem system;
 
@@ -85,7 +85,7 @@ class PeerTlsRefusalsTest {
     try (LogCapture log = new LogCapture()) {
       String url = dialled.url();
       thirdPeer.links.connect(dialled.id, List.of(url));
-      String alert = "the other side ends the TLS handshake: ";
+      String alert = "the peer aborted the TLS handshake: ";
       String inHere =
           "refused a peer connection from 127.0.0.1: " + (here.isEmpty() ? alert : here);
       String inThere = "peer connection to " + url + " was refused: ";
@@ -132,7 +132,7 @@ class PeerTlsRefusalsTest {
             TestPeer.PATIENT,
             TlsContext.open(settings));
     try (TestPeer thirdPeer = new TestPeer(system, plain)) {
-      refused(thirdPeer, member, "no certificate was given", CLOSED);
+      refused(thirdPeer, member, "no certificate was presented", CLOSED);
     }
   }
 
@@ -162,10 +162,10 @@ class PeerTlsRefusalsTest {
         TestPeer thirdPeer = tls(4, TestAuthority.mutual(issue("m4"), trusted));
         TestPeer known = tls(1, TestAuthority.mutual(issue("m1"), trusted))) {
       refused(
-          thirdPeer, strict, "certificate has the common name \"m4\", allowed is [m1, m3]", CLOSED);
+          thirdPeer, strict, "certificate has the common name \"m4\", expected [m1, m3]", CLOSED);
       known.connect(strict);
       // The rule applies to dialled peers, too.
-      refused(strict, thirdPeer, "", "certificate has the common name \"m4\", allowed is [m1, m3]");
+      refused(strict, thirdPeer, "", "certificate has the common name \"m4\", expected [m1, m3]");
     }
   }
 
@@ -179,7 +179,7 @@ class PeerTlsRefusalsTest {
       refused(
           thirdPeer,
           strict,
-          "certificate is for none of the allowed hosts [c.d, a.b.example]",
+          "certificate is not valid for any of the allowed hosts [c.d, a.b.example]",
           CLOSED);
       known.connect(strict);
     }
@@ -213,7 +213,7 @@ class PeerTlsRefusalsTest {
     try (TestPeer plain = new TestPeer(system, TestPeer.CLUSTER, 3, 0, TestPeer.PATIENT)) {
       try (LogCapture log = new LogCapture()) {
         plain.links.connect(1, List.of("http://127.0.0.1:" + member.port()));
-        String refused = "refused a peer connection from 127.0.0.1: the other side speaks no TLS";
+        String refused = "refused a peer connection from 127.0.0.1: the peer does not use TLS";
         await().until(() -> log.lines().contains(refused));
         await().during(Duration.ofMillis(500)).until(() -> log.lines().size() <= 2);
         assertThat(log.lines())
@@ -221,8 +221,7 @@ class PeerTlsRefusalsTest {
                 refused,
                 "peer connection to http://127.0.0.1:"
                     + member.port()
-                    + " was refused: the other side speaks"
-                    + " TLS");
+                    + " was refused: the peer uses TLS");
       }
     }
   }
@@ -236,7 +235,7 @@ class PeerTlsRefusalsTest {
       await().until(() -> log.lines().size() == 2);
       assertThat(log.lines())
           .containsExactlyInAnyOrder(
-              "refused a peer connection from 127.0.0.1: the other side speaks TLS",
+              "refused a peer connection from 127.0.0.1: the peer uses TLS",
               "peer connection to " + url + " was refused: " + CLOSED);
     }
   }

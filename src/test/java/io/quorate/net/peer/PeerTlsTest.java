@@ -232,8 +232,8 @@ class PeerTlsTest {
                   + files.certificate()
                   + ", "
                   + files.key()
-                  + "], what it held before stays in use: tls: failed to find any PEM data in key"
-                  + " input");
+                  + "], keeping its previous contents: tls: failed to find any PEM data in"
+                  + " key input");
       Files.delete(files.certificate());
       a.links.disconnect(2);
       await().until(() -> a.events.size() == 2);
@@ -257,7 +257,7 @@ class PeerTlsTest {
       a.links.connect(2, List.of(b.url()));
       await().until(() -> log.lines().size() >= 2);
       assertThat(String.join("\n", log.lines()))
-          .contains("certificate of \"CN=m1\" has expired at ")
+          .contains("certificate of \"CN=m1\" expired at ")
           .contains("peer connection to " + b.url() + " was refused: ");
     }
   }
@@ -294,14 +294,14 @@ class PeerTlsTest {
           """
           Received fatal alert: bad_certificate | %s bad_certificate
           (bad_certificate) Received fatal alert: bad_certificate | %s bad_certificate
-          Empty client certificate chain | no certificate was given
-          (certificate_required) Empty client certificate chain | no certificate was given
-          Unsupported or unrecognized SSL message | the other side speaks no TLS
+          Empty client certificate chain | no certificate was presented
+          (certificate_required) Empty client certificate chain | no certificate was presented
+          Unsupported or unrecognized SSL message | the peer does not use TLS
           (record_overflow) the record is too big | the record is too big
           certificate of "(m_1) x" has expired | certificate of "(m_1) x" has expired
           """)
   void describesTlsFailuresAlikeForEveryJdk(String message, String expected) {
     assertThat(TlsContext.describeFailure(new SSLHandshakeException(message)))
-        .isEqualTo(expected.replace("%s", "the other side ends the TLS handshake:"));
+        .isEqualTo(expected.replace("%s", "the peer aborted the TLS handshake:"));
   }
 }

@@ -70,7 +70,7 @@ class ReadySelectorTest {
       ready.close();
       assertThat(before.isOpen()).isFalse();
       assertThatThrownBy(() -> ready.register(after, operations -> {}))
-          .hasMessage("the actor system has ended");
+          .hasMessage("the actor system has terminated");
       assertThat(after.isOpen()).isFalse();
     } finally {
       thread.shutdown();

@@ -114,8 +114,8 @@ class PeerAddressCheckTest {
   @Test
   void aSlowLookupServesTheNextAttempt() throws Exception {
     PeerAddressCheck check = new PeerAddressCheck(dns, Duration.ofMillis(10));
-    assertRefused(check(check, "DNS:one.test"), "DNS does not answer in time");
-    assertRefused(check(check, "DNS:one.test"), "DNS does not answer in time");
+    assertRefused(check(check, "DNS:one.test"), "DNS lookup timed out");
+    assertRefused(check(check, "DNS:one.test"), "DNS lookup timed out");
     dnsAnswers.complete(null);
     await().ignoreExceptions().until(() -> check(check, "DNS:one.test").join() == null);
     assertThat(lookups).hasValue(1);

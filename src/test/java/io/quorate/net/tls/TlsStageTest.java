@@ -248,7 +248,7 @@ class TlsStageTest {
     assertThat(receivedByServer(Source.single(ByteString.fromArray(new byte[] {22, 3, 1}))))
         .failsWithin(WaitLimit.MAX)
         .withThrowableOfType(ExecutionException.class)
-        .withMessageContaining("hung up during the TLS handshake");
+        .withMessageContaining("closed the connection during the TLS handshake");
     assertThat(receivedByServer(Source.empty())).succeedsWithin(WaitLimit.MAX);
   }
 }

@@ -96,15 +96,15 @@ class VerifierTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "expired root | CA has expired at .*Z",
+        "expired root | CA expired at .*Z",
         "root for servers | CA lacks the extended key usage clientAuth",
-        "root with CA:false | CA is no CA by its basic constraints",
+        "root with CA:false | CA is not a CA according to its basic constraints",
         "root without keyCertSign | CA lacks the key usage keyCertSign",
         "path length 0 of the root, exceeded | CA allows at most 0 intermediate CAs",
         "unknown critical extension of the root | CA has the unhandled critical extension 2.999.1",
         "DNS name excluded | CA has name constraints that do not allow the DNS name \"m.a.test\"",
         "root with RSA 768 | CA has a key that is not RSA of at least 1024 bits, ECDSA or Ed25519",
-        "SHA1 with RSA | LEAF is signed with the refused algorithm SHA1withRSA",
+        "SHA1 with RSA | LEAF is signed with the insecure algorithm SHA1withRSA",
         "required policy, missing | its policy constraints are not met: .*"
       })
   void aRefusalNamesTheCertificateThatIsAtFault(String row, String reason) {

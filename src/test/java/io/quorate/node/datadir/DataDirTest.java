@@ -178,7 +178,8 @@ class DataDirTest {
   void refusesTheDirectoryOfEtcdUntouched() throws Exception {
     Files.createDirectories(dir.resolve("member/snap"));
     assertThatThrownBy(() -> DataDir.open(dir))
-        .hasMessageStartingWith("data directory " + dir + " belongs to etcd: it holds member/snap")
+        .hasMessageStartingWith(
+            "data directory " + dir + " belongs to etcd: it contains member/snap")
         .hasMessageEndingWith("convert it with \"quorate utl import\"");
     assertThat(dir.resolve("member/lock")).doesNotExist();
   }
@@ -188,7 +189,10 @@ class DataDirTest {
     Files.createDirectories(dir);
     Files.writeString(dir.resolve("letter.txt"), "dear");
     assertThatThrownBy(() -> DataDir.open(dir))
-        .hasMessage("data directory " + dir + " is not empty and not ours: it holds letter.txt");
+        .hasMessage(
+            "data directory "
+                + dir
+                + " is not empty and does not belong to Quorate: it contains letter.txt");
     assertThat(dir.resolve("member")).doesNotExist();
   }
 
@@ -196,7 +200,8 @@ class DataDirTest {
   void refusesAMemberDirectoryThatIsNotOurs() throws Exception {
     Files.createDirectories(dir.resolve("member/journal"));
     assertThatThrownBy(() -> DataDir.open(dir))
-        .hasMessage("data directory " + dir + " is not ours: it holds member/journal");
+        .hasMessage(
+            "data directory " + dir + " does not belong to Quorate: it contains member/journal");
   }
 
   @Test

@@ -36,17 +36,17 @@ class LogLocationTest {
     Files.writeString(open("wal").resolve("1.log"), "x");
     assertThatThrownBy(() -> open("other"))
         .hasMessage(
-            "the log is in %s, but --wal-dir asks for %s",
+            "the log is in %s, but --wal-dir is %s",
             dir.resolve("wal/journal"), dir.resolve("other/journal"));
     Files.move(dir.resolve("wal"), dir.resolve("lost"));
-    assertThatThrownBy(() -> open("")).hasMessageContaining("is a link to nothing");
-    assertThatThrownBy(() -> open("wal")).hasMessageContaining("is a link to nothing");
+    assertThatThrownBy(() -> open("")).hasMessageContaining("is a dangling link");
+    assertThatThrownBy(() -> open("wal")).hasMessageContaining("is a dangling link");
   }
 
   @Test
   void logInTheDataDirectoryStaysThere() throws Exception {
     open("");
-    assertThatThrownBy(() -> open("wal")).hasMessageContaining("but --wal-dir asks for");
+    assertThatThrownBy(() -> open("wal")).hasMessageContaining("but --wal-dir is");
   }
 
   @Test

@@ -199,7 +199,9 @@ class SnapshotRestoreTest {
     foreign[18] = 0x0C;
     foreign[19] = (byte) 0xED;
     Path etcd = Files.write(temp.resolve("etcd.db"), foreign);
-    refused(request(etcd, "a", 0), "snapshot .* is one of etcd \\(bbolt\\), not of Quorate: .*");
+    refused(
+        request(etcd, "a", 0),
+        "snapshot .* is an etcd \\(bbolt\\) snapshot, not a Quorate snapshot: .*");
   }
 
   @Test

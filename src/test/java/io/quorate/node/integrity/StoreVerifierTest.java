@@ -31,7 +31,7 @@ class StoreVerifierTest {
     assertThatThrownBy(() -> StoreVerifier.damage(1, "Could not reserve enough space"))
         .hasMessage("the store cannot be verified: Could not reserve enough space");
     assertThatThrownBy(() -> StoreVerifier.damage(137, "verifying\n"))
-        .hasMessageEndingWith("ended with status 137");
+        .hasMessageEndingWith("exited with status 137");
   }
 
   @Test

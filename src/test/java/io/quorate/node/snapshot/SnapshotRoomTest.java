@@ -15,9 +15,9 @@ class SnapshotRoomTest {
     room.begin();
     room.check();
     usable = 99;
-    assertThatThrownBy(room::check).hasMessageContaining("no room");
+    assertThatThrownBy(room::check).hasMessageContaining("enough disk space");
     usable = before;
-    assertThatThrownBy(room::begin).hasMessageContaining("no room");
+    assertThatThrownBy(room::begin).hasMessageContaining("enough disk space");
   }
 
   @Test
@@ -35,7 +35,7 @@ class SnapshotRoomTest {
     nanos += Duration.ofSeconds(10).toNanos();
     fillTheDisk();
     nanos += Duration.ofSeconds(10).toNanos();
-    assertThatThrownBy(room::begin).hasMessageContaining("no room");
+    assertThatThrownBy(room::begin).hasMessageContaining("enough disk space");
     nanos += Duration.ofSeconds(10).toNanos();
     room.begin();
   }

@@ -82,7 +82,7 @@ class OwnerCheckTest {
   @Test
   void aClusterOfOneDoesNotStartWhereOtherMembersAreExpected() throws Exception {
     restore();
-    String why = "it was restored as a cluster of one";
+    String why = "it was restored as a single-member cluster";
     assertThatThrownBy(() -> check("a", A, BOTH)).hasMessageContaining(why);
     assertThatThrownBy(() -> check("a", A, "--discovery-srv=example.invalid"))
         .hasMessageContaining(why);

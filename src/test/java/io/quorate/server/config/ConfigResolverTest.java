@@ -111,7 +111,7 @@ public class ConfigResolverTest {
         "--discovery-method=dns | --discovery-method needs --discovery-service",
         "--discovery-method=dns --discovery-service=x --discovery-size=100"
             + " | --discovery-size is 100, but it must be from 1 to 99",
-        "--fleet-port=65536 | --fleet-port is 65536, but a port is between 0 and 65535"
+        "--fleet-port=65536 | --fleet-port is 65536, but a port must be between 0 and 65535"
       })
   void refusesConflictingDiscoveryFlags(String args, String message) {
     refusesContradictionsInTheWordsOfEtcd(args, message);

@@ -52,8 +52,8 @@ class LoginSettingsTest {
       textBlock =
           """
           signed            | unknown token type signed, use simple or jwt
-          jwt,ttl           | ttl is no option=value
-          jwt,a=b=c         | a=b=c is no option=value
+          jwt,ttl           | ttl is not of the form option=value
+          jwt,a=b=c         | a=b=c is not of the form option=value
           jwt,ttl=1s,ttl=1s | ttl is given twice
           jwt,ttl=x         | time: invalid duration "x"
           """)

@@ -65,7 +65,7 @@ class StatefulSetPodsTest {
         .hasMessage(
             "--stateful-set is \"q\", but --name is \""
                 + name
-                + "\", which is none of its pods q-0, q-1, ...");
+                + "\", which is not one of its pods q-0, q-1, ...");
   }
 
   /** Released manifests have only a wildcard in their certificates, and no flag for the check. */

@@ -67,7 +67,7 @@ class TlsFlagsTest {
             "TLS_CHACHA20_POLY1305_SHA256",
             "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
     assertThatThrownBy(() -> clients("--cipher-suites=TLS_RSA_WITH_RC4_128_SHA"))
-        .hasMessage("--cipher-suites has TLS_RSA_WITH_RC4_128_SHA, of which Java has none");
+        .hasMessage("--cipher-suites has TLS_RSA_WITH_RC4_128_SHA, none of which Java supports");
   }
 
   @Test
@@ -96,6 +96,6 @@ class TlsFlagsTest {
         .hasMessage("open " + dir.resolve("ca") + ": no such file or directory");
     Files.writeString(dir.resolve("ca"), "none");
     assertThatThrownBy(() -> open("--peer-trusted-ca-file=ca"))
-        .hasMessage("tls: failed to find a certificate of an authority");
+        .hasMessage("tls: failed to find a CA certificate");
   }
 }

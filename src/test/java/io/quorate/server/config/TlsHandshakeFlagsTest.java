@@ -129,7 +129,7 @@ class TlsHandshakeFlagsTest {
   void certificateForAnotherHostIsRefused(String flag) throws Exception {
     TlsContext strict = trusting(flag + "a.test,b.test");
     accepted(issue("b", "b.test"), strict);
-    assertRefused(showing(issue("c", "c.test")), strict, "for none of the allowed hosts");
+    assertRefused(showing(issue("c", "c.test")), strict, "not valid for any of the allowed hosts");
   }
 
   @ParameterizedTest

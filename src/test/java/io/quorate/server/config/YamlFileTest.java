@@ -288,26 +288,26 @@ class YamlFileTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "snapshot-count: x | snapshot-count: expected a whole number, got \"x\"",
-        "snapshot-count: 2000.5 | snapshot-count: expected a whole number, got \"2000.5\"",
+        "snapshot-count: x | snapshot-count: expected an integer, got \"x\"",
+        "snapshot-count: 2000.5 | snapshot-count: expected an integer, got \"2000.5\"",
         "snapshot-count: -1 | snapshot-count: parse error",
-        "watch-progress-notify-interval: 5s | watch-progress-notify-interval:"
-            + " expected a whole number of nanoseconds, got \"5s\"",
+        "watch-progress-notify-interval: 5s | watch-progress-notify-interval: expected an"
+            + " integer number of nanoseconds, got \"5s\"",
         "name: 5 | name: expected a string, got \"5\"",
         "'data-dir: [a, b]' | data-dir: expected a string, got a list",
         "peer-transport-security: \"\" | peer-transport-security: expected a mapping, got \"\"",
         "socket-options: x | socket-options: expected a mapping",
         "pre-vote: \"n\" | pre-vote: expected true or false",
-        "snapshot-count: 1e999 | snapshot-count: expected a whole number",
-        "'client-transport-security:\n\tauto-tls: true' | is no YAML: line 2",
-        "name: [ | is no YAML: line ",
-        "- a | holds no mapping",
+        "snapshot-count: 1e999 | snapshot-count: expected an integer",
+        "'client-transport-security:\n\tauto-tls: true' | is not valid YAML: line 2",
+        "name: [ | is not valid YAML: line ",
+        "- a | does not contain a mapping",
         "listen-client-urls: foo | unexpected error setting up listen-client-urls:"
             + " URL scheme must be http, https, unix, or unixs: foo",
         "initial-cluster-state: z | unexpected clusterState \"z\"",
         "listen-peer-urls: http://x:1 | expected IP in URL for binding (http://x:1)",
         "heartbeat-interval: 0 | --heartbeat-interval must be >0 (set to 0ms)",
-        "heartbeat-interval: '50' | heartbeat-interval: expected a whole number, got \"50\"",
+        "heartbeat-interval: '50' | heartbeat-interval: expected an integer, got \"50\"",
         "heartbeat-interval: -1 | heartbeat-interval: parse error",
         "election-timeout: 60000 | --election-timeout[60000ms] is too long,"
             + " and should be set less than 50000ms",

@@ -273,7 +273,7 @@ class SmallHeapIT {
         String method = "LeaseTimeToLive";
         DynamicMessage request = GrpcMethods.request(method, "keys: true ID: " + SMALL.lease());
         assertThatThrownBy(() -> at.call(GrpcMethods.method(method), request))
-            .hasMessageContaining("ask without the keys");
+            .hasMessageContaining("omit the keys");
       }
     }
   }

@@ -191,7 +191,7 @@ class JwtTokensTest {
           RS256 |        |        | auth: missing key data
           RS256 | ec     |        | auth: key is not a valid RSA key
           RS256 |        | ec     | auth: key is not a valid RSA key
-          ES384 |        | ec     | auth: the key does not fit ES384
+          ES384 |        | ec     | auth: the key does not match ES384
           ES256 | other  | ec     | auth: public and private keys don't match
           ES256 |        | absent | auth: cannot read the key: java.nio.file.NoSuchFileException
           ES256 |        | secret | auth: tls: failed to find any PEM data in key input

@@ -74,7 +74,7 @@ class RaftRecoveryTest {
     assertThatThrownBy(
             () -> RaftRecovery.resetIfNeeded(restored, store(RaftRecovery.Origin.APPLIED)))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessage("journal holds entry 1 of term 2, but the store one of term 1");
+        .hasMessage("journal holds entry 1 of term 2, but the store has term 1");
     // A quarantined store is repaired by other members, and needs no match.
     assertThat(RaftRecovery.resetIfNeeded(restored, store(RaftRecovery.Origin.QUARANTINED)))
         .isNull();

@@ -199,7 +199,7 @@ class SegmentedLogTest {
     Files.delete(segment(directory, 1));
     assertThatThrownBy(this::open)
         .isInstanceOf(CorruptJournalException.class)
-        .hasMessageContaining("is gone, but raft-0 needs it");
+        .hasMessageContaining("is missing, but raft-0 needs it");
   }
 
   @Test

@@ -44,7 +44,7 @@ class NativeLibrariesTest {
     Path missing = dir.resolve("missing");
     assertThatThrownBy(() -> NativeLibraries.createFolder(List.of(missing)))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("native library of LMDB")
+        .hasMessageContaining("native LMDB library")
         .hasMessageContaining(missing.toString());
   }
 

@@ -151,10 +151,11 @@ class SnapshotFileTest {
     assertThatThrownBy(() -> read(tiny)).hasMessage("seek " + tiny + ": invalid argument");
     Path zeros = SnapshotFixtures.withDigest(dir.resolve("z"), new byte[16384]);
     assertThatThrownBy(() -> read(zeros))
-        .hasMessage("snapshot " + zeros + " is not one of Quorate");
+        .hasMessage("snapshot " + zeros + " is not a Quorate snapshot");
     byte[] text = "hello, world\n".repeat(1000).getBytes(StandardCharsets.UTF_8);
     Path any = other(text);
-    assertThatThrownBy(() -> read(any)).hasMessage("snapshot " + any + " is not one of Quorate");
+    assertThatThrownBy(() -> read(any))
+        .hasMessage("snapshot " + any + " is not a Quorate snapshot");
   }
 
   private byte[] withInt(int at, int value) throws IOException {
@@ -168,7 +169,8 @@ class SnapshotFileTest {
     // The magic number of bbolt is at the same offset as that of LMDB.
     Path etcd = SnapshotFixtures.withDigest(dir.resolve("e"), withInt(16, 0xED0CDAED));
     assertThatThrownBy(() -> read(etcd))
-        .hasMessageStartingWith("snapshot " + etcd + " is one of etcd (bbolt), not of Quorate");
+        .hasMessageStartingWith(
+            "snapshot " + etcd + " is an etcd (bbolt) snapshot, not a Quorate snapshot");
     Path later = SnapshotFixtures.withDigest(dir.resolve("l"), withInt(20, 2));
     assertThatThrownBy(() -> read(later))
         .hasMessage(
@@ -187,6 +189,6 @@ class SnapshotFileTest {
             dir.resolve("f"), Files.readAllBytes(foreign.resolve("data.mdb")));
     assertThatThrownBy(() -> read(sealed))
         .isInstanceOf(BadSnapshotException.class)
-        .hasMessageStartingWith("snapshot " + sealed + " is not one of Quorate: ");
+        .hasMessageStartingWith("snapshot " + sealed + " is not a Quorate snapshot: ");
   }
 }

@@ -103,7 +103,7 @@ class ExportCommandTest {
     refused(1, "stat " + dir + "/member/identity: no such file or directory", "export", dir, file);
     refused(
         1,
-        "snapshot .* is one of etcd \\(bbolt\\), not of Quorate: .*",
+        "snapshot .* is an etcd \\(bbolt\\) snapshot, not a Quorate snapshot: .*",
         "export",
         EtcdFiles.unpack(dir, "3.7.db"),
         file);

@@ -229,7 +229,8 @@ class OfflineToolsTest {
     assertThat(out.toString()).containsPattern("torn record at offset [0-9]+ of " + segment());
     try (LogCapture log = LogCapture.of(FileJournal.class.getName())) {
       start("default").close();
-      assertThat(log.lines()).anyMatch(line -> line.startsWith("cut the log at an incomplete"));
+      assertThat(log.lines())
+          .anyMatch(line -> line.startsWith("truncated the log at an incomplete"));
     }
   }
 
@@ -300,7 +301,7 @@ class OfflineToolsTest {
   void endsAQuarantineWhoseStoreAnEarlierReleaseHasDiscarded() throws Exception {
     ReleasedData.BEFF47E1.unzip("quarantined.zip", dir);
     prints(
-        "end the quarantine: the next start builds the store again from the log\ndone\n",
+        "lift the quarantine: the next start rebuilds the store from the log\ndone\n",
         "repair",
         dir.toString());
     try (TestMember member =
@@ -316,7 +317,9 @@ class OfflineToolsTest {
     ReleasedData.BEFF47E1.unzip("quarantined.zip", other);
     Files.copy(other.resolve("member/store/quarantine"), dir.resolve("member/store/quarantine"));
     prints(
-        "end the quarantine: the revisions of the kept store are intact\ndone\n", "repair", data);
+        "lift the quarantine: the revisions of the quarantined store are intact\ndone\n",
+        "repair",
+        data);
     try (TestMember member = start("m1")) {
       assertThat(get(member, "small/100")).isNotEmpty();
     }

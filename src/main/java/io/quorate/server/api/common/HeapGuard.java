@@ -45,7 +45,7 @@ public final class HeapGuard {
       long max, Supplier<AuthState> state, Supplier<CompletionStage<?>> catchUp) {
     return new StateQuota(
         max,
-        "too many users and roles: they may take "
+        "too many users and roles: they are limited to "
             + max
             + " bytes of the heap; delete some, or raise QUORATE_HEAP",
         () -> AuthHeap.of(state.get()),

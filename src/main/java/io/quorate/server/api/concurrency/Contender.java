@@ -158,7 +158,7 @@ final class Contender {
                 LOG.atDebug()
                     .addKeyValue("lease", place.lease())
                     .addKeyValue("error", failure.getMessage())
-                    .log("the key of a client that gave up stays until its lease ends");
+                    .log("the key of a client that gave up remains until its lease expires");
               }
             });
   }

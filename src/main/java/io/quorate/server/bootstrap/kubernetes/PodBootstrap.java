@@ -192,7 +192,8 @@ public final class PodBootstrap {
     }
     if (pods.ordinal() != ordinals.first()) {
       return waiting(
-          pods.podName(ordinals.first()) + " does not answer; only it forms a new cluster");
+          pods.podName(ordinals.first())
+              + " does not respond; only that pod can bootstrap a new cluster");
     }
     return ownerFor(pods, ordinals, token).map(BootstrapResult.NewClusterMember::new);
   }

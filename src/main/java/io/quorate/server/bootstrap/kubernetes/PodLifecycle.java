@@ -108,7 +108,7 @@ public final class PodLifecycle {
               })
           .exceptionally(
               failure -> {
-                LOG.debug("cannot read the replicas", failure);
+                LOG.debug("cannot read the replica count", failure);
                 return null;
               });
     }
@@ -193,7 +193,7 @@ public final class PodLifecycle {
         LOG.atInfo()
             .addKeyValue("member-id", MemberIdentity.hex(member.id()))
             .addKeyValue("replicas", wanted.replicas())
-            .log("removing an unreachable member beyond the replicas");
+            .log("removing an unreachable member above the replica count");
         cluster.changes().remove(member.id());
       }
     }
@@ -206,7 +206,7 @@ public final class PodLifecycle {
             failure -> {
               LOG.atWarn()
                   .addKeyValue("reason", failure.getMessage())
-                  .log("cannot read the replicas; stays a member");
+                  .log("cannot read the replica count; remaining a member");
               return NOBODY_LEAVES;
             })
         .thenCompose(wanted -> isScaledDown(wanted) ? leave(wanted.replicas()) : done());
@@ -234,7 +234,8 @@ public final class PodLifecycle {
                 LOG.atWarn()
                     .addKeyValue("reason", reason)
                     .log(
-                        "cannot leave the cluster; a remaining majority removes this member later");
+                        "cannot leave the cluster; the remaining majority will remove this"
+                            + " member later");
               }
             });
   }

@@ -186,7 +186,7 @@ public final class RegistryBootstrap {
     CompletableFuture<T> answer = stage.toCompletableFuture();
     CompletableFuture.anyOf(answer, stop).join();
     if (stop.isDone()) {
-      throw new CancellationException("stopped while waiting for other founders");
+      throw new CancellationException("stopped while waiting for the other initial members");
     }
     return answer.join();
   }

@@ -113,12 +113,12 @@ final class HealthPaths implements HttpRoutes, MetricsSource {
 
   @Override
   public void writeTo(MetricsText page) {
-    page.counter("etcd_server_health_success", "Answers of /health that were true.", healthy)
-        .counter("etcd_server_health_failures", "Answers of /health that were false.", unhealthy);
+    page.counter("etcd_server_health_success", "Successful /health checks.", healthy)
+        .counter("etcd_server_health_failures", "Failed /health checks.", unhealthy);
     page.family(
         "etcd_server_healthcheck",
         MetricsText.Type.GAUGE,
-        "Whether a check passed when it ran last.");
+        "Whether a check passed on its last run.");
     livez.writeGauges(page);
     readyz.writeGauges(page);
     page.family(

@@ -89,18 +89,25 @@ final class MetricsPage {
     RaftStatus raft = node.state().status();
     boolean leads = raft.role() == RoleKind.LEADER;
     String etcd = versions.etcd();
-    writeInfo(page, "etcd_server_version", "Which version it is.", "server_version", etcd);
+    writeInfo(
+        page,
+        "etcd_server_version",
+        "The etcd version that this member reports.",
+        "server_version",
+        etcd);
     writeInfo(
         page,
         "etcd_cluster_version",
-        "Which version the cluster is.",
+        "The cluster version.",
         "cluster_version",
         node.state().summary().versions().current().toString());
-    writeInfo(page, "etcd_server_id", "Which member it is.", "server_id", hex(node.memberId()));
+    writeInfo(page, "etcd_server_id", "The ID of this member.", "server_id", hex(node.memberId()));
     page.gauge("etcd_server_has_leader", "Whether a leader exists.", node.hasLeader() ? 1 : 0)
-        .gauge("etcd_server_is_leader", "Whether this member leads.", leads ? 1 : 0)
+        .gauge("etcd_server_is_leader", "Whether this member is the leader.", leads ? 1 : 0)
         .gauge(
-            "etcd_server_is_learner", "Whether it has no vote.", node.state().isLearner() ? 1 : 0)
+            "etcd_server_is_learner",
+            "Whether this member is a learner.",
+            node.state().isLearner() ? 1 : 0)
         .gauge(
             "etcd_server_proposals_committed_total", "The highest committed index.", raft.commit())
         .gauge(
@@ -108,12 +115,12 @@ final class MetricsPage {
             "The highest applied index.",
             node.state().summary().appliedIndex())
         .gauge("etcd_server_quota_backend_bytes", "The quota in bytes.", node.quotaBytes());
-    page.family("etcd_network_known_peers", MetricsText.Type.GAUGE, "The members.");
+    page.family("etcd_network_known_peers", MetricsText.Type.GAUGE, "The known members.");
     for (ClusterMember member : node.state().summary().members()) {
       String peers = MetricsText.labels("Local", hex(node.memberId()), "Remote", hex(member.id()));
       page.sample(peers, 1);
     }
-    page.family("etcd_debugging_server_alarms", MetricsText.Type.GAUGE, "The raised alarms.");
+    page.family("etcd_debugging_server_alarms", MetricsText.Type.GAUGE, "Active alarms.");
     for (Alarm alarm : node.state().summary().alarms()) {
       page.sample(
           MetricsText.labels("alarm_type", alarm.type().name(), "server_id", hex(alarm.member())),
@@ -125,18 +132,18 @@ final class MetricsPage {
     long inUse = node.state().summary().countedBytes();
     page.gauge(
             "etcd_mvcc_db_total_size_in_bytes",
-            "Bytes of the store's file.",
+            "Size of the store file in bytes.",
             Math.max(node.maintenance().fileBytes(), inUse))
         .gauge(
             "etcd_mvcc_db_total_size_in_use_in_bytes", "Bytes that count towards the quota.", inUse)
         .gauge(
             "etcd_mvcc_db_open_read_transactions",
-            "Open reads of the store's file.",
+            "Open read transactions of the store.",
             node.maintenance().openReads())
-        .gauge("etcd_debugging_mvcc_current_revision", "The newest revision.", node.revision())
+        .gauge("etcd_debugging_mvcc_current_revision", "The current revision.", node.revision())
         .gauge(
             "etcd_debugging_auth_revision",
-            "The revision of users and roles.",
+            "The current auth revision.",
             node.state().auth().revision())
         .gauge(
             "etcd_debugging_mvcc_compact_revision",
@@ -147,28 +154,26 @@ final class MetricsPage {
   private static void writeWatches(MetricsText page, WatchStats watches) {
     page.gauge("etcd_debugging_mvcc_watch_stream_total", "Watch streams.", watches.streams())
         .gauge("etcd_debugging_mvcc_watcher_total", "Watches.", watches.watchers())
-        .gauge("etcd_debugging_mvcc_slow_watcher_total", "Watches behind.", watches.slow())
-        .counter("etcd_debugging_mvcc_events_total", "Events told to watches.", watches.events());
+        .gauge("etcd_debugging_mvcc_slow_watcher_total", "Slow watchers.", watches.slow())
+        .counter("etcd_debugging_mvcc_events_total", "Events sent to watchers.", watches.events());
   }
 
   private void writeOwn(MetricsText page) {
     page.family(
         "promhttp_metric_handler_requests_total",
         MetricsText.Type.COUNTER,
-        "Answers of this page, by status.");
+        "Scrapes by HTTP status code.");
     page.sample(MetricsText.labels("code", "200"), answers.value());
     OTHER_CODES.forEach(code -> page.sample(MetricsText.labels("code", code), 0));
     page.gauge(
-        "promhttp_metric_handler_requests_in_flight",
-        "Requests for this page under way.",
-        inFlight.get());
+        "promhttp_metric_handler_requests_in_flight", "Scrapes in progress.", inFlight.get());
     FleetView members = fleet.get();
-    page.gauge("quorate_fleet_members", "Members in the fleet of this one.", members.size())
+    page.gauge("quorate_fleet_members", "Members in the fleet of this member.", members.size())
         .gauge(
             "quorate_fleet_unreachable",
-            "Members in the fleet that do not answer.",
+            "Unreachable members in the fleet.",
             members.unreachable());
-    writeInfo(page, "quorate_version", "Which Quorate it is.", "version", versions.quorate());
+    writeInfo(page, "quorate_version", "The Quorate version.", "version", versions.quorate());
   }
 
   private static void writeInfo(

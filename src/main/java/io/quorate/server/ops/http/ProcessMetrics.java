@@ -68,22 +68,21 @@ final class ProcessMetrics implements MetricsSource {
     long bootSeconds = find(Files.readAllLines(proc.resolve("stat")), "btime ");
     page.family("process_cpu_seconds_total", MetricsText.Type.COUNTER, "CPU time used, in seconds.")
         .sampleOfNanos("", ticks * (NANOS_PER_SECOND / TICKS_PER_SECOND));
-    page.gauge("process_resident_memory_bytes", "Memory in use, in bytes.", kib(status, "VmRSS:"));
-    page.gauge(
-        "process_virtual_memory_bytes", "Address space in use, in bytes.", kib(status, "VmSize:"));
+    page.gauge("process_resident_memory_bytes", "Resident memory in bytes.", kib(status, "VmRSS:"));
+    page.gauge("process_virtual_memory_bytes", "Virtual memory in bytes.", kib(status, "VmSize:"));
     page.family(
             "process_virtual_memory_max_bytes",
             MetricsText.Type.GAUGE,
-            "How much address space may be in use, in bytes.")
+            "Virtual memory limit in bytes.")
         .sample("", limit(limits, ADDRESSES_MAX, UNLIMITED));
     page.gauge("process_open_fds", "Open files.", files);
-    page.gauge("process_max_fds", "How many files may be open.", filesMax);
+    page.gauge("process_max_fds", "Limit on open files.", filesMax);
     page.gauge("os_fd_used", "Open files.", files);
-    page.gauge("os_fd_limit", "How many files may be open.", filesMax);
+    page.gauge("os_fd_limit", "Limit on open files.", filesMax);
     page.family(
             "process_start_time_seconds",
             MetricsText.Type.GAUGE,
-            "When it began, in seconds since 1970.")
+            "Start time of the process, as Unix time.")
         .sampleOfNanos(
             "",
             bootSeconds * NANOS_PER_SECOND + startTicks * (NANOS_PER_SECOND / TICKS_PER_SECOND));

@@ -34,12 +34,12 @@ final class ProfilePages implements HttpRoutes {
       <td>stack traces of all threads, with the locks that they hold and wait for; threadcreate,
       block and mutex are the same</td></tr>
       <tr><td><a href="heap">heap</a></td>
-      <td>objects and bytes of each class; heap?gc=1 collects garbage before; allocs is the
+      <td>objects and bytes of each class; heap?gc=1 collects garbage first; allocs is the
       same</td></tr>
       <tr><td><a href="profile">profile</a></td>
-      <td>a flight recording of 30 s, or as long as profile?seconds=10 says, at most 300; open it
+      <td>a flight recording of 30 s, or of N s with profile?seconds=N, at most 300; open it
       with JDK Mission Control</td></tr>
-      <tr><td><a href="trace">trace</a></td><td>the same of 1 s</td></tr>
+      <tr><td><a href="trace">trace</a></td><td>a flight recording of 1 s</td></tr>
       <tr><td><a href="cmdline">cmdline</a></td><td>the command line</td></tr>
       </table>
       </body>
@@ -104,7 +104,7 @@ final class ProfilePages implements HttpRoutes {
                   new Object[] {arguments},
                   new String[] {String[].class.getName()});
     } catch (JMException e) {
-      throw new IllegalStateException("this JVM cannot do it: " + e, e);
+      throw new IllegalStateException("not supported by this JVM: " + e, e);
     }
   }
 
@@ -116,7 +116,7 @@ final class ProfilePages implements HttpRoutes {
           400,
           "seconds is "
               + duration.toSeconds()
-              + ", but a recording takes at most "
+              + ", but a recording is limited to "
               + FlightRecording.DURATION_MAX.toSeconds());
       return;
     }

@@ -139,7 +139,7 @@ public final class AsyncLogAppender extends UnsynchronizedAppenderBase<ILoggingE
     event.setLoggerName(AsyncLogAppender.class.getName());
     event.setLevel(Level.WARN);
     event.setInstant(Instant.now());
-    event.setMessage("log lines were discarded, since nobody read them fast enough");
+    event.setMessage("log lines were dropped because the output is too slow");
     event.addKeyValuePair(new KeyValuePair("count", lost));
     return event;
   }

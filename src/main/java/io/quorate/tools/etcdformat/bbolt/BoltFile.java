@@ -163,7 +163,7 @@ public final class BoltFile implements AutoCloseable {
   private void read(ByteBuffer into, long at) throws IOException {
     while (into.hasRemaining()) {
       if (channel.read(into, at + into.position()) < 0) {
-        throw new BoltException(path + " became shorter while it was read");
+        throw new BoltException(path + " shrank while it was being read");
       }
     }
     into.rewind();

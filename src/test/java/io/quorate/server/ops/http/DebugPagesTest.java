@@ -99,7 +99,7 @@ class DebugPagesTest {
   @Test
   void refusesWhatItDoesNotHave() {
     assertThat(get(400, "/debug/pprof/profile?seconds=301"))
-        .isEqualTo("seconds is 301, but a recording takes at most 300\n");
+        .isEqualTo("seconds is 301, but a recording is limited to 300\n");
     assertThat(get(404, "/debug/pprof/nothing")).isEqualTo("Unknown profile\n");
     assertThat(get(404, "/debug/requests")).isEqualTo("404 page not found\n");
   }

@@ -80,7 +80,7 @@ class LogOutputTest {
     await()
         .until(
             () ->
-                blocked.text().contains("log lines were discarded")
+                blocked.text().contains("log lines were dropped")
                     && blocked.text().contains("\"count\":" + lost));
     writer.stop();
   }
