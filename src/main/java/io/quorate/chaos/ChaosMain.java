@@ -10,13 +10,13 @@ import picocli.CommandLine.Command;
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "run | check | report | replay",
     description = {
-      "Runs clients and faults against a cluster, and checks whether it kept its promises.",
+      "Runs clients and faults against a cluster, and checks whether its guarantees held.",
       ""
     },
     footer = {
       "",
-      "The exit status is 0 if every promise held, 1 if one was broken, 3 if that is inconclusive,",
-      "and 2 for a wrong command line."
+      "The exit status is 0 if all guarantees held, 1 if one was violated, 3 if inconclusive,",
+      "and 2 for a usage error."
     },
     subcommands = {RunCommand.class, CheckCommand.class, ReportCommand.class, ReplayCommand.class})
 public final class ChaosMain {

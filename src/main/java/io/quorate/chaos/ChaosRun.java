@@ -104,7 +104,7 @@ final class ChaosRun {
         why = "the harness failed: " + e;
       }
       if (aborted.getCount() == 0) {
-        why = "the run was ended early";
+        why = "the run was stopped early";
       }
       String incomplete =
           why.isEmpty() ? recorder.failure().map(IOException::toString).orElse("") : why;

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 final class CheckCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(paramLabel = "RUN", description = "the folder of a run, or its history")
+  @Parameters(paramLabel = "RUN", description = "the directory of a run, or its history file")
   private Path run = Path.of("");
 
   @Override

@@ -87,7 +87,7 @@ final class ExternalClusterUnderTest implements ClusterUnderTest {
             each.getKey()
                 + " at "
                 + each.getValue()
-                + " is no member: "
+                + " is not a member: "
                 + (cause == null ? e : cause).getMessage(),
             e);
       }

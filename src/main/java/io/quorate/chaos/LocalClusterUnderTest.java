@@ -38,7 +38,7 @@ final class LocalClusterUnderTest implements ClusterUnderTest {
         LocalFaultTarget.possible(
             options.faults(), program, target.members(), FaultyDisk.missingHere(), log);
     if (kinds.isEmpty()) {
-      throw new IOException("none of the faults can be done here");
+      throw new IOException("none of the faults can be injected here");
     }
     LocalCluster.Setup setup =
         LocalFaultTarget.setup(program, target.members(), kinds, options.seed());

@@ -49,14 +49,14 @@ record Options(Target target, Duration time, int rounds, long seed, List<Kind> f
   Options {
     faults = List.copyOf(faults);
     if (time.isNegative() || time.isZero()) {
-      throw new IllegalArgumentException("--time is above 0, not " + time);
+      throw new IllegalArgumentException("--time must be positive, not " + time);
     }
     if (load.isGrammar() && target instanceof Target.External) {
       throw new IllegalArgumentException(
           "--workloads grammar enables authentication, so it cannot be used with --endpoints");
     }
     if (rounds < 0 || rounds > ROUNDS_MAX) {
-      throw new IllegalArgumentException("--rounds is 0 to " + ROUNDS_MAX + ", not " + rounds);
+      throw new IllegalArgumentException("--rounds must be 0 to " + ROUNDS_MAX + ", not " + rounds);
     }
   }
 

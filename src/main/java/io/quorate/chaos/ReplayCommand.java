@@ -19,13 +19,16 @@ import picocli.CommandLine.Parameters;
     description = {
       "Repeats a run with its options and its seed: the same faults and requests in the same"
           + " order.",
-      "Processes and threads are scheduled anew, so the result may differ."
+      "Processes and threads are scheduled differently, so the result may differ."
     })
 final class ReplayCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "RUN", description = "the folder of a run, or its history")
+  @Parameters(paramLabel = "RUN", description = "the directory of a run, or its history file")
   private Path run = Path.of("");
 
-  @Option(names = "--out", paramLabel = "FOLDER", description = "a new folder; default: chaos-SEED")
+  @Option(
+      names = "--out",
+      paramLabel = "FOLDER",
+      description = "a new output directory; default: chaos-SEED")
   private @Nullable Path out;
 
   @Override

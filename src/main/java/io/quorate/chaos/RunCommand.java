@@ -75,7 +75,7 @@ final class RunCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "0",
       description = {
-        "inject each fault at least so often, even if that takes longer than --time;",
+        "inject each fault at least this many times, even if that takes longer than --time;",
         "default: ${DEFAULT-VALUE}"
       })
   private int rounds;
@@ -91,7 +91,7 @@ final class RunCommand implements Callable<Integer> {
       paramLabel = "KINDS",
       defaultValue = ALL,
       description = {
-        "separated by commas; default: all that are possible here, without clock,",
+        "comma-separated; default: all that are possible here, without clock,",
         "which slows members down all the time"
       })
   private String faults = "";
@@ -101,8 +101,8 @@ final class RunCommand implements Callable<Integer> {
       paramLabel = "KINDS",
       defaultValue = ALL,
       description = {
-        "separated by commas: register, set, append, kubernetes, lease, lock; default: all;",
-        "or grammar alone: generated requests of every kind, with logins on"
+        "comma-separated: register, set, append, kubernetes, lease, lock; default: all;",
+        "or grammar alone: generated requests of every kind, with authentication enabled"
       })
   private String workloads = "";
 
@@ -117,13 +117,13 @@ final class RunCommand implements Callable<Integer> {
       names = "--rate",
       paramLabel = "N",
       defaultValue = "300",
-      description = "the largest number of operations per second; default: ${DEFAULT-VALUE}")
+      description = "the maximum number of operations per second; default: ${DEFAULT-VALUE}")
   private int rate;
 
   @Option(
       names = "--out",
       paramLabel = "FOLDER",
-      description = "a new folder for the history and the report; default: chaos-SEED")
+      description = "a new directory for the history and the report; default: chaos-SEED")
   private @Nullable Path out;
 
   @Override
@@ -160,7 +160,7 @@ final class RunCommand implements Callable<Integer> {
       throw new IllegalArgumentException("--hook needs --endpoints");
     }
     if (program.isBlank()) {
-      throw new IllegalArgumentException("--program is missing: the command that starts a member");
+      throw new IllegalArgumentException("--program is required: the command that starts a member");
     }
     return new Target.Local(List.of(program.strip().split(" +")), members);
   }
@@ -184,7 +184,7 @@ final class RunCommand implements Callable<Integer> {
         return folder;
       }
     }
-    throw new IllegalArgumentException("too many folders called chaos-" + seed);
+    throw new IllegalArgumentException("too many directories named chaos-" + seed);
   }
 
   private static Duration duration(String text) {

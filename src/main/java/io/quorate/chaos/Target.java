@@ -66,7 +66,7 @@ sealed interface Target {
         String url = each.substring(equals > 0 ? equals + 1 : 0);
         if (url.isBlank() || byName.put(name, url) != null) {
           throw new IllegalArgumentException(
-              "--endpoints are m1=http://host:port,m2=..., each name once, not " + endpoints);
+              "--endpoints must be m1=http://host:port,m2=..., each name once, not " + endpoints);
         }
       }
       return new External(byName, hook.isBlank() ? List.of() : List.of(hook.strip().split(" +")));
@@ -90,7 +90,7 @@ sealed interface Target {
 
   private static void check(int members) {
     if (members < 1 || members > MEMBERS_MAX || members % 2 == 0) {
-      throw new IllegalArgumentException("--members is 1, 3, 5 or 7, not " + members);
+      throw new IllegalArgumentException("--members must be 1, 3, 5 or 7, not " + members);
     }
   }
 }

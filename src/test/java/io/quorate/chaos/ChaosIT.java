@@ -70,7 +70,7 @@ class ChaosIT {
   void quorateKeepsItsGuarantees() throws IOException {
     int status = run(Servers.underTest(), FAULTS);
     assertThat(status).as(why()).isEqualTo(ChaosMain.HELD);
-    assertThat(Files.readString(file("report.html"))).contains("every promise held");
+    assertThat(Files.readString(file("report.html"))).contains("every guarantee held");
     assertThat(history().of(Fact.Fault.class)).isNotEmpty();
     assertThat(ChaosMain.execute("check", file("history.jsonl").toString()))
         .isEqualTo(ChaosMain.HELD);

@@ -88,6 +88,6 @@ class ExternalClusterIT {
     assertThat(run("run", "--endpoints=http://127.0.0.1:1", "--faults=snapshot"))
         .isEqualTo(ChaosMain.INCONCLUSIVE);
     assertThat(history().of(Fact.End.class).get(0).why())
-        .startsWith("m1 at http://127.0.0.1:1 is no member: ");
+        .startsWith("m1 at http://127.0.0.1:1 is not a member: ");
   }
 }

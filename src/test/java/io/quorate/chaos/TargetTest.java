@@ -40,6 +40,6 @@ class TargetTest {
           .isInstanceOf(IllegalArgumentException.class);
     }
     assertThatThrownBy(() -> new Target.Local(List.of("etcd"), 4))
-        .hasMessage("--members is 1, 3, 5 or 7, not 4");
+        .hasMessage("--members must be 1, 3, 5 or 7, not 4");
   }
 }

@@ -142,7 +142,7 @@ class CatchUpTest {
   void savesNothingWithoutALoginAndSaysThatALoginNeedsAMajority() throws Exception {
     try (TestMember member = survivor(true)) {
       assertThat(save(member, "--user=root:pw", "--command-timeout=1s"))
-          .contains("a login with a password needs a majority");
+          .contains("a login with a password needs a quorum");
       assertThat(get(post(member, "/v3/maintenance/snapshot", "{}")))
           .contains(EtcdError.USER_EMPTY.text());
     }

@@ -147,7 +147,7 @@ public final class ServerProcess implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (ExecutionException e) {
-      throw new IllegalStateException("the server ended before it was ready\n" + logTail(), e);
+      throw new IllegalStateException("the server exited before it was ready\n" + logTail(), e);
     } catch (TimeoutException e) {
       throw new IllegalStateException("not ready within " + within + "\n" + logTail(), e);
     } catch (InterruptedException e) {

@@ -38,8 +38,7 @@ public final class FaketimeClock {
   /** Returns why the clock of a program is not adjustable here, in one line, or empty if it is. */
   public static Optional<String> missing(MemberProgram program) {
     if (program.kind() == MemberProgram.Kind.ETCD) {
-      return Optional.of(
-          "etcd asks the kernel for the time, past any library that is loaded before");
+      return Optional.of("etcd reads the time from the kernel, bypassing preloaded libraries");
     }
     return library().isPresent()
         ? Optional.empty()

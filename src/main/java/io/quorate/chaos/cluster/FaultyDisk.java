@@ -70,7 +70,7 @@ public final class FaultyDisk implements AutoCloseable {
   /** Returns why disk faults are impossible, in one line, or empty if they are possible. */
   public Optional<String> missing() {
     return image == null
-        ? Optional.of("the disk is a plain folder: " + whyPlain)
+        ? Optional.of("the disk is a plain directory: " + whyPlain)
         : Optional.empty();
   }
 

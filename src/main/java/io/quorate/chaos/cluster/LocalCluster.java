@@ -180,7 +180,7 @@ public final class LocalCluster implements AutoCloseable {
     return members.stream()
         .filter(member -> member.name().equals(name))
         .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("no member is called " + name));
+        .orElseThrow(() -> new IllegalArgumentException("no member is named " + name));
   }
 
   /** Returns the client URLs of the members, through the network. */

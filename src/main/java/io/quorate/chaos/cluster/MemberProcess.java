@@ -195,7 +195,7 @@ public final class MemberProcess implements AutoCloseable {
       boolean isOver = false;
       while (!readTo(log, line)) {
         if (isOver) {
-          throw new IOException(name + " ended before it was ready\n" + logTail());
+          throw new IOException(name + " exited before it was ready\n" + logTail());
         }
         if (System.nanoTime() > deadline) {
           throw new IOException(name + " is not ready within " + within + "\n" + logTail());
@@ -247,7 +247,7 @@ public final class MemberProcess implements AutoCloseable {
 
   private void awaitExit(Process child) throws IOException {
     if (!HostCommand.exitsWithin(child, STOP_WITHIN.toMillis())) {
-      throw new IOException(name + " is not gone within " + STOP_WITHIN + "\n" + logTail());
+      throw new IOException(name + " did not exit within " + STOP_WITHIN + "\n" + logTail());
     }
   }
 

@@ -78,7 +78,7 @@ final class Processes {
     long deadline = System.nanoTime() + within.toNanos();
     while (!isGone(pid)) {
       if (System.nanoTime() > deadline) {
-        throw new IOException("process " + pid + " is not gone within " + within);
+        throw new IOException("process " + pid + " did not exit within " + within);
       }
       sleep(POLL_MILLIS);
     }

@@ -78,7 +78,7 @@ public final class HistoryFile implements AutoCloseable {
         } catch (JsonProcessingException e) {
           if (next != null || endsWithLineFeed(file)) {
             throw new IOException(
-                file + ": line " + number + " is no fact: " + e.getOriginalMessage(), e);
+                file + ": line " + number + " is not a valid fact: " + e.getOriginalMessage(), e);
           }
         }
         if (facts.size() > FACTS_MAX) {

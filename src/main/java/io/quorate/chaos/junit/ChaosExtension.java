@@ -145,7 +145,7 @@ public final class ChaosExtension
           ? Long.parseLong(given.get().strip())
           : 1L + new Random().nextInt(SEEDS);
     } catch (NumberFormatException e) {
-      throw new ChaosException(SEED + " is a number, not " + given.orElse(""), e);
+      throw new ChaosException(SEED + " must be a number, not " + given.orElse(""), e);
     }
   }
 

@@ -45,7 +45,7 @@ record ChaosPlan(MemberProgram program, int members, List<Kind> kinds, long seed
     without.forEach(log);
     if (able.isEmpty()) {
       throw new ChaosException(
-          "none of the faults can be done here: " + String.join("; ", without), null);
+          "none of the faults can be injected here: " + String.join("; ", without), null);
     }
     return new ChaosPlan(program, members, able, seed);
   }

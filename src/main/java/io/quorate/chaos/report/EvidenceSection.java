@@ -34,7 +34,7 @@ final class EvidenceSection {
     if (broken.isEmpty()) {
       return;
     }
-    out.section("evidence", "What is broken");
+    out.section("evidence", "Violations");
     for (int i = 0; i < Math.min(broken.size(), PROMISES_MAX); i++) {
       Finding each = broken.get(i);
       out.line().element("h3", ReportText.truncateWithLength(each.promise(), Report.WHY_CHARS_MAX));
@@ -43,7 +43,7 @@ final class EvidenceSection {
     }
     if (broken.size() > PROMISES_MAX) {
       out.note(
-          ReportText.count(broken.size() - PROMISES_MAX, "more broken promise") + " not shown");
+          ReportText.count(broken.size() - PROMISES_MAX, "more violated guarantee") + " not shown");
     }
     out.close();
   }

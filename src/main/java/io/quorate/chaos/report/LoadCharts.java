@@ -56,7 +56,7 @@ final class LoadCharts {
             Item.line("p50", "median"),
             Item.line("p99", "99 of 100"),
             Item.line("max", "the longest"));
-    y = head(y, "time to an answer, log scale", lines);
+    y = head(y, "latency, log scale", lines);
     latencies(y);
     bands.add(new Band(y, y + LATENCY_HEIGHT));
     return bands;

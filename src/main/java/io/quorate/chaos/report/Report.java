@@ -131,11 +131,11 @@ public final class Report {
   }
 
   private void promises() {
-    out.section("promises", "Promises");
+    out.section("promises", "Guarantees");
     HtmlTable table =
         new HtmlTable(
             out,
-            Column.text("promise"),
+            Column.text("guarantee"),
             Column.text("verdict"),
             Column.number("checked"),
             Column.text("why"));
@@ -147,7 +147,7 @@ public final class Report {
           .cell(ReportText.truncateWithLength(each.why(), WHY_CHARS_MAX));
     }
     table.end();
-    noteOmitted(findings.size() - PROMISES_MAX, "promise");
+    noteOmitted(findings.size() - PROMISES_MAX, "guarantee");
     out.close();
   }
 

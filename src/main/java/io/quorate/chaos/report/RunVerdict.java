@@ -27,13 +27,13 @@ public record RunVerdict(CheckVerdict verdict, String reason) {
       return new RunVerdict(CheckVerdict.BROKEN, first(worst, CheckVerdict.BROKEN));
     }
     if (end.isEmpty()) {
-      return inconclusive("the run did not come to its end");
+      return inconclusive("the run did not finish");
     }
     if (!end.get().isComplete()) {
       return inconclusive("the run was not completed: " + end.get().why());
     }
     if (worst.isEmpty()) {
-      return inconclusive("no promise was checked");
+      return inconclusive("no guarantee was checked");
     }
     if (worst.get(0).verdict() == CheckVerdict.INCONCLUSIVE) {
       return inconclusive(first(worst, CheckVerdict.INCONCLUSIVE));
@@ -41,7 +41,7 @@ public record RunVerdict(CheckVerdict verdict, String reason) {
     long checked = findings.stream().mapToLong(Finding::checked).sum();
     return new RunVerdict(
         CheckVerdict.HELD,
-        ReportText.count(findings.size(), "promise")
+        ReportText.count(findings.size(), "guarantee")
             + " held in "
             + ReportText.count(checked, "check"));
   }
@@ -49,8 +49,8 @@ public record RunVerdict(CheckVerdict verdict, String reason) {
   /** Returns the verdict as a headline. */
   public String headline() {
     return switch (verdict) {
-      case HELD -> "every promise held";
-      case BROKEN -> "a promise was broken";
+      case HELD -> "every guarantee held";
+      case BROKEN -> "a guarantee was violated";
       case INCONCLUSIVE -> "inconclusive";
     };
   }

@@ -43,7 +43,7 @@ final class StatisticsSections {
     }
     out.element("output", "", "id", "pointed").close();
     out.note(leaders(statistics) + "; " + answerGaps(statistics));
-    out.note("an operation counts at the time of its answer or its time-out");
+    out.note("an operation counts at the time of its answer or its timeout");
     out.close();
   }
 

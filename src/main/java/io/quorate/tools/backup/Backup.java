@@ -84,7 +84,7 @@ public final class Backup {
     Instant latest =
         parts.stream().map(BackupPart::time).max(Comparator.naturalOrder()).orElse(Instant.EPOCH);
     if (latest.isAfter(clock.instant().plus(CLOCK_SKEW_MAX))) {
-      notes.accept("the last backup is of " + latest + ", in the future; check the clocks");
+      notes.accept("the last backup is from " + latest + ", in the future; check the clocks");
     }
     Optional<Chain> chain = Chain.newest(Chain.of(parts), id);
     BackupPart added = chain.isPresent() ? follow(chain.get(), latest) : addBase(id, latest).part();
@@ -112,7 +112,7 @@ public final class Backup {
       try {
         return addChanges(chain, Optional.empty(), latest);
       } catch (BackupException.Discontinued e) {
-        notes.accept("a new base begins: " + e.getMessage());
+        notes.accept("starting a new base: " + e.getMessage());
         return addBase(id, latest).part();
       }
     }
@@ -151,7 +151,7 @@ public final class Backup {
         out -> {
           Fingerprint written = cluster.writeChanges(part.after(), part.revision(), out);
           if (!written.encode().equals(proof.fingerprints().changes())) {
-            throw new BackupException.Discontinued("the history has changed while it was read");
+            throw new BackupException.Discontinued("the history changed while it was being read");
           }
           for (HistoryRecord.Moment moment : moments.upTo(part.revision())) {
             PartReader.write(moment.encode(), out);

@@ -79,7 +79,7 @@ public final class BackupFiles {
       boolean hasHead = format.equals(format(FormatVersions.BACKUP_WITH_HEAD));
       if (!hasHead && !format.equals(format(FormatVersions.BACKUP))) {
         throw new BackupException.Damaged(
-            part.name() + " is not a part of a backup that this version knows");
+            part.name() + " is not a backup file that this version supports");
       }
       ChunkSeal seal =
           key.isEmpty()
@@ -103,10 +103,10 @@ public final class BackupFiles {
   /** An attacker could replace an encrypted part, so with a key all parts must be encrypted. */
   private void checkEncryption(BackupPart part, String format) throws BackupException {
     if (format.startsWith(PLAIN) && key.isPresent()) {
-      throw new BackupException(part.name() + " is not encrypted, but there is a key");
+      throw new BackupException(part.name() + " is not encrypted, but a key was given");
     }
     if (format.startsWith(ENCRYPTED) && key.isEmpty()) {
-      throw new BackupException(part.name() + " is encrypted, but there is no key");
+      throw new BackupException(part.name() + " is encrypted, but no key was given");
     }
   }
 

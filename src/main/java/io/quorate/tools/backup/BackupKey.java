@@ -56,8 +56,8 @@ public final class BackupKey {
         content.length == KEY_BYTES
             ? file + " has 32 bytes, but the key must be in Base64; encode the file with base64"
             : file
-                + " does not hold a key: 32 bytes in Base64, as openssl rand -base64 32 prints"
-                + " them");
+                + " does not contain a key: 32 bytes in Base64, as printed by openssl rand"
+                + " -base64 32");
   }
 
   /** A new salt. */

@@ -94,7 +94,8 @@ public final class BaseSaver {
     }
     try {
       return cluster.continuation(saved.revision(), saved.head().end(), saved.revision()).isEmpty()
-          ? Optional.of("the member has other keys than the cluster at " + saved.revision())
+          ? Optional.of(
+              "the keys of the member differ from those of the cluster at " + saved.revision())
           : Optional.empty();
     } catch (BackupException.Discontinued e) {
       // A large snapshot may always take longer than the time between two compactions.

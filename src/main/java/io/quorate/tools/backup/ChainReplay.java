@@ -85,7 +85,8 @@ final class ChainReplay {
   private void apply(BackupPart part, PartReader reader) throws IOException {
     Optional<PartHead> head = reader.head();
     if (history.revision() != part.after() || !head.map(PartHead::start).equals(keys)) {
-      throw new BackupException(part.name() + " belongs to another history than the part before");
+      throw new BackupException(
+          part.name() + " belongs to a different history than the previous part");
     }
     write(reader);
     keys =

@@ -40,7 +40,9 @@ public final class FolderTarget implements BackupTarget {
     if (!Files.isDirectory(folder)) {
       throw new BackupException(
           folder
-              + (Files.exists(folder) ? " is not a folder" : " does not exist; create it first"));
+              + (Files.exists(folder)
+                  ? " is not a directory"
+                  : " does not exist; create it first"));
     }
   }
 

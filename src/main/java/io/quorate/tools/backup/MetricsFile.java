@@ -17,7 +17,7 @@ public final class MetricsFile {
   public static void write(Path file, BackupPart part) throws BackupException {
     String text =
         """
-        # HELP quorate_backup_last_success_timestamp_seconds The time of the last good backup.
+        # HELP quorate_backup_last_success_timestamp_seconds The time of the last successful backup.
         # TYPE quorate_backup_last_success_timestamp_seconds gauge
         quorate_backup_last_success_timestamp_seconds %d
         # HELP quorate_backup_last_success_revision The last revision in it.

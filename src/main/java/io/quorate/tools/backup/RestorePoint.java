@@ -70,7 +70,8 @@ public record RestorePoint(Chain chain, long revision, BackupPart before) {
             .filter(one -> !one.base().time().isAfter(moment))
             .reduce((older, newer) -> newer)
             .orElseThrow(
-                () -> new BackupException("the first backup is of " + first + ", after " + moment));
+                () ->
+                    new BackupException("the first backup is from " + first + ", after " + moment));
     BackupPart before = chain.base();
     for (BackupPart part : chain.changes()) {
       if (part.time().isAfter(moment)) {

@@ -42,7 +42,7 @@ public final class ScratchFolder implements AutoCloseable {
       this.lock = lock(path);
     } catch (IOException e) {
       throw new BackupException(
-          "cannot create a folder in " + parent + ": " + FileErrors.reason(e), e);
+          "cannot create a directory in " + parent + ": " + FileErrors.reason(e), e);
     }
     try {
       Runtime.getRuntime().addShutdownHook(onExit);

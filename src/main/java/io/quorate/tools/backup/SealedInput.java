@@ -54,7 +54,7 @@ final class SealedInput extends InputStream {
     chunk = seal.open(index++, isLast, readFully(sealed));
     at = 0;
     if (isLast && from.read() >= 0) {
-      throw new BackupException.Damaged(part + " is damaged: there is more after its end");
+      throw new BackupException.Damaged(part + " is damaged: there is trailing data");
     }
   }
 

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
       "",
       "The exit status is 0 after a complete run, 1 if a request failed or a rate is below"
           + " --least,",
-      "and 2 for a wrong command line."
+      "and 2 for a usage error."
     })
 public final class BenchMain extends Benchmark {
   /** The largest number of rounds. */

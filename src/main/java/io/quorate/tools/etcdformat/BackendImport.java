@@ -66,7 +66,7 @@ final class BackendImport {
    */
   void run() throws IOException {
     if (!file.hasBucket("key") || !file.hasBucket("meta")) {
-      throw new BoltException("it is a file of bbolt, but lacks the buckets of etcd");
+      throw new BoltException("it is a bbolt file, but lacks the buckets of etcd");
     }
     Map<String, Bytes> meta = readAll(file, "meta");
     checkVersion(meta.get("storageVersion"));
@@ -103,7 +103,7 @@ final class BackendImport {
     ClusterVersion found = version == null ? null : ClusterVersion.parse(version.utf8());
     if (found != null && found.compareTo(ClusterVersion.SUPPORTED) > 0) {
       throw new BoltException(
-          "it has storage version %s, but this version only knows versions up to %s"
+          "it has storage version %s, but this version supports only versions up to %s"
               .formatted(found, ClusterVersion.SUPPORTED));
     }
   }

@@ -40,7 +40,7 @@ public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> war
   public Opened open(Progress progress) throws IOException {
     Path db = path.resolve("member").resolve("snap").resolve("db");
     if (Files.notExists(db)) {
-      throw new BadSnapshotException(path + " is not a data directory of etcd: it has no " + db);
+      throw new BadSnapshotException(path + " is not an etcd data directory: it has no " + db);
     }
     try {
       BoltFile store = BoltFile.open(db, Files.size(db));
@@ -75,7 +75,7 @@ public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> war
     if (position.term() != 0 && log.appliedTerm() != 0 && position.term() != log.appliedTerm()) {
       log.close();
       throw new BadSnapshotException(
-          "the log in %s has entry %d of term %d, but the store in %s one of term %d"
+          "the log in %s has entry %d of term %d, but the store in %s has term %d"
               .formatted(dir, applied, log.appliedTerm(), path, position.term()));
     }
     members.values().removeIf(member -> member.utf8().contains("\"isLearner\":true"));

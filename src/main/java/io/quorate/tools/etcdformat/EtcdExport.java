@@ -56,7 +56,7 @@ public final class EtcdExport {
    */
   public void run(Consumer<String> warnings) throws DataDirException {
     if (Files.exists(file)) {
-      throw new DataDirException(file + " exists already");
+      throw new DataDirException(file + " already exists");
     }
     try {
       if (Files.exists(part()) && Files.exists(source) && Files.isSameFile(part(), source)) {

@@ -126,7 +126,7 @@ final class EtcdLog implements AutoCloseable {
     }
     if (files.isEmpty()) {
       throw new BadSnapshotException(
-          "there is no log of etcd in " + dir + ": pass the --wal-dir that etcd ran with");
+          "there is no etcd WAL in " + dir + ": pass the --wal-dir that etcd ran with");
     }
     return files;
   }
@@ -177,7 +177,7 @@ final class EtcdLog implements AutoCloseable {
     boolean hasGap = lastIndex > applied && runs.get(0).firstIndex() > applied + 1;
     if (hasGap || missingSnapshot <= committed || committed > Math.max(applied, lastIndex)) {
       throw new BadSnapshotException(
-          "the store of etcd ends at entry %d, and its log does not continue there: %s"
+          "the etcd store ends at entry %d, and its log does not continue there: %s"
               .formatted(applied, "start and stop etcd once"));
     }
   }

@@ -88,7 +88,7 @@ final class RaftRequestCodec {
       if (LegacyRequest.isOfMetadata(entry)) {
         return null;
       }
-      throw new IllegalArgumentException("it is no request of etcd 3.5 to 3.7");
+      throw new IllegalArgumentException("it is not a request of etcd 3.5 to 3.7");
     }
   }
 
@@ -107,7 +107,8 @@ final class RaftRequestCodec {
               .map(Permission::rangeEnd)
               .toList();
       if (ends.size() > 1 && ends.contains(grant.permission().rangeEnd())) {
-        throw unsupported("a repeated grant to role " + grant.role() + " with another effect here");
+        throw unsupported(
+            "a repeated grant to role " + grant.role() + " with a different effect in Quorate");
       }
     }
   }

@@ -91,7 +91,7 @@ final class WalReader implements AutoCloseable {
     int padding = length < 0 ? (int) (length >>> PADDING_SHIFT) & PADDING_MASK : 0;
     long total = (length & LENGTH_MASK) + padding;
     if (total > Math.min(size - position, Integer.MAX_VALUE)) {
-      return end("a record reaches beyond its end", true);
+      return end("a record extends beyond its end", true);
     }
     byte[] whole = in.readNBytes((int) total);
     if (!isValid(Bytes.wrap(whole).slice(0, whole.length - padding))) {

@@ -74,7 +74,8 @@ public final class MemberFiles implements AutoCloseable {
   public StoppedStore openCaughtUp(Consumer<String> warnings) throws DataDirException {
     try {
       if (Quarantine.isIn(dir.store())) {
-        throw new IOException("the store is damaged, and waits for the snapshot of another member");
+        throw new IOException(
+            "the store is damaged, and is waiting for a snapshot from another member");
       }
       long last = lastEntryToApply();
       StoppedStore store = StoppedStore.open(dir.store());
@@ -98,7 +99,8 @@ public final class MemberFiles implements AutoCloseable {
 
   /** The warning for entries at the end of the log of {@code member} that are not applied. */
   public static String leftOut(long first, long last, String member) {
-    return "entries %d to %d are left out, since member %s does not know whether they are committed"
+    return ("entries %d to %d are omitted, since member %s does not know whether they are"
+                + " committed")
             .formatted(first, last, member)
         + "; they may be acknowledged writes, so prefer a snapshot of the cluster";
   }
@@ -130,7 +132,7 @@ public final class MemberFiles implements AutoCloseable {
   /** Why {@link #storeFile} may lack writes of this member, in one line. Changes nothing. */
   public Optional<String> missingInStoreFile() throws IOException {
     if (Quarantine.isIn(store())) {
-      return Optional.of("the store is damaged, and waits for the snapshot of another member");
+      return Optional.of("the store is damaged, and is waiting for a snapshot from another member");
     }
     long applied;
     try (SnapshotFile file = SnapshotFile.open(storeFile())) {
@@ -142,7 +144,7 @@ public final class MemberFiles implements AutoCloseable {
       long last = dir.hasJournal() ? LogFiles.open(log()).content(0).lastIndex() : 0;
       return Math.max(last, RaftRecovery.BOOTSTRAP_INDEX) == applied
           ? Optional.empty()
-          : Optional.of(ends + ", and the log at " + last + ": later writes are left out");
+          : Optional.of(ends + ", and the log at " + last + ": later writes are omitted");
     } catch (IOException | DataDirException e) {
       return Optional.of(ends + ", and later writes are unknown: " + e.getMessage());
     }

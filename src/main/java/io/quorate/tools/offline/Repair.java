@@ -77,7 +77,8 @@ public final class Repair {
           "rebuild the keys from their revisions: nothing is lost", () -> repair.rebuild(log));
     }
     if (repair.setsAside && Files.exists(repair.aside)) {
-      throw cannot(repair.aside + " holds what an earlier repair has removed; move it away first");
+      throw cannot(
+          repair.aside + " contains files removed by an earlier repair; move it away first");
     }
     return repair;
   }
@@ -120,13 +121,13 @@ public final class Repair {
     long last = lastIndexAfter(cut, applied);
     if (last >= applied) {
       plan(
-          "cut off the log at offset %d of %s: all writes after entry %d are lost"
+          "truncate the log at offset %d of %s: all writes after entry %d are lost"
               .formatted(cut.offset(), cut.file(), last),
           () -> cut.execute(aside.resolve("journal")));
       return;
     }
     plan(
-        "begin a new log after entry %d, the last one in the store: all later writes are lost"
+        "start a new log after entry %d, the last one in the store: all later writes are lost"
             .formatted(applied),
         () -> {
           try (LmdbStore disk = new LmdbStore(files.store(), InitialStore.MAP_BYTES)) {
@@ -152,7 +153,8 @@ public final class Repair {
     Path store = files.store();
     if (!isSole) {
       plan(
-          "mark the store as damaged: the next start replaces it by a snapshot of another member",
+          "mark the store as damaged: the next start replaces it with a snapshot from"
+              + " another member",
           () -> SuspectMark.write(store, diagnosis.storeDamage()));
       return;
     }
@@ -167,7 +169,7 @@ public final class Repair {
     }
     setsAside = true;
     plan(
-        "move the store to " + aside + ": the next start builds it again from the log",
+        "move the store to " + aside + ": the next start rebuilds it from the log",
         () -> {
           Files.createDirectories(aside);
           Files.move(store, aside.resolve("store"));
@@ -181,7 +183,7 @@ public final class Repair {
     if (exit == null || exit == QuarantineExit.SALVAGE) {
       String salvage = exit == null ? "" : ", or with --force-new-cluster to read the intact rows";
       throw cannot(
-          "store is corrupt: %s: %s; start this member while another one leads%s"
+          "store is corrupt: %s: %s; start this member while another one is the leader%s"
                   .formatted(store, damage, salvage)
               + "; or restore a snapshot");
     }

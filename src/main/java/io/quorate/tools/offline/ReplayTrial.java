@@ -35,8 +35,7 @@ record ReplayTrial(String line, boolean failed) {
     long bytes = SPARE_BYTES + Files.size(files.storeFile());
     bytes += segments.stream().mapToLong(segment -> segment.toFile().length()).sum();
     if (files.store().toFile().getUsableSpace() < bytes) {
-      return new ReplayTrial(
-          "replay: not tried, since a copy needs " + bytes + " free bytes", false);
+      return new ReplayTrial("replay: skipped, since a copy needs " + bytes + " free bytes", false);
     }
     try {
       Path log = Files.createDirectories(trial.resolve("journal"));

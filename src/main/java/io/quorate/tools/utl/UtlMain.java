@@ -34,8 +34,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     description = {
-      "Saves and backs up a cluster, and restores a cluster from that. Imports a store from etcd,",
-      "and exports one to it. Checks, repairs, defragments and shows the data of stopped members.",
+      "Saves, backs up and restores a cluster. Imports a store from etcd,",
+      "and exports one to it. Verifies, repairs, defragments and dumps the data of stopped"
+          + " members.",
       ""
     },
     subcommands = {

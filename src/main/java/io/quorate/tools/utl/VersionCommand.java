@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "version",
     mixinStandardHelpOptions = true,
-    description = "Prints the version of etcdutl whose commands these are.")
+    description = "Prints the version of etcdutl that these commands are compatible with.")
 final class VersionCommand implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create();
 

@@ -215,7 +215,7 @@ class LocalClusterIT {
     damaged.kill();
     BitFlip flip = damaged.flip(BitFlip.Where.LOG, new SeededRandom(1));
     assertThatThrownBy(damaged::start)
-        .hasMessageContaining("ended before it was ready")
+        .hasMessageContaining("exited before it was ready")
         .hasMessageContaining(flip.file().getFileName().toString());
   }
 

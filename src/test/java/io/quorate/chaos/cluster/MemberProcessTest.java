@@ -85,7 +85,7 @@ class MemberProcessTest {
     MemberProcess member = cluster(1, "echo it is broken; exit 3").members().get(0);
     assertThatThrownBy(member::start)
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("m1 ended before it was ready")
+        .hasMessageContaining("m1 exited before it was ready")
         .hasMessageContaining("it is broken");
     assertThat(member.exitStatus()).hasValue(3);
   }
@@ -96,7 +96,7 @@ class MemberProcessTest {
     MemberProcess member = cluster(1, once).members().get(0);
     member.start();
     member.kill();
-    assertThatThrownBy(member::start).hasMessageContaining("ended before it was ready");
+    assertThatThrownBy(member::start).hasMessageContaining("exited before it was ready");
   }
 
   @Test
@@ -119,7 +119,7 @@ class MemberProcessTest {
   @Test
   void plainFolderRefusesDiskFaults() throws IOException {
     MemberProcess member = cluster(1, READY + "exec sleep 1000").members().get(0);
-    String why = "the disk is a plain folder: no image was requested";
+    String why = "the disk is a plain directory: no image was requested";
     assertThat(member.disk().missing()).hasValue(why);
     assertThatThrownBy(() -> member.disk().fill()).hasMessage(why);
     assertThatThrownBy(() -> member.disk().freeze(Duration.ofSeconds(1))).hasMessage(why);

@@ -121,7 +121,7 @@ class HistoryFileTest {
       assertThatThrownBy(() -> HistoryFile.read(file))
           .as(line)
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("line 2 is no fact");
+          .hasMessageContaining("line 2 is not a valid fact");
     }
   }
 

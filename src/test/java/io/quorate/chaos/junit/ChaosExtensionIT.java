@@ -260,7 +260,7 @@ class ChaosExtensionIT {
     assertThat(failed)
         .isInstanceOf(ChaosException.class)
         .hasMessageStartingWith("kill of [m")
-        .hasMessageContaining("ended before it was ready");
+        .hasMessageContaining("exited before it was ready");
     assertThat(failed.getSuppressed()).isEmpty();
     folder(failed);
   }
@@ -277,7 +277,7 @@ class ChaosExtensionIT {
   void testFailsIfNoneOfItsFaultsIsPossible() {
     assertThat(failure(NothingToDo.class))
         .isInstanceOf(ChaosException.class)
-        .hasMessageContaining("none of the faults can be done here: without two-way");
+        .hasMessageContaining("none of the faults can be injected here: without two-way");
   }
 
   @ChaosTest

@@ -34,7 +34,7 @@ class ChaosPlanTest {
   void failsIfNoFaultIsPossible() {
     assertThatThrownBy(() -> plan(ETCD, 3, EnumSet.of(Kind.FLIP_LOG, Kind.FLIP_STORE)))
         .isInstanceOf(ChaosException.class)
-        .hasMessageStartingWith("none of the faults can be done here: without flip-log: etcd");
+        .hasMessageStartingWith("none of the faults can be injected here: without flip-log: etcd");
   }
 
   @Test

@@ -112,7 +112,7 @@ class ReportIT {
     Report.write(file, SampleRun.of(7, 120, 6000), SampleRun.broken(), "replay");
     Shown shown = show(browser.get(), file);
     assertThat(shown.page())
-        .contains(">a promise was broken</h1>")
+        .contains(">a guarantee was violated</h1>")
         .contains("id=\"promises\"", "id=\"evidence\"", "id=\"timeline\"")
         .contains("id=\"faults\"", "id=\"workloads\"", "id=\"options\"");
     assertThat(shown.log()).doesNotContain("Content Security Policy", "SyntaxError");

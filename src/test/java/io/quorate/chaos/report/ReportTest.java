@@ -46,11 +46,12 @@ class ReportTest {
     Document held = Pages.parse(sample(60, SampleRun.held()));
     assertThat(sections(held))
         .containsExactly("promises", "timeline", "faults", "workloads", "options");
-    assertThat(Pages.all(held, "h1").get(0).getTextContent()).isEqualTo("every promise held");
+    assertThat(Pages.all(held, "h1").get(0).getTextContent()).isEqualTo("every guarantee held");
     Document broken = Pages.parse(sample(60, SampleRun.broken()));
     assertThat(sections(broken))
         .containsExactly("promises", "evidence", "timeline", "faults", "workloads", "options");
-    assertThat(Pages.all(broken, "h1").get(0).getTextContent()).isEqualTo("a promise was broken");
+    assertThat(Pages.all(broken, "h1").get(0).getTextContent())
+        .isEqualTo("a guarantee was violated");
     assertThat(Pages.all(broken, "code").get(0).getTextContent()).isEqualTo(REPLAY);
   }
 
@@ -229,7 +230,6 @@ class ReportTest {
     Report.write(file, new History(List.of()), List.of(), "");
     Document page = Pages.parse(Files.readString(file));
     assertThat(Pages.all(page, "h1").get(0).getTextContent()).isEqualTo("inconclusive");
-    assertThat(Pages.all(page, "p").get(0).getTextContent())
-        .isEqualTo("the run did not come to its end");
+    assertThat(Pages.all(page, "p").get(0).getTextContent()).isEqualTo("the run did not finish");
   }
 }

@@ -44,6 +44,6 @@ class RunVerdictTest {
         .extracting(RunVerdict::reason)
         .isEqualTo("the run was not completed: a disk was full");
     assertThat(RunVerdict.of(COMPLETE, List.of(HELD, HELD)).reason())
-        .isEqualTo("2 promises held in 6 checks");
+        .isEqualTo("2 guarantees held in 6 checks");
   }
 }

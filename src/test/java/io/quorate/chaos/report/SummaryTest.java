@@ -58,7 +58,7 @@ class SummaryTest {
   @Test
   void acceptsAnEmptyHistory() {
     assertThat(Summary.text(new History(List.of()), List.of(), REPLAY))
-        .startsWith("INCONCLUSIVE: the run did not come to its end\n")
+        .startsWith("INCONCLUSIVE: the run did not finish\n")
         .contains("no leader was known");
   }
 }

@@ -109,7 +109,7 @@ class BackupFilesTest {
     byte[] negative = java.nio.ByteBuffer.allocate(4).putInt(-length).array();
     System.arraycopy(negative, 0, cut, begin + chunk, 4);
     refused(files, file, cut, "chunk 1");
-    refused(files, file, Arrays.copyOf(good, good.length + 1), "there is more after its end");
+    refused(files, file, Arrays.copyOf(good, good.length + 1), "there is trailing data");
 
     Files.write(file, good);
     Files.move(file, folder.resolve(OTHER.name()));
@@ -132,12 +132,12 @@ class BackupFilesTest {
     plain.write(OTHER, HEAD, out -> out.write(content));
     assertThat(Files.readString(folder.resolve(PART.name()), StandardCharsets.ISO_8859_1))
         .doesNotContain("secret");
-    assertThatThrownBy(() -> read(plain, PART)).hasMessageContaining("but there is no key");
-    assertThatThrownBy(() -> read(encrypted, OTHER)).hasMessageContaining("but there is a key");
+    assertThatThrownBy(() -> read(plain, PART)).hasMessageContaining("but no key was given");
+    assertThatThrownBy(() -> read(encrypted, OTHER)).hasMessageContaining("but a key was given");
     BackupFiles wrong = new BackupFiles(new FolderTarget(folder), Optional.of(key(2)));
     assertThatThrownBy(() -> read(wrong, PART)).hasMessageContaining("the key is wrong");
     Path notKey = Files.writeString(folder.resolve("not-a-key"), "password");
-    assertThatThrownBy(() -> BackupKey.read(notKey)).hasMessageContaining("does not hold a key");
+    assertThatThrownBy(() -> BackupKey.read(notKey)).hasMessageContaining("does not contain a key");
   }
 
   @ParameterizedTest

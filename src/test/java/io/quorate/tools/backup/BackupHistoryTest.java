@@ -68,7 +68,7 @@ class BackupHistoryTest extends BackupFixture {
     put("a", "3");
     backUp();
     assertThat(text.toString())
-        .startsWith("a new base begins: the cluster does not have the keys of revision ")
+        .startsWith("starting a new base: the cluster does not have the keys of revision ")
         .contains(lost.name());
     assertThat(names()).filteredOn(name -> name.endsWith(".base")).hasSize(2);
     put("a", "4");
@@ -118,7 +118,7 @@ class BackupHistoryTest extends BackupFixture {
     assertThat(text.toString()).contains("is missing; --backup " + base.name());
     assertThat(run("backup", "restore", to, dir, "--backup=" + base.name())).isZero();
     backUp();
-    assertThat(text.toString()).startsWith("a new base begins: a part before ");
+    assertThat(text.toString()).startsWith("starting a new base: a part before ");
   }
 
   @Test
@@ -178,7 +178,8 @@ class BackupHistoryTest extends BackupFixture {
       own.txn(Txn.when().then(puts)).toCompletableFuture().join();
       assertThat(run(backup)).isZero();
     }
-    assertThat(text.toString()).startsWith("a new base begins: one revision has more than 24 MiB");
+    assertThat(text.toString())
+        .startsWith("starting a new base: one revision has more than 24 MiB");
   }
 
   @Test
@@ -222,7 +223,7 @@ class BackupHistoryTest extends BackupFixture {
     backUp();
     Files.write(backups.resolve(base.name()), new byte[0]);
     backUp();
-    assertThat(text.toString()).startsWith("a new base begins: " + base.name());
+    assertThat(text.toString()).startsWith("starting a new base: " + base.name());
   }
 
   @Test
@@ -307,7 +308,7 @@ class BackupHistoryTest extends BackupFixture {
     backUp("--encryption-key-file=" + Files.writeString(temp.resolve("key"), "A".repeat(43)));
     assertThat(run("backup", "--target=" + backups, "--endpoints=" + endpoint, "--base-every=1ms"))
         .isEqualTo(1);
-    assertThat(text.toString()).endsWith(" is encrypted, but there is no key\n");
+    assertThat(text.toString()).endsWith(" is encrypted, but no key was given\n");
     assertThat(names()).hasSize(1);
   }
 

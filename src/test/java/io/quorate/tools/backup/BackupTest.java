@@ -217,13 +217,13 @@ class BackupTest extends BackupFixture {
     assertThat(RestorePoint.ofMoment(files, chains, begin.plusSeconds(30)).revision())
         .isEqualTo(third);
     refused(
-        "the last backup is of 2026-12-24T12:00:30Z, before 2026-12-24T12:00:31Z",
+        "the last backup is from 2026-12-24T12:00:30Z, before 2026-12-24T12:00:31Z",
         "backup",
         "restore",
         "--target=" + backups,
         "--time=2026-12-24T12:00:31Z");
     assertThatThrownBy(() -> RestorePoint.ofMoment(files, chains, begin.minusSeconds(1)))
-        .hasMessage("the first backup is of 2026-12-24T12:00:00Z, after 2026-12-24T11:59:59Z");
+        .hasMessage("the first backup is from 2026-12-24T12:00:00Z, after 2026-12-24T11:59:59Z");
   }
 
   @Test
@@ -276,13 +276,13 @@ class BackupTest extends BackupFixture {
   @Test
   void refusesBadInputInOneLine() {
     String to = "--target=" + backups;
-    refused("--target is missing: it says where the backups are", "backup");
+    refused("--target is required: the directory or bucket of the backups", "backup");
     refused("%s/none does not exist; create it first".formatted(backups), "backup", to + "/none");
     refused("there is no backup", "backup", "restore", to);
     refused("there is no backup", "backup", "verify", to);
     refused("--keep is 0, but must be at least 1", "backup", to, "--keep=0");
     refused(
-        "--every is \"1x\", but must be a time above 0, such as 90s, 1h30m or 7d",
+        "--every is \"1x\", but must be a positive duration, such as 90s, 1h30m or 7d",
         "backup",
         to,
         "--every=1x");
@@ -290,7 +290,7 @@ class BackupTest extends BackupFixture {
     backUp();
     refused("no backup contains revision 99999", "backup", "restore", to, "--revision=99999");
     refused(
-        "--time is noon, but must be like 2026-12-24T02:00:00Z or +01:00",
+        "--time is noon, but must have the form 2026-12-24T02:00:00Z or +01:00",
         "backup",
         "restore",
         to,

@@ -179,8 +179,8 @@ class EtcdDataDirTest {
     Files.write(wal, log);
     refused(root, wal + " is damaged at offset [0-9]+: the checksum of a record is wrong");
     Files.delete(wal);
-    refused(root, "there is no log of etcd in " + wal.getParent() + ": pass the --wal-dir .*");
-    refused(dir, dir + " is not a data directory of etcd: it has no .*/member/snap/db");
+    refused(root, "there is no etcd WAL in " + wal.getParent() + ": pass the --wal-dir .*");
+    refused(dir, dir + " is not an etcd data directory: it has no .*/member/snap/db");
   }
 
   /** Ends with 0 if it can lock the file as etcd does at its start, and with 3 if not. */
@@ -221,7 +221,7 @@ class EtcdDataDirTest {
       int newest = pages.getLong(64) > pages.getLong(4096 + 64) ? 0 : 4096;
       Files.write(db, pages.putLong(newest + 64, 0).array());
       assertThatThrownBy(() -> source.writeTo(Files.createDirectory(dir.resolve("s")), IGNORED))
-          .hasMessageEndingWith(db + " was written while it was read: stop etcd first");
+          .hasMessageEndingWith(db + " was modified while it was being read: stop etcd first");
     }
   }
 
@@ -235,14 +235,14 @@ class EtcdDataDirTest {
     try (LmdbStore store = imported(root)) {
       assertThat(store.meta().revision()).isEqualTo(2);
     }
-    assertThat(warnings).singleElement().asString().startsWith("entries 3 to 3 are left out");
+    assertThat(warnings).singleElement().asString().startsWith("entries 3 to 3 are omitted");
   }
 
   @Test
   void refusesALogThatDoesNotBelongToTheStore() throws Exception {
     refused(
         new EtcdDirs(0xa, 1, 2).write(dir), "the log .* of member a, but .* has the members 1, 2");
-    String behind = "the store of etcd ends at entry 1, and its log does not continue there: .*";
+    String behind = "the etcd store ends at entry 1, and its log does not continue there: .*";
     refused(new EtcdDirs(1, 1, 2).snapshot(9).commit(9).write(dir), behind);
     refused(new EtcdDirs(1, 1, 2).entry(2, put()).snapshot(2).commit(2).write(dir), behind);
     refused(new EtcdDirs(1, 1, 2).entry(5, put()).commit(5).write(dir), behind);
@@ -255,7 +255,7 @@ class EtcdDataDirTest {
     Bytes term = Bytes.utf8("term");
     refused(
         new EtcdDirs(1, 1).row("meta", term, Bytes.ofLong(2)).entry(2, put()).write(dir),
-        "the log in .* has entry 1 of term 1, but the store in .* one of term 2");
+        "the log in .* has entry 1 of term 1, but the store in .* has term 2");
     imported(new EtcdDirs(1, 1).row("meta", term, Bytes.ofLong(1)).write(dir)).close();
   }
 

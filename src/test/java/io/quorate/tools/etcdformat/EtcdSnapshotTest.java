@@ -136,7 +136,7 @@ class EtcdSnapshotTest {
     refused(
         Arrays.copyOf(good, good.length - EtcdFiles.DIGEST_BYTES),
         "snapshot missing hash but --skip-hash-check=false");
-    refused(new byte[4096 + EtcdFiles.DIGEST_BYTES], ".* is not a store of etcd \\(bbolt\\)");
+    refused(new byte[4096 + EtcdFiles.DIGEST_BYTES], ".* is not an etcd \\(bbolt\\) store");
   }
 
   private void refused(byte[] content, String why) throws IOException {

@@ -98,7 +98,7 @@ class ExportCommandTest {
     Path file = dir.resolve("new.db");
     refused(128, "export requires exactly two arguments", "export", snapshot);
     refused(128, "import requires exactly one argument", "import");
-    refused(1, snapshot + " exists already", "export", snapshot, snapshot);
+    refused(1, snapshot + " already exists", "export", snapshot, snapshot);
     refused(1, "open .*/none: no such file or directory", "export", dir.resolve("none"), file);
     refused(1, "stat " + dir + "/member/identity: no such file or directory", "export", dir, file);
     refused(
@@ -109,7 +109,7 @@ class ExportCommandTest {
         file);
     refused(
         1,
-        ".* is not a store of etcd \\(bbolt\\)",
+        ".* is not an etcd \\(bbolt\\) store",
         "import",
         snapshot,
         "--data-dir",
@@ -198,8 +198,7 @@ class ExportCommandTest {
     Files.write(gzip, Arrays.copyOf(Files.readAllBytes(gzip), 500));
     refused(1, "cannot unpack " + gzip + ": .*", "import", gzip, data);
     Path other = Files.write(dir.resolve("other"), new byte[4096 + EtcdFiles.DIGEST_BYTES]);
-    refused(
-        1, "the content of " + gzip + " is not a store of etcd .*", "import", gzip(other), data);
+    refused(1, "the content of " + gzip + " is not an etcd .*", "import", gzip(other), data);
     Files.write(other, HexFormat.of().parseHex("28b52ffd0000"));
     refused(1, ".* is compressed with zstd: unpack it first.*", "import", other, data);
     assertThat(dir.resolve("data")).doesNotExist();
@@ -220,7 +219,8 @@ class ExportCommandTest {
   void importsADirectoryWhoseLogIsElsewhere() throws Exception {
     Path etcd = etcdDir("wal");
     Path data = dir.resolve("data");
-    refused(1, "there is no log .*: pass the --wal-dir .*", "import", etcd, "--data-dir", data);
+    refused(
+        1, "there is no etcd WAL .*: pass the --wal-dir .*", "import", etcd, "--data-dir", data);
     assertThat(run("import", etcd, "--data-dir", data, "--wal-dir", dir.resolve("wal"))).isZero();
     assertThat(run("hashkv", data, "-w", "json")).isZero();
     assertThat(out.toString()).contains("1688869433");

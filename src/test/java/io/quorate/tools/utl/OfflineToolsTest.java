@@ -203,8 +203,7 @@ class OfflineToolsTest {
     assertThat(run("repair", dir.toString())).as(err.toString()).isZero();
     assertThat(out.toString())
         .matches(
-            "cut off the log at offset \\d+ of .*: all writes after entry \\d+ are lost\n"
-                + "done\n");
+            "truncate the log at offset \\d+ of .*: all writes after entry \\d+ are lost\ndone\n");
     try (TestMember member = start("default")) {
       assertThat(get(member, "a")).contains("value");
       assertThat(get(member, "b")).isEmpty();
@@ -257,7 +256,7 @@ class OfflineToolsTest {
     assertThat(err.toString()).contains("journal is corrupt: " + segment() + " at offset ");
     assertThat(run("repair", "--dry-run", data)).as(err.toString()).isZero();
     String steps = out.toString();
-    assertThat(steps).startsWith("begin a new log after entry ").endsWith(" are lost\n");
+    assertThat(steps).startsWith("start a new log after entry ").endsWith(" are lost\n");
     assertThat(run("verify", data)).as("nothing has changed").isEqualTo(1);
     prints(steps + "done\n", "repair", data);
     prints("nothing is damaged\n", "repair", data);
@@ -279,7 +278,7 @@ class OfflineToolsTest {
     assertThat(run("verify", dir.toString())).isEqualTo(1);
     assertThat(err.toString()).startsWith("Error: store is corrupt: " + dir);
     assertThat(run("repair", dir.toString())).as(err.toString()).isZero();
-    assertThat(out.toString()).contains("builds it again from the log\ndone\n");
+    assertThat(out.toString()).contains("rebuilds it from the log\ndone\n");
     try (TestMember member = start("default")) {
       assertThat(get(member, "a")).contains("value");
     }
@@ -365,7 +364,7 @@ class OfflineToolsTest {
     long last = leaveAnUncommittedEntry().index();
     assertThat(run("export", dir.toString(), other + "/e.db")).as(err.toString()).isZero();
     assertThat(err.toString())
-        .startsWith("Warning: entries %d to %d are left out".formatted(last, last));
+        .startsWith("Warning: entries %d to %d are omitted".formatted(last, last));
     String behind =
         "Warning: the store ends at entry %d, and the log at %d".formatted(last - 1, last);
     assertThat(run("hashkv", dir.toString())).isZero();

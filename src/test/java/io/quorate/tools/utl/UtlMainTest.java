@@ -178,7 +178,7 @@ class UtlMainTest {
         "--name=x");
     refused(
         1,
-        "--wal-dir is /w, but the log always lies in the data directory",
+        "--wal-dir is /w, but the log is always written to the data directory",
         "snapshot",
         "restore",
         file,

@@ -73,9 +73,9 @@ final class AccessKeys {
     throw new BackupException(
         isProfileChosen
             ? inUse + " has no access key"
-            : "a bucket needs an access key: give it by --s3-credentials-file, by the variables"
-                + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, by a profile, by a web identity,"
-                + " or by --s3-metadata-service");
+            : "a bucket needs an access key: provide it with --s3-credentials-file,"
+                + " the variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, a"
+                + " profile, a web identity, or --s3-metadata-service");
   }
 
   private AwsCredentials ofFile(Path file) throws BackupException {
@@ -213,7 +213,7 @@ final class AccessKeys {
         throw new UncheckedIOException(e);
       } catch (RuntimeException e) {
         throw new UncheckedIOException(
-            new BackupException(name + " gives no access key: " + Failures.reason(e), e));
+            new BackupException(name + " returned no access key: " + Failures.reason(e), e));
       }
     };
   }

@@ -28,7 +28,7 @@ final class OpenUploads {
   void abort(String key, String id) throws BackupException {
     try {
       bucket.call(
-          "does not abort the upload of " + key,
+          "failed to abort the upload of " + key,
           s3 -> s3.abortMultipartUpload(to -> to.bucket(bucket.name()).key(key).uploadId(id)));
     } catch (Bucket.Failed e) {
       if (e.status() != Failures.NOT_FOUND) {
@@ -74,7 +74,7 @@ final class OpenUploads {
         ListMultipartUploadsRequest.builder().bucket(bucket.name()).prefix(prefix);
     for (int pages = 0; pages < PAGES_MAX; pages++) {
       ListMultipartUploadsResponse page =
-          bucket.call("does not list its uploads", s3 -> s3.listMultipartUploads(request.build()));
+          bucket.call("failed to list its uploads", s3 -> s3.listMultipartUploads(request.build()));
       page.uploads().stream().filter(upload -> isChosen.test(upload.key())).forEach(uploads::add);
       if (!Boolean.TRUE.equals(page.isTruncated())) {
         break;
@@ -106,7 +106,7 @@ final class OpenUploads {
             .build();
     try {
       return bucket.call(
-          "does not list the upload of " + upload.key(),
+          "failed to list the upload of " + upload.key(),
           s3 ->
               s3.listPartsPaginator(request).stream()
                   .limit(PAGES_MAX)

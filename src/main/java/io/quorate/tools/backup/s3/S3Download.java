@@ -56,7 +56,7 @@ final class S3Download extends InputStream {
             .range("bytes=" + next + "-" + (next + RANGE_BYTES - 1))
             .build();
     try {
-      accept(bucket.call("does not give " + name, s3 -> s3.getObjectAsBytes(request)));
+      accept(bucket.call("failed to return " + name, s3 -> s3.getObjectAsBytes(request)));
     } catch (Bucket.Failed e) {
       if (e.status() != RANGE_NOT_SATISFIABLE) {
         throw e;
@@ -72,7 +72,7 @@ final class S3Download extends InputStream {
     long begin = isWhole ? 0 : Long.parseLong(sent.group(1));
     if (begin != next) {
       throw new BackupException(
-          "%s gives %s from byte %d instead of %d".formatted(bucket, name, begin, next));
+          "%s returned %s from byte %d instead of %d".formatted(bucket, name, begin, next));
     }
     range = response.asByteArrayUnsafe();
     at = 0;

@@ -44,7 +44,7 @@ public final class S3Target implements BackupTarget {
       ListObjectsV2Response page =
           bucket.call("cannot be listed", s3 -> s3.listObjectsV2(request.build()));
       if (page.isTruncated() == null && page.name() == null) {
-        throw notListed("the response is not a listing of S3");
+        throw notListed("the response is not an S3 listing");
       }
       page.contents().stream()
           .map(S3Object::key)
@@ -56,7 +56,7 @@ public final class S3Target implements BackupTarget {
         return names;
       }
       if (!hasNext || !tokens.add(next)) {
-        throw notListed("the listing is truncated, and has no token for the rest");
+        throw notListed("the listing is truncated, and has no continuation token");
       }
       request.continuationToken(next);
     }
@@ -77,7 +77,7 @@ public final class S3Target implements BackupTarget {
   public void delete(String name) throws BackupException {
     try {
       bucket.call(
-          "does not delete " + name,
+          "failed to delete " + name,
           s3 -> s3.deleteObject(to -> to.bucket(bucket.name()).key(bucket.prefix() + name)));
     } catch (Bucket.Failed e) {
       if (e.status() != Failures.NOT_FOUND) {

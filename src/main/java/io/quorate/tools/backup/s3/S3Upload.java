@@ -46,7 +46,7 @@ final class S3Upload extends OutputStream {
     this.part = new byte[partBytes];
     this.bucket = bucket;
     this.key = bucket.prefix() + name;
-    this.refused = "does not take " + name;
+    this.refused = "failed to store " + name;
   }
 
   /**

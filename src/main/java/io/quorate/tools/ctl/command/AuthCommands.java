@@ -33,7 +33,7 @@ final class AuthCommands {
     return switch (name) {
       case "disable" -> Command.of(name, "Disables authentication", AuthCommands::disable);
       case "enable" -> Command.of(name, "Enables authentication", AuthCommands::enable);
-      default -> Command.of(name, "Prints whether it is enabled", AuthCommands::status);
+      default -> Command.of(name, "Prints whether authentication is enabled", AuthCommands::status);
     };
   }
 

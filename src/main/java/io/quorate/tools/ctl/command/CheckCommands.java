@@ -55,7 +55,7 @@ final class CheckCommands {
   static Command command() {
     return Command.group(
         "check <subcommand>",
-        "Tests how the cluster copes with a load",
+        "Checks the cluster under load",
         List.of("datascale", "perf"),
         CheckCommands::named);
   }
@@ -64,7 +64,9 @@ final class CheckCommands {
     boolean isPerf = name.equals("perf");
     return Command.of(
         name + " [options]",
-        isPerf ? "Tests how quick writes are" : "Tests how much memory a member needs for keys",
+        isPerf
+            ? "Checks write throughput and latency"
+            : "Checks how much memory a member uses for a number of keys",
         isPerf ? CheckCommands::perf : CheckCommands::datascale,
         Flag.isSet("auto-compact", "compact the history afterwards"),
         Flag.isSet("auto-defrag", "defragment all endpoints afterwards"),

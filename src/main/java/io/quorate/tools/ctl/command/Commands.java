@@ -42,7 +42,7 @@ public final class Commands {
   public static Command root() {
     return new Command(
         CommandLine.PROGRAM,
-        "Reads, writes and looks after a cluster, with the commands of etcdctl.",
+        "Reads, writes and administers a cluster, with the commands of etcdctl.",
         GlobalFlags.ALL,
         null,
         false,

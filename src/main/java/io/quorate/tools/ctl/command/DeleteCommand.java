@@ -30,7 +30,7 @@ final class DeleteCommand {
         Flag.isSet("from-key", "delete this key and all after it"),
         Flag.isSet("prefix", "delete all keys with this prefix"),
         Flag.isSet("prev-kv", "print the deleted keys"),
-        Flag.isSet("range", "delete a range without a pause to interrupt it"));
+        Flag.isSet("range", "delete a range without the safety delay"));
   }
 
   private static void run(Session session, List<String> arguments) {

@@ -31,7 +31,8 @@ import java.util.stream.Collectors;
 
 /** {@code endpoint}: asks each endpoint by itself. */
 final class EndpointCommands {
-  static final Flag CLUSTER = Flag.isSet("cluster", "all members of the cluster, not --endpoints");
+  static final Flag CLUSTER =
+      Flag.isSet("cluster", "use all members of the cluster instead of --endpoints");
 
   private EndpointCommands() {}
 
@@ -53,7 +54,10 @@ final class EndpointCommands {
               EndpointCommands::hashKv,
               Flag.number("rev", "last revision to include; 0 for the latest one"));
       case "health" ->
-          Command.of("health", "Tests whether endpoints can read", EndpointCommands::health);
+          Command.of(
+              "health",
+              "Checks the health of endpoints with a linearizable read",
+              EndpointCommands::health);
       default ->
           Command.of("status", "Prints version, size and Raft state", EndpointCommands::status);
     };

@@ -36,15 +36,15 @@ final class GetCommand {
         Flag.isSet("keys-only", "get only the keys"),
         Flag.number("limit", "maximum number of keys"),
         Flag.number("max-create-rev", "maximum revision at which a key was created"),
-        Flag.number("max-mod-rev", "maximum revision at which a key was changed"),
+        Flag.number("max-mod-rev", "maximum revision at which a key was last modified"),
         Flag.number("min-create-rev", "minimum revision at which a key was created"),
-        Flag.number("min-mod-rev", "minimum revision at which a key was changed"),
+        Flag.number("min-mod-rev", "minimum revision at which a key was last modified"),
         Flag.text("order", "ASCEND or DESCEND"),
         Flag.isSet("prefix", "get all keys with this prefix"),
-        Flag.isSet("print-value-only", "print no keys in the output format simple"),
+        Flag.isSet("print-value-only", "print only values with the simple output format"),
         Flag.number("rev", "revision to read at; 0 for the latest one"),
         Flag.text("sort-by", "CREATE, KEY, MODIFY, VALUE or VERSION"),
-        Flag.isSet("stream", "get the keys in parts, by the method RangeStream"));
+        Flag.isSet("stream", "stream the keys in chunks, using RangeStream"));
   }
 
   private static void run(Session session, List<String> arguments) {

@@ -21,7 +21,7 @@ final class InfoCommands {
   static Command completion() {
     return Command.of(
         "completion [bash|zsh|fish]",
-        "Prints a script that completes commands and flags in a shell",
+        "Prints a shell completion script",
         (session, arguments) -> {
           if (arguments.size() != 1) {
             throw new CommandException(
@@ -57,7 +57,7 @@ final class InfoCommands {
   static Command options() {
     return Command.of(
         "options",
-        "Prints the flags that all commands take",
+        "Prints the global flags",
         (session, arguments) -> {
           session.out().line("The following options can be passed to any command:\n");
           session.out().print(FlagUsage.of(GlobalFlags.ALL));
@@ -67,7 +67,7 @@ final class InfoCommands {
   static Command version() {
     return Command.of(
         "version",
-        "Prints the version of etcdctl whose commands these are",
+        "Prints the version of etcdctl that these commands are compatible with",
         (session, arguments) -> {
           session.out().line("etcdctl version: " + EtcdVersion.RELEASE);
           session.out().line("API version: " + EtcdVersion.API);

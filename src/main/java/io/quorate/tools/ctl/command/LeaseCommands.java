@@ -56,9 +56,9 @@ final class LeaseCommands {
       default ->
           Command.of(
               "timetolive <leaseID> [options]",
-              "Prints how long a lease has left",
+              "Prints the remaining TTL of a lease",
               LeaseCommands::timeToLive,
-              Flag.isSet("keys", "print its keys, too"));
+              Flag.isSet("keys", "also print the attached keys"));
     };
   }
 

@@ -26,7 +26,8 @@ final class LockCommand {
         "lock <lockname> [exec-command arg1 arg2 ...]",
         "Holds a lock until it is interrupted, or while a program runs",
         LockCommand::run,
-        Flag.number("ttl", "seconds after which a dead holder loses the lock").by("10"));
+        Flag.number("ttl", "session TTL in seconds, after which a dead holder loses the lock")
+            .by("10"));
   }
 
   private static void run(Session session, List<String> arguments) {

@@ -34,7 +34,7 @@ final class MaintenanceCommands {
   static Command compaction() {
     return Command.of(
         "compaction [options] <revision>",
-        "Removes the history before a revision",
+        "Compacts the history before a revision",
         MaintenanceCommands::compact,
         Flag.isSet("physical", "wait until the space is free"));
   }
@@ -130,7 +130,7 @@ final class MaintenanceCommands {
   static Command defrag() {
     return Command.of(
         "defrag",
-        "Returns unused space of each endpoint to its disk",
+        "Defragments the store of each endpoint",
         MaintenanceCommands::defragment,
         EndpointCommands.CLUSTER);
   }
@@ -168,7 +168,7 @@ final class MaintenanceCommands {
   static Command moveLeader() {
     return Command.of(
         "move-leader <transferee-member-id>",
-        "Makes another member the leader",
+        "Transfers leadership to another member",
         MaintenanceCommands::moveLeader);
   }
 
@@ -229,7 +229,7 @@ final class MaintenanceCommands {
       default ->
           Command.of(
               "validate <TARGET_VERSION>",
-              "Tests whether a downgrade is possible",
+              "Checks whether a downgrade is possible",
               (session, arguments) ->
                   downgrade(session, DowngradeAction.VALIDATE, version(arguments)));
     };

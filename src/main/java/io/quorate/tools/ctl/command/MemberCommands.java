@@ -34,7 +34,7 @@ import java.util.Locale;
 /** {@code member}. */
 final class MemberCommands {
   private static final Flag PEER_URLS =
-      Flag.text("peer-urls", "URLs for the other members, separated by commas");
+      Flag.text("peer-urls", "comma-separated peer URLs of the member");
 
   private MemberCommands() {}
 
@@ -63,7 +63,10 @@ final class MemberCommands {
               MemberCommands::list,
               Flag.text("consistency", "l for linearizable, s for serializable").by("l"));
       case "promote" ->
-          Command.of("promote <memberID>", "Lets a learner vote", MemberCommands::promote);
+          Command.of(
+              "promote <memberID>",
+              "Promotes a learner to a voting member",
+              MemberCommands::promote);
       case "remove" -> Command.of("remove <memberID>", "Removes a member", MemberCommands::remove);
       default ->
           Command.of(

@@ -51,15 +51,16 @@ final class MirrorCommand {
   static Command command() {
     return Command.of(
         "make-mirror [options] <destination>",
-        "Copies keys to another cluster, and then each change",
+        "Copies keys to another cluster, and then mirrors each change",
         MirrorCommand::run,
-        Flag.text("dest-cacert", "PEM file with the trusted authorities of the destination"),
-        Flag.text("dest-cert", "PEM file with the client's certificate for the destination"),
+        Flag.text("dest-cacert", "PEM file with the trusted CAs of the destination"),
+        Flag.text("dest-cert", "PEM file with the client certificate for the destination"),
         Flag.isSet("dest-insecure-transport", "no TLS if the destination has no scheme").by("true"),
         Flag.text("dest-key", "PEM file with the private key of this certificate"),
-        Flag.text("dest-password", "password there, if it is not part of --dest-user"),
+        Flag.text(
+            "dest-password", "password for the destination, if it is not part of --dest-user"),
         Flag.text("dest-prefix", "prefix of the copies, instead of --prefix"),
-        Flag.text("dest-user", "name[:password] of the user there"),
+        Flag.text("dest-user", "name[:password] of the user at the destination"),
         new Flag(
             "max-txn-ops",
             "",

@@ -26,12 +26,12 @@ final class PutCommand {
   static Command command() {
     return Command.of(
         "put [options] <key> <value> (<value> can also be given from stdin)",
-        "Writes a key; a value that begins with a dash follows --",
+        "Writes a key; put -- before a value that begins with a dash",
         PutCommand::run,
         Flag.isSet("ignore-lease", "keep the lease of the key"),
         Flag.isSet("ignore-value", "keep the value of the key"),
-        Flag.text("lease", "id of the lease to attach, in hexadecimal").by("0"),
-        Flag.isSet("prev-kv", "print the key as it was before"));
+        Flag.text("lease", "ID of the lease to attach, in hexadecimal").by("0"),
+        Flag.isSet("prev-kv", "print the previous key-value pair"));
   }
 
   private static void run(Session session, List<String> arguments) {

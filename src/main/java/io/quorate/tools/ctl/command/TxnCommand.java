@@ -32,7 +32,7 @@ final class TxnCommand {
         "txn [options]",
         "Reads a transaction from standard input, and executes it",
         TxnCommand::run,
-        Flag.isSet("interactive", "print what to enter next").orLetter("i"));
+        Flag.isSet("interactive", "prompt for each part of the transaction").orLetter("i"));
   }
 
   private static void run(Session session, List<String> arguments) {

@@ -31,7 +31,7 @@ import java.util.List;
 /** {@code user}. */
 final class UserCommands {
   private static final Flag INTERACTIVE =
-      Flag.isSet("interactive", "ask for the password; otherwise read it from standard input")
+      Flag.isSet("interactive", "prompt for the password; otherwise read it from standard input")
           .by("true");
 
   private UserCommands() {}
@@ -53,14 +53,16 @@ final class UserCommands {
               UserCommands::add,
               INTERACTIVE,
               Flag.text("new-user-password", "password of the user"),
-              Flag.isSet("no-password", "the user has only a certificate"));
+              Flag.isSet(
+                  "no-password",
+                  "create a user without a password, for certificate authentication"));
       case "delete" -> Command.of("delete <user name>", "Deletes a user", UserCommands::delete);
       case "get" ->
           Command.of(
               "get <user name> [options]",
               "Prints the roles of a user",
               UserCommands::get,
-              Flag.isSet("detail", "print the permissions of the roles, too"));
+              Flag.isSet("detail", "also print the permissions of the roles"));
       case "grant-role" ->
           Command.of(
               "grant-role <user name> <role name>", "Grants a role", UserCommands::grantRole);

@@ -29,8 +29,8 @@ final class WatchCommand {
       List.of(
           Flag.isSet("interactive", "read watches from standard input").orLetter("i"),
           Flag.isSet("prefix", "watch all keys with this prefix"),
-          Flag.isSet("prev-kv", "print each key as it was before, too"),
-          Flag.isSet("progress-notify", "print now and then how far the watch has come"),
+          Flag.isSet("prev-kv", "also print the previous key-value pair"),
+          Flag.isSet("progress-notify", "print periodic progress notifications"),
           Flag.number("rev", "first revision to print; 0 for the next one"));
 
   private WatchCommand() {}

@@ -48,7 +48,7 @@ public final class Environment {
                 + name
                 + " is shadowed by --"
                 + flag.name()
-                + ": unset the variable or leave out the flag");
+                + ": unset the variable or omit the flag");
       }
       try {
         flags.set(flag, value);

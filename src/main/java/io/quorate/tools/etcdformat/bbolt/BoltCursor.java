@@ -65,7 +65,7 @@ public final class BoltCursor {
   private void descend(Step step) throws IOException {
     BoltPage child = file.page(step.page.child(step.index));
     if (child.count() == 0 || steps.size() == LEVELS_MAX) {
-      throw step.page.damaged("its children are no tree");
+      throw step.page.damaged("its children do not form a tree");
     }
     steps.push(new Step(child));
   }

@@ -73,7 +73,7 @@ public final class BoltFile implements AutoCloseable {
         return second;
       }
     }
-    throw new BoltException(path + " is not a store of etcd (bbolt)");
+    throw new BoltException(path + " is not an etcd (bbolt) store");
   }
 
   private @Nullable BoltMeta metaAt(long at) throws IOException {
@@ -101,7 +101,7 @@ public final class BoltFile implements AutoCloseable {
    */
   public void checkUnchanged() throws IOException {
     if (!newestMeta().equals(meta)) {
-      throw new BoltException(path + " was written while it was read: stop etcd first");
+      throw new BoltException(path + " was modified while it was being read: stop etcd first");
     }
   }
 

@@ -108,7 +108,7 @@ final class BoltPage {
 
   private Bytes slice(int element, long position, long size) throws BoltException {
     if (element + position + size > bytes.limit()) {
-      throw damaged("an element reaches beyond its end");
+      throw damaged("an element extends beyond its end");
     }
     byte[] copy = new byte[(int) size];
     bytes.get((int) (element + position), copy);

@@ -36,8 +36,8 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     subcommands = {BackupListCommand.class, BackupVerifyCommand.class, BackupRestoreCommand.class},
     description = {
-      "Backs up a cluster: first a base, which is a snapshot, then the changes since the last",
-      "backup. A member can be restored to any revision between.",
+      "Backs up a cluster: first a base snapshot, then incrementally the changes since the last",
+      "backup. A member can be restored to any revision in between.",
       ""
     })
 public final class BackupCommand implements Callable<Integer> {
@@ -48,33 +48,33 @@ public final class BackupCommand implements Callable<Integer> {
   @Option(
       names = "--every",
       paramLabel = "TIME",
-      description = "repeats the backup until the process is stopped; default once")
+      description = "repeat the backup at this interval until stopped; default once")
   private Optional<String> every = Optional.empty();
 
   @Option(
       names = "--base-every",
       paramLabel = "TIME",
       defaultValue = "24h",
-      description = "age at which a base is followed by a new one; default ${DEFAULT-VALUE}")
+      description = "age of a base after which a new one is taken; default ${DEFAULT-VALUE}")
   private String baseEvery = "";
 
   @Option(
       names = "--keep",
       paramLabel = "N",
       defaultValue = "7",
-      description = "keeps the last N bases with their changes; default ${DEFAULT-VALUE}")
+      description = "keep the last N bases with their changes; default ${DEFAULT-VALUE}")
   private int keep;
 
   @Option(
       names = "--keep-for",
       paramLabel = "TIME",
-      description = "keeps older ones, too, as long as they contain a moment of this age")
+      description = "also keep older bases that are needed to restore to this long ago")
   private Optional<String> keepFor = Optional.empty();
 
   @Option(
       names = "--metrics-file",
       paramLabel = "FILE",
-      description = "file for Prometheus' node exporter, with the time of the last good backup")
+      description = "textfile for the node exporter, with the time of the last successful backup")
   private Optional<Path> metrics = Optional.empty();
 
   @Mixin private MemberFlags member = new MemberFlags();
@@ -133,7 +133,7 @@ public final class BackupCommand implements Callable<Integer> {
             failure -> print(err, "Error: " + failure))) {
       schedule.await();
     } catch (ExecutionException e) {
-      throw new BackupException("the backups have ended: " + e.getCause(), e);
+      throw new BackupException("backups have stopped: " + e.getCause(), e);
     }
   }
 

@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
     name = "list",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    description = {"Lists which revisions and moments can be restored, a line for each base.", ""})
+    description = {"Lists the revisions and times that can be restored, one line per base.", ""})
 final class BackupListCommand implements Callable<Integer> {
   private static final String ROW = "%-16s  %-24s  %-24s  %12s  %12s  %5s  %s%n";
 
@@ -36,7 +36,7 @@ final class BackupListCommand implements Callable<Integer> {
   @Option(
       names = "--max-age",
       paramLabel = "TIME",
-      description = "fails if the last backup is older")
+      description = "fail if the last backup is older than this")
   private Optional<String> ageMax = Optional.empty();
 
   @Override
@@ -69,11 +69,11 @@ final class BackupListCommand implements Callable<Integer> {
   private static void checkAge(List<Chain> chains, Duration most) throws BackupException {
     Instant last = RestorePoint.end(chains);
     if (last.isAfter(Instant.now().plus(most))) {
-      throw new BackupException("the last backup is of " + last + ", in the future");
+      throw new BackupException("the last backup is from " + last + ", in the future");
     }
     if (last.isBefore(Instant.now().minus(most))) {
       throw new BackupException(
-          "the last backup is of %s, more than %s ago"
+          "the last backup is from %s, more than %s ago"
               .formatted(last, most.toString().substring(2).toLowerCase(Locale.ROOT)));
     }
   }

@@ -30,9 +30,9 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Restores a revision or a moment into a data directory.",
-      "Run it for each new member, with the flags that you start the member with.",
-      "The first run prints the --backup with which the others get the same state.",
+      "Restores a revision or a point in time into a data directory.",
+      "Run it for each new member, with the flags that the member will start with.",
+      "The first run prints the --backup value that gives the other members the same state.",
       ""
     })
 final class BackupRestoreCommand implements Callable<Integer> {
@@ -43,13 +43,13 @@ final class BackupRestoreCommand implements Callable<Integer> {
   @Option(
       names = "--revision",
       paramLabel = "N",
-      description = "the revision to restore; default the last one")
+      description = "the revision to restore; default the latest")
   private Optional<Long> revision = Optional.empty();
 
   @Option(
       names = "--time",
       paramLabel = "TIME",
-      description = "the moment to restore instead, such as 2026-12-24T02:00:00Z")
+      description = "the point in time to restore instead, such as 2026-12-24T02:00:00Z")
   private Optional<String> time = Optional.empty();
 
   @Mixin private ChainFlags cluster = new ChainFlags();
@@ -92,7 +92,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
 
   private RestorePoint point(BackupFiles files, List<Chain> chains) throws IOException {
     if (revision.isPresent() && time.isPresent()) {
-      throw new BackupException("--revision and --time exclude each other");
+      throw new BackupException("--revision and --time are mutually exclusive");
     }
     if (revision.isPresent()) {
       return RestorePoint.ofRevision(chains, revision.get());
@@ -104,7 +104,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
     Instant end = RestorePoint.end(chains);
     // A named backup may be the last one before the next base, and so before the moment.
     if (moment.isAfter(end) && !cluster.isNamed()) {
-      throw new BackupException("the last backup is of " + end + ", before " + moment);
+      throw new BackupException("the last backup is from " + end + ", before " + moment);
     }
     RestorePoint point = RestorePoint.ofMoment(files, chains, moment);
     Instant last = point.chain().last().time();
@@ -112,7 +112,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
       spec.commandLine()
           .getErr()
           .println(
-              "Warning: no backup covers %s; the last one before it is of %s"
+              "Warning: no backup covers %s; the last one before it is from %s"
                   .formatted(moment, last));
     }
     return point;
@@ -123,7 +123,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
       return OffsetDateTime.parse(text).toInstant();
     } catch (DateTimeParseException e) {
       throw new BackupException(
-          "--time is " + text + ", but must be like 2026-12-24T02:00:00Z or +01:00", e);
+          "--time is " + text + ", but must have the form 2026-12-24T02:00:00Z or +01:00", e);
     }
   }
 }

@@ -20,9 +20,9 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Restores all backups aside, to see whether they work.",
-      "Each base gets all changes that follow it, and the keys are compared with the fingerprints",
-      "that the cluster has given. Nothing in the target changes.",
+      "Verifies all backups by restoring them into a temporary directory.",
+      "All changes are replayed on their base, and the keys are compared with the fingerprints",
+      "that the cluster reported. The target is not modified.",
       ""
     })
 final class BackupVerifyCommand implements Callable<Integer> {

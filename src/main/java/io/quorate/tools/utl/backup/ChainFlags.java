@@ -18,13 +18,13 @@ final class ChainFlags {
   @Option(
       names = "--cluster-id",
       paramLabel = "ID",
-      description = "id of the cluster, as list shows it; default that of the last backup")
+      description = "cluster ID, as shown by list; default that of the last backup")
   private Optional<String> clusterId = Optional.empty();
 
   @Option(
       names = "--backup",
       paramLabel = "NAME",
-      description = "uses only this backup, its base, and the changes between them")
+      description = "use only this backup, its base, and the changes between them")
   private Optional<String> backup = Optional.empty();
 
   /** Whether the user has named a backup. */
@@ -40,7 +40,7 @@ final class ChainFlags {
 
   private Chain named(String name, List<BackupPart> parts) throws BackupException {
     if (clusterId.isPresent()) {
-      throw new BackupException("--backup and --cluster-id exclude each other");
+      throw new BackupException("--backup and --cluster-id are mutually exclusive");
     }
     BackupPart last =
         BackupPart.parse(name)

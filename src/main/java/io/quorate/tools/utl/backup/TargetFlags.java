@@ -19,7 +19,7 @@ final class TargetFlags {
       // Not required for picocli, which would ask for it before each subcommand, too.
       defaultValue = "",
       description = {
-        "folder for the backups of one cluster, or bucket such as",
+        "directory for the backups of one cluster, or bucket such as",
         "s3://backups/quorate; it must exist"
       })
   private String target = "";
@@ -28,8 +28,8 @@ final class TargetFlags {
       names = "--encryption-key-file",
       paramLabel = "FILE",
       description = {
-        "encrypts all backups with the 32 bytes in this file, in Base64;",
-        "openssl rand -base64 32 makes them"
+        "encrypt all backups with the Base64 key of 32 bytes in this file;",
+        "openssl rand -base64 32 generates one"
       })
   private Optional<Path> keyFile = Optional.empty();
 
@@ -37,7 +37,7 @@ final class TargetFlags {
       names = "--s3-endpoint",
       paramLabel = "URL",
       description = {
-        "URL of the server with the bucket; default AWS_ENDPOINT_URL_S3,",
+        "URL of the S3 endpoint; default AWS_ENDPOINT_URL_S3,",
         "AWS_ENDPOINT_URL, that of the profile, or that of AWS"
       })
   private String endpoint = "";
@@ -81,20 +81,20 @@ final class TargetFlags {
 
   @Option(
       names = "--s3-metadata-service",
-      description = "without another key, ask the metadata service of EC2, ECS or EKS")
+      description = "as a last resort, get the key from the metadata service of EC2, ECS or EKS")
   private boolean mayAskMetadata;
 
   @Option(
       names = "--work-dir",
       paramLabel = "DIR",
       defaultValue = "${sys:java.io.tmpdir}",
-      description = "folder for a copy of the store meanwhile; default ${DEFAULT-VALUE}")
+      description = "directory for a temporary copy of the store; default ${DEFAULT-VALUE}")
   private Path workDir = Path.of("");
 
   /** Opens the target. */
   BackupTarget open() throws BackupException {
     if (target.isEmpty()) {
-      throw new BackupException("--target is missing: it says where the backups are");
+      throw new BackupException("--target is required: the directory or bucket of the backups");
     }
     if (!S3Options.isBucket(target)) {
       return new FolderTarget(Path.of(target));

@@ -21,6 +21,7 @@ final class TimeSpan {
     }
     throw new CommandException(
         Exit.BAD_ARGUMENTS,
-        "%s is \"%s\", but must be a time above 0, such as 90s, 1h30m or 7d".formatted(flag, text));
+        "%s is \"%s\", but must be a positive duration, such as 90s, 1h30m or 7d"
+            .formatted(flag, text));
   }
 }

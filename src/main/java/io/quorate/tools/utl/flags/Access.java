@@ -48,7 +48,7 @@ public record Access(
       builder = builder.trusting(Path.of(authorities));
     }
     if (certificate.isEmpty() != key.isEmpty()) {
-      throw new IllegalArgumentException("--cert and --key go together");
+      throw new IllegalArgumentException("--cert and --key must be set together");
     }
     if (!certificate.isEmpty()) {
       builder = builder.showing(Path.of(certificate), Path.of(key));

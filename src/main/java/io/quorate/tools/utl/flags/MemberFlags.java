@@ -77,7 +77,7 @@ public final class MemberFlags {
       names = "--command-timeout",
       paramLabel = "TIME",
       defaultValue = "${env:ETCDCTL_COMMAND_TIMEOUT:-}",
-      description = "time-out, such as 90s or 15m; default one day")
+      description = "timeout, such as 90s or 15m; default one day")
   private String timeout = "";
 
   /** The given endpoints, at least one. */

@@ -58,8 +58,8 @@ public final class NewMember {
       defaultValue = "false",
       paramLabel = "BOOL",
       description = {
-        "accepts a file with a missing or wrong hash, such as a copy of",
-        "the store of a stopped member; damage in a store of etcd may",
+        "accept a file with a missing or wrong hash, such as a copy of",
+        "the store of a stopped member; damage in an etcd store may",
         "then go unnoticed, since its rows have no checksums"
       })
   private boolean skipHashCheck;
@@ -69,7 +69,7 @@ public final class NewMember {
       paramLabel = "N",
       defaultValue = "0",
       description = {
-        "skips N revisions, so that the cluster does not repeat revisions",
+        "skip N revisions, so that the cluster does not repeat revisions",
         "that clients have seen after the snapshot"
       })
   private String bump = "";
@@ -81,15 +81,15 @@ public final class NewMember {
       defaultValue = "false",
       paramLabel = "BOOL",
       description = {
-        "compacts up to the last skipped revision, so that old watches",
-        "end and caches reload; required with --bump-revision"
+        "compact up to the last skipped revision, so that old watches",
+        "are cancelled and caches reload; required with --bump-revision"
       })
   private boolean markCompacted;
 
   @Option(
       names = "--wal-dir",
       paramLabel = "DIR",
-      description = "for the import of a data directory: where etcd has its log")
+      description = "when importing a data directory: the WAL directory of etcd")
   private String walDir = "";
 
   @Option(
@@ -113,7 +113,8 @@ public final class NewMember {
       Path path, BiFunction<Path, Boolean, StoreSource> source, String what, PrintWriter err) {
     if (!walDir.isEmpty()) {
       throw new CommandException(
-          Exit.ERROR, "--wal-dir is " + walDir + ", but the log always lies in the data directory");
+          Exit.ERROR,
+          "--wal-dir is " + walDir + ", but the log is always written to the data directory");
     }
     create(source.apply(path, skipHashCheck), what, err);
   }

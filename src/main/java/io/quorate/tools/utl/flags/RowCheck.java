@@ -16,7 +16,7 @@ public final class RowCheck {
       fallbackValue = "true",
       defaultValue = "false",
       paramLabel = "BOOL",
-      description = "accepts a store with damaged rows, to salvage the others")
+      description = "accept a store with damaged rows, to salvage the others")
   private boolean skip;
 
   /** The snapshot in {@code path}, for a restore. */

@@ -21,7 +21,7 @@ public final class ToolOptions {
       names = "--timeout",
       paramLabel = "TIME",
       defaultValue = "10s",
-      description = "accepted without effect: a member that runs is reported at once")
+      description = "accepted without effect: a running member is reported immediately")
   private String timeout = "";
 
   /** The output format; refuses flags that etcdutl refuses. */

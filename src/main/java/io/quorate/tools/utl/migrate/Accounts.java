@@ -93,7 +93,7 @@ record Accounts(
       if (!source.containsKey(name) || !copy.containsKey(name)) {
         found.add(subject + " is only in the " + (copy.containsKey(name) ? "copy" : "source"));
       } else if (!source.get(name).equals(copy.get(name))) {
-        found.add(subject + " has other " + content + " in the copy");
+        found.add(subject + " has different " + content + " in the copy");
       }
     }
   }

@@ -83,7 +83,7 @@ final class ClusterCopy {
     CompletionStage<Bytes> copy = PairsDigest.of(to, revision);
     if (!pairs("source", source, revision).equals(pairs("copy", copy, revision))) {
       throw failed(
-          "the clusters differ at revision " + revision + ": they have other keys or values");
+          "the clusters differ at revision " + revision + ": they have different keys or values");
     }
     return new Match(revision, "compared without history");
   }
@@ -123,7 +123,8 @@ final class ClusterCopy {
       return result(digest);
     } catch (ClientException.Compacted e) {
       throw failed(
-          "the %s has compacted revision %d: begin with a new snapshot".formatted(side, revision));
+          "the %s has compacted revision %d: start over with a new snapshot"
+              .formatted(side, revision));
     }
   }
 
@@ -154,7 +155,8 @@ final class ClusterCopy {
     long now = revision(to);
     if (now != copied) {
       throw failed(
-          "the copy is at revision %d instead of %d: somebody else writes to the copy; begin again"
+          ("the copy is at revision %d instead of %d: another client is writing to the"
+                  + " copy; start over")
               .formatted(now, copied));
     }
   }
@@ -187,7 +189,8 @@ final class ClusterCopy {
     }
     if (reached != revision) {
       throw failed(
-          "revision %d of the source became %d: somebody else writes to the copy; begin again"
+          ("revision %d of the source became %d: another client is writing to the copy;"
+                  + " start over")
               .formatted(revision, reached));
     }
   }

@@ -23,8 +23,9 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = {
       "Writes a snapshot file for etcd.",
-      "\"etcdutl snapshot restore\" takes it, with all revisions, leases, alarms, users and roles.",
-      "SOURCE is a snapshot file of Quorate, or the data directory of a stopped member.",
+      "\"etcdutl snapshot restore\" accepts it, with all revisions, leases, alarms, users"
+          + " and roles.",
+      "SOURCE is a Quorate snapshot file, or the data directory of a stopped member.",
       ""
     })
 public final class ExportCommand implements Callable<Integer> {
@@ -42,7 +43,7 @@ public final class ExportCommand implements Callable<Integer> {
       fallbackValue = "true",
       defaultValue = "false",
       paramLabel = "BOOL",
-      description = "accepts a snapshot with a missing or wrong hash")
+      description = "accept a snapshot with a missing or wrong hash")
   private boolean skipHashCheck;
 
   @Override

@@ -23,17 +23,20 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Makes the data directory of a member from the store of etcd.",
+      "Creates the data directory of a member from an etcd store.",
       "SOURCE is a snapshot of etcd 3.5, 3.6 or 3.7, which may be compressed with gzip or zip, or",
       "the data directory of a stopped member. The new cluster has all of its revisions, leases,",
       "alarms, users and roles. Run it for each member with the same source, and with the flags",
-      "that you start the member with.",
+      "that the member will start with.",
       ""
     })
 public final class ImportCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(arity = "0..*", paramLabel = "SOURCE", description = "the store of etcd")
+  @Parameters(
+      arity = "0..*",
+      paramLabel = "SOURCE",
+      description = "the etcd snapshot or data directory")
   private List<String> sources = new ArrayList<>();
 
   @Mixin private NewMember member = new NewMember();

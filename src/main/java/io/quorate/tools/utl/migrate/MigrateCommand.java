@@ -23,11 +23,12 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Follows a running cluster with a copy of it, until clients can change over.",
-      "The copy begins with a snapshot of the source: imported from etcd, or exported to it. Each",
+      "Replicates a running cluster to a copy of it, until clients can switch over.",
+      "The copy starts from a snapshot of the source: imported from etcd, or exported to"
+          + " it. Each",
       "revision of the source gets the same revision in the copy, which nobody else may write to.",
       "Once the copy has caught up, stop the clients that write to the source, and press Enter.",
-      "The command succeeds only if keys, leases, users and roles are equal then. Changes of",
+      "The command succeeds only if keys, leases, users and roles are then equal. Changes of",
       "users, roles and alarms after the snapshot are not copied.",
       ""
     })
@@ -44,14 +45,14 @@ public final class MigrateCommand implements Callable<Integer> {
       required = true,
       split = ",",
       paramLabel = "URL,...",
-      description = "members of the source")
+      description = "endpoints of the source")
   private List<String> from = List.of();
 
   @Option(
       names = "--from-cacert",
       paramLabel = "FILE",
       defaultValue = "",
-      description = "PEM file with the CAs that the source is trusted by")
+      description = "PEM file with the trusted CAs of the source")
   private String fromAuthorities = "";
 
   @Option(
@@ -80,7 +81,7 @@ public final class MigrateCommand implements Callable<Integer> {
       required = true,
       split = ",",
       paramLabel = "URL,...",
-      description = "members of the copy; the command waits until they have started")
+      description = "endpoints of the copy; the command waits until they are up")
   private List<String> to = List.of();
 
   @Option(

@@ -181,7 +181,9 @@ final class Migration {
         Accounts.of(from.auth())
             .differenceOf(Accounts.of(to.auth()))
             .map(
-                what -> what + ": make the same changes in the copy, or begin with a new snapshot");
+                what ->
+                    what
+                        + ": make the same changes in the copy, or start over with a new snapshot");
     copy.checkAt(copied);
     long behind = behind();
     // A lease that has ended in the source stays until the deletion of its keys is copied.
@@ -207,7 +209,7 @@ final class Migration {
   private void take(Received next) {
     if (next.failure() != null) {
       throw ClusterCopy.failed(
-          "the watch of the source has failed: " + next.failure().getMessage());
+          "the watch on the source has failed: " + next.failure().getMessage());
     }
     if (next.signal() instanceof WatchSignal.Changes changes) {
       List<Change> all = changes.changes();

@@ -22,8 +22,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Gives free space in the store of a stopped member back to the file system.",
-      "It needs space for a second copy meanwhile.",
+      "Defragments the store of a stopped member, returning free space to the file system.",
+      "It temporarily needs space for a second copy of the store.",
       ""
     })
 public final class DefragCommand implements Callable<Integer> {

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = {
       "Prints the log or the store of a stopped member, or a snapshot.",
-      "Each line has one entry or row. Passwords are left out.",
+      "Each line holds one entry or row. Passwords are omitted.",
       ""
     })
 public final class DumpCommand implements Callable<Integer> {
@@ -43,7 +43,7 @@ public final class DumpCommand implements Callable<Integer> {
       names = {"-w", "--write-out"},
       paramLabel = "FORMAT",
       defaultValue = "simple",
-      description = "simple, or json for one object a line; default ${DEFAULT-VALUE}")
+      description = "simple, or json for one object per line; default ${DEFAULT-VALUE}")
   private String format = "";
 
   @Override

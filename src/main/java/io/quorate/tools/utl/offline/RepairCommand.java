@@ -23,8 +23,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Makes a member with a damaged log or store start again.",
-      "Prints each step, and what it loses, before it begins. Keeps what it removes in",
+      "Repairs a member with a damaged log or store, so that it can start again.",
+      "Prints each step and the data that it loses beforehand. Keeps what it removes in",
       "member/repaired.",
       ""
     })
@@ -34,7 +34,7 @@ public final class RepairCommand implements Callable<Integer> {
   @Parameters(arity = "0..*", paramLabel = "DIR", description = "the data directory")
   private List<String> paths = new ArrayList<>();
 
-  @Option(names = "--dry-run", description = "only prints the steps")
+  @Option(names = "--dry-run", description = "only print the steps")
   private boolean dryRun;
 
   @Override

@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = {
       "Restores a snapshot into the data directory of one member of a new cluster. Run it for each",
-      "member with the same file, and with the flags that you start the member with.",
+      "member with the same file, and with the flags that the member will start with.",
       ""
     })
 final class RestoreCommand implements Callable<Integer> {

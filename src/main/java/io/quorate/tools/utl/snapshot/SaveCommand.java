@@ -41,8 +41,8 @@ final class SaveCommand implements Callable<Integer> {
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(10);
 
   private static final String LOGIN_NEEDS_MAJORITY =
-      "; a login with a password needs a majority of the members: without one, use --cert of a"
-          + " user with the role root, restore a copy of the member's data.mdb, or start it with"
+      "; a login with a password needs a quorum: without one, use --cert of a user with"
+          + " the role root, restore a copy of the member's data.mdb, or start it with"
           + " --force-new-cluster";
 
   @Spec private CommandSpec spec = CommandSpec.create();

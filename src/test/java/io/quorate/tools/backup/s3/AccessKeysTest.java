@@ -169,7 +169,7 @@ class AccessKeysTest {
       bucket.answer(Call.STS, Response.of(503, ""));
     }
     assertThatThrownBy(this::keyId)
-        .hasMessageContaining("the role " + ROLE + " gives no access key: HTTP status 503");
+        .hasMessageContaining("the role " + ROLE + " returned no access key: HTTP status 503");
     assertThat(bucket.requests).hasSize(SdkClients.ATTEMPTS_MAX);
   }
 

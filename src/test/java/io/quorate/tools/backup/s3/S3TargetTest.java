@@ -96,7 +96,8 @@ class S3TargetTest {
       bucket.answer(Call.LIST, Response.of(200, page));
     }
     assertThatThrownBy(target::names)
-        .hasMessageMatching(".* cannot be listed.*: the response is not (a listing|well-formed).*");
+        .hasMessageMatching(
+            ".* cannot be listed.*: the response is not (an S3 listing|well-formed).*");
   }
 
   @ParameterizedTest
@@ -104,7 +105,7 @@ class S3TargetTest {
   void truncatedListNeedsANewToken(String token) {
     Response page = xml("ListBucketResult", tag("IsTruncated", true) + token);
     bucket.answer(Call.LIST, page, page);
-    assertThatThrownBy(target::names).hasMessageEndingWith("has no token for the rest");
+    assertThatThrownBy(target::names).hasMessageEndingWith("has no continuation token");
   }
 
   @Test
@@ -204,7 +205,7 @@ class S3TargetTest {
     target.write("small", out -> out.write(1));
     bucket.answer(Call.PUT, error(403, "AccessDenied"));
     assertThatThrownBy(() -> target.write("small", out -> out.write(2)))
-        .hasMessageEndingWith("does not take small: HTTP status 403 AccessDenied, no");
+        .hasMessageEndingWith("failed to store small: HTTP status 403 AccessDenied, no");
     assertThat(read(target, "small")).containsExactly(1);
   }
 
@@ -221,7 +222,7 @@ class S3TargetTest {
     assertThatThrownBy(this::writeLarge).hasMessageContaining("InvalidPart");
     assertNothingIsLeft();
     assertThatThrownBy(() -> read(target, "large"))
-        .hasMessageEndingWith("does not give large: HTTP status 404 NoSuchKey, no");
+        .hasMessageEndingWith("failed to return large: HTTP status 404 NoSuchKey, no");
   }
 
   @ParameterizedTest

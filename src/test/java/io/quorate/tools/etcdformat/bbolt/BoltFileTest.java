@@ -75,9 +75,10 @@ class BoltFileTest {
     Path foreign = Files.write(dir.resolve("foreign"), new byte[3 * PAGE_BYTES]);
     assertThatThrownBy(() -> read(foreign, "key"))
         .isInstanceOf(BoltException.class)
-        .hasMessage(foreign + " is not a store of etcd (bbolt)");
+        .hasMessage(foreign + " is not an etcd (bbolt) store");
     Path empty = Files.write(dir.resolve("empty"), new byte[EtcdFiles.DIGEST_BYTES]);
-    assertThatThrownBy(() -> read(empty, "key")).hasMessageContaining("is not a store of etcd");
+    assertThatThrownBy(() -> read(empty, "key"))
+        .hasMessageContaining("is not an etcd (bbolt) store");
     assertThatThrownBy(() -> BoltFile.open(snapshot, content.length / 2))
         .isInstanceOf(BoltException.class)
         .hasMessageContaining("is truncated: it has " + content.length / 2 + " bytes");

@@ -79,6 +79,6 @@ class BoltWriterTest {
     }
     assertThatThrownBy(() -> BoltFile.open(file, Files.size(file)))
         .isInstanceOf(BoltException.class)
-        .hasMessageContaining("is not a store of etcd");
+        .hasMessageContaining("is not an etcd (bbolt) store");
   }
 }

@@ -106,7 +106,8 @@ class MigrationTest {
     assertThat(result(source.leases().list())).isEmpty();
     BooleanSupplier enterAfterADeletion = () -> result(copy.delete("a")) != null;
     assertThatThrownBy(() -> migrate(line -> {}, enterAfterADeletion))
-        .hasMessageStartingWith("the copy is at revision 3 instead of 2: somebody else writes");
+        .hasMessageStartingWith(
+            "the copy is at revision 3 instead of 2: another client is writing");
   }
 
   @Test
@@ -144,7 +145,7 @@ class MigrationTest {
     result(source.auth().grantRole("new", "r"));
     Auth.Permission read = new Auth.Permission(Auth.Permission.Access.READ, Interval.prefix("a"));
     result(copy.auth().permit("r", read));
-    differs("user \"new\" has other roles in the copy, role \"r\" has other permissions");
+    differs("user \"new\" has different roles in the copy, role \"r\" has different permissions");
     result(copy.auth().grantRole("new", "r"));
     result(source.auth().permit("r", read));
     result(source.auth().changePassword("old", "changed"));
@@ -259,7 +260,7 @@ class MigrationTest {
     result(source.put("d", "1"));
     result(copy.put("d", "2"));
     assertThatThrownBy(this::migrate)
-        .hasMessage("the clusters differ at revision 6: they have other keys or values");
+        .hasMessage("the clusters differ at revision 6: they have different keys or values");
     result(source.put("e", "1"));
     result(source.compact(7, true));
     assertThatThrownBy(this::migrate).hasMessageStartingWith("the source has compacted revision 6");
