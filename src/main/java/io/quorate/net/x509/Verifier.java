@@ -79,7 +79,7 @@ public record Verifier(
         throw new CertificateException(
             "certificate has the common name "
                 + CertificateNames.quoted(name)
-                + ", expected "
+                + ", but the allowed names are "
                 + allowedCommonNames);
       }
     }

@@ -22,7 +22,7 @@ class SummaryTest {
   void beginsWithTheVerdictAndTheWorstFindings() {
     String text = Summary.text(SampleRun.of(7, 60, 3000), SampleRun.broken(), REPLAY);
     assertThat(text)
-        .startsWith("A PROMISE WAS BROKEN: every key is linearizable: a read of k0 gave")
+        .startsWith("A GUARANTEE WAS VIOLATED: every key is linearizable: a read of k0 gave")
         .contains("seed 7, 1 min 00 s", "members 3: n1, n2, n3", "\nregister ", "\nfault ")
         .endsWith("\nagain: " + REPLAY + "\n");
     assertThat(text.indexOf("broken  ")).isLessThan(text.indexOf("inconclusive  ")).isPositive();

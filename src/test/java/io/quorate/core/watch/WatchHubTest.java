@@ -393,8 +393,7 @@ class WatchHubTest {
         .containsExactly(
             "created 0 @0",
             "created 1 @0",
-            "refused @0 no memory for another watch: the others take the 500 bytes that they may"
-                + " have");
+            "refused @0 no memory for another watch: existing watches use the limit of 500 bytes");
     hub.cancel(1, 0);
     watch(key("c"), 0);
     assertThat(out.take()).containsExactly("canceled 0 @0", "created 2 @0");
