@@ -640,7 +640,19 @@
             </goals>
             <configuration>
               <outputDirectory>${dist}/lib</outputDirectory>
-              <excludeGroupIds>software.amazon</excludeGroupIds>
+              <excludeGroupIds>software.amazon,org.bouncycastle</excludeGroupIds>
+            </configuration>
+          </execution>
+          <!-- Off the class path of members; SelfSignedCertificate says why. -->
+          <execution>
+            <id>signed</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${dist}/lib/signed</outputDirectory>
+              <includeGroupIds>org.bouncycastle</includeGroupIds>
             </configuration>
           </execution>
           <!-- Only quorate utl has the AWS SDK on its class path. -->

@@ -149,7 +149,8 @@ train() {
 train_both() {
   say "training the CDS archives, which shorten later starts; this takes about a minute"
   prepare serve
-  members=$class_path
+  # The member that ctl trains with.
+  members="$class_path:$dist/lib/signed/*"
   train --version && prepare ctl && train version
 }
 

@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -21,6 +22,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.objectweb.asm.ClassReader;
 
@@ -58,11 +61,25 @@ class DistributionIT {
   @Test
   void onlyUtlHasTheAwsSdkAndNoCommandASecondNetty() throws Exception {
     try (URLClassLoader utl = loaderOf("utl");
-        URLClassLoader bench = loaderOf("bench")) {
+        URLClassLoader chaos = loaderOf("chaos")) {
       assertThat(utl.findResource("software/amazon/awssdk/services/s3/S3Client.class")).isNotNull();
-      assertThat(bench.findResource("software/amazon/")).isNull();
+      assertThat(chaos.findResource("software/amazon/")).isNull();
       assertThat(utl.findResource("software/amazon/awssdk/http/nio/netty/")).isNull();
       assertThat(utl.findResource("io/grpc/netty/")).isNull();
+    }
+  }
+
+  /** The JVM would verify it at every start. */
+  @Test
+  void membersHaveNoSignedJarOnTheirClassPath() throws IOException {
+    try (DirectoryStream<Path> jars = Files.newDirectoryStream(LIB, "*.jar")) {
+      for (Path jar : jars) {
+        try (ZipFile file = new ZipFile(jar.toFile())) {
+          assertThat(file.stream().map(ZipEntry::getName).filter(name -> name.endsWith(".SF")))
+              .as("signatures of %s", jar)
+              .isEmpty();
+        }
+      }
     }
   }
 

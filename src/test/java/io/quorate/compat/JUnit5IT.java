@@ -50,7 +50,7 @@ class JUnit5IT {
   }
 
   private static String librariesOf(Path jar) throws IOException {
-    try (Stream<Path> files = Files.list(jar.resolveSibling("lib"))) {
+    try (Stream<Path> files = Files.walk(jar.resolveSibling("lib"))) {
       return files
           .filter(Files::isRegularFile)
           .map(Path::toString)

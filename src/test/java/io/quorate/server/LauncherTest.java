@@ -203,12 +203,12 @@ class LauncherTest extends LauncherTree {
     "ctl, tools.ctl.CtlMain, netty-b",
     "utl, tools.utl.UtlMain, a netty-b s3/c",
     "chaos, chaos.ChaosMain, a netty-b",
-    "bench, tools.bench.BenchMain, a netty-b"
+    "bench, tools.bench.BenchMain, a netty-b signed/d"
   })
   void eachCommandGetsItsJarsInOrder(String command, String main, String jars) throws Exception {
     makeJar();
     Path dist = home.toRealPath().resolve("target/dist");
-    for (String jar : List.of("s3/c", "netty-b", "a")) {
+    for (String jar : List.of("signed/d", "s3/c", "netty-b", "a")) {
       script(dist.resolve("lib/" + jar + ".jar"), "jar");
     }
     StringBuilder classPath = new StringBuilder(dist + "/quorate.jar");

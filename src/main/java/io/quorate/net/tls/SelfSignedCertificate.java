@@ -1,11 +1,13 @@
 package io.quorate.net.tls;
 
-import io.quorate.net.x509.CertificateNames;
 import io.quorate.net.x509.Pem;
 import java.io.IOException;
-import java.math.BigInteger;
-import java.net.InetAddress;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,27 +16,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
-import java.security.SecureRandom;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Date;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import org.bouncycastle.asn1.DEROctetString;
-import org.bouncycastle.asn1.x500.X500Name;
-import org.bouncycastle.asn1.x509.BasicConstraints;
-import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
-import org.bouncycastle.asn1.x509.Extension;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
-import org.bouncycastle.asn1.x509.KeyPurposeId;
-import org.bouncycastle.asn1.x509.KeyUsage;
-import org.bouncycastle.cert.X509v3CertificateBuilder;
-import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
-import org.bouncycastle.operator.ContentSigner;
-import org.bouncycastle.operator.OperatorCreationException;
-import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +32,13 @@ public final class SelfSignedCertificate {
   private static final Logger LOG = LoggerFactory.getLogger(SelfSignedCertificate.class);
 
   private static final Duration YEAR = Duration.ofDays(365);
-  private static final int SERIAL_BITS = 127;
+
+  /**
+   * The system property with the directory of Bouncy Castle, if it is not on the class path. Its
+   * jars are signed, and verifying them would slow every start by more than half a second: Pekko
+   * reads all manifests on the class path.
+   */
+  private static final String SIGNED_JARS = "quorate.signed.jars";
 
   private SelfSignedCertificate() {}
 
@@ -98,45 +90,32 @@ public final class SelfSignedCertificate {
   /** Encodes a certificate for {@code pair} and {@code hosts} in DER. */
   static byte[] encode(KeyPair pair, List<String> hosts, Instant begin, Instant end)
       throws GeneralSecurityException {
-    X500Name name = new X500Name("O=quorate");
-    BigInteger serial = new BigInteger(SERIAL_BITS, new SecureRandom()).add(BigInteger.ONE);
-    X509v3CertificateBuilder certificate =
-        new JcaX509v3CertificateBuilder(
-            name, serial, Date.from(begin), Date.from(end), name, pair.getPublic());
-    KeyPurposeId[] purposes = {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
-    try {
-      certificate
-          .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
-          // for handshakes, and for its own signature
-          .addExtension(
-              Extension.keyUsage,
-              true,
-              new KeyUsage(KeyUsage.digitalSignature | KeyUsage.keyCertSign))
-          .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes));
-      if (!hosts.isEmpty()) {
-        certificate.addExtension(Extension.subjectAlternativeName, false, names(hosts));
-      }
-      return certificate.build(signer(pair)).getEncoded();
-    } catch (IOException | OperatorCreationException e) {
+    String signedJars = System.getProperty(SIGNED_JARS);
+    if (signedJars == null) {
+      return CertificateEncoder.encode(pair, hosts, begin, end);
+    }
+    try (URLClassLoader loader = loaderWith(Path.of(signedJars))) {
+      Method encode =
+          loader
+              .loadClass("io.quorate.net.tls.CertificateEncoder")
+              .getDeclaredMethod("encode", KeyPair.class, List.class, Instant.class, Instant.class);
+      encode.setAccessible(true);
+      return (byte[]) encode.invoke(null, pair, hosts, begin, end);
+    } catch (InvocationTargetException e) {
+      throw new GeneralSecurityException(e.getCause());
+    } catch (IOException | ReflectiveOperationException | LinkageError e) {
       throw new GeneralSecurityException(e);
     }
   }
 
-  /** Signs with the EC key of {@code pair}. */
-  static ContentSigner signer(KeyPair pair) throws OperatorCreationException {
-    return new JcaContentSignerBuilder("SHA256withECDSA").build(pair.getPrivate());
-  }
-
-  /** The subject alternative names for {@code hosts}, names and addresses. */
-  static GeneralNames names(List<String> hosts) {
-    return new GeneralNames(
-        hosts.stream().map(SelfSignedCertificate::name).toArray(GeneralName[]::new));
-  }
-
-  private static GeneralName name(String host) {
-    Optional<InetAddress> address = CertificateNames.address(host);
-    return address.isPresent()
-        ? new GeneralName(GeneralName.iPAddress, new DEROctetString(address.get().getAddress()))
-        : new GeneralName(GeneralName.dNSName, host);
+  private static URLClassLoader loaderWith(Path folder) throws IOException {
+    List<URL> urls = new ArrayList<>();
+    urls.add(SelfSignedCertificate.class.getProtectionDomain().getCodeSource().getLocation());
+    try (DirectoryStream<Path> jars = Files.newDirectoryStream(folder, "*.jar")) {
+      for (Path jar : jars) {
+        urls.add(jar.toUri().toURL());
+      }
+    }
+    return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
   }
 }

@@ -1,9 +1,11 @@
 package io.quorate.net.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.net.x509.CertificateNames;
 import io.quorate.net.x509.Pem;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -35,6 +37,23 @@ class SelfSignedCertificateTest {
     X509Certificate certificate = Pem.certificates(Pem.encode("CERTIFICATE", der)).get(0);
     certificate.verify(pair.getPublic());
     return certificate;
+  }
+
+  @Test
+  void bouncyCastleIsLoadedFromTheDirectoryThatTheLauncherNames() throws Exception {
+    Instant now = Instant.now();
+    System.setProperty("quorate.signed.jars", dir.toString());
+    try {
+      assertThatThrownBy(() -> certificate(now, now, "a")).hasMessageContaining("bouncycastle");
+      for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
+        if (entry.contains("bouncycastle")) {
+          Files.copy(Path.of(entry), dir.resolve(Path.of(entry).getFileName()));
+        }
+      }
+      assertThat(CertificateNames.of(certificate(now, now, "::1")).isFor("::1")).isTrue();
+    } finally {
+      System.clearProperty("quorate.signed.jars");
+    }
   }
 
   /** The longer validity ends after 2050, which needs GeneralizedTime. */

@@ -96,7 +96,7 @@ public final class TestAuthority {
           Pem.certificates(Files.readString(each.certificate())).get(0).getSerialNumber();
       list.addCRLEntry(number, now, CRLReason.unspecified);
     }
-    return Files.write(file, list.build(SelfSignedCertificate.signer(pair)).getEncoded());
+    return Files.write(file, list.build(CertificateEncoder.signer(pair)).getEncoded());
   }
 
   byte[] certificate(Subject subject, KeyPair keys) {
@@ -122,9 +122,9 @@ public final class TestAuthority {
       }
       if (!subject.hosts().isEmpty()) {
         certificate.addExtension(
-            Extension.subjectAlternativeName, false, SelfSignedCertificate.names(subject.hosts()));
+            Extension.subjectAlternativeName, false, CertificateEncoder.names(subject.hosts()));
       }
-      return certificate.build(SelfSignedCertificate.signer(pair)).getEncoded();
+      return certificate.build(CertificateEncoder.signer(pair)).getEncoded();
     } catch (IOException | OperatorCreationException e) {
       throw new AssertionError(e);
     }
