@@ -131,6 +131,9 @@ class LauncherBuildTest extends LauncherTree {
     makeJar();
     Files.writeString(home.resolve("target/dist/version.txt"), Version.text());
     assertThat(run(env, launcher.toString(), "ctl").err()).isEmpty();
+    Path split = Files.createFile(home.resolve("target/dist/quorate-ctl.jar"));
+    assertThat(run(env, launcher.toString(), "ctl").err()).contains("building");
+    assertThat(split).doesNotExist();
     Files.writeString(home.resolve("target/dist/version.txt"), "etcd Version: 1\n");
     Run run = run(env, launcher.toString(), "ctl");
     assertThat(run.err()).contains("building");
