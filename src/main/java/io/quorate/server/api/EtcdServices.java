@@ -18,6 +18,8 @@ import io.quorate.proto.etcd.Lock;
 import io.quorate.proto.etcd.Maintenance;
 import io.quorate.proto.etcd.Watch;
 import io.quorate.proto.health.Health;
+import io.quorate.proto.health.HealthCheckRequest;
+import io.quorate.proto.health.HealthCheckResponse;
 import io.quorate.proto.own.Backup;
 import io.quorate.server.api.common.Authenticator;
 import io.quorate.server.api.common.QuotaGuard;
@@ -30,6 +32,7 @@ import io.quorate.server.login.TokenProvider;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
@@ -114,6 +117,7 @@ public final class EtcdServices {
 
     // Locks and elections call the other services, with the token of their client.
     LocalCalls calls = new LocalCalls(methods);
+    node.readAccess().readerPool().execute(() -> loadHandlers(calls));
     MethodTable.Builder more = MethodTable.builder(metrics);
     LockService.of(calls).addTo(more, system);
     ElectionService.of(calls, kv.budget()).addTo(more, system);
@@ -121,6 +125,16 @@ public final class EtcdServices {
     // Reflection tells nothing about the store, so it needs neither a login nor a cluster.
     new Reflection(DESCRIPTIONS, system).addTo(more);
     return methods.and(more.build());
+  }
+
+  /** Loads the classes of Pekko gRPC, for which the first client would otherwise wait. */
+  private static void loadHandlers(LocalCalls calls) {
+    String path = "/" + Health.name + "/Check";
+    calls.call(
+        RequestContext.of(path, Map.of()),
+        path,
+        HealthCheckRequest.getDefaultInstance(),
+        HealthCheckResponse.parser());
   }
 
   private static WatchService watch(Node node, Authenticator authenticator, GrpcLimits limits) {
