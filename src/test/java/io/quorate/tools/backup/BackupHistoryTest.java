@@ -175,7 +175,11 @@ class BackupHistoryTest extends BackupFixture {
         "backup", "--target=" + backups, "--endpoints=127.0.0.1:" + member.clients()
       };
       assertThat(run(backup)).isZero();
-      own.txn(Txn.when().then(puts)).toCompletableFuture().join();
+      // A busy machine may apply so large a transaction only after the call has timed out.
+      var unused = own.txn(Txn.when().then(puts));
+      await()
+          .ignoreExceptions()
+          .until(() -> own.get(Bytes.ofLong(0)).toCompletableFuture().join().isPresent());
       assertThat(run(backup)).isZero();
     }
     assertThat(text.toString())
