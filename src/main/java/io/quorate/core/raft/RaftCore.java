@@ -23,12 +23,13 @@ import java.util.function.LongConsumer;
  *   ... when the state machine is done:  core.applyConfChange for each change; core.applied(index)
  * </pre>
  *
- * Acknowledgements may come late; {@link #ready} may be called meanwhile. At most one {@link
- * Ready.Persist} is outstanding: changes during a write share the next one.
+ * Both acknowledgements may come late; {@link #ready} may be called meanwhile. At most one {@link
+ * Ready.Persist} is outstanding at a time: changes during a write share the next one.
  *
- * <p>The log of each initial member begins after entry 1 of term 1: {@linkplain RaftLog#base base}
- * and {@code applied} are 1, the state is {@code new HardState(1, NOBODY, 1)}. So a later member
- * with an empty log needs a snapshot, which carries the initial membership, too.
+ * <p>The log of each initial member begins after entry 1 of term 1: its {@linkplain RaftLog#base
+ * base} is that entry, its state {@code new HardState(1, NOBODY, 1)}, and {@code applied} is 1. So
+ * a member that joins later with an empty log (base 0, an empty membership) cannot be served from
+ * the log: it needs a snapshot, which carries the initial membership, too.
  *
  * <p>Safety never depends on time: no read relies on a leader lease. A violated invariant throws
  * {@link IllegalStateException}, after which the member must stop.
@@ -111,9 +112,9 @@ public final class RaftCore {
   }
 
   /**
-   * Campaigns now instead of after the election timeout, for example after {@link #forgetLeader}.
-   * Returns false unless this member is a voter that does not lead and has applied every committed
-   * membership change.
+   * Campaigns now instead of after the election timeout: in the first election of a new cluster,
+   * and after {@link #forgetLeader}. Returns false for a leader, a learner and a non-member, and
+   * while a committed membership change is not applied.
    */
   public boolean campaign() {
     if (!mayCampaign()) {
@@ -127,7 +128,10 @@ public final class RaftCore {
     return true;
   }
 
-  /** Appends at least one command, or forwards them to the leader, adjacent and in this order. */
+  /**
+   * Appends commands, or forwards them to the leader, adjacent and in this order. There is at least
+   * one.
+   */
   public ProposeResult propose(List<Bytes> payloads) {
     Check.that(!payloads.isEmpty(), "nothing is proposed");
     return role.propose(LogEntry.Kind.NORMAL, payloads);
@@ -143,8 +147,8 @@ public final class RaftCore {
 
   /**
    * Requests the read index for a linearizable read (dissertation, section 6.4). The response is a
-   * {@link ReadState} with the unique {@code context}; it may never come if the leader changes.
-   * Returns false if no leader is known or too many reads wait.
+   * {@link ReadState} with {@code context}, which the owner makes unique; it may never come if the
+   * leader changes. Returns false if no leader is known or too many reads wait.
    */
   public boolean readIndex(long context) {
     return role.readIndex(context);
@@ -152,17 +156,19 @@ public final class RaftCore {
 
   /**
    * Transfers leadership to the voter {@code target} (dissertation, section 3.10); a follower
-   * forwards the request. Returns false if it cannot begin, as when {@code target} is down. The
-   * leader refuses proposals until the end of the transfer, at most for an election timeout.
+   * forwards the request to the leader. Returns false if the transfer cannot begin, for example
+   * because {@code target} does not respond. The leader refuses proposals until the transfer ends
+   * or an election timeout has passed.
    */
   public boolean transferLeadership(long target) {
     return role.transfer(target);
   }
 
   /**
-   * Steps down as a leader whose disk or state machine stalls: transfers leadership to the most
-   * up-to-date voter, and becomes a follower after an election timeout at the latest. A sole voter
-   * stays the leader. Returns whether this member led and is not the sole voter.
+   * Steps down as a leader that cannot work, since its disk or its state machine stalls. It
+   * transfers leadership to the most up-to-date voter, and becomes a follower after an election
+   * timeout even if that voter does not take over. A sole voter stays the leader, since nobody
+   * could replace it. Returns whether this member led and is not the sole voter.
    */
   public boolean resign() {
     if (!(role instanceof LeaderRole leading) || quorum.isOnly(config.id())) {
@@ -173,9 +179,10 @@ public final class RaftCore {
   }
 
   /**
-   * Forgets the leader, whose process is known to have ended, so that this member votes before the
-   * election timeout. Always safe, since nothing relies on a leader lease. The owner calls {@link
-   * #campaign} after some jitter. Returns whether there was a leader to forget.
+   * Forgets the leader, whose process is known to be gone (its connection was closed, and its port
+   * refuses new ones), so that this member votes without waiting for the election timeout. This is
+   * always safe, since nothing relies on a leader lease. The owner calls {@link #campaign} after
+   * some jitter. Returns whether there was a leader to forget.
    */
   public boolean forgetLeader() {
     if (role.kind() != RoleKind.FOLLOWER || leader == HardState.NOBODY) {
@@ -186,8 +193,9 @@ public final class RaftCore {
   }
 
   /**
-   * Suspends a member whose disk may have been wiped, and votes and entries with it: it neither
-   * votes nor acknowledges nor campaigns until {@link #resume}. Call this before any other input.
+   * Suspends a member whose disk may have been wiped: it neither votes nor acknowledges entries nor
+   * campaigns until {@link #resume}, since it may have forgotten votes and entries. Call this
+   * before any other input.
    */
   public void suspend() {
     participating = false;
@@ -195,7 +203,8 @@ public final class RaftCore {
 
   /**
    * Resumes a suspended member that has certainly lost no acknowledged entry. It may have lost a
-   * vote, so it neither votes nor leads up to {@code knownTerm}, the highest term that others know.
+   * vote: so it neither votes nor leads in terms up to {@code knownTerm}, the highest that the
+   * other members know of.
    */
   public void resume(long knownTerm) {
     participating = true;
@@ -206,9 +215,10 @@ public final class RaftCore {
   }
 
   /**
-   * Starts with a whole log but without a state machine, which was damaged or lost. This member
-   * votes and acknowledges entries, but neither applies entries nor leads until {@link #rewind}, or
-   * a snapshot beyond its log. Call this before any other input.
+   * Starts without a state machine, since it was damaged or lost, but with a whole log. This member
+   * votes and acknowledges entries, but neither applies entries nor leads until it has a state
+   * machine again: by {@link #rewind}, or by a snapshot beyond its log. Call this before any other
+   * input.
    */
   public void awaitRepair() {
     repairing = true;
@@ -238,7 +248,9 @@ public final class RaftCore {
     }
   }
 
-  /** Reports the end of a snapshot transfer; {@code arrived} if {@code member} has all of it. */
+  /**
+   * Reports the end of a snapshot transfer; {@code arrived} if {@code member} received all of it.
+   */
   public void reportSnapshot(long member, boolean arrived) {
     if (role instanceof LeaderRole leading) {
       leading.snapshotEnded(member, arrived);
@@ -246,10 +258,10 @@ public final class RaftCore {
   }
 
   /**
-   * Applies a membership change. Call this in log order, before {@link #applied} covers the entry,
-   * but not for a change that the state machine refused, as it does on all members alike. An entry
-   * that a snapshot covers has no effect. Throws {@link IllegalArgumentException} for a change that
-   * the membership does not allow.
+   * Applies a membership change, which takes effect at once. Call this in log order, before {@link
+   * #applied} covers the entry, but not for a change that the state machine refused, as it does on
+   * all members alike. An entry that a snapshot already covers has no effect. Throws {@link
+   * IllegalArgumentException} for a change that the membership does not allow.
    *
    * @param index the index of the entry
    * @return the membership in force
@@ -261,7 +273,9 @@ public final class RaftCore {
     return membership;
   }
 
-  /** Reports that the write of {@code ticket} is durable; throws for any but the last ticket. */
+  /**
+   * Reports that the write of {@code ticket} is durable; throws for any ticket but the last one.
+   */
   public void persisted(long ticket) {
     Ready.Persist done = outbox.persisted(ticket);
     role.persisted(done.hardState());
@@ -347,9 +361,9 @@ public final class RaftCore {
     return role;
   }
 
-  // A higher term is adopted (paper, figure 2), but not that of a pre-vote, which nobody has
-  // entered, nor that of a candidate while this member hears from a leader (dissertation, section
-  // 4.2.3), unless that leader requested the election.
+  // A higher term is adopted (paper, figure 2, rules for all servers). Exceptions are the term of a
+  // pre-vote, which nobody has entered, and that of a candidate while this member hears from a
+  // leader (dissertation, section 4.2.3), unless that leader requested the election.
   private boolean raiseTerm(Message m) {
     boolean requestsVote = m.kind() == Message.Kind.PRE_VOTE || m.kind() == Message.Kind.VOTE;
     boolean transfer = m instanceof Message.Vote vote && vote.transfer();
@@ -370,8 +384,9 @@ public final class RaftCore {
         || (leader != HardState.NOBODY && electionElapsed < config.electionTicks());
   }
 
-  // A stale leader must learn the term, since a member with pre-vote does not raise it by
-  // campaigning. A stale candidate must learn it, since its log may be the only one that can win.
+  // Tells the sender the current term. A stale leader must learn it, since a member with pre-vote
+  // does not raise the term of others by campaigning. A stale candidate must learn it, since its
+  // log may be the only one that can win.
   private void rejectStale(Message m) {
     LogPosition known = log.position();
     if (m.kind().isFromLeader()) {
