@@ -1,6 +1,5 @@
 package io.quorate.node;
 
-import io.quorate.base.Durations;
 import io.quorate.core.lease.LeaseLimits;
 import io.quorate.core.lease.LessorPromotion;
 import io.quorate.core.mvcc.DiskView;
@@ -327,7 +326,7 @@ final class NodeGuardian {
   private RaftOwner owner(LessorPromotion promotion) {
     ActorSystem<Void> system = context.getSystem();
     Duration delay =
-        Durations.multipliedBy(node.settings().timing().electionTimeout(), REMOVED_TIMEOUTS);
+        node.settings().timing().electionTimeout().multipliedBy(REMOVED_TIMEOUTS);
     return new RaftOwner() {
       @Override
       public void onStatus(RaftStatus status) {

@@ -1,6 +1,5 @@
 package io.quorate.net.peer;
 
-import io.quorate.base.Durations;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.apache.pekko.stream.Attributes;
@@ -65,7 +64,7 @@ final class PeerConnectionStage extends GraphStage<FlowShape<ByteString, ByteStr
     public void preStart() {
       AsyncCallback<BoxedUnit> wake = createAsyncCallback(unit -> drain());
       queue.attach(() -> wake.invoke(BoxedUnit.UNIT));
-      Duration half = Durations.dividedBy(keepAlive, 2);
+      Duration half = keepAlive.dividedBy(2);
       scheduleWithFixedDelay("alive", half, half);
       pull(in);
     }

@@ -1,6 +1,5 @@
 package io.quorate.net.peer;
 
-import io.quorate.base.Durations;
 import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.actor.ActorSystem;
@@ -277,7 +276,7 @@ final class PeerLink {
       events.add(() -> listener.onDown(member, refused));
     }
     Duration delay = attempt.wasClosedHere() ? Duration.ZERO : pauseAfter(attempt, error);
-    Duration longer = Durations.multipliedBy(backoff, 2);
+    Duration longer = backoff.multipliedBy(2);
     Duration longest = dialler.timing().backoffMax();
     backoff = longer.compareTo(longest) < 0 ? longer : longest;
     scheduleNext(delay);

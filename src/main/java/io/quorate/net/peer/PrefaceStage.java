@@ -1,6 +1,5 @@
 package io.quorate.net.peer;
 
-import io.quorate.base.Durations;
 import io.quorate.net.peer.Preface.Refusal;
 import java.time.Duration;
 import org.apache.pekko.stream.Attributes;
@@ -143,7 +142,7 @@ final class PrefaceStage extends GraphStage<FlowShape<ByteString, ByteString>> {
         pullNext();
       } else {
         open = true;
-        Duration check = Durations.dividedBy(timing.idleTimeout(), 4);
+        Duration check = timing.idleTimeout().dividedBy(4);
         scheduleWithFixedDelay("silent", check, check);
         ByteString first = gathered.drop(Frames.HEAD_BYTES).take(length).compact();
         gathered = gathered.drop(Frames.HEAD_BYTES + length);

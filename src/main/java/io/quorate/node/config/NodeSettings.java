@@ -1,6 +1,5 @@
 package io.quorate.node.config;
 
-import io.quorate.base.Durations;
 import io.quorate.core.statemachine.AutoCompaction;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.peer.PeerTransport;
@@ -113,7 +112,7 @@ public record NodeSettings(
 
     /** The shortest time without a heartbeat after which a follower campaigns. */
     public Duration electionTimeout() {
-      return Durations.multipliedBy(tick, electionTicks);
+      return tick.multipliedBy(electionTicks);
     }
   }
 
@@ -157,6 +156,6 @@ public record NodeSettings(
 
   /** The request time-out: five seconds and two election time-outs, as in etcd. */
   public Duration requestTimeout() {
-    return Duration.ofSeconds(5).plus(Durations.multipliedBy(timing.electionTimeout(), 2));
+    return Duration.ofSeconds(5).plus(timing.electionTimeout().multipliedBy(2));
   }
 }

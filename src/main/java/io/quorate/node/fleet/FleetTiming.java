@@ -1,6 +1,5 @@
 package io.quorate.node.fleet;
 
-import io.quorate.base.Durations;
 import java.time.Duration;
 import java.util.Map;
 
@@ -21,49 +20,49 @@ record FleetTiming(Duration reportInterval) {
 
   /** How often the actor examines Raft, Pekko Cluster and the reports. */
   Duration checkInterval() {
-    return Durations.dividedBy(reportInterval, 4);
+    return reportInterval.dividedBy(4);
   }
 
   /** How long a member counts as live after its last report. */
   Duration livenessTimeout() {
-    return Durations.multipliedBy(reportInterval, 5);
+    return reportInterval.multipliedBy(5);
   }
 
   /**
    * How long members wait for the fleet of the leader before they form one around another member.
    */
   Duration leaderWait() {
-    return Durations.multipliedBy(reportInterval, 3);
+    return reportInterval.multipliedBy(3);
   }
 
   /** How often a member that is not live is asked for its port. */
   Duration portQueryInterval() {
-    return Durations.multipliedBy(reportInterval, 2);
+    return reportInterval.multipliedBy(2);
   }
 
   /** How long a member must have been in the wrong Pekko cluster before its fleet restarts. */
   Duration misplacedTimeout() {
-    return Durations.multipliedBy(reportInterval, 8);
+    return reportInterval.multipliedBy(8);
   }
 
   /** The matching settings of Pekko Cluster. */
   Map<String, Object> settings() {
-    Duration gossipInterval = Durations.dividedBy(reportInterval, 2);
+    Duration gossipInterval = reportInterval.dividedBy(2);
     return Map.of(
         "pekko.cluster.gossip-interval", gossipInterval,
         "pekko.cluster.leader-actions-interval", gossipInterval,
-        "pekko.cluster.seed-node-timeout", Durations.multipliedBy(reportInterval, 2),
-        "pekko.cluster.retry-unsuccessful-join-after", Durations.multipliedBy(reportInterval, 2),
+        "pekko.cluster.seed-node-timeout", reportInterval.multipliedBy(2),
+        "pekko.cluster.retry-unsuccessful-join-after", reportInterval.multipliedBy(2),
         "pekko.cluster.allow-weakly-up-members", reportInterval,
         "pekko.cluster.failure-detector.heartbeat-interval", reportInterval,
         // A pause of the garbage collector or of the machine is no failure.
         "pekko.cluster.failure-detector.acceptable-heartbeat-pause",
-            Durations.multipliedBy(reportInterval, 3),
+            reportInterval.multipliedBy(3),
         // The interval of attempts to reach a member that is down.
         "pekko.remote.artery.advanced.outbound-restart-backoff", reportInterval,
         // Otherwise the first message after a pause costs a handshake. After a restart Pekko does
         // one anyway.
         "pekko.remote.artery.advanced.inject-handshake-interval",
-            Durations.multipliedBy(reportInterval, 12));
+            reportInterval.multipliedBy(12));
   }
 }

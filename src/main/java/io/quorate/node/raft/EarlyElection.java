@@ -1,6 +1,5 @@
 package io.quorate.node.raft;
 
-import io.quorate.base.Durations;
 import io.quorate.base.SeededRandom;
 import io.quorate.core.raft.HardState;
 import io.quorate.core.raft.RaftCore;
@@ -55,7 +54,7 @@ final class EarlyElection {
     }
     // A leader would send a heartbeat within this delay.
     retriesLeft = RETRIES_MAX;
-    return Durations.multipliedBy(tick, 2).plus(jitter(tick));
+    return tick.multipliedBy(2).plus(jitter(tick));
   }
 
   /**
@@ -79,7 +78,7 @@ final class EarlyElection {
     if (retriesLeft == 0) {
       return null;
     }
-    Duration pause = Durations.multipliedBy(RETRY, 1L << (RETRIES_MAX - retriesLeft));
+    Duration pause = RETRY.multipliedBy(1L << (RETRIES_MAX - retriesLeft));
     retriesLeft--;
     return pause.plus(jitter(pause));
   }

@@ -1,6 +1,5 @@
 package io.quorate.node.raft;
 
-import io.quorate.base.Durations;
 import io.quorate.base.Membership;
 import io.quorate.base.SeededRandom;
 import io.quorate.core.raft.ConfChange;
@@ -136,7 +135,7 @@ public final class RaftActor extends AbstractBehavior<RaftCommand> {
     this.submitter = new RequestSubmitter(dependencies);
     this.applied = settings.store().meta().index();
     this.handedToApply = applied;
-    Duration timeout = Durations.multipliedBy(settings.tick(), settings.config().electionTicks());
+    Duration timeout = settings.tick().multipliedBy(settings.config().electionTicks());
     this.stalls = new StallDetector(timeout.toNanos(), System.nanoTime());
     this.logWriter = new LogWriter(context, settings, retention, dependencies);
     this.initialLog = new InitialLog(settings.store(), settings.forced(), logWriter);

@@ -74,13 +74,9 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
    */
   static final Duration DISARM_DELAY_MIN = Duration.ofMinutes(1);
 
-  /**
-   * How many checks in a row must find space. The time between the first and the last counts.
-   * {@link Duration#dividedBy(Duration)} would slow down the start, see {@link
-   * io.quorate.base.Durations}.
-   */
+  /** How many checks in a row must find space. The time between the first and the last counts. */
   private static final int CHECKS_WITH_SPACE_MIN =
-      1 + (int) (DISARM_DELAY_MIN.toMillis() / CHECK_INTERVAL.toMillis());
+      1 + (int) DISARM_DELAY_MIN.dividedBy(CHECK_INTERVAL);
 
   private final Dependencies dependencies;
   private final Alarm ownAlarm;
