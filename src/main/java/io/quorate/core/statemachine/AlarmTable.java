@@ -14,9 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /** The active alarms. Used by one thread. */
 final class AlarmTable {
+  /** Who raised an alarm. Its row holds one byte: 1 for the quota, 0 for an operator. */
+  private enum Raised {
+    NO,
+    BY_QUOTA,
+    BY_OPERATOR
+  }
+
   private final KvStore store;
-  // Each active alarm, and whether the quota raised it.
-  private final SortedMap<Alarm, Boolean> alarms = new TreeMap<>();
+  private final SortedMap<Alarm, Raised> alarms = new TreeMap<>();
 
   /** Reads the table from {@code disk}; changes go to {@code store}. */
   AlarmTable(DiskView disk, KvStore store) {
@@ -27,7 +33,7 @@ final class AlarmTable {
         (key, value) -> {
           alarms.put(
               new Alarm(key.longAt(0), CodedEnum.ofCode(Alarm.Type.values(), key.at(8))),
-              value.at(0) != 0);
+              value.at(0) != 0 ? Raised.BY_QUOTA : Raised.BY_OPERATOR);
           return true;
         });
   }
@@ -39,7 +45,7 @@ final class AlarmTable {
 
   /** Those of {@link #all} that the quota raised. */
   List<Alarm> byQuota() {
-    return alarms.keySet().stream().filter(alarm -> alarms.get(alarm)).toList();
+    return alarms.keySet().stream().filter(alarm -> alarms.get(alarm) == Raised.BY_QUOTA).toList();
   }
 
   /** Whether an alarm of {@code type} is active for any member. */
@@ -53,30 +59,31 @@ final class AlarmTable {
     if (alarm.type() == Alarm.Type.NONE && command.raise()) {
       return List.of();
     }
-    Boolean before = alarms.get(alarm);
-    Boolean after = raisedBy(command, before);
-    boolean changed = !Objects.equals(before, after);
+    Raised before = alarms.getOrDefault(alarm, Raised.NO);
+    Raised after = after(command, before);
+    boolean changed = before != after;
     if (changed) {
-      if (after == null) {
+      if (after == Raised.NO) {
         alarms.remove(alarm);
         store.putTable(SystemTable.ALARM, alarm.key(), null);
       } else {
         alarms.put(alarm, after);
-        store.putTable(SystemTable.ALARM, alarm.key(), new ByteWriter(1).put(after).toBytes());
+        Bytes row = new ByteWriter(1).put(after == Raised.BY_QUOTA).toBytes();
+        store.putTable(SystemTable.ALARM, alarm.key(), row);
       }
     }
     return command.raise() || changed ? List.of(alarm) : List.of();
   }
 
-  /** Whether the alarm is then one that the quota raised; null when it is not active. */
-  private static @Nullable Boolean raisedBy(
-      StateMachineCommand.ChangeAlarm command, @Nullable Boolean before) {
-    if (command.raise()) {
+  private static Raised after(StateMachineCommand.ChangeAlarm command, Raised before) {
+    if (command.byQuota() && before == Raised.BY_OPERATOR) {
       // An alarm that an operator has raised, perhaps over that of the quota, stays until an
       // operator disarms it.
-      return command.byQuota() && !Boolean.FALSE.equals(before);
+      return before;
     }
-    boolean stays = command.byQuota() && Boolean.FALSE.equals(before);
-    return stays ? before : null;
+    if (!command.raise()) {
+      return Raised.NO;
+    }
+    return command.byQuota() ? Raised.BY_QUOTA : Raised.BY_OPERATOR;
   }
 }
