@@ -47,9 +47,7 @@ public final class ActorSystemConfig {
     Config config =
         ConfigFactory.parseMap(
                 Map.of(
-                    "quorate.journal.dir", journalDir.toString(),
-                    "quorate.snapshot-store.dir",
-                        journalDir.resolveSibling("snapshots").toString()))
+                    "quorate.journal.dir", journalDir.toString()))
             .withFallback(overrides)
             .withFallback(ConfigFactory.parseResources(LOADER, "quorate-node.conf"))
             .withFallback(ConfigFactory.defaultReferenceUnresolved(LOADER))

@@ -43,16 +43,10 @@ class PersistenceTckTest {
   }
 
   @Test
-  void snapshotStorePassesTheTck() {
-    run(new SnapshotStoreTck(config(directory)), 11);
-  }
-
-  @Test
-  void tckFailsForAStoreThatKeepsNothing() {
-    Config without =
-        ConfigFactory.parseString(
-            "pekko.persistence.snapshot-store.plugin = pekko.persistence.no-snapshot-store");
-    assertThatThrownBy(() -> run(new SnapshotStoreTck(without.withFallback(config(directory))), 1))
+  void tckFailsForAMissingJournal() {
+    Config broken =
+        ConfigFactory.parseString("pekko.persistence.journal.plugin = no-such-plugin");
+    assertThatThrownBy(() -> run(new JournalTck(broken.withFallback(config(directory))), 1))
         .isInstanceOf(AssertionError.class);
   }
 
@@ -94,12 +88,8 @@ class PersistenceTckTest {
             Map.of(
                 "pekko.persistence.journal.plugin",
                 "quorate.journal",
-                "pekko.persistence.snapshot-store.plugin",
-                "quorate.snapshot-store",
                 "quorate.journal.dir",
                 directory.resolve("journal").toString(),
-                "quorate.snapshot-store.dir",
-                directory.resolve("snapshots").toString(),
                 "pekko.test.single-expect-default",
                 WaitLimit.MAX,
                 "pekko.loglevel",
@@ -110,17 +100,6 @@ class PersistenceTckTest {
   private static final class JournalTck extends JavaJournalSpec {
     JournalTck(Config config) {
       super(config);
-    }
-  }
-
-  private static final class SnapshotStoreTck extends JavaSnapshotStoreSpec {
-    SnapshotStoreTck(Config config) {
-      super(config);
-    }
-
-    @Override
-    public CapabilityFlag supportsSerialization() {
-      return CapabilityFlag.on();
     }
   }
 }
