@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /**
- * Makes the log of one Raft group durable. One write is in flight at a time. Requests that arrive
+ * Makes the Raft log durable. One write is in flight at a time. Requests that arrive
  * meanwhile share the next write, which is one record and one sync (group commit).
  *
  * <p>The receiver first gets exactly one {@link Recovered} or {@link Failed}, then a {@link
@@ -107,9 +107,8 @@ public final class JournalActor extends AbstractPersistentActor {
   public record Failed(Throwable cause) implements Notice {}
 
   /**
-   * Which log is recovered, and how.
+   * How the log is recovered.
    *
-   * @param group the Raft group
    * @param appliedIndex the last index that the store contains, or {@link LogRecovery#AS_COMMITTED}
    * @param tailBytesMax the most bytes of entries that are recovered into memory; earlier entries
    *     are read from the journal on demand
@@ -117,7 +116,7 @@ public final class JournalActor extends AbstractPersistentActor {
    *     {@link RaftOwner#raiseDataDir}
    */
   public record Settings(
-      int group, long appliedIndex, long tailBytesMax, IntConsumer raiseDataDir) {}
+      long appliedIndex, long tailBytesMax, IntConsumer raiseDataDir) {}
 
   /** An alias of the dispatcher, which the configuration of a member maps to a thread pool. */
   public static final String DISPATCHER = "quorate.journal.actor-dispatcher";
@@ -159,7 +158,7 @@ public final class JournalActor extends AbstractPersistentActor {
 
   @Override
   public String persistenceId() {
-    return LogEvent.persistenceId(settings.group());
+    return LogEvent.PERSISTENCE_ID;
   }
 
   @Override
@@ -221,7 +220,7 @@ public final class JournalActor extends AbstractPersistentActor {
   }
 
   private void fail(Throwable cause) {
-    LOG.error("journal of group {} failed: {}", settings.group(), cause.toString());
+    LOG.error("journal failed: {}", cause.toString());
     receiver.tell(new Failed(cause));
   }
 
@@ -231,7 +230,7 @@ public final class JournalActor extends AbstractPersistentActor {
   }
 
   private void finishRecovery() {
-    LogReader reader = journals.reader(journalPluginId(), settings.group());
+    LogReader reader = journals.reader(journalPluginId());
     LogRecovery log = logSoFar();
     receiver.tell(new Recovered(reader == null ? log.content() : log.content(reader)));
     recovered = null;
@@ -255,14 +254,13 @@ public final class JournalActor extends AbstractPersistentActor {
     }
     write(
         new LogEvent.EntriesAppended(
-            settings.group(), request.hardState(), request.firstIndex(), request.entries()),
+            request.hardState(), request.firstIndex(), request.entries()),
         new Persisted(request.ticket()));
   }
 
   private void reset(Reset request) {
     write(
         new LogEvent.LogReset(
-            settings.group(),
             request.hardState(),
             request.snapshot().index(),
             request.snapshot().term(),
@@ -272,7 +270,7 @@ public final class JournalActor extends AbstractPersistentActor {
   }
 
   private void noteMembership(NoteMembership request) {
-    write(new LogEvent.MembersChanged(settings.group(), request.index(), request.members()), null);
+    write(new LogEvent.MembersChanged(request.index(), request.members()), null);
   }
 
   private void write(LogEvent event, @Nullable Notice confirmation) {
@@ -301,8 +299,7 @@ public final class JournalActor extends AbstractPersistentActor {
 
   private void warnOfDeletion(DeleteMessagesFailure failure) {
     LOG.warn(
-        "journal of group {} cannot delete up to {}: {}",
-        settings.group(),
+        "journal cannot delete up to {}: {}",
         failure.toSequenceNr(),
         failure.cause().toString());
   }

@@ -34,7 +34,6 @@ final class LogWriter {
     this.observer = dependencies.observer();
     JournalActor.Settings log =
         new JournalActor.Settings(
-            RaftActor.GROUP,
             settings.store().appliedIndex(),
             settings.tailBytesMax(),
             dependencies.owner()::raiseDataDir);

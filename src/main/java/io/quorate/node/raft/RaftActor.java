@@ -91,9 +91,6 @@ public final class RaftActor extends AbstractBehavior<RaftCommand> {
 
   private static final Logger LOG = LoggerFactory.getLogger(RaftActor.class);
 
-  /** The number of the only Raft group. */
-  static final int GROUP = 0;
-
   private final Settings settings;
   private final Dependencies dependencies;
   private final LogWriter logWriter;
@@ -143,7 +140,7 @@ public final class RaftActor extends AbstractBehavior<RaftCommand> {
     org.apache.pekko.actor.ActorSystem system = Adapter.toClassic(context.getSystem());
     this.source =
         new AsyncLogSource(
-            () -> JournalRegistry.get(system).reader(JournalActor.pluginId(system), GROUP),
+            () -> JournalRegistry.get(system).reader(JournalActor.pluginId(system)),
             pool,
             () -> self.tell(RaftCommand.Signal.ENTRIES_FETCHED),
             dependencies.owner()::onFailure);

@@ -175,17 +175,15 @@ public final class FileJournal extends AsyncWriteJournal {
         events.add(event);
       }
     }
-    int group = events.isEmpty() ? WriteRecord.NO_GROUP : events.get(0).group();
     WriteRecord.begin(
         buffer,
         write.persistenceId(),
-        group,
+        !events.isEmpty(),
         first.sequenceNr(),
         messages.size(),
         first.writerUuid());
     for (PersistentRepr message : messages) {
       if (message.payload() instanceof LogEvent event) {
-        Check.that(event.group() == group, "write for groups %d and %d", group, event.group());
         WriteRecord.putEvent(buffer, message.timestamp(), message.manifest(), event);
       } else {
         putSerialized(message, buffer);

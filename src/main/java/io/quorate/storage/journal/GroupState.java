@@ -6,9 +6,8 @@ import io.quorate.core.raft.HardState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one Raft group after its log events, without the entries.
+ * The state of the Raft group after its log events, without the entries.
  *
- * @param group the Raft group
  * @param hardState the latest hard state
  * @param lastIndex the index of the last entry
  * @param lastTerm the term of the last entry
@@ -16,27 +15,21 @@ import org.jspecify.annotations.Nullable;
  * @param members the latest membership, or null if none was recorded
  */
 record GroupState(
-    int group,
     HardState hardState,
     long lastIndex,
     long lastTerm,
     long membersIndex,
     @Nullable Membership members) {
 
-  static GroupState initial(int group) {
-    return new GroupState(group, HardState.INITIAL, 0, 0, 0, null);
-  }
+  static final GroupState INITIAL = new GroupState(HardState.INITIAL, 0, 0, 0, null);
 
   GroupState after(LogEvent event) {
     if (event instanceof LogEvent.EntriesAppended appended) {
       return after(LogEventCodec.AppendHeader.of(appended));
     } else if (event instanceof LogEvent.MembersChanged changed) {
-      return new GroupState(
-          group, hardState, lastIndex, lastTerm, changed.index(), changed.members());
+      return new GroupState(hardState, lastIndex, lastTerm, changed.index(), changed.members());
     } else if (event instanceof LogEvent.LogReset reset) {
-      return new GroupState(
-          group,
-          reset.hardState(),
+      return new GroupState(reset.hardState(),
           reset.prevIndex(),
           reset.prevTerm(),
           reset.membersIndex(),
@@ -47,9 +40,7 @@ record GroupState(
 
   GroupState after(LogEventCodec.AppendHeader appended) {
     boolean none = appended.count() == 0;
-    return new GroupState(
-        group,
-        appended.hardState(),
+    return new GroupState(appended.hardState(),
         none ? lastIndex : appended.lastIndex(),
         none ? lastTerm : appended.lastTerm(),
         membersIndex,
@@ -64,11 +55,11 @@ record GroupState(
 
   /** This state with a log whose last entry is {@code index} of {@code term}. */
   GroupState endingAt(long index, long term) {
-    return new GroupState(group, hardState, index, term, membersIndex, members);
+    return new GroupState(hardState, index, term, membersIndex, members);
   }
 
   /** The event that brings an empty log to this state, without its entries. */
   LogEvent.LogReset toReset() {
-    return new LogEvent.LogReset(group, hardState, lastIndex, lastTerm, membersIndex, members);
+    return new LogEvent.LogReset(hardState, lastIndex, lastTerm, membersIndex, members);
   }
 }

@@ -57,10 +57,10 @@ public final class JournalRegistry implements Extension {
         : null;
   }
 
-  /** A reader of the entries of {@code group} in the plugin {@code pluginId}; null as above. */
-  public @Nullable LogReader reader(String pluginId, int group) {
+  /** A reader of the entries in the plugin {@code pluginId}; null as above. */
+  public @Nullable LogReader reader(String pluginId) {
     SegmentedLog log = log(pluginId);
-    return log == null ? null : new LogReader(log, group);
+    return log == null ? null : new LogReader(log);
   }
 
   /** Reports each write to {@code observer}, for logs that are opened from now on. */

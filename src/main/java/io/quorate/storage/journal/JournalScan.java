@@ -122,7 +122,7 @@ final class JournalScan {
   private void take(WriteRecord.Message message) {
     if (message.sequenceNr() <= deletedTo) {
       if (wantsDeletedPrefix && message.payloadType() == WriteRecord.PAYLOAD_EVENT) {
-        GroupState before = state == null ? GroupState.initial(message.group()) : state;
+        GroupState before = state == null ? GroupState.INITIAL : state;
         state = before.after(LogEventCodec.decode(message.payload()));
       }
     } else if (message.sequenceNr() >= from && message.sequenceNr() <= to && left > 0) {

@@ -100,7 +100,7 @@ final class JournalState {
     }
     LogEventCodec.AppendHeader appended = LogEventCodec.peekAppended(message.payload());
     Place place = new Place(segment.number(), offset, message.sequenceNr());
-    if (appended != null && groupOf(state, appended.group()).keepsItsTerm(appended)) {
+    if (appended != null && groupOf(state).keepsItsTerm(appended)) {
       append(state, place, appended);
     } else {
       apply(state, place, LogEventCodec.decode(message.payload().duplicate()));
@@ -261,13 +261,13 @@ final class JournalState {
   private static void apply(PersistenceIdState state, Place place, LogEvent event) {
     if (event instanceof LogEvent.EntriesAppended appended) {
       LogEventCodec.AppendHeader header = LogEventCodec.AppendHeader.of(appended);
-      if (!groupOf(state, event.group()).keepsItsTerm(header)) {
+      if (!groupOf(state).keepsItsTerm(header)) {
         state.terms.appended(appended.entries(), state.index.lastIndex());
       }
       append(state, place, header);
       return;
     }
-    state.group = groupOf(state, event.group()).after(event);
+    state.group = groupOf(state).after(event);
     if (event instanceof LogEvent.LogReset reset) {
       state.reset(reset.prevIndex(), reset.prevTerm());
     }
@@ -275,14 +275,14 @@ final class JournalState {
 
   private static void append(
       PersistenceIdState state, Place place, LogEventCodec.AppendHeader appended) {
-    state.group = groupOf(state, appended.group()).after(appended);
+    state.group = groupOf(state).after(appended);
     if (appended.count() > 0) {
       state.index.appended(appended.firstIndex(), appended.lastIndex(), place);
     }
   }
 
-  private static GroupState groupOf(PersistenceIdState state, int group) {
-    return state.group == null ? GroupState.initial(group) : state.group;
+  private static GroupState groupOf(PersistenceIdState state) {
+    return state.group == null ? GroupState.INITIAL : state.group;
   }
 
   private PersistenceIdState stateOf(String persistenceId) {

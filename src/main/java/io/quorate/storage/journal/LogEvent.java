@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event in the journal of one Raft group. Replay applies events in the order in which they
+ * An event of the Raft log. Replay applies events in the order in which they
  * became durable. A journal can delete only a prefix, so events that append entries also discard a
  * conflicting suffix.
  *
@@ -15,24 +15,18 @@ import org.jspecify.annotations.Nullable;
  * {@code a b d e}.
  */
 public sealed interface LogEvent {
-  /** The number of the Raft group; there is only 0. */
-  int group();
-
-  /** The persistence id under which the journal of {@code group} is kept. */
-  static String persistenceId(int group) {
-    return "raft-" + group;
-  }
+  /** The persistence id of the Raft log. */
+  String PERSISTENCE_ID = "raft-0";
 
   /**
    * Entries were appended, after everything at and above {@code firstIndex} was discarded. Without
    * entries nothing is discarded and only the hard state has changed.
    *
-   * @param group the Raft group
    * @param hardState the whole hard state after this event
    * @param firstIndex the index of the first of {@code entries}
    * @param entries consecutive in index
    */
-  record EntriesAppended(int group, HardState hardState, long firstIndex, List<LogEntry> entries)
+  record EntriesAppended(HardState hardState, long firstIndex, List<LogEntry> entries)
       implements LogEvent {
     /** Copies the list. */
     public EntriesAppended {
@@ -43,17 +37,15 @@ public sealed interface LogEvent {
   /**
    * The membership that holds once the entry at {@code index} is applied.
    *
-   * @param group the Raft group
    * @param index the index of the entry that changed it
    * @param members the new membership
    */
-  record MembersChanged(int group, long index, Membership members) implements LogEvent {}
+  record MembersChanged(long index, Membership members) implements LogEvent {}
 
   /**
    * The log was replaced by a snapshot, or its older part was compacted: it is empty and continues
    * after {@code prevIndex}.
    *
-   * @param group the Raft group
    * @param hardState the whole hard state after this event
    * @param prevIndex the index before the next entry
    * @param prevTerm the term of the entry at {@code prevIndex}
@@ -61,7 +53,6 @@ public sealed interface LogEvent {
    * @param members the membership, or null if none was recorded
    */
   record LogReset(
-      int group,
       HardState hardState,
       long prevIndex,
       long prevTerm,

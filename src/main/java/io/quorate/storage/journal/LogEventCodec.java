@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class LogEventCodec {
+  /** The format has a field for a Raft group, of which there is only one. */
+  static final int GROUP = 0;
+
   private static final int KIND_APPENDED = 1;
   private static final int KIND_MEMBERS = 2;
   private static final int KIND_RESET = 3;
@@ -44,18 +47,17 @@ public final class LogEventCodec {
   /**
    * The fixed part of an {@link LogEvent.EntriesAppended}.
    *
-   * @param group the Raft group
    * @param hardState the hard state after it
    * @param firstIndex the first index
    * @param count the number of entries
    * @param lastTerm the term of the last entry, 0 without entries
    */
-  record AppendHeader(int group, HardState hardState, long firstIndex, int count, long lastTerm) {
+  record AppendHeader(HardState hardState, long firstIndex, int count, long lastTerm) {
     static AppendHeader of(LogEvent.EntriesAppended event) {
       List<LogEntry> entries = event.entries();
       long lastTerm = entries.isEmpty() ? 0 : entries.get(entries.size() - 1).term();
       return new AppendHeader(
-          event.group(), event.hardState(), event.firstIndex(), entries.size(), lastTerm);
+          event.hardState(), event.firstIndex(), entries.size(), lastTerm);
     }
 
     long lastIndex() {
@@ -83,10 +85,10 @@ public final class LogEventCodec {
     if (event instanceof LogEvent.EntriesAppended appended) {
       encodeAppended(appended, to);
     } else if (event instanceof LogEvent.MembersChanged changed) {
-      to.put((byte) KIND_MEMBERS).putInt(changed.group()).putLong(changed.index());
+      to.put((byte) KIND_MEMBERS).putInt(GROUP).putLong(changed.index());
       putMembership(changed.members(), to);
     } else if (event instanceof LogEvent.LogReset reset) {
-      to.put((byte) KIND_RESET).putInt(reset.group());
+      to.put((byte) KIND_RESET).putInt(GROUP);
       putHardState(reset.hardState(), to);
       to.putLong(reset.prevIndex()).putLong(reset.prevTerm()).putLong(reset.membersIndex());
       to.put((byte) (reset.members() == null ? 0 : 1));
@@ -138,13 +140,12 @@ public final class LogEventCodec {
       case KIND_APPENDED -> {
         AppendHeader fixed = readAppended(from);
         yield new LogEvent.EntriesAppended(
-            fixed.group(), fixed.hardState(), fixed.firstIndex(), readEntries(fixed, from));
+            fixed.hardState(), fixed.firstIndex(), readEntries(fixed, from));
       }
       case KIND_MEMBERS ->
-          new LogEvent.MembersChanged(from.getInt(), from.getLong(), getMembership(from));
+          new LogEvent.MembersChanged(from.getLong(), getMembership(from));
       case KIND_RESET ->
           new LogEvent.LogReset(
-              from.getInt(),
               getHardState(from),
               from.getLong(),
               from.getLong(),
@@ -154,6 +155,7 @@ public final class LogEventCodec {
     };
   }
 
+  /** Reads the version, the kind and the group, with which every event begins. */
   private static int readKind(ByteBuffer from) {
     int version = from.get();
     require(
@@ -161,7 +163,10 @@ public final class LogEventCodec {
         "event has version %d, this program reads %d",
         version,
         FormatVersions.LOG_EVENT);
-    return from.get();
+    int kind = from.get();
+    int group = from.getInt();
+    require(group == GROUP, "event of Raft group %d, expected %d", group, GROUP);
+    return kind;
   }
 
   private static int sizeOfAppended(LogEvent.EntriesAppended event) {
@@ -178,7 +183,7 @@ public final class LogEventCodec {
 
   private static void encodeAppended(LogEvent.EntriesAppended event, ByteBuffer to) {
     AppendHeader fixed = AppendHeader.of(event);
-    to.put((byte) KIND_APPENDED).putInt(fixed.group());
+    to.put((byte) KIND_APPENDED).putInt(GROUP);
     putHardState(fixed.hardState(), to);
     to.putLong(fixed.firstIndex()).putInt(fixed.count()).putLong(fixed.lastTerm());
     long term = fixed.hardState().term();
@@ -200,7 +205,7 @@ public final class LogEventCodec {
   private static AppendHeader readAppended(ByteBuffer from) {
     AppendHeader fixed =
         new AppendHeader(
-            from.getInt(), getHardState(from), from.getLong(), from.getInt(), from.getLong());
+            getHardState(from), from.getLong(), from.getInt(), from.getLong());
     require(fixed.firstIndex() >= 1, "first index %d is below 1", fixed.firstIndex());
     require(
         fixed.count() >= 0 && fixed.count() <= from.remaining(),

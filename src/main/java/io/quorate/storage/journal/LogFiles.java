@@ -12,9 +12,6 @@ import org.jspecify.annotations.Nullable;
  * Not thread-safe; blocks.
  */
 public final class LogFiles {
-  /** The number of the only Raft group. */
-  private static final int GROUP = 0;
-
   /** The most bytes of entries that are kept in memory. */
   private static final long TAIL_BYTES_MAX = 16L << 20;
 
@@ -62,7 +59,7 @@ public final class LogFiles {
 
   /** The first entry that the log still has; above the last one if there is none. */
   public long firstIndex() {
-    return state.firstIndex(LogEvent.persistenceId(GROUP));
+    return state.firstIndex(LogEvent.PERSISTENCE_ID);
   }
 
   /** The log as a member recovers it whose store has applied {@code appliedIndex}. */
@@ -70,7 +67,7 @@ public final class LogFiles {
     LogRecovery recovery = new LogRecovery(appliedIndex, TAIL_BYTES_MAX);
     List<Segment> segments = state.segments();
     GroupState base =
-        segments.isEmpty() ? null : segments.get(0).stateOf(LogEvent.persistenceId(GROUP)).group();
+        segments.isEmpty() ? null : segments.get(0).stateOf(LogEvent.PERSISTENCE_ID).group();
     if (base != null) {
       recovery.apply(base.toReset());
     }

@@ -25,21 +25,19 @@ public final class LogReader {
   }
 
   private final SegmentedLog log;
-  private final String persistenceId;
 
-  LogReader(SegmentedLog log, int group) {
+  LogReader(SegmentedLog log) {
     this.log = log;
-    this.persistenceId = LogEvent.persistenceId(group);
   }
 
   /** The index of the oldest entry that can be read; above {@link #lastIndex} if there is none. */
   public long firstIndex() {
-    return log.state().firstIndex(persistenceId);
+    return log.state().firstIndex(LogEvent.PERSISTENCE_ID);
   }
 
   /** The index of the last durable entry, 0 if there never was one. */
   public long lastIndex() {
-    return log.state().lastIndex(persistenceId);
+    return log.state().lastIndex(LogEvent.PERSISTENCE_ID);
   }
 
   /**
@@ -48,7 +46,7 @@ public final class LogReader {
    */
   public OptionalLong term(long index) throws IOException {
     if (index == firstIndex() - 1) {
-      return log.state().prevTerm(persistenceId);
+      return log.state().prevTerm(LogEvent.PERSISTENCE_ID);
     }
     try {
       List<LogEntry> entries = read(index, index, 0);
@@ -65,7 +63,7 @@ public final class LogReader {
    * CorruptJournalException} if a record cannot be read again.
    */
   public List<LogEntry> read(long from, long to, long bytesMax) throws IOException {
-    List<JournalState.Read> plan = log.state().plan(persistenceId, from, to);
+    List<JournalState.Read> plan = log.state().plan(LogEvent.PERSISTENCE_ID, from, to);
     if (plan.isEmpty() && from <= Math.min(to, lastIndex())) {
       throw new CompactedException(from, firstIndex());
     }
@@ -84,7 +82,7 @@ public final class LogReader {
 
   /** {@code outline} with all entries before it that can be read. Does no I/O. */
   LogOutline withOlderEntries(LogOutline outline) {
-    return log.state().withOlderEntries(persistenceId, outline);
+    return log.state().withOlderEntries(LogEvent.PERSISTENCE_ID, outline);
   }
 
   /** Reads one range; false once the collector is full. */
@@ -98,7 +96,7 @@ public final class LogReader {
         if (reader.type() == RecordBuffer.Type.WRITES) {
           for (WriteRecord.Message message : WriteRecord.read(reader.body())) {
             if (message.payloadType() == WriteRecord.PAYLOAD_EVENT
-                && message.persistenceId().equals(persistenceId)) {
+                && message.persistenceId().equals(LogEvent.PERSISTENCE_ID)) {
               collector.take(message, end);
             }
           }

@@ -75,7 +75,7 @@ record SegmentHeader(long segment, long previousEnd, List<PersistenceIdRow> pers
     ByteBuffer event = from.slice(from.position(), bytes);
     from.position(from.position() + bytes);
     if (LogEventCodec.decode(event) instanceof LogEvent.LogReset reset) {
-      return GroupState.initial(reset.group()).after(reset);
+      return GroupState.INITIAL.after(reset);
     }
     throw new IllegalArgumentException("state of a group is not a reset");
   }

@@ -16,14 +16,12 @@ import org.jspecify.annotations.Nullable;
  * next start would. For one thread; blocks.
  */
 public final class StoppedLog implements Closeable {
-  private static final int GROUP = 0;
-
   private final SegmentedLog log;
   private final LogReader reader;
 
   private StoppedLog(SegmentedLog log) {
     this.log = log;
-    this.reader = new LogReader(log, GROUP);
+    this.reader = new LogReader(log);
   }
 
   /**
@@ -47,7 +45,7 @@ public final class StoppedLog implements Closeable {
    * @param membership the membership, as far as the store knows it
    */
   public long committedIndex(Membership membership) {
-    GroupState group = log.state().group(LogEvent.persistenceId(GROUP));
+    GroupState group = log.state().group(LogEvent.PERSISTENCE_ID);
     if (group == null) {
       return 0;
     }

@@ -20,14 +20,13 @@ final class WriteRecord {
   /** The payload is serializer:4, manifest:text, bytes, from Pekko Serialization. */
   static final byte PAYLOAD_SERIALIZED = 2;
 
-  /** The group of a write that belongs to no Raft group. */
-  static final int NO_GROUP = -1;
+  /** The group of a write that does not belong to the Raft log. */
+  private static final int NO_GROUP = -1;
 
   /**
    * One stored message.
    *
    * @param persistenceId its persistence id
-   * @param group the Raft group, or {@link #NO_GROUP}
    * @param sequenceNr its sequence number
    * @param writer the id of the actor incarnation that wrote it
    * @param timestamp when it was written, in milliseconds
@@ -36,7 +35,6 @@ final class WriteRecord {
    */
   record Message(
       String persistenceId,
-      int group,
       long sequenceNr,
       String writer,
       long timestamp,
@@ -64,7 +62,7 @@ final class WriteRecord {
    *
    * @param persistenceId its persistence id
    * @param lastSequenceNr the last sequence number of the write
-   * @param events all of its messages if it belongs to a Raft group, else empty
+   * @param events all of its messages if it belongs to the Raft log, else empty
    */
   record AppendedWrite(String persistenceId, long lastSequenceNr, List<LogEvent> events) {}
 
@@ -74,11 +72,12 @@ final class WriteRecord {
   static void begin(
       RecordBuffer to,
       String persistenceId,
-      int group,
+      boolean ofRaftLog,
       long firstSequenceNr,
       int count,
       String writer) {
     to.putText(persistenceId);
+    int group = ofRaftLog ? LogEventCodec.GROUP : NO_GROUP;
     to.ensureCapacity(16).putInt(group).putLong(firstSequenceNr).putInt(count);
     to.putText(writer);
   }
@@ -115,7 +114,7 @@ final class WriteRecord {
     List<Message> messages = new ArrayList<>();
     while (body.hasRemaining()) {
       String persistenceId = RecordBuffer.getText(body);
-      int group = body.getInt();
+      body.getInt(); // The group; the type of each payload tells the same.
       long firstSequenceNr = body.getLong();
       int count = body.getInt();
       String writer = RecordBuffer.getText(body);
@@ -129,7 +128,6 @@ final class WriteRecord {
         messages.add(
             new Message(
                 persistenceId,
-                group,
                 firstSequenceNr + i,
                 writer,
                 timestamp,

@@ -62,7 +62,7 @@ class JournalActorTest {
       this.system = system;
       this.probe = TestProbe.create(Adapter.toTyped(system));
       JournalActor.Settings settings =
-          new JournalActor.Settings(0, appliedIndex, tailBytesMax, raiseDataDir);
+          new JournalActor.Settings(appliedIndex, tailBytesMax, raiseDataDir);
       this.actor = system.actorOf(JournalActor.props(settings, probe.getRef()), "journal-0");
     }
 
@@ -208,7 +208,7 @@ class JournalActorTest {
             member.expectPersisted(index);
           }
           member.tell(new JournalActor.CompactTo(300));
-          LogReader reader = member.journals().reader(PLUGIN, 0);
+          LogReader reader = member.journals().reader(PLUGIN);
           assertThat(reader).isNotNull();
           await().untilAsserted(() -> assertThat(reader.firstIndex()).isBetween(200L, 301L));
           await().until(() -> Files.exists(directory.resolve("journal").resolve("synced")));

@@ -35,8 +35,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The durable state of a member: its log, and the rows of its last checkpoint. */
 public final class SimDurableState {
-  private static final int GROUP = 0;
-
   /** A checkpoint with its rows, as it is sent to a member that lags too far. */
   public record Checkpoint(StoreMeta meta, SimRows.Snapshot rows) {}
 
@@ -153,15 +151,14 @@ public final class SimDurableState {
       }
       if (snapshot == null || !entries.isEmpty()) {
         long first = entries.isEmpty() ? 1 : entries.get(0).index();
-        events.add(new LogEvent.EntriesAppended(GROUP, persist.hardState(), first, entries));
+        events.add(new LogEvent.EntriesAppended(persist.hardState(), first, entries));
       }
       return events;
     }
   }
 
   private static LogEvent reset(HardState hardState, SnapshotMeta at) {
-    return new LogEvent.LogReset(
-        GROUP, hardState, at.index(), at.term(), at.index(), at.membership());
+    return new LogEvent.LogReset(hardState, at.index(), at.term(), at.index(), at.membership());
   }
 
   /** Opens the log when a process starts. */
@@ -215,7 +212,7 @@ public final class SimDurableState {
 
   /** Records the membership at {@code index} in the log, with the next write. */
   void noteMembers(long index, Membership members) {
-    notes.add(new LogEvent.MembersChanged(GROUP, index, members));
+    notes.add(new LogEvent.MembersChanged(index, members));
   }
 
   /**

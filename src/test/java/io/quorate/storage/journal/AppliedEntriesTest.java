@@ -38,7 +38,7 @@ class AppliedEntriesTest {
       }
     }
     try (SegmentedLog log = open(directory)) {
-      assertThat(replay(log, 0, 990)).hasSizeBetween(11, 14).endsWith(append(1, 1000, 1000));
+      assertThat(replay(log, 990)).hasSizeBetween(11, 14).endsWith(append(1, 1000, 1000));
       assertThat(recover(log, 990, NO_BOUND).prevIndex()).isZero();
     }
   }
@@ -49,7 +49,7 @@ class AppliedEntriesTest {
       for (int index = 1; index <= 100; index++) {
         write(log, append(1, index, index));
       }
-      assertThat(replay(log, 0, LogRecovery.AS_COMMITTED)).hasSize(100);
+      assertThat(replay(log, LogRecovery.AS_COMMITTED)).hasSize(100);
     }
   }
 
@@ -78,9 +78,9 @@ class AppliedEntriesTest {
   private static void assertRecovers(SegmentedLog log, History history, long checkpoint)
       throws IOException {
     LogRecovery full = new LogRecovery(0, NO_BOUND);
-    replay(log, 0).forEach(full::apply);
+    replay(log).forEach(full::apply);
     LogContent expected = full.content();
-    LogReader reader = new LogReader(log, 0);
+    LogReader reader = new LogReader(log);
     for (long applied = checkpoint; applied <= history.lastIndex() + 1; applied++) {
       LogContent found = recover(log, applied, NO_BOUND);
       assertThat(found.hardState()).isEqualTo(expected.hardState());
@@ -139,13 +139,13 @@ class AppliedEntriesTest {
         prevIndex = lastIndex() + 10;
         prevTerm = term;
         entries.clear();
-        return new LogEvent.LogReset(0, hardState(), prevIndex, prevTerm, prevIndex, members);
+        return new LogEvent.LogReset(hardState(), prevIndex, prevTerm, prevIndex, members);
       }
       if (kind < 10) {
-        return new LogEvent.MembersChanged(0, lastIndex(), members);
+        return new LogEvent.MembersChanged(lastIndex(), members);
       }
       if (kind < 25) {
-        return new LogEvent.EntriesAppended(0, hardState(), lastIndex() + 1, List.of());
+        return new LogEvent.EntriesAppended(hardState(), lastIndex() + 1, List.of());
       }
       if (kind < 45) {
         after(lastIndex() - Math.min(entries.size(), random.nextInt(8))).clear();
@@ -160,7 +160,7 @@ class AppliedEntriesTest {
         term += random.nextInt(10) == 0 ? 1 : 0;
         entries.add(entry(term, lastIndex() + 1, "value"));
       }
-      return new LogEvent.EntriesAppended(0, hardState(), last + 1, after(last));
+      return new LogEvent.EntriesAppended(hardState(), last + 1, after(last));
     }
 
     private HardState hardState() {

@@ -33,11 +33,11 @@ class DiskFailureTest {
       }
       disk.free(Long.MAX_VALUE);
       try (SegmentedLog log = SegmentedLog.open(settings(journal, SEGMENT_BYTES), disk)) {
-        assertThat(replay(log, 0)).isEqualTo(acknowledged);
+        assertThat(replay(log)).isEqualTo(acknowledged);
         LogEvent more = append(2, acknowledged.size() + 1, acknowledged.size() + 1);
         write(log, more);
         acknowledged.add(more);
-        assertThat(replay(log, 0)).isEqualTo(acknowledged);
+        assertThat(replay(log)).isEqualTo(acknowledged);
       }
     }
   }
@@ -51,7 +51,7 @@ class DiskFailureTest {
       assertThatThrownBy(() -> fill(log, acknowledged)).isInstanceOf(IOException.class);
     }
     try (SegmentedLog log = SegmentedLog.open(settings(directory, SEGMENT_BYTES))) {
-      assertThat(replay(log, 0)).isEqualTo(acknowledged);
+      assertThat(replay(log)).isEqualTo(acknowledged);
     }
   }
 
@@ -75,7 +75,7 @@ class DiskFailureTest {
       disk.failSyncs(false);
       assertThatThrownBy(() -> write(log, append(1, 2, 2)))
           .hasMessageContaining("failed before: Input/output error");
-      assertThat(replay(log, 0)).containsExactly(append(1, 1, 1));
+      assertThat(replay(log)).containsExactly(append(1, 1, 1));
     }
   }
 
@@ -91,7 +91,7 @@ class DiskFailureTest {
         disk.free(20 << 10);
       }
       assertThat(log.state().segments()).extracting(Segment::capacity).contains(4L << 10);
-      assertThat(replay(log, 0)).hasSize(40);
+      assertThat(replay(log)).hasSize(40);
     }
   }
 

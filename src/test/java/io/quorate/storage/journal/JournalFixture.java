@@ -14,7 +14,7 @@ import java.util.List;
 
 /** Helpers for tests of the journal: write events without actors, and inspect the files. */
 final class JournalFixture {
-  static final String RAFT_0 = LogEvent.persistenceId(0);
+  static final String RAFT_0 = LogEvent.PERSISTENCE_ID;
 
   private JournalFixture() {}
 
@@ -38,21 +38,25 @@ final class JournalFixture {
     for (long index = first; index <= last; index++) {
       entries.add(entry(term, index, "value of " + index + " in term " + term));
     }
-    return new LogEvent.EntriesAppended(0, state(term), first, entries);
+    return new LogEvent.EntriesAppended(state(term), first, entries);
   }
 
   /** Writes {@code events} as one record, each as a write of its own. */
   static void write(SegmentedLog log, LogEvent... events) throws IOException {
+    write(log, RAFT_0, events);
+  }
+
+  /** The same for the persistence id {@code id}. */
+  static void write(SegmentedLog log, String id, LogEvent... events) throws IOException {
     log.append(
         buffer -> {
           List<WriteRecord.AppendedWrite> written = new ArrayList<>();
           for (LogEvent event : events) {
-            String id = LogEvent.persistenceId(event.group());
             long sequenceNr = log.state().highestSequenceNr(id) + 1;
             for (WriteRecord.AppendedWrite before : written) {
               sequenceNr += before.persistenceId().equals(id) ? 1 : 0;
             }
-            WriteRecord.begin(buffer, id, event.group(), sequenceNr, 1, "writer");
+            WriteRecord.begin(buffer, id, true, sequenceNr, 1, "writer");
             WriteRecord.putEvent(buffer, 0, "", event);
             written.add(new WriteRecord.AppendedWrite(id, sequenceNr, List.of(event)));
           }
@@ -60,21 +64,26 @@ final class JournalFixture {
         });
   }
 
-  /** All events of {@code group}, after the result of the deleted ones. */
-  static List<LogEvent> replay(SegmentedLog log, int group) throws IOException {
-    return replay(log, group, 0);
+  /** All events, after the result of the deleted ones. */
+  static List<LogEvent> replay(SegmentedLog log) throws IOException {
+    return replay(log, 0);
   }
 
-  /** The log of group 0 as a member recovers it that has applied {@code appliedIndex}. */
+  /** The log as a member recovers it that has applied {@code appliedIndex}. */
   static LogContent recover(SegmentedLog log, long appliedIndex, long tailBytesMax)
       throws IOException {
     LogRecovery recovery = new LogRecovery(appliedIndex, tailBytesMax);
-    replay(log, 0, appliedIndex).forEach(recovery::apply);
-    return recovery.content(new LogReader(log, 0));
+    replay(log, appliedIndex).forEach(recovery::apply);
+    return recovery.content(new LogReader(log));
   }
 
-  /** The events of {@code group} that a member needs that has applied {@code appliedIndex}. */
-  static List<LogEvent> replay(SegmentedLog log, int group, long appliedIndex) throws IOException {
+  /** The events that a member needs that has applied {@code appliedIndex}. */
+  static List<LogEvent> replay(SegmentedLog log, long appliedIndex) throws IOException {
+    return replay(log, RAFT_0, appliedIndex);
+  }
+
+  /** The same for the persistence id {@code id}. */
+  static List<LogEvent> replay(SegmentedLog log, String id, long appliedIndex) throws IOException {
     List<LogEvent> events = new ArrayList<>();
     JournalScan.Visitor visitor =
         new JournalScan.Visitor() {
@@ -88,7 +97,6 @@ final class JournalFixture {
             events.add(LogEventCodec.decode(message.payload()));
           }
         };
-    String id = LogEvent.persistenceId(group);
     new JournalScan(log, id, 1, Long.MAX_VALUE, Long.MAX_VALUE, visitor).run(appliedIndex);
     return events;
   }

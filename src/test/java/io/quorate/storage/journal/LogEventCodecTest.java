@@ -28,9 +28,7 @@ class LogEventCodecTest {
   @Test
   void writesTheBytesOfVersionOne() {
     LogEvent appended =
-        new LogEvent.EntriesAppended(
-            7,
-            new HardState(5, 2, 9),
+        new LogEvent.EntriesAppended(new HardState(5, 2, 9),
             10,
             List.of(
                 new LogEntry(5, 10, LogEntry.Kind.NORMAL, Bytes.utf8("ab")),
@@ -39,7 +37,7 @@ class LogEventCodecTest {
         appended,
         "01"
             + "01"
-            + "00000007"
+            + "00000000"
             + "0000000000000005"
             + "0000000000000002"
             + "0000000000000009"
@@ -53,7 +51,7 @@ class LogEventCodecTest {
             + "0000000000000004"
             + "00");
     assertBytes(
-        new LogEvent.MembersChanged(0, 3, Membership.of(Set.of(1L))),
+        new LogEvent.MembersChanged(3, Membership.of(Set.of(1L))),
         "01"
             + "02"
             + "00000000"
@@ -63,10 +61,10 @@ class LogEventCodecTest {
             + "000000"
             + "00");
     assertBytes(
-        new LogEvent.LogReset(1, new HardState(1, -1, 4), 4, 1, 2, null),
+        new LogEvent.LogReset(new HardState(1, -1, 4), 4, 1, 2, null),
         "01"
             + "03"
-            + "00000001"
+            + "00000000"
             + "0000000000000001"
             + "ffffffffffffffff"
             + "0000000000000004"
@@ -90,10 +88,10 @@ class LogEventCodecTest {
         entries.add(new LogEntry(1 + random.nextInt(3), first + i, kind, Bytes.wrap(data)));
       }
       HardState state = new HardState(random.nextInt(4), random.nextLong(), random.nextInt());
-      assertRoundTrip(new LogEvent.EntriesAppended(random.nextInt(), state, first, entries));
+      assertRoundTrip(new LogEvent.EntriesAppended(state, first, entries));
     }
-    assertRoundTrip(new LogEvent.MembersChanged(3, 17, JOINT));
-    assertRoundTrip(new LogEvent.LogReset(3, new HardState(1, 2, 3), 17, 4, 16, JOINT));
+    assertRoundTrip(new LogEvent.MembersChanged(17, JOINT));
+    assertRoundTrip(new LogEvent.LogReset(new HardState(1, 2, 3), 17, 4, 16, JOINT));
   }
 
   @Test
@@ -101,8 +99,8 @@ class LogEventCodecTest {
     for (LogEvent event :
         List.of(
             JournalFixture.append(2, 5, 7),
-            new LogEvent.MembersChanged(3, 17, JOINT),
-            new LogEvent.LogReset(3, new HardState(1, 2, 3), 17, 4, 16, JOINT))) {
+            new LogEvent.MembersChanged(17, JOINT),
+            new LogEvent.LogReset(new HardState(1, 2, 3), 17, 4, 16, JOINT))) {
       byte[] bytes = LogEventCodec.toArray(event);
       for (int length = 0; length < bytes.length; length++) {
         ByteBuffer cut = ByteBuffer.wrap(bytes, 0, length);
@@ -113,12 +111,16 @@ class LogEventCodecTest {
   }
 
   @Test
-  void rejectsOtherVersionsAndTrailingBytes() {
+  void rejectsOtherVersionsAndGroupsAndTrailingBytes() {
     byte[] bytes = LogEventCodec.toArray(JournalFixture.append(2, 5, 7));
     bytes[0] = 2;
     assertThatThrownBy(() -> LogEventCodec.decode(ByteBuffer.wrap(bytes)))
         .hasMessage("event has version 2, this program reads 1");
     bytes[0] = 1;
+    bytes[5] = 7;
+    assertThatThrownBy(() -> LogEventCodec.decode(ByteBuffer.wrap(bytes)))
+        .hasMessage("event of Raft group 7, expected 0");
+    bytes[5] = 0;
     ByteBuffer longer = ByteBuffer.allocate(bytes.length + 1).put(bytes).rewind();
     assertThatThrownBy(() -> LogEventCodec.decode(longer)).hasMessage("1 bytes after the event");
   }

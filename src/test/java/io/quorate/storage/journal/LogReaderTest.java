@@ -51,7 +51,7 @@ class LogReaderTest {
     try (SegmentedLog log = open(directory)) {
       write(log, append(1, 1, 10));
       write(log, append(1, 11, 20));
-      LogReader reader = new LogReader(log, 0);
+      LogReader reader = new LogReader(log);
       List<LogEntry> all = append(1, 1, 20).entries();
       assertThat(reader.read(3, 20, 0)).isEqualTo(all.subList(2, 3));
       assertThat(reader.read(15, 20, 0)).isEqualTo(all.subList(14, 15));
@@ -70,7 +70,7 @@ class LogReaderTest {
         write(log, append(1, index, index));
       }
       log.deleteTo(RAFT_0, log.deletableTo(RAFT_0, 30));
-      LogReader reader = new LogReader(log, 0);
+      LogReader reader = new LogReader(log);
       long first = reader.firstIndex();
       assertThat(first).isBetween(10L, 31L);
       assertThat(reader.read(first, 60, ALL_BYTES)).isEqualTo(append(1, first, 60).entries());
@@ -88,8 +88,8 @@ class LogReaderTest {
   void beginsAfterAnInstalledSnapshot() throws IOException {
     try (SegmentedLog log = open(directory)) {
       write(log, append(1, 1, 10));
-      write(log, new LogEvent.LogReset(0, state(3), 100, 3, 100, null));
-      LogReader reader = new LogReader(log, 0);
+      write(log, new LogEvent.LogReset(state(3), 100, 3, 100, null));
+      LogReader reader = new LogReader(log);
       assertThat(reader.firstIndex()).isEqualTo(101);
       assertThat(reader.lastIndex()).isEqualTo(100);
       assertThat(reader.term(100)).hasValue(3);
@@ -118,7 +118,7 @@ class LogReaderTest {
                   throw new IllegalStateException(e);
                 }
               });
-      LogReader reader = new LogReader(log, 0);
+      LogReader reader = new LogReader(log);
       long read = 0;
       while (!writer.isDone()) {
         long last = reader.lastIndex();
@@ -147,7 +147,7 @@ class LogReaderTest {
     }
     int count = random.nextInt(6);
     if (count == 0) {
-      return new LogEvent.EntriesAppended(0, state(term), kept + 1, List.of());
+      return new LogEvent.EntriesAppended(state(term), kept + 1, List.of());
     }
     model.subList(kept, model.size()).clear();
     LogEvent.EntriesAppended event = append(term, kept + 1, kept + count);
@@ -157,7 +157,7 @@ class LogReaderTest {
 
   private static void assertReads(SegmentedLog log, List<LogEntry> model, Random random)
       throws IOException {
-    LogReader reader = new LogReader(log, 0);
+    LogReader reader = new LogReader(log);
     assertThat(reader.lastIndex()).isEqualTo(model.size());
     assertThat(reader.read(1, model.size(), ALL_BYTES)).isEqualTo(model);
     for (int i = 0; i < 40; i++) {

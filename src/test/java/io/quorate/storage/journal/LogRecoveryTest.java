@@ -33,7 +33,7 @@ public class LogRecoveryTest {
   void keepsEntriesWhenOnlyTheHardStateChanges() {
     LogRecovery log = new LogRecovery(0, NO_BOUND);
     log.apply(append(1, 1, 5));
-    log.apply(new LogEvent.EntriesAppended(0, new HardState(7, 3, 4), 3, List.of()));
+    log.apply(new LogEvent.EntriesAppended(new HardState(7, 3, 4), 3, List.of()));
     assertThat(log.content().entries()).hasSize(5);
     assertThat(log.content().hardState()).isEqualTo(new HardState(7, 3, 4));
   }
@@ -55,11 +55,11 @@ public class LogRecoveryTest {
     long threeEntries = 3L * entry(1, 1).sizeBytes();
     LogRecovery log = new LogRecovery(LogRecovery.AS_COMMITTED, threeEntries);
     log.apply(append(1, 1, 9));
-    log.apply(new LogEvent.EntriesAppended(0, new HardState(1, 1, 4), 10, entries(1, 10, 12)));
+    log.apply(new LogEvent.EntriesAppended(new HardState(1, 1, 4), 10, entries(1, 10, 12)));
     LogContent content = log.content();
     assertThat(content.prevIndex()).isZero();
     assertThat(content.before().last()).isEqualTo(9);
-    log.apply(new LogEvent.EntriesAppended(0, new HardState(1, 1, 10), 13, entries(1, 13, 13)));
+    log.apply(new LogEvent.EntriesAppended(new HardState(1, 1, 10), 13, entries(1, 13, 13)));
     assertThat(log.content().prevIndex()).isEqualTo(10);
     assertThat(log.content().entries()).isEqualTo(entries(1, 11, 13));
   }
@@ -111,7 +111,7 @@ public class LogRecoveryTest {
   void clearsTheOutlineOnReset() {
     LogRecovery log = new LogRecovery(2, 1);
     log.apply(append(1, 1, 7));
-    log.apply(new LogEvent.LogReset(0, new HardState(4, 2, 9), 9, 3, 9, null));
+    log.apply(new LogEvent.LogReset(new HardState(4, 2, 9), 9, 3, 9, null));
     assertThat(log.content().before()).isEqualTo(LogOutline.of(9, 3));
   }
 
@@ -141,7 +141,7 @@ public class LogRecoveryTest {
   @Test
   void continuesAfterAReplacedSuffixBelowTheBase() {
     LogRecovery log = new LogRecovery(0, NO_BOUND);
-    log.apply(new LogEvent.LogReset(0, new HardState(1, 1, 0), 9, 1, 0, null));
+    log.apply(new LogEvent.LogReset(new HardState(1, 1, 0), 9, 1, 0, null));
     log.apply(append(2, 5, 7));
     LogContent recovered = log.content();
     assertThat(recovered.prevIndex()).isEqualTo(5);
@@ -154,7 +154,7 @@ public class LogRecoveryTest {
     Membership members = Membership.of(Set.of(1L, 2L));
     LogRecovery log = new LogRecovery(0, NO_BOUND);
     log.apply(append(1, 1, 3));
-    log.apply(new LogEvent.LogReset(0, new HardState(4, 2, 9), 9, 3, 8, members));
+    log.apply(new LogEvent.LogReset(new HardState(4, 2, 9), 9, 3, 8, members));
     log.apply(append(4, 10, 11));
     LogContent recovered = log.content();
     assertThat(recovered.prevIndex()).isEqualTo(9);
@@ -179,12 +179,11 @@ public class LogRecoveryTest {
 
   private static LogEvent.EntriesAppended changeAt(long term, long index) {
     LogEntry change = new LogEntry(term, index, LogEntry.Kind.CONF_CHANGE, Bytes.ofLong(index));
-    return new LogEvent.EntriesAppended(0, new HardState(term, 1, 0), index, List.of(change));
+    return new LogEvent.EntriesAppended(new HardState(term, 1, 0), index, List.of(change));
   }
 
   static LogEvent.EntriesAppended append(long term, long first, long last) {
-    return new LogEvent.EntriesAppended(
-        0, new HardState(term, 1, 0), first, entries(term, first, last));
+    return new LogEvent.EntriesAppended(new HardState(term, 1, 0), first, entries(term, first, last));
   }
 
   /** The entries of {@code term} from {@code first} to {@code last}. */

@@ -34,9 +34,8 @@ public final class LogTails {
     try (SegmentedLog log = SegmentedLog.open(settings)) {
       JournalFixture.write(
           log,
-          new LogEvent.MembersChanged(0, last, Membership.of(Set.of(1L, 2L, 3L))),
-          new LogEvent.EntriesAppended(
-              0, new HardState(99, HardState.NOBODY, last), entry.index(), List.of(entry)));
+          new LogEvent.MembersChanged(last, Membership.of(Set.of(1L, 2L, 3L))),
+          new LogEvent.EntriesAppended(new HardState(99, HardState.NOBODY, last), entry.index(), List.of(entry)));
     }
     return entry;
   }

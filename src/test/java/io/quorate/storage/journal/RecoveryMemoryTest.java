@@ -37,7 +37,7 @@ class RecoveryMemoryTest {
     LogRecovery log = new LogRecovery(APPLIED, BOUND_BYTES);
     HardState hard = new HardState(1, 0, ENTRIES);
     for (int i = 0; i < ENTRIES; i += PER_EVENT) {
-      log.apply(new LogEvent.EntriesAppended(0, hard, i + 1, all.subList(i, i + PER_EVENT)));
+      log.apply(new LogEvent.EntriesAppended(hard, i + 1, all.subList(i, i + PER_EVENT)));
     }
     return log.content();
   }

@@ -23,7 +23,7 @@ public final class SampleLog implements AutoCloseable {
 
   /** A reader of the log. */
   public LogReader reader() {
-    return new LogReader(log, 0);
+    return new LogReader(log);
   }
 
   /** The entries in the log; entry {@code i} is at place {@code i - 1}. */

@@ -25,15 +25,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SegmentedLogTest {
+  private static final String OTHER = "other";
+
   private static final long SEGMENT_BYTES = 2 << 10;
 
   private static final List<LogEvent> GOLDEN =
       List.of(
           append(1, 1, 3),
-          new LogEvent.MembersChanged(0, 2, Membership.of(Set.of(1L, 2L))),
+          new LogEvent.MembersChanged(2, Membership.of(Set.of(1L, 2L))),
           append(2, 3, 9),
           append(2, 10, 20),
-          new LogEvent.LogReset(0, new HardState(3, 2, 30), 30, 3, 30, Membership.of(Set.of(5L))));
+          new LogEvent.LogReset(new HardState(3, 2, 30), 30, 3, 30, Membership.of(Set.of(5L))));
 
   @TempDir Path directory;
 
@@ -48,7 +50,7 @@ class SegmentedLogTest {
         if (index % 7 == 0) {
           Path crashed = copy(journal, directory.resolve("crash-" + index));
           try (SegmentedLog after = SegmentedLog.open(settings(crashed, SEGMENT_BYTES))) {
-            assertThat(replay(after, 0)).isEqualTo(written);
+            assertThat(replay(after)).isEqualTo(written);
           }
         }
       }
@@ -63,19 +65,20 @@ class SegmentedLogTest {
       log.observeWrites((bytes, writeNanos, syncNanos) -> syncs.incrementAndGet());
       write(log, append(1, 1, 1), append(1, 2, 9), append(1, 10, 10));
       assertThat(syncs).hasValue(1);
-      assertThat(replay(log, 0)).hasSize(3);
+      assertThat(replay(log)).hasSize(3);
     }
   }
 
   @Test
-  void keepsGroupsApart() throws IOException {
-    LogEvent other = new LogEvent.EntriesAppended(9, state(4), 1, List.of());
+  void keepsPersistenceIdsApart() throws IOException {
+    LogEvent other = new LogEvent.EntriesAppended(state(4), 1, List.of());
     try (SegmentedLog log = open()) {
-      write(log, append(1, 1, 2), other);
+      write(log, append(1, 1, 2));
+      write(log, OTHER, other);
     }
     try (SegmentedLog log = open()) {
-      assertThat(replay(log, 0)).containsExactly(append(1, 1, 2));
-      assertThat(replay(log, 9)).containsExactly(other);
+      assertThat(replay(log)).containsExactly(append(1, 1, 2));
+      assertThat(replay(log, OTHER, 0)).containsExactly(other);
     }
   }
 
@@ -85,7 +88,7 @@ class SegmentedLogTest {
     HardState lastState;
     LogEvent.LogReset base;
     try (SegmentedLog log = open()) {
-      write(log, new LogEvent.MembersChanged(0, 1, members));
+      write(log, new LogEvent.MembersChanged(1, members));
       for (long index = 1; index <= 60; index++) {
         write(log, append(index < 20 ? 1 : 2, index, index));
       }
@@ -97,7 +100,7 @@ class SegmentedLogTest {
       assertThat(segments(log)).isLessThan(before);
       assertThat(Files.exists(segment(directory, 1))).isFalse();
 
-      List<LogEvent> events = replay(log, 0);
+      List<LogEvent> events = replay(log);
       base = (LogEvent.LogReset) events.get(0);
       assertThat(base.members()).isEqualTo(members);
       assertThat(base.prevIndex()).isLessThanOrEqualTo(40).isGreaterThan(20);
@@ -108,16 +111,16 @@ class SegmentedLogTest {
       assertThat(log.state().firstIndex(RAFT_0)).isEqualTo(base.prevIndex() + 1);
     }
     try (SegmentedLog log = open()) {
-      assertThat(replay(log, 0).get(0)).isEqualTo(base);
+      assertThat(replay(log).get(0)).isEqualTo(base);
       assertThat(log.state().highestSequenceNr(RAFT_0)).isEqualTo(61);
     }
   }
 
   @Test
-  void deletesNoSegmentThatAnotherGroupNeeds() throws IOException {
-    LogEvent other = new LogEvent.EntriesAppended(9, state(4), 1, List.of());
+  void deletesNoSegmentThatAnotherPersistenceIdNeeds() throws IOException {
+    LogEvent other = new LogEvent.EntriesAppended(state(4), 1, List.of());
     try (SegmentedLog log = open()) {
-      write(log, other);
+      write(log, OTHER, other);
       for (long index = 1; index <= 60; index++) {
         write(log, append(1, index, index));
       }
@@ -126,10 +129,10 @@ class SegmentedLogTest {
       assertThat(Files.exists(segment(directory, 1))).isTrue();
     }
     try (SegmentedLog log = open()) {
-      assertThat(replay(log, 9)).containsExactly(other);
-      LogEvent.LogReset base = (LogEvent.LogReset) replay(log, 0).get(0);
+      assertThat(replay(log, OTHER, 0)).containsExactly(other);
+      LogEvent.LogReset base = (LogEvent.LogReset) replay(log).get(0);
       assertThat(base.prevIndex()).isBetween(20L, 40L);
-      assertThat(replay(log, 0).get(1))
+      assertThat(replay(log).get(1))
           .isEqualTo(append(1, base.prevIndex() + 1, base.prevIndex() + 1));
     }
   }
@@ -141,10 +144,10 @@ class SegmentedLogTest {
       write(log, append(2, 3, 3));
       write(log, append(3, 4, 4));
       log.deleteTo(RAFT_0, 2);
-      assertThat(replay(log, 0))
-          .containsExactly(new LogEvent.LogReset(0, state(2), 3, 2, 0, null), append(3, 4, 4));
+      assertThat(replay(log))
+          .containsExactly(new LogEvent.LogReset(state(2), 3, 2, 0, null), append(3, 4, 4));
       log.deleteTo(RAFT_0, 3);
-      assertThat(replay(log, 0)).containsExactly(new LogEvent.LogReset(0, state(3), 4, 3, 0, null));
+      assertThat(replay(log)).containsExactly(new LogEvent.LogReset(state(3), 4, 3, 0, null));
     }
   }
 
@@ -153,7 +156,7 @@ class SegmentedLogTest {
     Path golden = Path.of("src/test/resources/golden/journal-1");
     Path journal = copy(golden, directory.resolve("golden"));
     try (SegmentedLog log = SegmentedLog.open(settings(journal, 1 << 10))) {
-      assertThat(replay(log, 0)).isEqualTo(GOLDEN);
+      assertThat(replay(log)).isEqualTo(GOLDEN);
     }
     Path written = directory.resolve("written");
     writeGolden(written);
@@ -181,7 +184,7 @@ class SegmentedLogTest {
     try (SegmentedLog log = SegmentedLog.open(settings(crashed, SEGMENT_BYTES))) {
       log.awaitBackground();
       assertThat(Files.exists(segment(crashed, 1))).isFalse();
-      assertThat(replay(log, 0).get(0)).isInstanceOf(LogEvent.LogReset.class);
+      assertThat(replay(log).get(0)).isInstanceOf(LogEvent.LogReset.class);
     }
   }
 
@@ -264,7 +267,7 @@ class SegmentedLogTest {
       write(log, append(1, 501, 501));
     }
     try (SegmentedLog log = open()) {
-      assertThat(replay(log, 0))
+      assertThat(replay(log))
           .containsExactly(append(1, 1, 1), append(1, 2, 500), append(1, 501, 501));
     }
   }

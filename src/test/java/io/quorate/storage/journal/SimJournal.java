@@ -19,7 +19,7 @@ public final class SimJournal {
   private static final JournalSettings SETTINGS =
       new JournalSettings(Path.of("journal"), 16 << 10, 2 << 10, 1 << 20, 512);
 
-  private static final String ID = LogEvent.persistenceId(0);
+  private static final String ID = LogEvent.PERSISTENCE_ID;
   private static final int STEPS_MAX = 4;
 
   /** Most starts sync the names and the last record; some remove something before. */
@@ -113,7 +113,7 @@ public final class SimJournal {
 
   /** A reader of older entries. */
   public LogReader reader() {
-    return new LogReader(opened(), 0);
+    return new LogReader(opened());
   }
 
   /** Writes {@code events}, each as one record. */

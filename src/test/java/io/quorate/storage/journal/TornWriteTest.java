@@ -62,7 +62,7 @@ class TornWriteTest {
     byte[] data = new byte[dataBytes];
     new Random(7).nextBytes(data);
     LogEntry entry = new LogEntry(1, 7, LogEntry.Kind.NORMAL, Bytes.wrap(data));
-    return new LogEvent.EntriesAppended(0, JournalFixture.state(1), 7, List.of(entry));
+    return new LogEvent.EntriesAppended(JournalFixture.state(1), 7, List.of(entry));
   }
 
   @Test
@@ -128,7 +128,7 @@ class TornWriteTest {
         }
         device.losePower();
         try (SegmentedLog log = SegmentedLog.open(settings(journal, SEGMENT_BYTES), device)) {
-          assertThat(replay(log, 0)).containsExactly(append(1, 1, 3), append(1, 4, 6), next);
+          assertThat(replay(log)).containsExactly(append(1, 1, 3), append(1, 4, 6), next);
         }
       }
     }
@@ -312,12 +312,12 @@ class TornWriteTest {
   private void assertTorn(byte[] bytes) throws IOException {
     Path copied = withSegment(bytes);
     try (SegmentedLog log = open(copied)) {
-      assertThat(replay(log, 0)).containsExactly(append(1, 1, 3), append(1, 4, 6));
+      assertThat(replay(log)).containsExactly(append(1, 1, 3), append(1, 4, 6));
       assertThat(log.state().lastIndex(RAFT_0)).isEqualTo(6);
       write(log, append(2, 7, 7));
     }
     try (SegmentedLog log = open(copied)) {
-      assertThat(replay(log, 0)).containsExactly(append(1, 1, 3), append(1, 4, 6), append(2, 7, 7));
+      assertThat(replay(log)).containsExactly(append(1, 1, 3), append(1, 4, 6), append(2, 7, 7));
     }
   }
 
@@ -328,7 +328,7 @@ class TornWriteTest {
 
   private List<LogEvent> events(byte[] bytes) throws IOException {
     try (SegmentedLog log = open(withSegment(bytes))) {
-      return replay(log, 0);
+      return replay(log);
     }
   }
 
