@@ -1,5 +1,6 @@
 package io.quorate.node.integrity;
 
+import io.quorate.storage.lmdb.MetaRows;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
@@ -163,7 +164,7 @@ final class ScrubRunner {
   }
 
   private static Scrub.Checkpoint checkpointOf(DiskView view) {
-    LmdbStore.DiskState state = Objects.requireNonNull(LmdbStore.stateOf(view), "no checkpoint");
+    MetaRows.DiskState state = Objects.requireNonNull(MetaRows.stateOf(view), "no checkpoint");
     long compacted = state.meta().compacted();
     return new Scrub.Checkpoint(
         state.meta().revision(), compacted, state.compactionFinished() == compacted);

@@ -1,5 +1,6 @@
 package io.quorate.node.integrity;
 
+import io.quorate.storage.lmdb.MetaRows;
 import io.quorate.base.Bytes;
 import io.quorate.base.FormatVersions;
 import io.quorate.core.mvcc.DiskView;
@@ -179,7 +180,7 @@ public final class StoreVerifier {
 
   /** The first finding of a whole pass of the scrub. */
   private static Optional<ScrubStep.Finding> scrub(DiskView view) {
-    LmdbStore.DiskState state = LmdbStore.stateOf(view);
+    MetaRows.DiskState state = MetaRows.stateOf(view);
     Revision last = new Revision(state == null ? 0 : state.meta().revision(), Integer.MAX_VALUE);
     for (ScrubStep.Place first :
         List.of(new ScrubStep.Keys(Bytes.EMPTY), new ScrubStep.Revisions(Revision.START))) {

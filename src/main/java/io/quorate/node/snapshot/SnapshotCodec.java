@@ -1,5 +1,6 @@
 package io.quorate.node.snapshot;
 
+import io.quorate.storage.lmdb.StoreImports;
 import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
@@ -61,7 +62,7 @@ final class SnapshotCodec {
   }
 
   /** Encodes the last row of an interrupted snapshot; empty if there is none. */
-  static Bytes encodeLastRow(LmdbStore.@Nullable SuspendedImport held) {
+  static Bytes encodeLastRow(StoreImports.@Nullable Suspended held) {
     ByteWriter out = new ByteWriter(32);
     return (held == null ? out : putPlace(out, held.lastRevision())).toBytes();
   }

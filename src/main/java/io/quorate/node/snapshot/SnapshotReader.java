@@ -1,5 +1,6 @@
 package io.quorate.node.snapshot;
 
+import io.quorate.storage.lmdb.MetaRows;
 import io.quorate.base.Bytes;
 import io.quorate.base.Digest;
 import io.quorate.core.mvcc.DiskView;
@@ -105,7 +106,7 @@ public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
     this.hold = hold;
     DiskView view = disk.openView();
     try {
-      LmdbStore.DiskState state = Objects.requireNonNull(LmdbStore.stateOf(view), "no checkpoint");
+      MetaRows.DiskState state = Objects.requireNonNull(MetaRows.stateOf(view), "no checkpoint");
       meta = state.meta();
       finished = !state.unfinished();
     } catch (RuntimeException e) {

@@ -1,5 +1,6 @@
 package io.quorate.node.snapshot;
 
+import io.quorate.storage.lmdb.StoreImports;
 import io.quorate.base.Bytes;
 import io.quorate.base.Check;
 import io.quorate.base.EtcdError;
@@ -61,12 +62,12 @@ public final class SnapshotReceiver {
   }
 
   /** The interrupted snapshot on disk; drops one that cannot be resumed. */
-  private LmdbStore.@Nullable SuspendedImport findPartial() {
+  private StoreImports.@Nullable Suspended findPartial() {
     LmdbStore disk = store.disk();
     try {
-      LmdbStore.SuspendedImport held = disk.suspendedImport();
+      StoreImports.Suspended held = disk.imports().suspended();
       if (held == null) {
-        disk.discardImport();
+        disk.imports().discard();
       }
       partialIndex = held == null ? NOTHING : held.index();
       return held;
@@ -80,7 +81,7 @@ public final class SnapshotReceiver {
   private void dropPartial() {
     partialIndex = NOTHING;
     try {
-      store.disk().discardImport();
+      store.disk().imports().discard();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -193,8 +194,8 @@ public final class SnapshotReceiver {
     private StoreImport open(Revision resumed) throws IOException {
       partialIndex = NOTHING;
       return resumed.equals(Revision.START)
-          ? store.disk().beginImport()
-          : store.disk().resumeImport(resumed);
+          ? store.disk().imports().begin()
+          : store.disk().imports().resume(resumed);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.quorate.node.store;
 
+import io.quorate.storage.lmdb.MetaRows;
 import io.quorate.base.EtcdError;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KvStore;
@@ -125,7 +126,7 @@ public final class StoreReader {
   }
 
   private static StoreView checkpointIn(DiskView view) {
-    StoreMeta meta = Objects.requireNonNull(LmdbStore.stateOf(view), "no checkpoint").meta();
+    StoreMeta meta = Objects.requireNonNull(MetaRows.stateOf(view), "no checkpoint").meta();
     return new StoreView(new KvStore(meta.revision(), meta.compacted(), 0).memtables(), view);
   }
 

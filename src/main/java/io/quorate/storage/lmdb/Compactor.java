@@ -42,13 +42,13 @@ final class Compactor {
     private final Set<Revision> revisions = new LinkedHashSet<>();
     private final List<RevisionRow> keys = new ArrayList<>();
     private long countedBytes;
-    private LmdbStore.CompactionProgress progress;
+    private CompactionProgress progress;
 
-    private Slice(LmdbStore.CompactionProgress progress) {
+    private Slice(CompactionProgress progress) {
       this.progress = progress;
     }
 
-    LmdbStore.CompactionProgress progress() {
+    CompactionProgress progress() {
       return progress;
     }
 
@@ -82,7 +82,7 @@ final class Compactor {
    * Scans rows up to C from where the last step ended, until {@code rowsMax} are to be removed. It
    * ends earlier where it finds few of them, or large ones.
    */
-  Slice slice(LmdbStore.CompactionProgress before, long at, int rowsMax) {
+  Slice slice(CompactionProgress before, long at, int rowsMax) {
     Slice slice = new Slice(before);
     long scannedMax = (long) rowsMax * SCANNED_PER_REMOVED_MAX;
     try (Txn<ByteBuffer> txn = generation.env().txnRead();
@@ -100,10 +100,10 @@ final class Compactor {
         scannedBytes += cursor.val().remaining();
         RevisionRow row = codec.decodeWithoutValue(cursor.key(), cursor.val());
         collectObsolete(slice, txn, row, at);
-        slice.progress = new LmdbStore.CompactionProgress(before.finished(), row.revision().next());
+        slice.progress = new CompactionProgress(before.finished(), row.revision().next());
         found = cursor.next();
       }
-      slice.progress = LmdbStore.CompactionProgress.finishedAt(at);
+      slice.progress = CompactionProgress.finishedAt(at);
     }
     return slice;
   }

@@ -24,49 +24,12 @@ import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Txn;
 
 /**
- * The store on disk. One thread writes checkpoints, compacts and completes defragmentations; any
- * thread opens views. Each commit is synced before its call returns, and LMDB's own copy-on-write
+ * The store on disk: the current LMDB environment, and every commit to it. One thread writes
+ * checkpoints, removes the rows that {@link Compactor} finds, and switches to a {@link StoreCopy} or
+ * a {@link StoreImport}; any thread opens views. Each commit is synced before its call returns, and LMDB's own copy-on-write
  * keeps the last commit whole through a power cut (neither MDB_NOSYNC nor MDB_WRITEMAP is used).
  */
 public final class LmdbStore implements AutoCloseable {
-  /**
-   * The progress of the physical compaction.
-   *
-   * @param finished the revision of the last compaction whose rows are all removed
-   * @param cursor the revision from which the next step scans
-   */
-  public record CompactionProgress(long finished, Revision cursor) {
-    static final CompactionProgress NONE = finishedAt(KvStore.NEVER_COMPACTED);
-
-    /** The next compaction begins with {@code finished}, whose tombstones this one has kept. */
-    static CompactionProgress finishedAt(long finished) {
-      return new CompactionProgress(finished, Revision.firstOf(Math.max(0, finished)));
-    }
-
-    static CompactionProgress decode(Bytes bytes) {
-      ByteReader in = new ByteReader(bytes);
-      return new CompactionProgress(in.getLong(), new Revision(in.getLong(), in.getInt()));
-    }
-
-    /** This progress, from the beginning of the cursor's transaction on. */
-    CompactionProgress rewound() {
-      return new CompactionProgress(finished, Revision.firstOf(cursor.main()));
-    }
-
-    Bytes encode() {
-      return new ByteWriter(20)
-          .putLong(finished)
-          .putLong(cursor.main())
-          .putInt(cursor.sub())
-          .toBytes();
-    }
-  }
-
-  static final Bytes META_STATE = Bytes.utf8("state");
-  static final Bytes META_DISK_BYTES = Bytes.utf8("disk-bytes");
-  static final Bytes META_INSTALLED = Bytes.utf8("installed");
-  static final Bytes META_COMPACTION = Bytes.utf8("compaction");
-
   private final Path dir;
   private final long mapBytes;
   private volatile LmdbGeneration current;
@@ -132,13 +95,13 @@ public final class LmdbStore implements AutoCloseable {
         SystemTable.META,
         Bytes.EMPTY,
         (key, value) -> {
-          if (key.equals(META_STATE)) {
+          if (key.equals(MetaRows.STATE)) {
             meta = StoreMeta.decode(value);
-          } else if (key.equals(META_DISK_BYTES)) {
+          } else if (key.equals(MetaRows.DISK_BYTES)) {
             diskBytes = value.longAt(0);
-          } else if (key.equals(META_INSTALLED)) {
+          } else if (key.equals(MetaRows.INSTALLED)) {
             installedIndex = value.longAt(0);
-          } else if (key.equals(META_COMPACTION)) {
+          } else if (key.equals(MetaRows.COMPACTION)) {
             compactionProgress = CompactionProgress.decode(value);
           }
           return true;
@@ -150,10 +113,6 @@ public final class LmdbStore implements AutoCloseable {
     return meta;
   }
 
-  static StoreImport.TableRow installedMark(long index) {
-    return new StoreImport.TableRow(META_INSTALLED, Bytes.ofLong(index));
-  }
-
   /**
    * Whether the store holds just the snapshot that it was installed from. Then the log may end
    * before it, if a crash came between installing the snapshot and resetting the log.
@@ -161,30 +120,6 @@ public final class LmdbStore implements AutoCloseable {
   public boolean isJustInstalled() {
     StoreMeta state = meta;
     return state != null && installedIndex != 0 && state.appliedIndex() == installedIndex;
-  }
-
-  /**
-   * The metadata of a view.
-   *
-   * @param meta that of its checkpoint
-   * @param compactionFinished the revision up to which compaction has removed all obsolete rows, or
-   *     {@link KvStore#NEVER_COMPACTED}
-   * @param unfinished whether the checkpoint is in the middle of an entry. It then has rows above
-   *     its revision, and its keys of leases include their changes
-   */
-  public record DiskState(StoreMeta meta, long compactionFinished, boolean unfinished) {}
-
-  /** The metadata of {@code view}; null if nothing was ever written. */
-  public static @Nullable DiskState stateOf(DiskView view) {
-    Map<Bytes, Bytes> rows = new TreeMap<>();
-    view.scan(SystemTable.META, Bytes.EMPTY, (key, value) -> rows.put(key, value) == null);
-    Bytes state = rows.get(META_STATE);
-    Bytes progress = rows.get(META_COMPACTION);
-    long finished =
-        progress == null ? KvStore.NEVER_COMPACTED : CompactionProgress.decode(progress).finished();
-    return state == null
-        ? null
-        : new DiskState(StoreMeta.decode(state), finished, StoreMeta.isUnfinished(state));
   }
 
   /**
@@ -261,7 +196,7 @@ public final class LmdbStore implements AutoCloseable {
     try (Txn<ByteBuffer> txn = into.env().txnWrite()) {
       writer.putMemtable(txn, memtable);
       writer.putState(txn, state);
-      writer.putMeta(txn, META_DISK_BYTES, Bytes.ofLong(bytes));
+      writer.putMeta(txn, MetaRows.DISK_BYTES, Bytes.ofLong(bytes));
       commit(txn);
     }
     meta = state;
@@ -289,7 +224,7 @@ public final class LmdbStore implements AutoCloseable {
       writer.putState(txn, state);
       // This store was not installed from a leader's snapshot, even if the one that it is a copy of
       // was.
-      writer.putTable(txn, SystemTable.META, META_INSTALLED, null);
+      writer.putTable(txn, SystemTable.META, MetaRows.INSTALLED, null);
       txn.commit();
     }
     meta = state;
@@ -303,7 +238,7 @@ public final class LmdbStore implements AutoCloseable {
   public void detachFromLog() {
     long applied = Objects.requireNonNull(meta, "the store has no checkpoint").appliedIndex();
     try (Txn<ByteBuffer> txn = current.env().txnWrite()) {
-      new LmdbWriter(current).putMeta(txn, META_INSTALLED, Bytes.ofLong(applied));
+      new LmdbWriter(current).putMeta(txn, MetaRows.INSTALLED, Bytes.ofLong(applied));
       txn.commit();
     }
     installedIndex = applied;
@@ -334,8 +269,8 @@ public final class LmdbStore implements AutoCloseable {
     long bytes = Math.max(0, diskBytes - slice.countedBytes());
     try (Txn<ByteBuffer> txn = current.env().txnWrite()) {
       slice.remove(txn);
-      writer.putMeta(txn, META_DISK_BYTES, Bytes.ofLong(bytes));
-      writer.putMeta(txn, META_COMPACTION, next.rewound().encode());
+      writer.putMeta(txn, MetaRows.DISK_BYTES, Bytes.ofLong(bytes));
+      writer.putMeta(txn, MetaRows.COMPACTION, next.rewound().encode());
       commit(txn);
     }
     diskBytes = bytes;
@@ -383,64 +318,9 @@ public final class LmdbStore implements AutoCloseable {
     GenerationDirs.removeOthers(dir, copied);
   }
 
-  /**
-   * Begins to import a store beside this one; discards a suspended import. Any thread, one at a
-   * time.
-   */
-  public StoreImport beginImport() throws IOException {
-    return new StoreImport(GenerationDirs.createImport(dir), mapBytes, Revision.START);
-  }
-
-  /**
-   * An import that was suspended, perhaps by the end of the process.
-   *
-   * @param index the applied index of its snapshot
-   * @param lastRevision the revision of its last row
-   */
-  public record SuspendedImport(long index, Revision lastRevision) {}
-
-  /**
-   * The suspended import; null if there is none that can be resumed. Any thread, while no import is
-   * open.
-   */
-  public @Nullable SuspendedImport suspendedImport() throws IOException {
-    Path partial = GenerationDirs.partialImport(dir);
-    if (partial == null) {
-      return null;
-    }
-    LmdbGeneration generation = new LmdbGeneration(partial, mapBytes);
-    try {
-      generation.retain();
-      try (LmdbView view = generation.view()) {
-        StoreMeta state = view.storeMeta();
-        Revision last = view.lastRevision();
-        return state == null || last == null
-            ? null
-            : new SuspendedImport(state.appliedIndex(), last);
-      }
-    } finally {
-      generation.release();
-    }
-  }
-
-  /**
-   * Resumes a suspended import. Any thread, while no import is open.
-   *
-   * @param last the revision of its last row, as in {@link #suspendedImport}
-   * @throws IllegalStateException when that is no longer its last row
-   */
-  public StoreImport resumeImport(Revision last) throws IOException {
-    SuspendedImport held = suspendedImport();
-    Path partial = GenerationDirs.partialImport(dir);
-    if (held == null || partial == null || !held.lastRevision().equals(last)) {
-      throw new IllegalStateException("no import ends at " + last);
-    }
-    return new StoreImport(partial, mapBytes, last);
-  }
-
-  /** Discards a suspended import. Any thread, while no import is open. */
-  public void discardImport() throws IOException {
-    GenerationDirs.removePartial(dir);
+  /** The imports next to this store, one of which may then be {@linkplain #install installed}. */
+  public StoreImports imports() {
+    return new StoreImports(dir, mapBytes);
   }
 
   /**

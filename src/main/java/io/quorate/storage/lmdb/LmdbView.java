@@ -132,7 +132,7 @@ final class LmdbView implements DiskView {
     List<StoreMeta> found = new ArrayList<>(1);
     scan(
         SystemTable.META,
-        LmdbStore.META_STATE,
+        MetaRows.STATE,
         (key, value) -> {
           found.add(StoreMeta.decode(value));
           return false;

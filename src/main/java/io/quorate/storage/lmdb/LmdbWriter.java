@@ -52,7 +52,7 @@ final class LmdbWriter {
   void putState(Txn<ByteBuffer> txn, StoreMeta state) {
     putMeta(
         txn,
-        LmdbStore.META_STATE,
+        MetaRows.STATE,
         state.encode(hasRows(txn, SystemTable.AUTH), hasRowsAbove(txn, state.revision())));
   }
 

@@ -58,7 +58,7 @@ final class Rollback {
 
   private boolean isUnfinished() {
     try (DiskView view = store.openView()) {
-      return Objects.requireNonNull(LmdbStore.stateOf(view)).unfinished();
+      return Objects.requireNonNull(MetaRows.stateOf(view)).unfinished();
     }
   }
 
@@ -73,7 +73,7 @@ final class Rollback {
         removedBytes += row.countedBytes();
       }
       writer.putState(txn, state);
-      writer.putMeta(txn, LmdbStore.META_DISK_BYTES, Bytes.ofLong(diskBytes - removedBytes));
+      writer.putMeta(txn, MetaRows.DISK_BYTES, Bytes.ofLong(diskBytes - removedBytes));
       txn.commit();
     }
     return diskBytes - removedBytes;

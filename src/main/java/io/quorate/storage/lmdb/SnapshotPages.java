@@ -101,9 +101,9 @@ public final class SnapshotPages implements AutoCloseable {
     }
   }
 
-  /** Whether its commit is in the middle of an entry, see {@link LmdbStore.DiskState}. */
+  /** Whether its commit is in the middle of an entry, see {@link MetaRows.DiskState}. */
   public boolean isUnfinished() {
-    ByteBuffer key = new LmdbKeys().ofTable(SystemTable.META, LmdbStore.META_STATE);
+    ByteBuffer key = new LmdbKeys().ofTable(SystemTable.META, MetaRows.STATE);
     ByteBuffer state = generation.systemTables().get(transaction, key);
     return state != null && StoreMeta.isUnfinished(Bytes.copyOf(state));
   }

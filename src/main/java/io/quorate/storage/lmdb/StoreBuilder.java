@@ -115,11 +115,11 @@ public final class StoreBuilder implements AutoCloseable {
     flush();
     write(
         txn -> {
-          writer.putMeta(txn, LmdbStore.META_DISK_BYTES, Bytes.ofLong(countedBytes));
+          writer.putMeta(txn, MetaRows.DISK_BYTES, Bytes.ofLong(countedBytes));
           writer.putMeta(
               txn,
-              LmdbStore.META_COMPACTION,
-              LmdbStore.CompactionProgress.finishedAt(finished).encode());
+              MetaRows.COMPACTION,
+              CompactionProgress.finishedAt(finished).encode());
           writer.putState(txn, state);
         });
     try {

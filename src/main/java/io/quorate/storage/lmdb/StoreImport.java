@@ -172,7 +172,7 @@ public final class StoreImport implements AutoCloseable {
         txn -> {
           for (TableRow entry : entries) {
             writer.putTable(txn, table, entry.key(), entry.value());
-            if (table == SystemTable.META && entry.key().equals(LmdbStore.META_STATE)) {
+            if (table == SystemTable.META && entry.key().equals(MetaRows.STATE)) {
               meta = StoreMeta.decode(entry.value());
             }
           }
@@ -241,7 +241,7 @@ public final class StoreImport implements AutoCloseable {
     }
     Check.that(meta != null, "an imported store has no metadata");
     StoreMeta state = Objects.requireNonNull(meta);
-    add(SystemTable.META, List.of(LmdbStore.installedMark(state.appliedIndex())));
+    add(SystemTable.META, List.of(MetaRows.installedMark(state.appliedIndex())));
     end(State.FINISHED);
     try {
       dir = GenerationDirs.completeImport(dir);
@@ -250,7 +250,7 @@ public final class StoreImport implements AutoCloseable {
     }
   }
 
-  /** Ends this import, and keeps its rows on disk for {@link LmdbStore#resumeImport}. */
+  /** Ends this import, and keeps its rows on disk for {@link StoreImports#resume}. */
   public synchronized void suspend() {
     if (state == State.OPEN) {
       flush();

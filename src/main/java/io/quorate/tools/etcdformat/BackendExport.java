@@ -1,5 +1,6 @@
 package io.quorate.tools.etcdformat;
 
+import io.quorate.storage.lmdb.MetaRows;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.core.auth.AuthState;
@@ -46,7 +47,7 @@ final class BackendExport {
 
   /** Writes everything, and ends the file. */
   void run() throws IOException {
-    LmdbStore.DiskState state = LmdbStore.stateOf(disk);
+    MetaRows.DiskState state = MetaRows.stateOf(disk);
     if (state == null) {
       throw new BadSnapshotException("the file is not a Quorate snapshot: it has no state");
     }

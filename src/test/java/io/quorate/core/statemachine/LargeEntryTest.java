@@ -1,5 +1,6 @@
 package io.quorate.core.statemachine;
 
+import io.quorate.storage.lmdb.MetaRows;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
@@ -210,7 +211,7 @@ class LargeEntryTest {
 
   private boolean isUnfinished() {
     try (DiskView view = stepwise.disk().openView()) {
-      return LmdbStore.stateOf(view).unfinished();
+      return MetaRows.stateOf(view).unfinished();
     }
   }
 

@@ -24,7 +24,7 @@ public record SnapshotChunks(List<Bytes> chunks) {
 
   /** Replaces the content of {@code store}. */
   public void installIn(LmdbStore store) throws IOException {
-    try (StoreImport content = store.beginImport()) {
+    try (StoreImport content = store.imports().begin()) {
       chunks.forEach(chunk -> SnapshotCodec.add(chunk, content));
       content.finish();
       store.install(content);

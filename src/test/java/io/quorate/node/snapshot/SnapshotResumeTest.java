@@ -1,5 +1,6 @@
 package io.quorate.node.snapshot;
 
+import io.quorate.storage.lmdb.StoreImports;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -80,7 +81,7 @@ class SnapshotResumeTest {
   }
 
   private Revision held() throws IOException {
-    LmdbStore.SuspendedImport held = receiver.store().suspendedImport();
+    StoreImports.Suspended held = receiver.store().imports().suspended();
     return held == null
         ? Revision.START
         : SnapshotCodec.decodeLastRow(SnapshotCodec.encodeLastRow(held));
@@ -116,8 +117,8 @@ class SnapshotResumeTest {
 
   private StoreImport open(SnapshotReader reader) throws IOException {
     return reader.resumed().equals(Revision.START)
-        ? receiver.store().beginImport()
-        : receiver.store().resumeImport(reader.resumed());
+        ? receiver.store().imports().begin()
+        : receiver.store().imports().resume(reader.resumed());
   }
 
   private static List<String> rows(LmdbStore store) {

@@ -1,5 +1,6 @@
 package io.quorate.simulator.member;
 
+import io.quorate.storage.lmdb.MetaRows;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.Memtable;
 import io.quorate.core.statemachine.StoreMeta;
@@ -74,7 +75,7 @@ public final class LmdbRows implements SimRows {
   @Override
   public boolean isUnfinished() {
     try (DiskView view = store.openView()) {
-      LmdbStore.DiskState state = LmdbStore.stateOf(view);
+      MetaRows.DiskState state = MetaRows.stateOf(view);
       return state != null && state.unfinished();
     }
   }

@@ -103,7 +103,7 @@ class LmdbStoreTest {
   private static int format(LmdbStore store) {
     List<Bytes> states = new ArrayList<>();
     try (DiskView view = store.openView()) {
-      view.scan(SystemTable.META, LmdbStore.META_STATE, (key, value) -> states.add(value));
+      view.scan(SystemTable.META, MetaRows.STATE, (key, value) -> states.add(value));
     }
     return states.get(0).at(0);
   }

@@ -75,7 +75,7 @@ public final class SnapshotFixtures {
     }
     rest.putTable(SystemTable.MEMBER, Bytes.ofLong(4), Bytes.wrap(new byte[1]));
     rest.putTable(SystemTable.LEASE, Bytes.ofLong(LEASE), Bytes.wrap(new byte[] {60, 30}));
-    rest.putTable(SystemTable.META, LmdbStore.META_INSTALLED, Bytes.ofLong(APPLIED));
+    rest.putTable(SystemTable.META, MetaRows.INSTALLED, Bytes.ofLong(APPLIED));
     disk.store()
         .writeCheckpoint(
             rest.switchMemtable(),

@@ -35,7 +35,7 @@ class StoreImportTest {
 
   private static List<StoreImport.TableRow> state(long index) {
     StoreMeta meta = new StoreMeta(index, 2, index, -1, 0, Membership.of(Set.of(1L)));
-    return List.of(new StoreImport.TableRow(LmdbStore.META_STATE, meta.encode(false, false)));
+    return List.of(new StoreImport.TableRow(MetaRows.STATE, meta.encode(false, false)));
   }
 
   private List<String> left() throws IOException {
@@ -47,7 +47,7 @@ class StoreImportTest {
   @Test
   void replacesTheStoreInOneStep() throws IOException {
     try (LmdbStore store = new LmdbStore(dir, LmdbDisk.MAP_BYTES)) {
-      StoreImport content = store.beginImport();
+      StoreImport content = store.imports().begin();
       content.add(SystemTable.META, state(9));
       content.add(row(2));
       content.add(row(3));
@@ -66,7 +66,7 @@ class StoreImportTest {
   @Test
   void takesNothingAfterItWasClosed() throws IOException {
     try (LmdbStore store = new LmdbStore(dir, LmdbDisk.MAP_BYTES)) {
-      StoreImport content = store.beginImport();
+      StoreImport content = store.imports().begin();
       content.close();
       assertThatThrownBy(() -> content.add(row(2))).hasMessage("the import was closed");
       assertThatThrownBy(() -> content.add(SystemTable.META, state(9)))
@@ -82,7 +82,7 @@ class StoreImportTest {
   void mayBeClosedWhileAnotherThreadAdds() throws Exception {
     try (LmdbStore store = new LmdbStore(dir, LmdbDisk.MAP_BYTES)) {
       for (int round = 0; round < ROUNDS; round++) {
-        StoreImport content = store.beginImport();
+        StoreImport content = store.imports().begin();
         CountDownLatch adding = new CountDownLatch(1 + round);
         CompletableFuture<Void> adder =
             CompletableFuture.runAsync(

@@ -1,0 +1,63 @@
+package io.quorate.storage.lmdb;
+
+import io.quorate.base.ByteReader;
+import io.quorate.base.ByteWriter;
+import io.quorate.base.Bytes;
+import io.quorate.base.Check;
+import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.KvStore;
+import io.quorate.core.mvcc.Memtable;
+import io.quorate.core.mvcc.Revision;
+import io.quorate.core.mvcc.SystemTable;
+import io.quorate.core.statemachine.StoreMeta;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.lmdbjava.Txn;
+
+/** The rows of {@link SystemTable#META}, which describe the store. Stateless. */
+public final class MetaRows {
+  static final Bytes STATE = Bytes.utf8("state");
+  static final Bytes DISK_BYTES = Bytes.utf8("disk-bytes");
+  static final Bytes INSTALLED = Bytes.utf8("installed");
+  static final Bytes COMPACTION = Bytes.utf8("compaction");
+
+  private MetaRows() {}
+
+  /**
+   * The metadata of a view.
+   *
+   * @param meta that of its checkpoint
+   * @param compactionFinished the revision up to which compaction has removed all obsolete rows, or
+   *     {@link KvStore#NEVER_COMPACTED}
+   * @param unfinished whether the checkpoint is in the middle of an entry. It then has rows above
+   *     its revision, and its keys of leases include their changes
+   */
+  public record DiskState(StoreMeta meta, long compactionFinished, boolean unfinished) {}
+
+  /** The metadata of {@code view}; null if nothing was ever written. */
+  public static @Nullable DiskState stateOf(DiskView view) {
+    Map<Bytes, Bytes> rows = new TreeMap<>();
+    view.scan(SystemTable.META, Bytes.EMPTY, (key, value) -> rows.put(key, value) == null);
+    Bytes state = rows.get(STATE);
+    Bytes progress = rows.get(COMPACTION);
+    long finished =
+        progress == null ? KvStore.NEVER_COMPACTED : CompactionProgress.decode(progress).finished();
+    return state == null
+        ? null
+        : new DiskState(StoreMeta.decode(state), finished, StoreMeta.isUnfinished(state));
+  }
+
+  static StoreImport.TableRow installedMark(long index) {
+    return new StoreImport.TableRow(INSTALLED, Bytes.ofLong(index));
+  }
+
+}
