@@ -35,6 +35,16 @@ import java.util.function.LongConsumer;
  * {@link IllegalStateException}, after which the member must stop.
  */
 public final class RaftCore {
+  /** What the owner does with the content of a snapshot that it has received. */
+  public enum SnapshotUse {
+    /** Replaces the state machine with it at once, and then calls {@link #repaired}. */
+    REPAIR,
+    /** Keeps it until a {@link Ready.Persist} asks for it, or its index is applied. */
+    KEEP,
+    /** Discards it; it comes from a deposed leader, for example. */
+    DISCARD
+  }
+
   private final RaftConfig config;
   private final RaftLog log;
   private final SeededRandom random;
@@ -49,6 +59,10 @@ public final class RaftCore {
   private RaftRole role;
   private boolean participating = true;
   private boolean repairing;
+
+  /** See {@link #isolateUntilApplied}; 0 unless this member is isolated. */
+  private long isolatedUntil;
+
   private int electionElapsed;
   private int electionTimeout;
 
@@ -86,10 +100,10 @@ public final class RaftCore {
 
   /**
    * Handles a message of another member; drops it if it is for another receiver, or while this
-   * member is suspended.
+   * member is suspended or isolated.
    */
   public void step(Message m) {
-    if (!participating || m.to() != config.id() || m.from() == config.id()) {
+    if (!participating || isolatedUntil != 0 || m.to() != config.id() || m.from() == config.id()) {
       return;
     }
     if (m.term() > term) {
@@ -101,6 +115,15 @@ public final class RaftCore {
       return;
     }
     m.accept(role);
+  }
+
+  /** Handles a snapshot whose content the owner has received completely. */
+  public SnapshotUse receiveSnapshot(Message.InstallSnapshot m) {
+    if (canRewind(m.meta()) && leader == m.from()) {
+      return SnapshotUse.REPAIR;
+    }
+    step(m);
+    return log.commit() < m.meta().index() ? SnapshotUse.DISCARD : SnapshotUse.KEEP;
   }
 
   /** Advances time by one tick, whose length the owner chooses (etcd: the heartbeat interval). */
@@ -224,6 +247,24 @@ public final class RaftCore {
     repairing = true;
   }
 
+  /**
+   * Ignores all other members until the entry at {@code index} is applied, which forces a cluster of
+   * this member alone, and then campaigns. Call this before any other input.
+   */
+  public void isolateUntilApplied(long index) {
+    isolatedUntil = index;
+  }
+
+  /**
+   * Reports that a snapshot for {@link SnapshotUse#REPAIR} has replaced the state machine. Has no
+   * effect if a snapshot beyond the log was accepted meanwhile, which is installed next.
+   */
+  public void repaired(SnapshotMeta meta) {
+    if (canRewind(meta)) {
+      rewind(meta);
+    }
+  }
+
   /** Whether this member awaits repair and its log continues the snapshot. */
   public boolean canRewind(SnapshotMeta meta) {
     return repairing && log.matches(meta.index(), meta.term());
@@ -288,6 +329,11 @@ public final class RaftCore {
   public void applied(long index) {
     outbox.applied(index);
     role.applied();
+    if (isolatedUntil != 0 && index >= isolatedUntil) {
+      isolatedUntil = 0;
+      // No other member is left that could lead.
+      campaign();
+    }
   }
 
   /**
@@ -304,7 +350,7 @@ public final class RaftCore {
     return outbox.ready(new HardState(term, vote, log.commit()), softState(), !repairing);
   }
 
-  /** The settings. */
+  /** The settings that this core was created with. */
   public RaftConfig config() {
     return config;
   }

@@ -33,12 +33,17 @@ final class EarlyElection {
   private static final int RETRIES_MAX = 4;
 
   private final Duration tick;
+  private final boolean advancesFirstElection;
   private final SeededRandom random;
   private final HashSet<Long> linked = new HashSet<>();
   private int retriesLeft;
 
-  EarlyElection(Duration tick, SeededRandom random) {
+  /**
+   * @param advancesFirstElection whether a member that reaches a quorum without a leader campaigns
+   */
+  EarlyElection(Duration tick, boolean advancesFirstElection, SeededRandom random) {
     this.tick = tick;
+    this.advancesFirstElection = advancesFirstElection;
     this.random = random;
   }
 
@@ -47,9 +52,28 @@ final class EarlyElection {
     linked.add(member);
   }
 
+  /** The core has started. Returns the delay before a campaign; null for no further one. */
+  @Nullable Duration started(RaftCore raft) {
+    if (raft.membership().voters().size() == 1) {
+      // No other member can lead, so the first election need not wait for a time-out.
+      raft.campaign();
+      return null;
+    }
+    return campaignDelay(raft);
+  }
+
+  /** A delay has passed: campaigns unless there is a leader. Returns the next delay, or null. */
+  @Nullable Duration campaign(RaftCore raft) {
+    if (raft.leader() != HardState.NOBODY) {
+      return null;
+    }
+    raft.campaign();
+    return retryDelay();
+  }
+
   /** The delay before a campaign, given the links now; null for no campaign. */
   @Nullable Duration campaignDelay(RaftCore raft) {
-    if (raft.leader() != HardState.NOBODY || !isLinkedToQuorum(raft)) {
+    if (!advancesFirstElection || raft.leader() != HardState.NOBODY || !isLinkedToQuorum(raft)) {
       return null;
     }
     // A leader would send a heartbeat within this delay.

@@ -54,8 +54,12 @@ public sealed interface RaftCommand {
    */
   record Ask<T>(Function<RaftCore, T> question, T unknown, CompletableFuture<T> answer)
       implements RaftCommand {
-    void answer(@Nullable RaftCore core) {
-      answer.complete(core == null ? unknown : question.apply(core));
+    void answer(RaftCore core) {
+      answer.complete(question.apply(core));
+    }
+
+    void answerUnknown() {
+      answer.complete(unknown);
     }
   }
 

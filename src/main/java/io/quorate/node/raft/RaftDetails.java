@@ -1,5 +1,6 @@
 package io.quorate.node.raft;
 
+import io.quorate.core.raft.RaftCore;
 import io.quorate.core.raft.HardState;
 import java.util.List;
 
@@ -12,6 +13,20 @@ import java.util.List;
 public record RaftDetails(long vote, List<Replica> replicas) {
   /** The details before the log is recovered. */
   static final RaftDetails NONE = new RaftDetails(HardState.NOBODY, List.of());
+
+  static RaftDetails of(RaftCore raft) {
+    return new RaftDetails(
+        raft.vote(),
+        raft.progress().stream()
+            .map(
+                each ->
+                    new Replica(
+                        each.id(),
+                        each.match(),
+                        each.next(),
+                        each.state().getClass().getSimpleName()))
+            .toList());
+  }
 
   /**
    * The replication progress of one member.

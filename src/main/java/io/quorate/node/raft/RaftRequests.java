@@ -1,5 +1,6 @@
 package io.quorate.node.raft;
 
+import io.quorate.core.raft.progress.Progress;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
@@ -232,12 +233,21 @@ public final class RaftRequests {
    * The match index of {@code member}, in percent of the leader's log; -1 unless this one leads.
    */
   public CompletionStage<Integer> progressOf(long member) {
-    return ask(core -> CoreQueries.matchPercent(member, core), -1);
+    return ask(core -> matchPercent(member, core), -1);
+  }
+
+  private static int matchPercent(long member, RaftCore raft) {
+    for (Progress each : raft.progress()) {
+      if (each.id() == member) {
+        return (int) (100 * each.match() / Math.max(1, raft.log().last()));
+      }
+    }
+    return -1;
   }
 
   /** What only somebody who debugs wants to know. */
   public CompletionStage<RaftDetails> details() {
-    return ask(CoreQueries::details, RaftDetails.NONE);
+    return ask(RaftDetails::of, RaftDetails.NONE);
   }
 
   private <T> CompletionStage<T> ask(Function<RaftCore, T> question, T unknown) {

@@ -1,5 +1,7 @@
 package io.quorate.node.raft;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Detects that this member makes no progress: its disk, its state machine or its ticks are late by
  * more than an election time-out. If it leads, it still sends heartbeats, so no other member would
@@ -65,8 +67,7 @@ final class StallDetector {
   }
 
   /** Handles a tick; returns what is late, or null. */
-  @org.jspecify.annotations.Nullable
-  String tick(long nowNanos) {
+  @Nullable String tick(long nowNanos) {
     sinceTick = nowNanos - tickedAt;
     tickedAt = nowNanos;
     if (sinceTick > limitNanos) {

@@ -1,5 +1,6 @@
 package io.quorate.node.raft;
 
+import io.quorate.storage.journal.RaftRecovery;
 import io.quorate.core.raft.HardState;
 import io.quorate.core.raft.RaftCore;
 import io.quorate.core.raft.RoleKind;
@@ -48,7 +49,7 @@ final class StatusReporter {
     if (stalled) {
       return RaftStatus.Condition.STALLED;
     }
-    return CoreQueries.hasOnlyBootstrapEntry(raft)
+    return RaftRecovery.hasOnlyBootstrapEntry(raft)
         ? RaftStatus.Condition.EMPTY
         : RaftStatus.Condition.HEALTHY;
   }

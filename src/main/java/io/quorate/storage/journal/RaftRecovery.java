@@ -81,6 +81,22 @@ public final class RaftRecovery {
     return raft;
   }
 
+  /** Whether the log holds only the bootstrap entry. */
+  public static boolean hasOnlyBootstrapEntry(RaftCore raft) {
+    return raft.log().last() == RaftRecovery.BOOTSTRAP_INDEX;
+  }
+
+  /**
+   * Whether this member, which has just recovered, may have lost its disk: its log looks as if it
+   * had never taken part in consensus. If it knows a later term than that of the bootstrap entry,
+   * it was found not to be wiped before. The log of a member that joins is empty.
+   */
+  public static boolean mayBeWiped(RaftCore raft) {
+    boolean joins = raft.log().last() == 0;
+    return raft.term() == raft.log().lastTerm()
+        && (joins || (hasOnlyBootstrapEntry(raft) && raft.membership().voters().size() > 1));
+  }
+
   /**
    * The hard state, with the highest index that is known to be committed. A membership is recorded
    * only once it is applied, so the entry that set it is committed. Without this rule, a member

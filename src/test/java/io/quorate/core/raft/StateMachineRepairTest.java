@@ -115,6 +115,23 @@ class StateMachineRepairTest {
   }
 
   @Test
+  void onlyASnapshotOfItsLeaderRepairsIt() {
+    SnapshotMeta meta = new SnapshotMeta(3, 1, THREE);
+    core.step(new Message.Heartbeat(2, 1, 2, 0, 0));
+    assertThat(core.receiveSnapshot(new Message.InstallSnapshot(3, 1, 1, meta)))
+        .isNotEqualTo(RaftCore.SnapshotUse.REPAIR);
+    assertThat(core.receiveSnapshot(new Message.InstallSnapshot(2, 1, 2, meta)))
+        .isEqualTo(RaftCore.SnapshotUse.REPAIR);
+  }
+
+  @Test
+  void aRepairThatALaterSnapshotHasOvertakenChangesNothing() {
+    core.step(new Message.InstallSnapshot(2, 1, 1, new SnapshotMeta(9, 1, THREE)));
+    core.repaired(new SnapshotMeta(3, 1, Membership.of(Set.of(1L))));
+    assertThat(core.membership()).isEqualTo(THREE);
+  }
+
+  @Test
   void takesTheMembershipOfTheSnapshot() {
     Membership four = Membership.of(Set.of(1L, 2L, 3L, 4L));
     core.rewind(new SnapshotMeta(3, 1, four));

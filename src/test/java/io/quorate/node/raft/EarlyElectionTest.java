@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class EarlyElectionTest {
   private static final Duration TICK = Duration.ofMillis(100);
 
-  private final EarlyElection early = new EarlyElection(TICK, new SeededRandom(1));
+  private final EarlyElection early = new EarlyElection(TICK, true, new SeededRandom(1));
   private final RaftCore core =
       new RaftCore(
           new RaftConfig(1, 10, 1, true, RaftConfig.Limits.DEFAULT),

@@ -290,11 +290,11 @@ public final class SimNode {
   public void receive(Message.InstallSnapshot m, SimDurableState.Checkpoint content) {
     process.run(
         () -> {
-          if (repair.takes(m, content)) {
-            return;
+          switch (core.receiveSnapshot(m)) {
+            case REPAIR -> repair.install(m.meta(), content);
+            case KEEP -> incoming.put(m.meta().index(), content);
+            case DISCARD -> incoming.remove(m.meta().index());
           }
-          incoming.put(m.meta().index(), content);
-          core.step(m);
         });
   }
 

@@ -48,15 +48,8 @@ final class SimRepair {
         });
   }
 
-  /**
-   * Returns whether the snapshot can repair the store, and then installs it after the duration of a
-   * write.
-   */
-  boolean takes(Message.InstallSnapshot m, SimDurableState.Checkpoint content) {
-    SnapshotMeta meta = m.meta();
-    if (!node.core().canRewind(meta) || node.core().leader() != m.from()) {
-      return false;
-    }
+  /** Installs a snapshot that repairs the store, after the duration of a write. */
+  void install(SnapshotMeta meta, SimDurableState.Checkpoint content) {
     node.process()
         .later(
             node.device().latency(),
@@ -67,6 +60,5 @@ final class SimRepair {
                 node.repaired(meta, content);
               }
             });
-    return true;
   }
 }

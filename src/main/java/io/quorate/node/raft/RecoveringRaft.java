@@ -1,0 +1,144 @@
+package io.quorate.node.raft;
+
+import io.quorate.base.Membership;
+import io.quorate.base.SeededRandom;
+import io.quorate.core.raft.ConfChange;
+import io.quorate.core.raft.HardState;
+import io.quorate.core.raft.LogEntry;
+import io.quorate.core.raft.Message;
+import io.quorate.core.raft.RaftConfig;
+import io.quorate.core.raft.RaftCore;
+import io.quorate.core.raft.ReadState;
+import io.quorate.core.raft.Ready;
+import io.quorate.core.raft.RoleKind;
+import io.quorate.core.raft.SnapshotMeta;
+import io.quorate.node.apply.ApplyActor;
+import io.quorate.node.request.PendingProposals;
+import io.quorate.node.request.PendingReads;
+import io.quorate.node.request.ProposalObserver;
+import io.quorate.node.request.RaftInbox;
+import io.quorate.node.threads.Dispatchers;
+import io.quorate.storage.journal.AsyncLogSource;
+import io.quorate.storage.journal.JournalRegistry;
+import io.quorate.storage.journal.LogContent;
+import io.quorate.storage.journal.RaftRecovery;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.function.Function;
+
+/**
+ * The {@link RaftActor} until its log is ready. The recovered log may have to be reset first, so
+ * that it fits the store. A member that continues its cluster alone then adds an entry. Each of
+ * these writes must be durable before the next step.
+ *
+ * <p>Meanwhile Raft messages are dropped, as if the member were still down, and requests wait in
+ * their inbox.
+ */
+final class RecoveringRaft {
+  private static final Logger LOG = LoggerFactory.getLogger(RecoveringRaft.class);
+
+  private final ActorContext<RaftCommand> context;
+  private final RaftActor actor;
+  private final RaftRecovery.StoreState store;
+
+  RecoveringRaft(ActorContext<RaftCommand> context, RaftActor actor) {
+    this.context = context;
+    this.actor = actor;
+    this.store = actor.settings.store();
+  }
+
+  Behavior<RaftCommand> start() {
+    return await(JournalActor.Recovered.class, recovered -> fitToStore(recovered.log()));
+  }
+
+  private Behavior<RaftCommand> fitToStore(LogContent log) {
+    LogContent reset;
+    try {
+      reset = RaftRecovery.resetIfNeeded(log, store);
+    } catch (IllegalStateException mismatch) {
+      return actor.fail(mismatch);
+    }
+    if (reset == null) {
+      return forceIfRequested(log);
+    }
+    actor.logWriter.reset(reset.hardState(), store.meta());
+    return await(JournalActor.Persisted.class, durable -> forceIfRequested(reset));
+  }
+
+  private Behavior<RaftCommand> forceIfRequested(LogContent log) {
+    if (actor.settings.forced().isEmpty()) {
+      return new RunningRaft(context, actor, newCore(log)).start();
+    }
+    LogContent alone;
+    try {
+      alone = RaftRecovery.forceNewCluster(log, store, actor.settings.forced().get());
+    } catch (IllegalStateException damaged) {
+      return actor.fail(damaged);
+    }
+    LOG.atWarn()
+        .addKeyValue("commit-index", alone.lastIndex())
+        .log("forcing a new cluster with this member alone");
+    actor.logWriter.appendLast(alone);
+    return await(
+        JournalActor.Persisted.class,
+        durable -> {
+          RaftCore raft = newCore(alone);
+          raft.isolateUntilApplied(alone.lastIndex());
+          return new RunningRaft(context, actor, raft).start();
+        });
+  }
+
+  private RaftCore newCore(LogContent log) {
+    RaftActor.Settings settings = actor.settings;
+    return RaftRecovery.newCore(
+        settings.config(), log, store, actor.source, settings.tailBytesMax(), actor.random);
+  }
+
+  /** Waits for the journal's next notice, which is an {@code expected} one or a failure. */
+  private <N extends JournalActor.Notice> Behavior<RaftCommand> await(
+      Class<N> expected, Function<N, Behavior<RaftCommand>> next) {
+    return Behaviors.receive(RaftCommand.class)
+        .onMessage(
+            RaftCommand.FromJournal.class,
+            message ->
+                message.notice() instanceof JournalActor.Failed failed
+                    ? actor.fail(failed.cause())
+                    : next.apply(expected.cast(message.notice())))
+        .onAnyMessage(this::onOther)
+        .onSignal(PostStop.class, stop -> actor.onStop())
+        .build();
+  }
+
+  /** Notes what the running actor needs to know, and drops the rest. */
+  private Behavior<RaftCommand> onOther(RaftCommand command) {
+    if (command instanceof RaftCommand.Ask<?> ask) {
+      ask.answerUnknown();
+    } else if (command instanceof RaftCommand.LinkUp up) {
+      actor.earlyElection.linkUp(up.member());
+    } else if (command instanceof RaftCommand.SnapshotArrived arrived) {
+      actor.snapshots.arrived(arrived.message().meta().index(), arrived.content());
+    } else if (command instanceof RaftCommand.SnapshotBegun begun) {
+      actor.retention.snapshotBegun(begun.member(), begun.index());
+    } else if (command instanceof RaftCommand.SnapshotSent sent) {
+      actor.retention.snapshotEnded(sent.member(), sent.arrived());
+    }
+    return Behaviors.same();
+  }
+}

@@ -1,0 +1,308 @@
+package io.quorate.node.raft;
+
+import io.quorate.base.Membership;
+import io.quorate.base.SeededRandom;
+import io.quorate.core.raft.ConfChange;
+import io.quorate.core.raft.HardState;
+import io.quorate.core.raft.LogEntry;
+import io.quorate.core.raft.Message;
+import io.quorate.core.raft.RaftConfig;
+import io.quorate.core.raft.RaftCore;
+import io.quorate.core.raft.ReadState;
+import io.quorate.core.raft.Ready;
+import io.quorate.core.raft.RoleKind;
+import io.quorate.core.raft.SnapshotMeta;
+import io.quorate.node.apply.ApplyActor;
+import io.quorate.node.request.PendingProposals;
+import io.quorate.node.request.PendingReads;
+import io.quorate.node.request.ProposalObserver;
+import io.quorate.node.request.RaftInbox;
+import io.quorate.node.threads.Dispatchers;
+import io.quorate.storage.journal.AsyncLogSource;
+import io.quorate.storage.journal.JournalRegistry;
+import io.quorate.storage.journal.LogContent;
+import io.quorate.storage.journal.RaftRecovery;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The {@link RaftActor} once it has its core: it translates each message into a call of the core,
+ * and executes the {@link Ready} that results.
+ */
+final class RunningRaft extends AbstractBehavior<RaftCommand> {
+  private static final Logger LOG = LoggerFactory.getLogger(RunningRaft.class);
+
+  private final RaftActor actor;
+  private final RaftCore raft;
+  private final RaftActor.Dependencies dependencies;
+  private final StallDetector stalls;
+  private final SnapshotInstall snapshots;
+  private final RequestSubmitter submitter;
+  private final RemovalDetector removal;
+  private final StatusReporter status;
+
+  /** Messages to send after the present write of the log; {@link Ready} has only one at a time. */
+  private List<Message> afterPersist = List.of();
+
+  private long handedToApply;
+  private long applied;
+
+  RunningRaft(ActorContext<RaftCommand> context, RaftActor actor, RaftCore raft) {
+    super(context);
+    this.actor = actor;
+    this.raft = raft;
+    this.dependencies = actor.dependencies;
+    this.stalls = actor.stalls;
+    this.snapshots = actor.snapshots;
+    this.submitter = new RequestSubmitter(dependencies);
+    this.removal = new RemovalDetector(dependencies.owner()::onRemoved);
+    this.status = new StatusReporter(dependencies.owner());
+    this.applied = actor.settings.store().meta().index();
+    this.handedToApply = applied;
+  }
+
+  /** Starts the core, and passes it the requests that arrived during the recovery. */
+  Behavior<RaftCommand> start() {
+    removal.started(raft.membership().contains(raft.id()), raft.log().commit());
+    if (RaftRecovery.mayBeWiped(raft)) {
+      raft.suspend();
+      dependencies.owner().onSuspended();
+    }
+    campaignAfter(actor.earlyElection.started(raft));
+    submitter.drain(raft);
+    return processReady();
+  }
+
+  @Override
+  public Receive<RaftCommand> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(RaftCommand.Signal.class, this::onSignal)
+        .onMessage(RaftCommand.Resume.class, this::onResume)
+        .onMessage(RaftCommand.FromJournal.class, this::onJournal)
+        .onMessage(RaftCommand.Applied.class, this::onApplied)
+        .onMessage(RaftCommand.Received.class, this::onReceived)
+        .onMessage(RaftCommand.LinkUp.class, this::onLinkUp)
+        .onMessage(RaftCommand.LinkDown.class, this::onLinkDown)
+        .onMessage(RaftCommand.Ask.class, this::onAsk)
+        .onMessage(RaftCommand.Transfer.class, this::onTransfer)
+        .onMessage(RaftCommand.Checkpointed.class, this::onCheckpointed)
+        .onMessage(RaftCommand.SnapshotArrived.class, this::onSnapshotArrived)
+        .onMessage(RaftCommand.Installed.class, this::onInstalled)
+        .onMessage(RaftCommand.SnapshotBegun.class, this::onSnapshotBegun)
+        .onMessage(RaftCommand.SnapshotSent.class, this::onSnapshotSent)
+        .onSignal(PostStop.class, stop -> actor.onStop())
+        .build();
+  }
+
+  private Behavior<RaftCommand> onSignal(RaftCommand.Signal signal) {
+    switch (signal) {
+      case DRAIN -> submitter.drain(raft);
+      case TICK -> tick();
+      case CAMPAIGN -> campaignAfter(actor.earlyElection.campaign(raft));
+      case ENTRIES_FETCHED -> {}
+    }
+    return processReady();
+  }
+
+  private Behavior<RaftCommand> onResume(RaftCommand.Resume resume) {
+    raft.resume(resume.knownTerm());
+    campaignAfter(actor.earlyElection.campaignDelay(raft));
+    return processReady();
+  }
+
+  private void tick() {
+    raft.tick();
+    long now = System.nanoTime();
+    String stalledPart = stalls.tick(now);
+    status.stalled(stalledPart != null);
+    if (raft.roleKind() == RoleKind.LEADER && stalls.isTickLate(actor.settings.tick().toNanos())) {
+      dependencies.owner().onHeartbeatLate();
+    }
+    if (stalledPart != null && raft.resign()) {
+      LOG.warn("transferring leadership: the {} stalls", stalledPart);
+    }
+    submitter.tick(raft, now);
+  }
+
+  private Behavior<RaftCommand> onJournal(RaftCommand.FromJournal message) {
+    if (message.notice() instanceof JournalActor.Failed failed) {
+      return actor.fail(failed.cause());
+    }
+    long ticket = ((JournalActor.Persisted) message.notice()).ticket();
+    if (ticket == LogWriter.NO_TICKET) {
+      return this;
+    }
+      stalls.written();
+      List<Message> messages = afterPersist;
+      afterPersist = List.of();
+      dependencies.transport().send(messages);
+      dependencies.observer().synced(ticket);
+      raft.persisted(ticket);
+      return processReady();
+  }
+
+  private Behavior<RaftCommand> onApplied(RaftCommand.Applied message) {
+    for (ApplyActor.ConfChanged changed : message.changes()) {
+      Membership next = raft.applyConfChange(changed.index(), changed.change());
+      actor.logWriter.noteMembership(changed.index(), next);
+      removal.changed(next.contains(raft.id()));
+    }
+    applied = message.index();
+    snapshots.dropUpTo(applied);
+    stalls.applied(applied >= handedToApply, message.paused(), System.nanoTime());
+    raft.applied(applied);
+    removal.applied(applied);
+    dependencies.reads().applied(applied, message.paused());
+    return processReady();
+  }
+
+  // ---- other members
+
+  private Behavior<RaftCommand> onReceived(RaftCommand.Received received) {
+    raft.step(received.message());
+    return processReady();
+  }
+
+  private Behavior<RaftCommand> onLinkUp(RaftCommand.LinkUp up) {
+    actor.earlyElection.linkUp(up.member());
+    submitter.linkUp(raft, up.member());
+    campaignAfter(actor.earlyElection.campaignDelay(raft));
+    return this;
+  }
+
+  private Behavior<RaftCommand> onLinkDown(RaftCommand.LinkDown down) {
+    raft.reportUnreachable(down.member());
+    campaignAfter(actor.earlyElection.linkDown(down.member(), down.refused(), raft));
+    return processReady();
+  }
+
+  private void campaignAfter(@Nullable Duration delay) {
+    if (delay != null) {
+      actor.timers.startSingleTimer(RaftCommand.Signal.CAMPAIGN, delay);
+    }
+  }
+
+  private Behavior<RaftCommand> onAsk(RaftCommand.Ask<?> ask) {
+    ask.answer(raft);
+    return this;
+  }
+
+  private Behavior<RaftCommand> onTransfer(RaftCommand.Transfer transfer) {
+    return raft.transferLeadership(transfer.target()) ? processReady() : this;
+  }
+
+  private Behavior<RaftCommand> onCheckpointed(RaftCommand.Checkpointed message) {
+    if (!snapshots.isInstalling()) {
+      boolean alone = raft.membership().equals(Membership.of(Set.of(raft.id())));
+      long to = actor.retention.checkpointed(message.index(), alone, raft.progress());
+      if (to > 0) {
+        raft.compact(to);
+        actor.logWriter.compactTo(to);
+      }
+    }
+    return this;
+  }
+
+  // ---- snapshots
+
+  private Behavior<RaftCommand> onSnapshotArrived(RaftCommand.SnapshotArrived message) {
+    SnapshotMeta meta = message.message().meta();
+    snapshots.arrived(meta.index(), message.content());
+    switch (raft.receiveSnapshot(message.message())) {
+      case REPAIR -> snapshots.repair(meta);
+      case DISCARD -> snapshots.drop(meta.index());
+      case KEEP -> {}
+    }
+    return processReady();
+  }
+
+  private Behavior<RaftCommand> onInstalled(RaftCommand.Installed message) {
+    applied = message.index();
+    handedToApply = applied;
+    stalls.applied(true, false, System.nanoTime());
+    SnapshotMeta rewound = snapshots.repaired();
+    if (rewound == null) {
+      Ready.Persist persist = snapshots.installed(message.index());
+      actor.logWriter.reset(persist, Objects.requireNonNull(persist.snapshot()));
+    } else {
+      raft.repaired(rewound);
+    }
+    if (actor.settings.store().origin() == RaftRecovery.Origin.QUARANTINED) {
+      dependencies.owner().onRepaired();
+    }
+    removal.changed(raft.membership().contains(raft.id()));
+    removal.applied(applied);
+    dependencies.reads().applied(applied, false);
+    return processReady();
+  }
+
+  private Behavior<RaftCommand> onSnapshotBegun(RaftCommand.SnapshotBegun message) {
+    actor.retention.snapshotBegun(message.member(), message.index());
+    return this;
+  }
+
+  private Behavior<RaftCommand> onSnapshotSent(RaftCommand.SnapshotSent message) {
+    actor.retention.snapshotEnded(message.member(), message.arrived());
+    raft.reportSnapshot(message.member(), message.arrived());
+    return processReady();
+  }
+
+  /** Handles everything that the core has ready. */
+  private Behavior<RaftCommand> processReady() {
+    submitter.requestReadIndex(raft, applied);
+    Ready ready = raft.ready();
+    while (!ready.isEmpty()) {
+      handleReady(ready);
+      ready = raft.ready();
+    }
+    status.report(raft, applied);
+    return this;
+  }
+
+  private void handleReady(Ready ready) {
+    if (!ready.messages().isEmpty()) {
+      dependencies.transport().send(ready.messages());
+    }
+    Ready.Persist persist = ready.persist();
+    if (persist != null) {
+      SnapshotMeta snapshot = persist.snapshot();
+      if (snapshot != null) {
+        snapshots.install(persist, snapshot);
+      } else {
+        actor.logWriter.append(persist, raft.log().last() + 1);
+      }
+      afterPersist = ready.messagesAfterPersist();
+      stalls.writing(System.nanoTime());
+    }
+    List<LogEntry> committed = ready.committed();
+    if (!committed.isEmpty()) {
+      handedToApply = committed.get(committed.size() - 1).index();
+      stalls.applying(System.nanoTime());
+      dependencies.apply().tell(new ApplyActor.Committed(committed));
+    }
+    for (ReadState read : ready.reads()) {
+      dependencies.reads().confirmed(read.context(), read.index(), applied);
+    }
+    if (ready.softState() != null) {
+      status.roleChanged(raft, ready.softState());
+      submitter.roleChanged(raft);
+    }
+  }
+}

@@ -1,0 +1,324 @@
+package io.quorate.node.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.typesafe.config.ConfigFactory;
+import io.quorate.base.Membership;
+import io.quorate.base.SeededRandom;
+import io.quorate.core.raft.ConfChange;
+import io.quorate.core.raft.HardState;
+import io.quorate.core.raft.LogEntry;
+import io.quorate.core.raft.Message;
+import io.quorate.core.raft.RaftConfig;
+import io.quorate.core.raft.RaftCore;
+import io.quorate.core.raft.ReadState;
+import io.quorate.core.raft.Ready;
+import io.quorate.core.raft.RoleKind;
+import io.quorate.core.raft.SnapshotMeta;
+import io.quorate.node.apply.ApplyActor;
+import io.quorate.node.request.PendingProposals;
+import io.quorate.node.request.PendingReads;
+import io.quorate.node.request.ProposalObserver;
+import io.quorate.node.request.RaftInbox;
+import io.quorate.node.threads.Dispatchers;
+import io.quorate.storage.journal.AsyncLogSource;
+import io.quorate.storage.journal.JournalRegistry;
+import io.quorate.storage.journal.LogContent;
+import io.quorate.storage.journal.RaftRecovery;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import io.quorate.base.Bytes;
+import io.quorate.base.WaitLimit;
+import io.quorate.core.raft.LogPosition;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.StoreImport;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import io.quorate.storage.journal.SegmentedLog;
+
+/**
+ * Tests the actor of member 1 with a real journal. The test plays the other members and the state
+ * machine, and no tick passes.
+ */
+class RaftActorTest {
+  private static final Membership ALONE = Membership.of(Set.of(1L));
+  private static final Membership THREE = Membership.of(Set.of(1L, 2L, 3L));
+  private static final long BYTES_MAX = 1 << 20;
+
+  private final RaftInbox inbox = new RaftInbox();
+  private final Surroundings world = new Surroundings();
+
+  /** Writes of the journal are not confirmed until this is complete. */
+  private volatile CompletableFuture<Void> disk = CompletableFuture.completedFuture(null);
+
+  @TempDir Path dir;
+  private ActorTestKit kit;
+  private TestProbe<ApplyActor.Command> apply;
+  private ActorRef<RaftCommand> raft;
+
+  /** Records what the actor sends and reports. */
+  private static final class Surroundings implements RaftTransport, RaftOwner {
+    final List<Message> sent = new CopyOnWriteArrayList<>();
+    final CompletableFuture<Void> suspended = new CompletableFuture<>();
+    final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+    volatile RaftStatus status = RaftStatus.NONE;
+
+    @Override
+    public void send(List<Message> messages) {
+      sent.addAll(messages);
+    }
+
+    @Override
+    public void updateMembers(List<ClusterMember> members) {}
+
+    @Override
+    public boolean isReachable(long member) {
+      return true;
+    }
+
+    @Override
+    public void onStatus(RaftStatus next) {
+      status = next;
+    }
+
+    @Override
+    public void onHeartbeatLate() {}
+
+    @Override
+    public void onSuspended() {
+      suspended.complete(null);
+    }
+
+    @Override
+    public void onRepaired() {}
+
+    @Override
+    public void onRemoved() {}
+
+    @Override
+    public void onFailure(Throwable cause) {
+      failure.complete(cause);
+    }
+
+    @Override
+    public void raiseDataDir(int version) {}
+
+    @Override
+    public long usableBytes() {
+      return Long.MAX_VALUE;
+    }
+  }
+
+  @BeforeEach
+  void startSystem() {
+    kit =
+        ActorTestKit.create(
+            ConfigFactory.parseMap(
+                    Map.of(
+                        "quorate.journal.dir", dir.resolve("journal").toString(),
+                        "quorate.node.reader-dispatcher", "pekko.actor.default-dispatcher",
+                        "pekko.loglevel", "WARNING"))
+                .withFallback(ConfigFactory.defaultReference()));
+    apply = kit.createTestProbe();
+    JournalRegistry.get(Adapter.toClassic(kit.system()))
+        .observeWrites((bytes, writeNanos, syncNanos) -> disk.join());
+  }
+
+  @AfterEach
+  void stopSystem() {
+    disk.complete(null);
+    kit.shutdownTestKit();
+  }
+
+  private void start(SnapshotMeta store, Optional<ConfChange> forced) {
+    raft =
+        kit.spawn(
+            RaftActor.create(
+                new RaftActor.Settings(
+                    new RaftConfig(1, 10, 1, true, RaftConfig.Limits.DEFAULT),
+                    Duration.ofHours(1),
+                    new RaftRecovery.StoreState(RaftRecovery.Origin.APPLIED, store),
+                    false,
+                    BYTES_MAX,
+                    1,
+                    forced),
+                new RaftActor.Dependencies(
+                    inbox,
+                    new PendingProposals(1, 0, Long.MAX_VALUE / 4, BYTES_MAX, inbox::put),
+                    new PendingReads(Runnable::run, Long.MAX_VALUE / 4, 1),
+                    ProposalObserver.NONE,
+                    apply.getRef(),
+                    world,
+                    world)));
+  }
+
+  private void bootstrap(Membership members) {
+    start(new SnapshotMeta(1, 1, members), Optional.empty());
+  }
+
+  private void runAsFollower() {
+    bootstrap(THREE);
+    await().until(world.suspended::isDone);
+    raft.tell(new RaftCommand.Resume(0));
+  }
+
+  private void receive(Message message) {
+    raft.tell(new RaftCommand.Received(message));
+  }
+
+  /** The term after all earlier messages are handled; -1 during the recovery. */
+  private long term() {
+    CompletableFuture<Long> answer = new CompletableFuture<>();
+    raft.tell(new RaftCommand.Ask<>(RaftCore::term, -1L, answer));
+    return answer.orTimeout(WaitLimit.SECONDS, TimeUnit.SECONDS).join();
+  }
+
+  private List<LogEntry> committed() {
+    return apply.expectMessageClass(ApplyActor.Committed.class, WaitLimit.MAX).entries();
+  }
+
+  private static Message.Vote vote(long term) {
+    return new Message.Vote(2, 1, term, new LogPosition(1, 1, 1, 1), false);
+  }
+
+  @Test
+  void dropsMessagesUntilTheResetOfTheLogIsDurable() {
+    disk = new CompletableFuture<>();
+    bootstrap(ALONE);
+    await().until(() -> disk.getNumberOfDependents() > 0);
+    receive(new Message.Heartbeat(2, 1, 7, 0, 0));
+    assertThat(term()).isEqualTo(-1);
+    assertThat(world.status).isEqualTo(RaftStatus.NONE);
+    disk.complete(null);
+    await().until(() -> world.status.role() == RoleKind.LEADER);
+    assertThat(term()).isEqualTo(2);
+  }
+
+  @Test
+  void commitsAProposalThatArrivedDuringTheRecovery() {
+    inbox.put(RaftInbox.Proposal.command(1, Bytes.utf8("early")));
+    bootstrap(ALONE);
+    List<LogEntry> entries = committed();
+    while (entries.get(entries.size() - 1).index() < 3) {
+      entries = committed();
+    }
+    assertThat(entries.get(entries.size() - 1).data()).isEqualTo(Bytes.utf8("early"));
+  }
+
+  @Test
+  void stopsIfTheLogLacksEntriesOfTheStore() {
+    start(new SnapshotMeta(5, 2, THREE), Optional.empty());
+    apply.expectTerminated(raft, WaitLimit.MAX);
+    assertThat(world.failure.getNow(null)).hasMessage("journal ends at 0, but the store holds entry 5");
+  }
+
+  @Test
+  void stopsIfTheJournalCannotBeOpened() throws IOException {
+    Files.createFile(dir.resolve("journal"));
+    bootstrap(THREE);
+    apply.expectTerminated(raft, WaitLimit.MAX);
+    assertThat(world.failure).isDone();
+  }
+
+  @Test
+  void doesNotVoteWithAnEmptyLogUntilItIsResumed() {
+    bootstrap(THREE);
+    await().until(world.suspended::isDone);
+    receive(vote(2));
+    assertThat(term()).isEqualTo(1);
+    raft.tell(new RaftCommand.Resume(0));
+    receive(vote(2));
+    assertThat(term()).isEqualTo(2);
+  }
+
+  @Test
+  void sendsAVoteOnlyOnceItIsDurable() {
+    runAsFollower();
+    disk = new CompletableFuture<>();
+    receive(vote(2));
+    assertThat(term()).isEqualTo(2);
+    assertThat(world.sent).isEmpty();
+    disk.complete(null);
+    await().until(() -> !world.sent.isEmpty());
+    assertThat(world.sent).containsExactly(new Message.VoteReply(1, 2, 2, true, 1, 1));
+  }
+
+  @Test
+  void installsASnapshotInTheStoreBeforeItAcknowledgesIt() throws IOException {
+    runAsFollower();
+    try (LmdbStore store = new LmdbStore(Files.createDirectory(dir.resolve("store")), 1 << 24);
+        StoreImport content = store.imports().begin()) {
+      Message.InstallSnapshot snapshot =
+          new Message.InstallSnapshot(2, 1, 2, new SnapshotMeta(9, 2, THREE));
+      raft.tell(new RaftCommand.SnapshotArrived(snapshot, content));
+      assertThat(apply.receiveMessage(WaitLimit.MAX)).isEqualTo(new ApplyActor.Install(content));
+      assertThat(term()).isEqualTo(2);
+      assertThat(world.sent).isEmpty();
+      raft.tell(new RaftCommand.Installed(9));
+      await().until(() -> !world.sent.isEmpty());
+      assertThat(world.sent).containsExactly(new Message.AppendReply(1, 2, 2, 9, true, 0, 0));
+    }
+  }
+
+  @Test
+  void discardsTheSnapshotOfADeposedLeader() throws IOException {
+    runAsFollower();
+    receive(new Message.Heartbeat(3, 1, 3, 0, 0));
+    try (LmdbStore store = new LmdbStore(Files.createDirectory(dir.resolve("store")), 1 << 24)) {
+      long before = files();
+      Message.InstallSnapshot snapshot =
+          new Message.InstallSnapshot(2, 1, 2, new SnapshotMeta(9, 2, THREE));
+      StoreImport content = store.imports().begin();
+      assertThat(files()).isGreaterThan(before);
+      raft.tell(new RaftCommand.SnapshotArrived(snapshot, content));
+      await().until(() -> files() == before);
+    }
+  }
+
+  private long files() {
+    return dir.resolve("store").toFile().list().length;
+  }
+
+  @Test
+  void aForcedMemberIgnoresOthersUntilItIsAloneAndThenLeads() {
+    ConfChange forced = ConfChange.forced(1, Bytes.EMPTY);
+    start(new SnapshotMeta(1, 1, THREE), Optional.of(forced));
+    assertThat(committed()).extracting(LogEntry::index).containsExactly(2L);
+    raft.tell(new RaftCommand.Resume(0));
+    receive(new Message.Heartbeat(2, 1, 7, 0, 0));
+    assertThat(term()).isEqualTo(2);
+    raft.tell(new RaftCommand.Applied(2, List.of(new ApplyActor.ConfChanged(2, forced)), false));
+    await().until(() -> world.status.role() == RoleKind.LEADER);
+  }
+}
