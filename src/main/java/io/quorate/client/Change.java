@@ -17,7 +17,7 @@ public record Change(Kind kind, KeyValue kv, Optional<KeyValue> previous) {
     DELETE
   }
 
-  /** The key. */
+  /** The key that was put or deleted. */
   public Bytes key() {
     return kv.key();
   }

@@ -43,7 +43,7 @@ public final class ClientBuilder {
   }
 
   /** Trusts the CA certificates in {@code pem} for {@code https} endpoints. */
-  public ClientBuilder trusting(Path pem) {
+  public ClientBuilder caCertificate(Path pem) {
     TlsSettings tls = settings.tls();
     return withTls(
         new TlsSettings(Optional.of(pem), tls.identity(), tls.serverName(), tls.verifies()));
@@ -55,7 +55,7 @@ public final class ClientBuilder {
    * @param certificate the certificate chain, PEM
    * @param key the private key, PEM in PKCS #8, PKCS #1 or SEC 1, not encrypted
    */
-  public ClientBuilder showing(Path certificate, Path key) {
+  public ClientBuilder clientCertificate(Path certificate, Path key) {
     TlsSettings tls = settings.tls();
     return withTls(
         new TlsSettings(
@@ -69,7 +69,7 @@ public final class ClientBuilder {
    * Verifies the certificates of members against the server name {@code name} instead of the host
    * of the endpoint.
    */
-  public ClientBuilder expecting(String name) {
+  public ClientBuilder serverName(String name) {
     TlsSettings tls = settings.tls();
     return withTls(
         new TlsSettings(tls.trusted(), tls.identity(), Optional.of(name), tls.verifies()));
@@ -79,9 +79,29 @@ public final class ClientBuilder {
    * Disables the verification of server certificates. Anyone on the network can then read and
    * modify all data, so use it for testing only.
    */
-  public ClientBuilder trustingEveryone() {
+  public ClientBuilder insecureSkipTlsVerify() {
     TlsSettings tls = settings.tls();
     return withTls(new TlsSettings(tls.trusted(), tls.identity(), tls.serverName(), false));
+  }
+
+  /** The same as {@link #caCertificate}. */
+  public ClientBuilder trusting(Path pem) {
+    return caCertificate(pem);
+  }
+
+  /** The same as {@link #clientCertificate}. */
+  public ClientBuilder showing(Path certificate, Path key) {
+    return clientCertificate(certificate, key);
+  }
+
+  /** The same as {@link #serverName}. */
+  public ClientBuilder expecting(String name) {
+    return serverName(name);
+  }
+
+  /** The same as {@link #insecureSkipTlsVerify}. */
+  public ClientBuilder trustingEveryone() {
+    return insecureSkipTlsVerify();
   }
 
   private ClientBuilder withTls(TlsSettings tls) {
@@ -104,16 +124,16 @@ public final class ClientBuilder {
    * Sets the timeout of a call, including all retries; 10 s by default. Members time out a request
    * after 7 s. With a shorter timeout more writes fail with {@link ClientException.Ambiguous}.
    */
-  public ClientBuilder callTimeout(Duration most) {
-    return withTimeouts(new Timeouts(positive(most), settings.timeouts().attempt()));
+  public ClientBuilder callTimeout(Duration timeout) {
+    return withTimeouts(new Timeouts(positive(timeout), settings.timeouts().attempt()));
   }
 
   /**
    * Sets the time without a response after which a read is retried on another member; 2 s by
    * default.
    */
-  public ClientBuilder attemptTimeout(Duration most) {
-    return withTimeouts(new Timeouts(settings.timeouts().call(), positive(most)));
+  public ClientBuilder attemptTimeout(Duration timeout) {
+    return withTimeouts(new Timeouts(settings.timeouts().call(), positive(timeout)));
   }
 
   private static Duration positive(Duration duration) {

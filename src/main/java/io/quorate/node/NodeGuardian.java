@@ -325,8 +325,7 @@ final class NodeGuardian {
 
   private RaftOwner owner(LessorPromotion promotion) {
     ActorSystem<Void> system = context.getSystem();
-    Duration delay =
-        node.settings().timing().electionTimeout().multipliedBy(REMOVED_TIMEOUTS);
+    Duration delay = node.settings().timing().electionTimeout().multipliedBy(REMOVED_TIMEOUTS);
     return new RaftOwner() {
       @Override
       public void onStatus(RaftStatus status) {

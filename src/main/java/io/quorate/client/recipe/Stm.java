@@ -96,12 +96,12 @@ public final class Stm {
     return new Stm(client, wanted, attemptsMax);
   }
 
-  /** Returns a copy with at most {@code most} attempts, 1 to {@link #ATTEMPTS_MAX}. */
-  public Stm attempts(int most) {
-    if (most < 1 || most > ATTEMPTS_MAX) {
-      throw new IllegalArgumentException("1 to " + ATTEMPTS_MAX + " attempts, not " + most);
+  /** Returns a copy with at most {@code max} attempts, 1 to {@link #ATTEMPTS_MAX}. */
+  public Stm attempts(int max) {
+    if (max < 1 || max > ATTEMPTS_MAX) {
+      throw new IllegalArgumentException("1 to " + ATTEMPTS_MAX + " attempts, not " + max);
     }
-    return new Stm(client, isolation, most);
+    return new Stm(client, isolation, max);
   }
 
   /**

@@ -18,7 +18,7 @@ public record Backoff(long initialMillis, long maxMillis) {
    */
   public long delayMillis(int attempt, RandomGenerator random) {
     int doublings = Math.min(Math.max(attempt, 1) - 1, DOUBLINGS_MAX);
-    long most = Math.min(maxMillis, initialMillis << doublings);
-    return most - random.nextLong(most / 2 + 1);
+    long ceilingMillis = Math.min(maxMillis, initialMillis << doublings);
+    return ceilingMillis - random.nextLong(ceilingMillis / 2 + 1);
   }
 }

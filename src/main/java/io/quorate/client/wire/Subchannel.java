@@ -56,7 +56,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
   private boolean isServing = true;
   private boolean wasSuspected;
 
-  /** Whether it counts as ready although it has told nobody without a token who it is. */
+  /** Whether it counts as ready with an unknown member id, since the probe needed a token. */
   private boolean isAnonymous;
 
   private int failedProbes;
@@ -422,10 +422,10 @@ final class Subchannel implements Http2ClientConnection.Listener {
       update(true, true);
     }
 
-    private void update(boolean says, boolean isLast) {
+    private void update(boolean serving, boolean isLast) {
       if (health == this) {
         health = isLast ? null : this;
-        isServing = says;
+        isServing = serving;
         balancer.onStateChanged();
       }
     }

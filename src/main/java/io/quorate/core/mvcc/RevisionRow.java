@@ -22,7 +22,7 @@ public record RevisionRow(MvccKeyValue kv, int sub, @Nullable Revision previous)
 
   private static final Revision NO_PREVIOUS = new Revision(0, 0);
 
-  /** The key. */
+  /** The key that this revision puts or deletes. */
   public Bytes key() {
     return kv.key();
   }

@@ -15,10 +15,10 @@ public sealed interface Message {
   /** The kind of message. */
   Kind kind();
 
-  /** The sender. */
+  /** The id of the sending member. */
   long from();
 
-  /** The receiver. */
+  /** The id of the receiving member. */
   long to();
 
   /** The term, see above. */

@@ -248,8 +248,8 @@ public final class RaftCore {
   }
 
   /**
-   * Ignores all other members until the entry at {@code index} is applied, which forces a cluster of
-   * this member alone, and then campaigns. Call this before any other input.
+   * Ignores all other members until the entry at {@code index} is applied, which forces a cluster
+   * of this member alone, and then campaigns. Call this before any other input.
    */
   public void isolateUntilApplied(long index) {
     isolatedUntil = index;

@@ -7,10 +7,8 @@ import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.SystemTable;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** The active alarms. Used by one thread. */
 final class AlarmTable {

@@ -29,16 +29,16 @@ public record CorruptMembers(Set<Long> ids, boolean agreed, boolean undecided) {
         votes.merge(digest, 1, Integer::sum);
       }
     }
-    int most = 0;
+    int votesMax = 0;
     long agreed = 0;
     for (Map.Entry<Long, Integer> each : votes.entrySet()) {
-      if (each.getValue() > most) {
-        most = each.getValue();
+      if (each.getValue() > votesMax) {
+        votesMax = each.getValue();
         agreed = each.getKey();
       }
     }
     Set<Long> corrupt = new TreeSet<>();
-    if (most > voters.size() / 2) {
+    if (votesMax > voters.size() / 2) {
       for (Map.Entry<Long, Long> each : digests.entrySet()) {
         if (each.getValue() != agreed) {
           corrupt.add(each.getKey());
@@ -48,6 +48,6 @@ public record CorruptMembers(Set<Long> ids, boolean agreed, boolean undecided) {
     }
     int silent = voters.size() - answered;
     return new CorruptMembers(
-        corrupt, false, votes.size() > 1 && most + silent <= voters.size() / 2);
+        corrupt, false, votes.size() > 1 && votesMax + silent <= voters.size() / 2);
   }
 }

@@ -11,7 +11,7 @@ final class RefusedException extends RuntimeException {
     this.refusal = refusal;
   }
 
-  /** The reason. */
+  /** Why the other member refused the connection. */
   Preface.Refusal refusal() {
     return refusal;
   }

@@ -135,8 +135,8 @@ final class ReadySelector implements Extension {
     return freed;
   }
 
-  private void completeFreed(int most) {
-    for (int i = 0; i < most; i++) {
+  private void completeFreed(int max) {
+    for (int i = 0; i < max; i++) {
       CompletableFuture<Void> next = toBeFreed.poll();
       if (next == null) {
         return;

@@ -45,9 +45,7 @@ public final class ActorSystemConfig {
   /** The setup of an actor system whose log is in {@code journalDir}. */
   public static ActorSystemSetup of(Path journalDir, Config overrides) {
     Config config =
-        ConfigFactory.parseMap(
-                Map.of(
-                    "quorate.journal.dir", journalDir.toString()))
+        ConfigFactory.parseMap(Map.of("quorate.journal.dir", journalDir.toString()))
             .withFallback(overrides)
             .withFallback(ConfigFactory.parseResources(LOADER, "quorate-node.conf"))
             .withFallback(ConfigFactory.defaultReferenceUnresolved(LOADER))

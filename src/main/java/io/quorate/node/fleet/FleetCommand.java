@@ -17,7 +17,7 @@ sealed interface FleetCommand {
 
   /** A message between fleets; {@link FleetCodec} encodes it. */
   sealed interface Message extends FleetCommand {
-    /** The sender. */
+    /** The id of the member that sent it. */
     long member();
   }
 

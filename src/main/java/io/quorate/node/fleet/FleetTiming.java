@@ -56,13 +56,11 @@ record FleetTiming(Duration reportInterval) {
         "pekko.cluster.allow-weakly-up-members", reportInterval,
         "pekko.cluster.failure-detector.heartbeat-interval", reportInterval,
         // A pause of the garbage collector or of the machine is no failure.
-        "pekko.cluster.failure-detector.acceptable-heartbeat-pause",
-            reportInterval.multipliedBy(3),
+        "pekko.cluster.failure-detector.acceptable-heartbeat-pause", reportInterval.multipliedBy(3),
         // The interval of attempts to reach a member that is down.
         "pekko.remote.artery.advanced.outbound-restart-backoff", reportInterval,
         // Otherwise the first message after a pause costs a handshake. After a restart Pekko does
         // one anyway.
-        "pekko.remote.artery.advanced.inject-handshake-interval",
-            reportInterval.multipliedBy(12));
+        "pekko.remote.artery.advanced.inject-handshake-interval", reportInterval.multipliedBy(12));
   }
 }

@@ -1,6 +1,5 @@
 package io.quorate.node.integrity;
 
-import io.quorate.storage.lmdb.MetaRows;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
@@ -8,6 +7,7 @@ import io.quorate.core.mvcc.DiskView;
 import io.quorate.node.members.PeerRequest;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.MetaRows;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;

@@ -1,13 +1,12 @@
 package io.quorate.node.integrity;
 
-import io.quorate.storage.lmdb.MetaRows;
 import io.quorate.base.Bytes;
 import io.quorate.base.FormatVersions;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.storage.lmdb.ChecksumVerifier;
 import io.quorate.storage.lmdb.CorruptStoreException;
-import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.MetaRows;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.PrintStream;

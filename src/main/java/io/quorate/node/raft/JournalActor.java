@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /**
- * Makes the Raft log durable. One write is in flight at a time. Requests that arrive
- * meanwhile share the next write, which is one record and one sync (group commit).
+ * Makes the Raft log durable. One write is in flight at a time. Requests that arrive meanwhile
+ * share the next write, which is one record and one sync (group commit).
  *
  * <p>The receiver first gets exactly one {@link Recovered} or {@link Failed}, then a {@link
  * Persisted} for each ticket in the order of the requests. After {@link Failed} the actor is
@@ -115,8 +115,7 @@ public final class JournalActor extends AbstractPersistentActor {
    * @param raiseDataDir makes a version of the data directory durable before the log needs it, as
    *     {@link RaftOwner#raiseDataDir}
    */
-  public record Settings(
-      long appliedIndex, long tailBytesMax, IntConsumer raiseDataDir) {}
+  public record Settings(long appliedIndex, long tailBytesMax, IntConsumer raiseDataDir) {}
 
   /** An alias of the dispatcher, which the configuration of a member maps to a thread pool. */
   public static final String DISPATCHER = "quorate.journal.actor-dispatcher";
@@ -253,8 +252,7 @@ public final class JournalActor extends AbstractPersistentActor {
       return;
     }
     write(
-        new LogEvent.EntriesAppended(
-            request.hardState(), request.firstIndex(), request.entries()),
+        new LogEvent.EntriesAppended(request.hardState(), request.firstIndex(), request.entries()),
         new Persisted(request.ticket()));
   }
 
@@ -299,8 +297,6 @@ public final class JournalActor extends AbstractPersistentActor {
 
   private void warnOfDeletion(DeleteMessagesFailure failure) {
     LOG.warn(
-        "journal cannot delete up to {}: {}",
-        failure.toSequenceNr(),
-        failure.cause().toString());
+        "journal cannot delete up to {}: {}", failure.toSequenceNr(), failure.cause().toString());
   }
 }

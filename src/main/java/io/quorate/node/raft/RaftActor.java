@@ -1,17 +1,9 @@
 package io.quorate.node.raft;
 
-import io.quorate.base.Membership;
 import io.quorate.base.SeededRandom;
 import io.quorate.core.raft.ConfChange;
-import io.quorate.core.raft.HardState;
-import io.quorate.core.raft.LogEntry;
-import io.quorate.core.raft.Message;
 import io.quorate.core.raft.RaftConfig;
 import io.quorate.core.raft.RaftCore;
-import io.quorate.core.raft.ReadState;
-import io.quorate.core.raft.Ready;
-import io.quorate.core.raft.RoleKind;
-import io.quorate.core.raft.SnapshotMeta;
 import io.quorate.node.apply.ApplyActor;
 import io.quorate.node.request.PendingProposals;
 import io.quorate.node.request.PendingReads;
@@ -20,31 +12,20 @@ import io.quorate.node.request.RaftInbox;
 import io.quorate.node.threads.Dispatchers;
 import io.quorate.storage.journal.AsyncLogSource;
 import io.quorate.storage.journal.JournalRegistry;
-import io.quorate.storage.journal.LogContent;
 import io.quorate.storage.journal.RaftRecovery;
 import java.time.Duration;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.PostStop;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The actor around {@link RaftCore}. It begins as {@link RecoveringRaft}, which has no core yet, and
- * becomes {@link RunningRaft}. An instance holds the parts that both behaviors use.
+ * The actor around {@link RaftCore}. It begins as {@link RecoveringRaft}, which has no core yet,
+ * and becomes {@link RunningRaft}. An instance holds the parts that both behaviors use.
  *
  * <p>The actor neither writes the log nor applies entries itself, so that neither delays a
  * heartbeat: another thread of the pool can run this actor meanwhile.
@@ -111,7 +92,8 @@ public final class RaftActor {
     this.dependencies = dependencies;
     this.timers = timers;
     this.random = new SeededRandom(settings.seed());
-    this.earlyElection = new EarlyElection(settings.tick(), settings.initialElectionTickAdvance(), random);
+    this.earlyElection =
+        new EarlyElection(settings.tick(), settings.initialElectionTickAdvance(), random);
     this.retention = new LogRetention(dependencies.owner()::usableBytes);
     Executor pool = context.getSystem().dispatchers().lookup(Dispatchers.readers());
     this.snapshots = new SnapshotInstall(dependencies.apply(), pool);
@@ -135,7 +117,10 @@ public final class RaftActor {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new RecoveringRaft(context, new RaftActor(context, timers, settings, dependencies)).start()));
+                timers ->
+                    new RecoveringRaft(
+                            context, new RaftActor(context, timers, settings, dependencies))
+                        .start()));
   }
 
   /** Reports that the member cannot continue, and stops the actor. */

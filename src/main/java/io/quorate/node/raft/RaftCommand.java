@@ -7,7 +7,6 @@ import io.quorate.storage.lmdb.StoreImport;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** The messages of the {@link RaftActor}. */
 public sealed interface RaftCommand {

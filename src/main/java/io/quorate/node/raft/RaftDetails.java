@@ -1,7 +1,7 @@
 package io.quorate.node.raft;
 
-import io.quorate.core.raft.RaftCore;
 import io.quorate.core.raft.HardState;
+import io.quorate.core.raft.RaftCore;
 import java.util.List;
 
 /**

@@ -1,6 +1,5 @@
 package io.quorate.node.raft;
 
-import io.quorate.core.raft.progress.Progress;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
@@ -12,6 +11,7 @@ import io.quorate.core.raft.ConfChange;
 import io.quorate.core.raft.LogEntry;
 import io.quorate.core.raft.RaftCore;
 import io.quorate.core.raft.RoleKind;
+import io.quorate.core.raft.progress.Progress;
 import io.quorate.core.statemachine.CommandCodec;
 import io.quorate.core.statemachine.CommandResponse;
 import io.quorate.core.statemachine.MemberChange;

@@ -1,47 +1,15 @@
 package io.quorate.node.raft;
 
-import io.quorate.base.Membership;
-import io.quorate.base.SeededRandom;
-import io.quorate.core.raft.ConfChange;
-import io.quorate.core.raft.HardState;
-import io.quorate.core.raft.LogEntry;
-import io.quorate.core.raft.Message;
-import io.quorate.core.raft.RaftConfig;
 import io.quorate.core.raft.RaftCore;
-import io.quorate.core.raft.ReadState;
-import io.quorate.core.raft.Ready;
-import io.quorate.core.raft.RoleKind;
-import io.quorate.core.raft.SnapshotMeta;
-import io.quorate.node.apply.ApplyActor;
-import io.quorate.node.request.PendingProposals;
-import io.quorate.node.request.PendingReads;
-import io.quorate.node.request.ProposalObserver;
-import io.quorate.node.request.RaftInbox;
-import io.quorate.node.threads.Dispatchers;
-import io.quorate.storage.journal.AsyncLogSource;
-import io.quorate.storage.journal.JournalRegistry;
 import io.quorate.storage.journal.LogContent;
 import io.quorate.storage.journal.RaftRecovery;
-import java.time.Duration;
-import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.Executor;
-import java.util.function.Supplier;
-import org.apache.pekko.actor.typed.ActorRef;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.function.Function;
 
 /**
  * The {@link RaftActor} until its log is ready. The recovered log may have to be reset first, so

@@ -1,10 +1,10 @@
 package io.quorate.node.raft;
 
-import io.quorate.storage.journal.RaftRecovery;
 import io.quorate.core.raft.HardState;
 import io.quorate.core.raft.RaftCore;
 import io.quorate.core.raft.RoleKind;
 import io.quorate.core.raft.SoftState;
+import io.quorate.storage.journal.RaftRecovery;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

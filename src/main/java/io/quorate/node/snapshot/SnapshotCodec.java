@@ -1,6 +1,5 @@
 package io.quorate.node.snapshot;
 
-import io.quorate.storage.lmdb.StoreImports;
 import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
@@ -12,8 +11,8 @@ import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.raft.Message;
 import io.quorate.net.peer.MessageCodec;
-import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.StoreImport;
+import io.quorate.storage.lmdb.StoreImports;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;

@@ -1,6 +1,5 @@
 package io.quorate.node.snapshot;
 
-import io.quorate.storage.lmdb.MetaRows;
 import io.quorate.base.Bytes;
 import io.quorate.base.Digest;
 import io.quorate.core.mvcc.DiskView;
@@ -12,6 +11,7 @@ import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.store.CompactionHold;
 import io.quorate.node.store.FinishedCheckpoint;
 import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.MetaRows;
 import io.quorate.storage.lmdb.StoreImport;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,6 +1,5 @@
 package io.quorate.node.snapshot;
 
-import io.quorate.storage.lmdb.StoreImports;
 import io.quorate.base.Bytes;
 import io.quorate.base.Check;
 import io.quorate.base.EtcdError;
@@ -14,6 +13,7 @@ import io.quorate.node.threads.MemberThreads;
 import io.quorate.node.threads.RelayPool;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.StoreImport;
+import io.quorate.storage.lmdb.StoreImports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.quorate.node.store;
 
-import io.quorate.storage.lmdb.MetaRows;
 import io.quorate.base.EtcdError;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KvStore;
@@ -10,6 +9,7 @@ import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.threads.RelayPool;
 import io.quorate.storage.lmdb.CorruptStoreException;
 import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.MetaRows;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;

@@ -144,7 +144,7 @@ public final class MetricsText {
     return value.stripTrailingZeros().toPlainString();
   }
 
-  /** The page. */
+  /** Everything added so far, in the text format of Prometheus. */
   @Override
   public String toString() {
     return out.toString();

@@ -1,7 +1,6 @@
 package io.quorate.storage.journal;
 
 import com.typesafe.config.Config;
-import io.quorate.base.Check;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

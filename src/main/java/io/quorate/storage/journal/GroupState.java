@@ -29,7 +29,8 @@ record GroupState(
     } else if (event instanceof LogEvent.MembersChanged changed) {
       return new GroupState(hardState, lastIndex, lastTerm, changed.index(), changed.members());
     } else if (event instanceof LogEvent.LogReset reset) {
-      return new GroupState(reset.hardState(),
+      return new GroupState(
+          reset.hardState(),
           reset.prevIndex(),
           reset.prevTerm(),
           reset.membersIndex(),
@@ -40,7 +41,8 @@ record GroupState(
 
   GroupState after(LogEventCodec.AppendHeader appended) {
     boolean none = appended.count() == 0;
-    return new GroupState(appended.hardState(),
+    return new GroupState(
+        appended.hardState(),
         none ? lastIndex : appended.lastIndex(),
         none ? lastTerm : appended.lastTerm(),
         membersIndex,

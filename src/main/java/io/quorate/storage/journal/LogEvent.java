@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event of the Raft log. Replay applies events in the order in which they
- * became durable. A journal can delete only a prefix, so events that append entries also discard a
- * conflicting suffix.
+ * An event of the Raft log. Replay applies events in the order in which they became durable. A
+ * journal can delete only a prefix, so events that append entries also discard a conflicting
+ * suffix.
  *
  * <p>Example: {@code append(1, [a b c])}, {@code append(3, [d])}, {@code append(4, [e])} is the log
  * {@code a b d e}.

@@ -56,8 +56,7 @@ public final class LogEventCodec {
     static AppendHeader of(LogEvent.EntriesAppended event) {
       List<LogEntry> entries = event.entries();
       long lastTerm = entries.isEmpty() ? 0 : entries.get(entries.size() - 1).term();
-      return new AppendHeader(
-          event.hardState(), event.firstIndex(), entries.size(), lastTerm);
+      return new AppendHeader(event.hardState(), event.firstIndex(), entries.size(), lastTerm);
     }
 
     long lastIndex() {
@@ -142,8 +141,7 @@ public final class LogEventCodec {
         yield new LogEvent.EntriesAppended(
             fixed.hardState(), fixed.firstIndex(), readEntries(fixed, from));
       }
-      case KIND_MEMBERS ->
-          new LogEvent.MembersChanged(from.getLong(), getMembership(from));
+      case KIND_MEMBERS -> new LogEvent.MembersChanged(from.getLong(), getMembership(from));
       case KIND_RESET ->
           new LogEvent.LogReset(
               getHardState(from),
@@ -204,8 +202,7 @@ public final class LogEventCodec {
 
   private static AppendHeader readAppended(ByteBuffer from) {
     AppendHeader fixed =
-        new AppendHeader(
-            getHardState(from), from.getLong(), from.getInt(), from.getLong());
+        new AppendHeader(getHardState(from), from.getLong(), from.getInt(), from.getLong());
     require(fixed.firstIndex() >= 1, "first index %d is below 1", fixed.firstIndex());
     require(
         fixed.count() >= 0 && fixed.count() <= from.remaining(),

@@ -1,13 +1,9 @@
 package io.quorate.storage.lmdb;
 
-import io.quorate.base.ByteReader;
-import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.Check;
 import io.quorate.core.mvcc.DiskView;
-import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.Memtable;
-import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.StoreMeta;
 import java.io.IOException;
@@ -16,18 +12,17 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Txn;
 
 /**
  * The store on disk: the current LMDB environment, and every commit to it. One thread writes
- * checkpoints, removes the rows that {@link Compactor} finds, and switches to a {@link StoreCopy} or
- * a {@link StoreImport}; any thread opens views. Each commit is synced before its call returns, and LMDB's own copy-on-write
- * keeps the last commit whole through a power cut (neither MDB_NOSYNC nor MDB_WRITEMAP is used).
+ * checkpoints, removes the rows that {@link Compactor} finds, and switches to a {@link StoreCopy}
+ * or a {@link StoreImport}; any thread opens views. Each commit is synced before its call returns,
+ * and LMDB's own copy-on-write keeps the last commit whole through a power cut (neither MDB_NOSYNC
+ * nor MDB_WRITEMAP is used).
  */
 public final class LmdbStore implements AutoCloseable {
   private final Path dir;

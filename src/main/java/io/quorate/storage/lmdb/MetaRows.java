@@ -1,27 +1,13 @@
 package io.quorate.storage.lmdb;
 
-import io.quorate.base.ByteReader;
-import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
-import io.quorate.base.Check;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KvStore;
-import io.quorate.core.mvcc.Memtable;
-import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.StoreMeta;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
-import org.lmdbjava.Txn;
 
 /** The rows of {@link SystemTable#META}, which describe the store. Stateless. */
 public final class MetaRows {
@@ -59,5 +45,4 @@ public final class MetaRows {
   static StoreImport.TableRow installedMark(long index) {
     return new StoreImport.TableRow(INSTALLED, Bytes.ofLong(index));
   }
-
 }

@@ -117,9 +117,7 @@ public final class StoreBuilder implements AutoCloseable {
         txn -> {
           writer.putMeta(txn, MetaRows.DISK_BYTES, Bytes.ofLong(countedBytes));
           writer.putMeta(
-              txn,
-              MetaRows.COMPACTION,
-              CompactionProgress.finishedAt(finished).encode());
+              txn, MetaRows.COMPACTION, CompactionProgress.finishedAt(finished).encode());
           writer.putState(txn, state);
         });
     try {

@@ -1,27 +1,10 @@
 package io.quorate.storage.lmdb;
 
-import io.quorate.base.ByteReader;
-import io.quorate.base.ByteWriter;
-import io.quorate.base.Bytes;
-import io.quorate.base.Check;
-import io.quorate.core.mvcc.DiskView;
-import io.quorate.core.mvcc.KvStore;
-import io.quorate.core.mvcc.Memtable;
 import io.quorate.core.mvcc.Revision;
-import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.StoreMeta;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
-import org.lmdbjava.Txn;
 
 /**
  * Begins and resumes imports in the directory of a store. Any thread, while no import is open; the
@@ -36,9 +19,7 @@ public final class StoreImports {
     this.mapBytes = mapBytes;
   }
 
-  /**
-   * Begins an import; discards a suspended one.
-   */
+  /** Begins an import; discards a suspended one. */
   public StoreImport begin() throws IOException {
     return new StoreImport(GenerationDirs.createImport(dir), mapBytes, Revision.START);
   }
@@ -51,9 +32,7 @@ public final class StoreImports {
    */
   public record Suspended(long index, Revision lastRevision) {}
 
-  /**
-   * The suspended import; null if there is none that can be resumed.
-   */
+  /** The suspended import; null if there is none that can be resumed. */
   public @Nullable Suspended suspended() throws IOException {
     Path partial = GenerationDirs.partialImport(dir);
     if (partial == null) {
@@ -65,9 +44,7 @@ public final class StoreImports {
       try (LmdbView view = generation.view()) {
         StoreMeta state = view.storeMeta();
         Revision last = view.lastRevision();
-        return state == null || last == null
-            ? null
-            : new Suspended(state.appliedIndex(), last);
+        return state == null || last == null ? null : new Suspended(state.appliedIndex(), last);
       }
     } finally {
       generation.release();
@@ -93,5 +70,4 @@ public final class StoreImports {
   public void discard() throws IOException {
     GenerationDirs.removePartial(dir);
   }
-
 }

@@ -1,6 +1,5 @@
 package io.quorate.tools.etcdformat;
 
-import io.quorate.storage.lmdb.MetaRows;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.core.auth.AuthState;
@@ -11,7 +10,7 @@ import io.quorate.core.mvcc.WriteLimits;
 import io.quorate.core.statemachine.StateMachine;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.storage.lmdb.BadSnapshotException;
-import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.MetaRows;
 import io.quorate.tools.etcdformat.bbolt.BoltWriter;
 import java.io.IOException;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.quorate.core.statemachine;
 
-import io.quorate.storage.lmdb.MetaRows;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
@@ -12,7 +11,7 @@ import io.quorate.core.mvcc.KvOpResult;
 import io.quorate.core.mvcc.PairMeter;
 import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.WriteLimits;
-import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.MetaRows;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

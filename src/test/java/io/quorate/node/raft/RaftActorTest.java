@@ -4,68 +4,46 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
+import io.quorate.base.Bytes;
 import io.quorate.base.Membership;
-import io.quorate.base.SeededRandom;
+import io.quorate.base.WaitLimit;
 import io.quorate.core.raft.ConfChange;
-import io.quorate.core.raft.HardState;
 import io.quorate.core.raft.LogEntry;
+import io.quorate.core.raft.LogPosition;
 import io.quorate.core.raft.Message;
 import io.quorate.core.raft.RaftConfig;
 import io.quorate.core.raft.RaftCore;
-import io.quorate.core.raft.ReadState;
-import io.quorate.core.raft.Ready;
 import io.quorate.core.raft.RoleKind;
 import io.quorate.core.raft.SnapshotMeta;
+import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.node.apply.ApplyActor;
 import io.quorate.node.request.PendingProposals;
 import io.quorate.node.request.PendingReads;
 import io.quorate.node.request.ProposalObserver;
 import io.quorate.node.request.RaftInbox;
-import io.quorate.node.threads.Dispatchers;
-import io.quorate.storage.journal.AsyncLogSource;
 import io.quorate.storage.journal.JournalRegistry;
-import io.quorate.storage.journal.LogContent;
 import io.quorate.storage.journal.RaftRecovery;
-import java.time.Duration;
-import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.Executor;
-import java.util.function.Supplier;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.PostStop;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.quorate.base.Bytes;
-import io.quorate.base.WaitLimit;
-import io.quorate.core.raft.LogPosition;
-import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.StoreImport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import io.quorate.storage.journal.SegmentedLog;
 
 /**
  * Tests the actor of member 1 with a real journal. The test plays the other members and the state
@@ -240,7 +218,8 @@ class RaftActorTest {
   void stopsIfTheLogLacksEntriesOfTheStore() {
     start(new SnapshotMeta(5, 2, THREE), Optional.empty());
     apply.expectTerminated(raft, WaitLimit.MAX);
-    assertThat(world.failure.getNow(null)).hasMessage("journal ends at 0, but the store holds entry 5");
+    assertThat(world.failure.getNow(null))
+        .hasMessage("journal ends at 0, but the store holds entry 5");
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.quorate.node.snapshot;
 
-import io.quorate.storage.lmdb.StoreImports;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,6 +20,7 @@ import io.quorate.node.store.InitialStore;
 import io.quorate.storage.lmdb.LmdbDisk;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.StoreImport;
+import io.quorate.storage.lmdb.StoreImports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package io.quorate.simulator.member;
 
-import io.quorate.storage.lmdb.MetaRows;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.Memtable;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.snapshot.SnapshotChunks;
 import io.quorate.storage.lmdb.DerivedTables;
 import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.MetaRows;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -28,7 +28,8 @@ class LogEventCodecTest {
   @Test
   void writesTheBytesOfVersionOne() {
     LogEvent appended =
-        new LogEvent.EntriesAppended(new HardState(5, 2, 9),
+        new LogEvent.EntriesAppended(
+            new HardState(5, 2, 9),
             10,
             List.of(
                 new LogEntry(5, 10, LogEntry.Kind.NORMAL, Bytes.utf8("ab")),

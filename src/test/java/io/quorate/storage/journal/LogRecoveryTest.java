@@ -183,7 +183,8 @@ public class LogRecoveryTest {
   }
 
   static LogEvent.EntriesAppended append(long term, long first, long last) {
-    return new LogEvent.EntriesAppended(new HardState(term, 1, 0), first, entries(term, first, last));
+    return new LogEvent.EntriesAppended(
+        new HardState(term, 1, 0), first, entries(term, first, last));
   }
 
   /** The entries of {@code term} from {@code first} to {@code last}. */

@@ -35,7 +35,8 @@ public final class LogTails {
       JournalFixture.write(
           log,
           new LogEvent.MembersChanged(last, Membership.of(Set.of(1L, 2L, 3L))),
-          new LogEvent.EntriesAppended(new HardState(99, HardState.NOBODY, last), entry.index(), List.of(entry)));
+          new LogEvent.EntriesAppended(
+              new HardState(99, HardState.NOBODY, last), entry.index(), List.of(entry)));
     }
     return entry;
   }

@@ -11,9 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.apache.pekko.persistence.CapabilityFlag;
 import org.apache.pekko.persistence.japi.journal.JavaJournalSpec;
-import org.apache.pekko.persistence.japi.snapshot.JavaSnapshotStoreSpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scalatest.Args;
@@ -44,8 +42,7 @@ class PersistenceTckTest {
 
   @Test
   void tckFailsForAMissingJournal() {
-    Config broken =
-        ConfigFactory.parseString("pekko.persistence.journal.plugin = no-such-plugin");
+    Config broken = ConfigFactory.parseString("pekko.persistence.journal.plugin = no-such-plugin");
     assertThatThrownBy(() -> run(new JournalTck(broken.withFallback(config(directory))), 1))
         .isInstanceOf(AssertionError.class);
   }

@@ -35,7 +35,7 @@ public final class Progress {
     this.inflightBytesMax = inflightBytesMax;
   }
 
-  /** The member. */
+  /** The id of the member whose log this tracks. */
   public long id() {
     return id;
   }

@@ -107,14 +107,14 @@ public final class RegistryBootstrap {
               .attemptTimeout(settings.requestTimeout());
       RegistrySettings.Security security = settings.security();
       if (security.trusted().isPresent()) {
-        builder = builder.trusting(security.trusted().get());
+        builder = builder.caCertificate(security.trusted().get());
       }
       if (security.certificate().isPresent()) {
         RegistrySettings.Certificate own = security.certificate().get();
-        builder = builder.showing(own.chain(), own.key());
+        builder = builder.clientCertificate(own.chain(), own.key());
       }
       if (!security.verifies()) {
-        builder = builder.trustingEveryone();
+        builder = builder.insecureSkipTlsVerify();
       }
       if (settings.login().isPresent()) {
         RegistrySettings.Login login = settings.login().get();
