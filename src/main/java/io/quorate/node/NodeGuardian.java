@@ -71,8 +71,7 @@ final class NodeGuardian {
       ActorRef<Checkpointer.Command> checkpointer,
       ActorRef<WatchActor.Command> watches,
       ActorRef<LeaseActor.Command> leases,
-      LeasePort leasePort,
-      Executor readerPool) {}
+      LeasePort leasePort) {}
 
   private final ActorContext<Command> context;
   private final Node node;
@@ -166,7 +165,7 @@ final class NodeGuardian {
     if (settings.space().compaction().isOn()) {
       watched(context.spawn(autoCompactor(), "auto-compaction"));
     }
-    return new Refs(raft.join(), applyActor, checkpointer, watches, leases, leasePort, pool);
+    return new Refs(raft.join(), applyActor, checkpointer, watches, leases, leasePort);
   }
 
   /** Reads the state machine from the store, and tells those who follow it. */

@@ -117,10 +117,6 @@ final class Http2ClientConnection {
     }
   }
 
-  EventLoop loop() {
-    return loop;
-  }
-
   // Thread-safe.
 
   /** Starts {@code exchange}, whose end is always reported. */

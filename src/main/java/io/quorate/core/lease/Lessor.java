@@ -75,11 +75,6 @@ public final class Lessor {
     return id;
   }
 
-  /** The limits of this lessor. */
-  public LeaseLimits limits() {
-    return limits;
-  }
-
   /** Whether this lessor renews leases and lets them expire. */
   public boolean isPrimary() {
     return primary;
@@ -88,11 +83,6 @@ public final class Lessor {
   /** The number of leases. */
   public int size() {
     return leases.size();
-  }
-
-  /** Whether there is such a lease. */
-  public boolean contains(long id) {
-    return leases.containsKey(id);
   }
 
   /**

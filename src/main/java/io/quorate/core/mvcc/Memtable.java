@@ -59,16 +59,6 @@ public final class Memtable {
     return countedBytes;
   }
 
-  /** The number of rows. */
-  public int rowCount() {
-    return byRevision.size();
-  }
-
-  /** Whether there is nothing to write to disk. */
-  public boolean isEmpty() {
-    return heapBytes == 0;
-  }
-
   /** Passes the newest row of each key to {@code sink}, in key order. */
   public void forEachKey(java.util.function.Consumer<RevisionRow> sink) {
     RowMap.Cursor cursor = new RowMap.Cursor(keys.root(), Bytes.EMPTY);

@@ -23,10 +23,6 @@ final class EntryTail {
     return first;
   }
 
-  long last() {
-    return last;
-  }
-
   long bytes() {
     return bytes;
   }

@@ -49,21 +49,7 @@ public final class MemberIds {
     }
   }
 
-  /**
-   * Whether two of {@code ids} have the same last two bytes, so that they cannot be members of one
-   * cluster.
-   */
-  public static boolean collide(List<Long> ids) {
-    for (int i = 0; i < ids.size(); i++) {
-      for (int j = 0; j < i; j++) {
-        if (collide(ids.get(i), ids.get(j))) {
-          return true;
-        }
-      }
-    }
-    return false;
-  }
-
+  /** Ids with the same last two bytes cannot be members of one cluster. */
   private static boolean collide(long one, long other) {
     return (short) one == (short) other;
   }

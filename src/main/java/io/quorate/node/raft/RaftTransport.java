@@ -6,21 +6,6 @@ import java.util.List;
 
 /** Sends Raft messages to other members. Any thread; nothing blocks. */
 public interface RaftTransport {
-  /** The transport of a member that is alone. */
-  RaftTransport NONE =
-      new RaftTransport() {
-        @Override
-        public void send(List<Message> messages) {}
-
-        @Override
-        public void updateMembers(List<ClusterMember> members) {}
-
-        @Override
-        public boolean isReachable(long member) {
-          return false;
-        }
-      };
-
   /** Sends each message to its receiver. Without an open link a message is lost. */
   void send(List<Message> messages);
 
