@@ -1,5 +1,8 @@
 package io.quorate.node;
 
+import java.util.Map;
+import com.typesafe.config.ConfigFactory;
+import io.quorate.platform.pekko.ApplicationConf;
 import com.typesafe.config.Config;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KvStore;
@@ -7,7 +10,6 @@ import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.StateMachine;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.apply.StateSummary;
-import io.quorate.node.config.ActorSystemConfig;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.integrity.CorruptionChecker;
 import io.quorate.node.integrity.OpenedStore;
@@ -87,7 +89,7 @@ public final class Node implements MemberFacts {
   private final StoreMaintenance maintenance;
   private final CompletableFuture<NodeGuardian.Refs> refs = new CompletableFuture<>();
 
-  private Node(NodeSettings settings, Listeners listeners, ActorSystemSetup setup)
+  private Node(NodeSettings settings, Listeners listeners, Config config)
       throws IOException {
     this.settings = settings;
     this.listeners = listeners;
@@ -126,7 +128,7 @@ public final class Node implements MemberFacts {
     this.corruptionChecker =
         new CorruptionChecker(settings.storeDir(), opened, state, threads, requests, cluster);
     this.maintenance = new StoreMaintenance(disk, reader, hashes, metrics, threads, refs::join);
-    threads.start(ActorSystem.create(NodeGuardian.create(this, refs), "quorate", setup));
+    threads.start(ActorSystem.create(NodeGuardian.create(this, refs), "quorate", config));
     connect();
   }
 
@@ -163,7 +165,8 @@ public final class Node implements MemberFacts {
    */
   public static Node start(NodeSettings settings, Listeners listeners, Config overrides)
       throws IOException {
-    return new Node(settings, listeners, ActorSystemConfig.of(settings.journalDir(), overrides));
+    Config own = ConfigFactory.parseMap(Map.of("quorate.journal.dir", settings.journalDir().toString()));
+    return new Node(settings, listeners, ApplicationConf.resolve(own.withFallback(overrides), "quorate-node.conf"));
   }
 
   /** {@link #start(NodeSettings, Listeners, Config)} where nobody listens. */

@@ -1,5 +1,7 @@
 package io.quorate.server;
 
+import io.quorate.platform.pekko.TemporarySystem;
+import io.quorate.node.members.MembersClient;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.discovery.StatefulSetApi;
 import io.quorate.net.tls.TlsContext;
@@ -32,15 +34,23 @@ record BootstrappedMember(
    */
   static BootstrappedMember of(
       MemberStarter.Request request, Optional<StatefulSetApi> api, TlsContext tls)
-      throws StartException {
+      throws ConfigException {
+    try (TemporarySystem system = MembersClient.temporarySystem(request.overrides())) {
+      return bootstrap(request, api, new MembersClient(system, tls, ClusterJoin.PEER_TIMEOUT));
+    }
+  }
+
+  private static BootstrappedMember bootstrap(
+      MemberStarter.Request request, Optional<StatefulSetApi> api, MembersClient peers)
+      throws ConfigException {
     boolean replaceLost = request.config().consensus().replaceLostMember();
     if (request.startMode() instanceof StartMode.ExistingCluster join) {
-      return initializeJoined(request, ClusterJoin.join(join, replaceLost, tls, request.stop()));
+      return initializeJoined(request, ClusterJoin.join(join, replaceLost, peers, request.stop()));
     }
     DataDir.Owner owner;
     if (request.startMode() instanceof StartMode.StatefulSetPod pod) {
       BootstrapResult result =
-          new PodBootstrap(pod, api.orElseThrow(), tls, request.stop()).bootstrap();
+          new PodBootstrap(pod, api.orElseThrow(), peers, request.stop()).bootstrap();
       if (result instanceof ClusterJoin.JoinedMember joined) {
         return initializeJoined(request, joined);
       }
@@ -49,7 +59,7 @@ record BootstrappedMember(
     } else if (!(request.startMode() instanceof StartMode.Restart)) {
       owner = newOwner(request);
       Optional<ClusterJoin.JoinedMember> replaced =
-          ClusterJoin.replaceIfBootstrapped(owner, replaceLost, tls);
+          ClusterJoin.replaceIfBootstrapped(owner, replaceLost, peers);
       if (replaced.isPresent()) {
         return initializeJoined(request, replaced.get());
       }

@@ -53,17 +53,15 @@ public final class EmbeddedMember {
           FlagTable.CONFIG_FILE,
           FlagTable.VERSION);
 
-  private final Config overrides;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
   private MemberStarter.Request request;
   private MemberServer member;
   private @Nullable CompletableFuture<Void> end;
 
-  private EmbeddedMember(MemberStarter.Request request, Config overrides) throws StartException {
+  private EmbeddedMember(MemberStarter.Request request) throws ConfigException {
     this.request = request;
-    this.overrides = overrides;
-    this.member = MemberServer.start(request, overrides);
+    this.member = MemberServer.start(request);
   }
 
   /**
@@ -115,8 +113,7 @@ public final class EmbeddedMember {
       EmbeddedMember embedded =
           new EmbeddedMember(
               new MemberStarter.Request(
-                  config, StartMode.of(config, dataDir), dataDir, new CompletableFuture<>()),
-              overrides(durable));
+                  config, StartMode.of(config, dataDir), dataDir, new CompletableFuture<>(), overrides(durable)));
       embedded.observe();
       started = true;
       return embedded;
@@ -127,7 +124,7 @@ public final class EmbeddedMember {
     }
   }
 
-  /** Ignores system properties: in this JVM they configure the actor systems of the program. */
+  /** Ignores system properties and application.conf: they configure the program's own systems. */
   private static Config overrides(boolean durable) {
     return ConfigFactory.parseMap(Map.of("quorate.journal.sync", durable))
         .withFallback(
@@ -157,7 +154,7 @@ public final class EmbeddedMember {
       }
       try {
         request = Serve.restartRequest(request, cause);
-        member = MemberServer.start(request, overrides);
+        member = MemberServer.start(request);
         observe();
         return;
       } catch (StartException | RuntimeException e) {

@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import io.quorate.platform.pekko.ApplicationConf;
 import com.typesafe.config.Config;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.discovery.DiscoverySettings;
@@ -52,12 +53,8 @@ public final class MemberServer implements RunningMember {
     this.ports = new ClientPorts(node, callContext, fleet, health);
   }
 
-  /**
-   * Starts a member; see {@link MemberStarter#start}.
-   *
-   * @param overrides settings that override those of its actor system
-   */
-  static MemberServer start(MemberStarter.Request request, Config overrides) throws StartException {
+  /** Starts a member; see {@link MemberStarter#start}. */
+  static MemberServer start(MemberStarter.Request request) throws ConfigException {
     NativeLibraries.loadAhead(request.config().dataDir());
     TlsContext tls = TlsFlags.openPeers(request.config());
     TlsContext clients = TlsFlags.openClients(request.config());
@@ -65,11 +62,11 @@ public final class MemberServer implements RunningMember {
     BootstrappedMember bootstrapped = BootstrappedMember.of(request, api, tls);
     ClusterMember self = NodeFlags.self(request.config(), bootstrapped.identity());
     CallContext callContext = CallContext.of(request.config());
-    Node node = openNode(request, bootstrapped, tls, callContext, overrides);
+    Node node = openNode(request, bootstrapped, tls, callContext);
     Fleet fleet =
         new Fleet(
             new NodeFleetFacts(node, self.name()),
-            NodeFleetFacts.listenSettings(request.config().urls(), tls));
+            NodeFleetFacts.listenSettings(request.config().urls(), tls), request.overrides());
     Optional<PodLifecycle> pod =
         request
             .config()
@@ -105,17 +102,19 @@ public final class MemberServer implements RunningMember {
       MemberStarter.Request request,
       BootstrappedMember bootstrapped,
       TlsContext tls,
-      CallContext callContext,
-      Config overrides)
-      throws StartException {
+      CallContext callContext)
+      throws ConfigException {
     try {
       return Node.start(
           NodeFlags.settings(request, bootstrapped, tls),
           callContext.listeners(request.dataDir()),
-          NodeFlags.raftLogSettings(request.config(), overrides));
+          NodeFlags.raftLogSettings(request.config(), request.overrides()));
     } catch (IOException | RuntimeException e) {
       callContext.tracing().close().toCompletableFuture().join();
-      throw new StartException("cannot open the data directory: " + e.getMessage(), e);
+      throw ConfigException.start(
+          e instanceof com.typesafe.config.ConfigException invalid
+              ? ApplicationConf.describe(invalid)
+              : "cannot open the data: " + e.getMessage(), e);
     }
   }
 

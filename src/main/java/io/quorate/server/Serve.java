@@ -1,5 +1,7 @@
 package io.quorate.server;
 
+import com.typesafe.config.Config;
+import io.quorate.platform.pekko.ApplicationConf;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
@@ -110,7 +112,7 @@ public final class Serve {
 
   /** Starts members that serve clients; tests pass fakes. */
   static MemberStarter memberServer() {
-    return request -> MemberServer.start(request, ConfigFactory.defaultOverrides());
+    return MemberServer::start;
   }
 
   /**
@@ -121,11 +123,10 @@ public final class Serve {
     LogFormatHolder format = new LogFormatHolder();
     try {
       return serve(args, format);
-    } catch (StartException e) {
-      Logs.close(END_MILLIS_MAX);
-      Kind kind = e instanceof ConfigException config ? config.kind() : Kind.START;
-      refuse(e, kind, format);
-      return ExitStatus.exit(kind.exitCode());
+    } catch (ConfigException e) {
+      return refuse(e, format);
+    } catch (com.typesafe.config.ConfigException e) {
+      return refuse(ConfigException.start(ApplicationConf.describe(e)), format);
     }
   }
 
@@ -148,6 +149,7 @@ public final class Serve {
         logging, new LogOutputs.Surroundings(context.out(), context.err(), context.workingDir()));
     deferredLogs.forEach(Runnable::run);
     LOG.atInfo().addKeyValue("args", Secrets.hide(args)).log("running");
+    Config overrides = ApplicationConf.load();
     ServerConfig config = resolver.resolve();
     if (!DataDirLayout.isInitialized(config.dataDir())) {
       config.checkInitialCluster();
@@ -158,7 +160,7 @@ public final class Serve {
     try (DataDir dataDir = DataDir.open(config.dataDir())) {
       StartMode mode = StartMode.of(config, dataDir);
       logStart(config, mode);
-      return serve(new MemberStarter.Request(config, mode, dataDir, context.stop()));
+      return serve(new MemberStarter.Request(config, mode, dataDir, context.stop(), overrides));
     } finally {
       LOG.debug("ended");
     }
@@ -323,7 +325,7 @@ public final class Serve {
               : String.valueOf(cause));
     }
     return new MemberStarter.Request(
-        config, StartMode.of(config, request.dataDir()), request.dataDir(), request.stop());
+        config, StartMode.of(config, request.dataDir()), request.dataDir(), request.stop(), request.overrides());
   }
 
   private static boolean mayBeReplaced(ServerConfig config) {
@@ -371,7 +373,8 @@ public final class Serve {
     }
   }
 
-  private void refuse(StartException e, Kind kind, LogFormatHolder format) {
+  private ExitStatus refuse(ConfigException e, LogFormatHolder format) {
+    Logs.close(END_MILLIS_MAX);
     String message = String.valueOf(e.getMessage());
     if (kind == Kind.USAGE) {
       context.err().println(message);
@@ -388,6 +391,7 @@ public final class Serve {
           .print(LogFormatter.formatFinal(LOG.getName(), level, what, message, format.value));
     }
     context.err().flush();
+    return ExitStatus.exit(e.kind().exitCode());
   }
 
   private static String help() {

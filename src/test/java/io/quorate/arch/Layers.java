@@ -60,7 +60,8 @@ final class Layers {
           "storage.journal",
           "net.tls",
           "net.peer",
-          "platform.metrics");
+          "platform.metrics",
+          "platform.pekko");
 
   /** The packages from which {@code server} assembles a member. */
   private static final List<String> SERVER_PACKAGES =
@@ -115,6 +116,7 @@ final class Layers {
                   "core.auth",
                   "core.statemachine")),
           Map.entry("platform.files", Set.of()),
+          Map.entry("platform.pekko", Set.of()),
           Map.entry("storage.journal", Set.of("base", "platform.files", "core.raft")),
           // Shared with the client, so it uses nothing but the JDK.
           Map.entry("net.x509", Set.of("base")),
@@ -128,7 +130,7 @@ final class Layers {
           Map.entry("node", BELOW_NODE),
           Map.entry("node.commands", Set.of("base", "proto", "core.mvcc", "core.auth")),
           // Sees Raft through an interface of its own, so that consensus never waits for it.
-          Map.entry("node.fleet", Set.of("base", "core.statemachine", "net.tls")),
+          Map.entry("node.fleet", Set.of("base", "platform.pekko", "core.statemachine", "net.tls")),
           // HTTP connections, gRPC on them, and the services on that.
           Map.entry("net.http", Set.of("base", "net.tls", "net.sockets")),
           Map.entry("net.grpc", Set.of("base", "platform.metrics", "net.http")),
@@ -155,7 +157,7 @@ final class Layers {
                   "proto",
                   "server.config",
                   "net.grpc")),
-          Map.entry("net.discovery", Set.of("base", "net.dns", "net.tls")),
+          Map.entry("net.discovery", Set.of("base", "platform.pekko", "net.tls")),
           // From flags to a running member: each of these builds on the ones before it.
           Map.entry(
               "server.config",
@@ -181,7 +183,7 @@ final class Layers {
           Map.entry(
               "server.bootstrap",
               Set.of(
-                  "base",
+                  "base", "platform.pekko",
                   "core.statemachine",
                   "node",
                   "net.tls",

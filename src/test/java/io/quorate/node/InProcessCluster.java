@@ -1,5 +1,7 @@
 package io.quorate.node;
 
+import io.quorate.platform.pekko.TemporarySystem;
+import io.quorate.node.members.MembersClient;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
@@ -43,9 +45,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 abstract class InProcessCluster {
   static final long CLUSTER = 77;
-  static final ClusterMembers.CallOptions CALL_OPTIONS =
-      new ClusterMembers.CallOptions(TlsContext.none(), Duration.ofSeconds(5));
 
+  private final TemporarySystem clientSystem = MembersClient.temporarySystem(ConfigFactory.empty());
   private int publications;
   boolean autoPromote;
   boolean strictReconfigCheck;
@@ -62,6 +63,20 @@ abstract class InProcessCluster {
 
   /** The ports on which members listen, where these differ from their URLs. */
   final TreeMap<Long, Integer> listens = new TreeMap<>();
+
+  /** A client of a process that is no member. */
+  MembersClient peers(TlsContext tls) {
+    return new MembersClient(clientSystem, tls, Duration.ofSeconds(5));
+  }
+
+  MembersClient peers() {
+    return peers(TlsContext.none());
+  }
+
+  @AfterEach
+  void closeClients() {
+    clientSystem.close();
+  }
 
   @AfterEach
   void stopAll() {

@@ -32,12 +32,12 @@ class JoinTest extends InProcessCluster {
     admitted = urls -> urls.equals(wanted.peerUrls());
     bootstrap(1);
     put(leader(), "a", "1");
-    ClusterMembers after = ClusterMembers.join(all(), wanted.peerUrls(), CALL_OPTIONS);
+    ClusterMembers after = peers().join(all(), wanted.peerUrls());
     ClusterMember self = byUrls(after, wanted);
     assertThat(self.learner()).isTrue();
     assertThat(after.id()).isEqualTo(CLUSTER);
     // A process that got no response asks again, and gets the same member.
-    assertThat(byUrls(ClusterMembers.join(all(), wanted.peerUrls(), CALL_OPTIONS), wanted).id())
+    assertThat(byUrls(peers().join(all(), wanted.peerUrls()), wanted).id())
         .isEqualTo(self.id());
     members.put(self.id(), self);
     Node joined = start(self.id(), after.members(), true);
@@ -54,7 +54,7 @@ class JoinTest extends InProcessCluster {
     long id = follower().memberId();
     publish(id);
     List<String> known = members.get(id).peerUrls();
-    assertThatThrownBy(() -> ClusterMembers.join(all(), known, CALL_OPTIONS))
+    assertThatThrownBy(() -> peers().join(all(), known))
         .hasMessageContaining("Peer URLs");
     assertThat(leader().state().members()).hasSize(2);
   }
@@ -64,8 +64,8 @@ class JoinTest extends InProcessCluster {
     ClusterMember wanted = member(9, true);
     admitted = urls -> !urls.equals(wanted.peerUrls());
     bootstrap(1);
-    assertThatThrownBy(() -> ClusterMembers.join(all(), wanted.peerUrls(), CALL_OPTIONS))
-        .hasMessage("no process at " + wanted.peerUrls() + " may join automatically");
+    assertThatThrownBy(() -> peers().join(all(), wanted.peerUrls()))
+        .hasMessage("no process at " + wanted.peerUrls() + " may join without an operator");
   }
 
   /** A proxy of etcd's tests accepts only 16 connections while its member does not listen. */

@@ -84,14 +84,13 @@ class PeerTlsClusterTest extends InProcessCluster {
   @Test
   void requiresACertificateToListTheMembers() throws IOException {
     List<String> urls = members.get(1L).peerUrls();
-    Duration patience = Duration.ofSeconds(5);
     assertThat(
-            ClusterMembers.fetch(urls, new ClusterMembers.CallOptions(tls(9), patience))
+            peers(tls(9)).fetch(urls)
                 .orElseThrow()
                 .members())
         .hasSize(3);
     assertThat(
-            ClusterMembers.fetch(urls, new ClusterMembers.CallOptions(TlsContext.none(), patience)))
+            peers().fetch(urls))
         .isEmpty();
   }
 }

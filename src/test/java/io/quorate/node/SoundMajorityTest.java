@@ -15,7 +15,7 @@ class SoundMajorityTest extends InProcessCluster {
   private boolean exists(long cluster, long incarnation) {
     return SoundMajority.exists(
         new ClusterMembers(cluster, incarnation, List.copyOf(members.values()), List.of()),
-        new ClusterMembers.CallOptions(TlsContext.none(), Duration.ofSeconds(1)));
+        peers().withTimeout(Duration.ofSeconds(1)));
   }
 
   @Test

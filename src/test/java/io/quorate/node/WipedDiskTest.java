@@ -136,12 +136,12 @@ class WipedDiskTest extends InProcessCluster {
     ClusterMember lost = members.get(id);
     List<String> others = new ArrayList<>();
     members.values().stream().filter(m -> m.id() != id).forEach(m -> others.addAll(m.peerUrls()));
-    assertThatThrownBy(() -> ClusterMembers.replace(others, lost, CALL_OPTIONS))
+    assertThatThrownBy(() -> peers().replace(others, lost))
         .hasMessageContaining("member " + id + " is connected");
     stop(id);
     wipe(id);
     await().until(() -> leader().cluster().connectedFor(id).isZero());
-    ClusterMembers after = ClusterMembers.replace(others, lost, CALL_OPTIONS);
+    ClusterMembers after = peers().replace(others, lost);
     ClusterMember fresh =
         after.members().stream().filter(ClusterMember::learner).findFirst().orElseThrow();
     assertThat(fresh.peerUrls()).isEqualTo(lost.peerUrls());
@@ -163,7 +163,7 @@ class WipedDiskTest extends InProcessCluster {
     stop(id);
     ClusterMember lost = members.get(id);
     List<String> urls = members.get(leader().memberId()).peerUrls();
-    assertThatThrownBy(() -> ClusterMembers.replace(urls, lost, CALL_OPTIONS))
+    assertThatThrownBy(() -> peers().replace(urls, lost))
         .hasMessageContaining("--replace-lost-member");
   }
 }

@@ -1,13 +1,14 @@
 package io.quorate.net.discovery;
 
+import io.quorate.platform.pekko.ApplicationConf;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * The settings of discovery besides flags: those of {@code quorate-discovery.conf}, which system
- * properties override.
+ * The settings of discovery besides flags: those of {@code quorate-discovery.conf}, which
+ * {@link ApplicationConf} overrides.
  *
  * @param dns how names are looked up
  * @param timeout how long to wait for the expected members
@@ -18,13 +19,7 @@ public record DiscoverySettings(
     DnsSettings dns, Duration timeout, Duration interval, Config config) {
   /** Reads the settings. Blocks. */
   public static DiscoverySettings load() {
-    ConfigFactory.invalidateCaches(); // system properties may have changed since the last read
-    ClassLoader loader = DiscoverySettings.class.getClassLoader();
-    return of(
-        ConfigFactory.defaultOverrides()
-            .withFallback(ConfigFactory.parseResources(loader, "quorate-discovery.conf"))
-            .withFallback(ConfigFactory.defaultReferenceUnresolved(loader))
-            .resolve());
+    return of(ApplicationConf.resolve(ApplicationConf.load(), "quorate-discovery.conf"));
   }
 
   static DiscoverySettings of(Config all) {

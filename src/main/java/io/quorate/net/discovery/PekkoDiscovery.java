@@ -1,5 +1,6 @@
 package io.quorate.net.discovery;
 
+import io.quorate.platform.pekko.TemporarySystem;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.net.InetAddress;
@@ -20,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the members of a new cluster by Pekko Discovery, in a temporary actor system. All members
+ * Finds the members of a new cluster by Pekko Discovery, with one actor system for all lookups. All members
  * must find the same ones, so it waits for exactly the expected number. The name of a member is the
  * first label of its host name. This member is recognized by its address.
  */
@@ -75,11 +76,17 @@ public final class PekkoDiscovery {
    *     missing
    */
   public List<DiscoveredPeer> find(Query query) throws DiscoveryException {
-    ActorSystem system = ActorSystem.create("discovery", config());
+    try (TemporarySystem system = new TemporarySystem("discovery", this::config)) {
+      return toPeers(targets(loadMethod(system.get(), query.method()), query));
+    }
+  }
+
+  private static ServiceDiscovery loadMethod(ActorSystem system, String method) throws DiscoveryException {
     try {
-      return toPeers(targets(system, query));
-    } finally {
-      system.terminate();
+      return Discovery.get(system).loadServiceDiscovery(METHODS.getOrDefault(method, ""));
+    } catch (IllegalArgumentException e) {
+      Throwable reason = e.getCause() == null ? e : e.getCause();
+      throw new DiscoveryException("invalid settings of --discovery-method=" + method + ": " + reason.getMessage());
     }
   }
 
@@ -91,9 +98,7 @@ public final class PekkoDiscovery {
             .withFallback(settings.config());
   }
 
-  private List<Target> targets(ActorSystem system, Query query) throws DiscoveryException {
-    ServiceDiscovery discovery =
-        Discovery.get(system).loadServiceDiscovery(METHODS.getOrDefault(query.method(), ""));
+  private List<Target> targets(ServiceDiscovery discovery, Query query) throws DiscoveryException {
     Lookup lookup =
         Lookup.isValidSrv(query.service())
             ? Lookup.parseSrv(query.service())

@@ -1,6 +1,9 @@
 package io.quorate.net.urls;
 
 import io.quorate.base.GoText;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
 import io.quorate.base.IpAddresses;
 import io.quorate.base.Url;
 import java.net.InetAddress;
@@ -42,17 +45,24 @@ public final class UrlComparison {
 
   private final Resolver resolver;
   private final long deadlineNanos;
+  private final CompletionStage<?> stop;
   private final Map<String, List<String>> resolved = new HashMap<>();
 
   /** A comparison with the resolver of the system. */
   public UrlComparison() {
+    this(new CompletableFuture<>());
+  }
+
+  /** The same, but a lookup that fails after {@code stop} throws {@link CancellationException}. */
+  public UrlComparison(CompletionStage<?> stop) {
     this(
         name -> Stream.of(InetAddress.getAllByName(name)).map(InetAddress::getHostAddress).toList(),
-        RESOLVE_WITHIN);
+        RESOLVE_WITHIN, stop);
   }
 
   /** A comparison that repeats failed lookups until {@code within} has passed. */
-  public UrlComparison(Resolver resolver, Duration within) {
+  public UrlComparison(Resolver resolver, Duration within, CompletionStage<?> stop) {
+    this.stop = stop;
     this.resolver = resolver;
     this.deadlineNanos = System.nanoTime() + within.toNanos();
   }
@@ -131,6 +141,9 @@ public final class UrlComparison {
             .addKeyValue("host", name)
             .addKeyValue("error", e.getMessage())
             .log("failed to resolve URL Host");
+      }
+      if (stop.toCompletableFuture().isDone()) {
+        throw new CancellationException("stopped while resolving " + name);
       }
       if (System.nanoTime() - deadlineNanos >= 0 || Thread.currentThread().isInterrupted()) {
         return List.of();

@@ -64,6 +64,7 @@ public final class Fleet {
   private final FleetFacts facts;
   private final ListenSettings listen;
   private final FleetTiming timing;
+  private final Config overrides;
   private volatile FleetView view;
   private @Nullable ScheduledExecutorService thread;
   private volatile @Nullable ActorSystem<Void> system;
@@ -73,11 +74,12 @@ public final class Fleet {
    * Creates a fleet without starting it. A fixed port is announced at once, so that others know it
    * early.
    */
-  public Fleet(FleetFacts facts, ListenSettings listen) {
-    this(facts, listen, FleetTiming.DEFAULT);
+  public Fleet(FleetFacts facts, ListenSettings listen, Config overrides) {
+    this(facts, listen, FleetTiming.DEFAULT, overrides);
   }
 
-  Fleet(FleetFacts facts, ListenSettings listen, FleetTiming timing) {
+  Fleet(FleetFacts facts, ListenSettings listen, FleetTiming timing, Config overrides) {
+    this.overrides = overrides;
     this.facts = facts;
     this.listen = listen;
     this.timing = timing;
@@ -218,7 +220,7 @@ public final class Fleet {
   }
 
   private ActorSystem<Void> create() {
-    Config config = FleetConfig.of(facts.memberId(), host(), listen, timing);
+    Config config = FleetConfig.of(facts.memberId(), host(), listen, timing, overrides);
     FleetEngines engines = new FleetEngines(listen.tls());
     ActorSystemSetup setup =
         ActorSystemSetup.create(

@@ -1,5 +1,6 @@
 package io.quorate.node.fleet;
 
+import io.quorate.platform.pekko.ApplicationConf;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
@@ -24,19 +25,16 @@ final class FleetConfig {
   private FleetConfig() {}
 
   /** The configuration of the fleet of {@code member}, which others reach at {@code host}. */
-  static Config of(long member, String host, Fleet.ListenSettings listen, FleetTiming timing) {
-    Map<String, Object> values = new HashMap<>(timing.settings());
+  static Config of(long member, String host, Fleet.ListenSettings listen, FleetTiming timing, Config overrides) {
+    Map<String, Object> values = new HashMap<>();
     values.put("pekko.remote.artery.canonical.hostname", HostAlias.of(host));
     values.put("pekko.remote.artery.canonical.port", listen.fixedPort());
     values.put("pekko.remote.artery.bind.hostname", listen.bindHost());
     values.put("pekko.remote.artery.advanced.maximum-frame-size", FrameCheck.FRAME_BYTES_MAX);
     values.put("pekko.cluster.roles", List.of(FleetActor.role(member)));
-    ClassLoader loader = FleetConfig.class.getClassLoader();
-    return withKnownSerializers(
-        ConfigFactory.parseMap(values)
-            .withFallback(ConfigFactory.parseResources(loader, "quorate-fleet.conf"))
-            .withFallback(ConfigFactory.defaultReferenceUnresolved(loader))
-            .resolve());
+    Config settings =
+        ConfigFactory.parseMap(values).withFallback(overrides).withFallback(ConfigFactory.parseMap(timing.settings()));
+    return withKnownSerializers(ApplicationConf.resolve(settings, "quorate-fleet.conf"));
   }
 
   private static Config withKnownSerializers(Config config) {

@@ -24,16 +24,15 @@ public final class JoinInquiry implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(JoinInquiry.class);
 
-  private final ActorSystem system = ClusterMembers.temporarySystem();
   private final List<String> peerUrls;
-  private final ClusterMembers.CallOptions options;
+  private final MembersClient client;
   private final Map<String, String> reasons = new ConcurrentHashMap<>();
   private final CompletableFuture<ClusterMembers> answer = new CompletableFuture<>();
 
-  /** An inquiry at {@code peerUrls}, which has threads until it is closed. */
-  public JoinInquiry(List<String> peerUrls, ClusterMembers.CallOptions options) {
+  /** An inquiry at {@code peerUrls}. */
+  public JoinInquiry(List<String> peerUrls, MembersClient client) {
     this.peerUrls = List.copyOf(peerUrls);
-    this.options = options;
+    this.client = client;
   }
 
   /**
@@ -59,12 +58,11 @@ public final class JoinInquiry implements AutoCloseable {
   @Override
   public void close() {
     answer.cancel(false);
-    system.terminate();
   }
 
   private void ask(String url) {
     if (!answer.isDone()) {
-      ClusterMembers.request(system, options, url, Bytes.EMPTY)
+      client.request(url, Bytes.EMPTY)
           .thenAccept(answer::complete)
           .exceptionally(
               failure -> {
@@ -86,6 +84,6 @@ public final class JoinInquiry implements AutoCloseable {
           .addKeyValue("error", reason)
           .log("failed to get cluster response");
     }
-    system.scheduler().scheduleOnce(PAUSE, () -> ask(url), system.dispatcher());
+    CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS).execute(() -> ask(url));
   }
 }

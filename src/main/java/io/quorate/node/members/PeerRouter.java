@@ -127,11 +127,8 @@ final class PeerRouter implements RaftTransport, LinkListener {
     }
     ClusterMembers self =
         new ClusterMembers(state.clusterId(), incarnation(), List.of(settings.self()), List.of());
-    ClusterMembers.ask(
-            Adapter.toClassic(threads.system()),
-            new ClusterMembers.CallOptions(settings.peers().tls(), POLL_EVERY),
-            urls,
-            self.encode())
+    new MembersClient(() -> Adapter.toClassic(threads.system()), settings.peers().tls(), POLL_EVERY)
+        .ask(urls, self.encode())
         .thenAccept(answers -> answers.forEach(this::learn))
         .exceptionally(
             failure -> {

@@ -1,6 +1,7 @@
 package io.quorate.server.bootstrap;
 
 import io.quorate.base.BadValueException;
+import io.quorate.node.members.MembersClient;
 import io.quorate.base.Dialling;
 import io.quorate.base.EtcdException;
 import io.quorate.base.GoText;
@@ -91,12 +92,12 @@ public final class ClusterJoin {
    * Gets the id of this member from the running cluster, which must have added it already. Blocks.
    *
    * @param replaceLost whether to ask for a replacement if the member has been started before
-   * @param tls for peers with {@code https} URLs
-   * @throws CancellationException when {@code stop} completes before a peer has answered
+   * @throws CancellationException when {@code stop} completes before a peer has answered, or
+   *     while a name is not resolved
    */
   public static JoinedMember join(
-      StartMode.ExistingCluster mode, boolean replaceLost, TlsContext tls, CompletionStage<?> stop)
-      throws StartException {
+      StartMode.ExistingCluster mode, boolean replaceLost, MembersClient peers, CompletionStage<?> stop)
+      throws ConfigException {
     List<String> others = new ArrayList<>();
     mode.cluster()
         .forEach(
@@ -105,8 +106,8 @@ public final class ClusterJoin {
                 others.addAll(EtcdUrl.texts(urls));
               }
             });
-    ClusterMembers cluster = inquire(others, tls, JOIN_WITHIN, stop);
-    ClusterMember self = findSelf(mode, cluster.members(), new UrlComparison());
+    ClusterMembers cluster = inquire(others, peers, JOIN_WITHIN, stop);
+    ClusterMember self = findSelf(mode, cluster.members(), new UrlComparison(stop));
     if (self.clientUrls().isEmpty()) {
       return new JoinedMember(
           new MemberIdentity(cluster.id(), self.id(), mode.name()), cluster.members());
@@ -114,16 +115,15 @@ public final class ClusterJoin {
     if (!replaceLost) {
       throw new StartException(text(MemberGoneException.bootstrapped(self.id())));
     }
-    ClusterMembers.CallOptions options = new ClusterMembers.CallOptions(tls, PEER_TIMEOUT);
-    return replace(cluster.id(), self, mode.name(), others, options);
+    return replace(cluster.id(), self, mode.name(), others, peers);
   }
 
   /** The first answer of a peer. */
   static ClusterMembers inquire(
-      List<String> peerUrls, TlsContext tls, Duration within, CompletionStage<?> stop)
-      throws StartException {
+      List<String> peerUrls, MembersClient peers, Duration within, CompletionStage<?> stop)
+      throws ConfigException {
     try (JoinInquiry inquiry =
-        new JoinInquiry(peerUrls, new ClusterMembers.CallOptions(tls, JOIN_TIMEOUT))) {
+        new JoinInquiry(peerUrls, peers.withTimeout(JOIN_TIMEOUT))) {
       CompletableFuture<ClusterMembers> answer = inquiry.start(within);
       stop.thenRun(() -> answer.cancel(false));
       try {
@@ -198,8 +198,7 @@ public final class ClusterJoin {
    * the other initial members, as far as they can be reached. Blocks.
    */
   public static Optional<JoinedMember> replaceIfBootstrapped(
-      DataDir.Owner owner, boolean replaceLost, TlsContext tls) throws StartException {
-    ClusterMembers.CallOptions options = new ClusterMembers.CallOptions(tls, PEER_TIMEOUT);
+      DataDir.Owner owner, boolean replaceLost, MembersClient peers) throws ConfigException {
     List<String> others = new ArrayList<>();
     List<String> own = List.of();
     long self = owner.identity().memberId();
@@ -214,7 +213,7 @@ public final class ClusterJoin {
       // Usually no other member of a new cluster listens yet; this check is faster than a request.
       return Optional.empty();
     }
-    ClusterMembers cluster = ClusterMembers.fetch(others, options).orElse(null);
+    ClusterMembers cluster = peers.fetch(others).orElse(null);
     if (cluster == null) {
       return Optional.empty();
     }
@@ -225,7 +224,7 @@ public final class ClusterJoin {
     for (ClusterMember member : cluster.members()) {
       boolean started = member.id() != self || !member.clientUrls().isEmpty();
       if (started && replaceLost && member.peerUrls().equals(own)) {
-        return Optional.of(replace(cluster.id(), member, owner.identity().name(), others, options));
+        return Optional.of(replace(cluster.id(), member, owner.identity().name(), others, peers));
       }
       if (started && member.id() == self) {
         throw new StartException(text(MemberGoneException.bootstrapped(self)));
@@ -262,15 +261,15 @@ public final class ClusterJoin {
       ClusterMember lost,
       String name,
       List<String> others,
-      ClusterMembers.CallOptions options)
-      throws StartException {
+      MembersClient peers)
+      throws ConfigException {
     LOG.info(
         "data of member {} is lost; asking the cluster for a replacement",
         MemberIdentity.hex(lost.id()));
     long deadline = System.nanoTime() + REPLACE_TIMEOUT.toNanos();
     while (true) {
       try {
-        ClusterMembers updated = ClusterMembers.replace(others, lost, options);
+        ClusterMembers updated = peers.replace(others, lost);
         ClusterMember replacement =
             updated
                 .byPeerUrls(lost.peerUrls())

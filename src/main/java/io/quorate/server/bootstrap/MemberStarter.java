@@ -2,6 +2,8 @@ package io.quorate.server.bootstrap;
 
 import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
+import com.typesafe.config.Config;
+import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ServerConfig;
 import java.util.concurrent.CompletionStage;
 
@@ -18,9 +20,10 @@ public interface MemberStarter {
    * @param startMode how it starts, with its identity if that is known
    * @param dataDir its locked data directory; the caller closes it after the member has stopped
    * @param stop completes when the member has to stop, possibly during the start
+   * @param overrides settings that override the defaults of its actor systems
    */
   record Request(
-      ServerConfig config, StartMode startMode, DataDir dataDir, CompletionStage<?> stop) {}
+      ServerConfig config, StartMode startMode, DataDir dataDir, CompletionStage<?> stop, Config overrides) {}
 
   /**
    * Writes the identity to a new data directory (see {@link StartMode}), binds the ports and starts

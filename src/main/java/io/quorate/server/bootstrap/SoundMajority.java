@@ -1,5 +1,8 @@
 package io.quorate.server.bootstrap;
 
+import io.quorate.net.tls.TlsContext;
+import io.quorate.platform.pekko.TemporarySystem;
+import io.quorate.node.members.MembersClient;
 import io.quorate.base.EtcdException;
 import io.quorate.base.Incarnation;
 import io.quorate.core.statemachine.ClusterMember;
@@ -33,17 +36,17 @@ public final class SoundMajority {
   /** Waits until a majority of the voters runs without the stopped member; false if none does. */
   public static boolean await(MemberStarter.Request stopped) throws StartException {
     DataDir.Owner owner = stopped.dataDir().owner().orElseThrow();
-    ClusterMembers.CallOptions options =
-        new ClusterMembers.CallOptions(
-            TlsFlags.openPeers(stopped.config()), ClusterJoin.PEER_TIMEOUT);
+    TlsContext tls = TlsFlags.openPeers(stopped.config());
     ClusterMembers known = known(owner, stopped.dataDir());
     long deadline = System.nanoTime() + WAIT_MAX.toNanos();
-    while (!exists(known, options)) {
+    try (TemporarySystem system = MembersClient.temporarySystem(stopped.overrides())) {
+    MembersClient peers = new MembersClient(system, tls, ClusterJoin.PEER_TIMEOUT);
+    while (!exists(known, peers)) {
       if (System.nanoTime() - deadline >= 0 || stopped.stop().toCompletableFuture().isDone()) {
         return false;
       }
       LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
-    }
+    }}
     return true;
   }
 
@@ -53,7 +56,7 @@ public final class SoundMajority {
    *
    * @param known that cluster, with former or present members
    */
-  public static boolean exists(ClusterMembers known, ClusterMembers.CallOptions options) {
+  public static boolean exists(ClusterMembers known, MembersClient peers) {
     List<String> urls =
         known.members().stream()
             .flatMap(member -> member.peerUrls().stream())
@@ -61,7 +64,7 @@ public final class SoundMajority {
             .filter(ClusterJoin::isListening)
             .toList();
     try {
-      ClusterMembers confirmed = ClusterMembers.confirm(urls, options);
+      ClusterMembers confirmed = peers.confirm(urls);
       return confirmed.mayBe(known.id(), known.incarnation()) && confirmed.hasStartedMember();
     } catch (EtcdException noMajority) {
       return false;

@@ -1,5 +1,6 @@
 package io.quorate.server.training;
 
+import com.typesafe.config.ConfigFactory;
 import io.quorate.net.tls.SelfSignedCertificate;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.node.config.StartException;
@@ -102,7 +103,7 @@ final class TrainingCluster {
       DataDir own = DataDir.open(config.dataDir());
       MemberStarter.Request request =
           new MemberStarter.Request(
-              config, StartMode.of(config, own), own, new CompletableFuture<>());
+              config, StartMode.of(config, own), own, new CompletableFuture<>(), ConfigFactory.empty());
       started.add(new Started(starter.start(request), own));
     }
   }

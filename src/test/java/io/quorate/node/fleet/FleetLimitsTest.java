@@ -1,5 +1,6 @@
 package io.quorate.node.fleet;
 
+import com.typesafe.config.ConfigFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -67,7 +68,9 @@ class FleetLimitsTest {
 
   @Test
   void decodesOnlyWhatItKnowsAndTrustsNoOtherSystem() {
-    Config config = FleetConfig.of(1, "h", Fleet.ListenSettings.DISABLED, FleetTiming.DEFAULT);
+    Config config = FleetConfig.of(1, "h", Fleet.ListenSettings.DISABLED, FleetTiming.DEFAULT, ConfigFactory.empty());
+    // An actor system adds the settings of all libraries once more.
+    config = config.withFallback(ConfigFactory.defaultReference());
     assertThat(config.getObject("pekko.actor.serializers").keySet())
         .containsOnly("quorate-fleet", "pekko-cluster", "artery", "pekko-containers", "java");
     assertThat(config.getBoolean("pekko.actor.allow-java-serialization")).isFalse();
@@ -75,11 +78,17 @@ class FleetLimitsTest {
   }
 
   @Test
+  void takesTheSettingsOfTheOperator() {
+    Config overrides = ConfigFactory.parseString("pekko.cluster.gossip-interval = 7s");
+    assertThat(FleetConfig.of(1, "h", Fleet.ListenSettings.DISABLED, FleetTiming.DEFAULT, overrides).getString("pekko.cluster.gossip-interval")).isEqualTo("7s");
+  }
+
+  @Test
   void bindsNoFixedPortUnlessOneIsNamed() {
     Fleet.ListenSettings any =
         new Fleet.ListenSettings("h", Fleet.ListenSettings.ANY_PORT, Optional.empty());
     assertThat(
-            FleetConfig.of(1, "h", any, FleetTiming.DEFAULT)
+            FleetConfig.of(1, "h", any, FleetTiming.DEFAULT, ConfigFactory.empty())
                 .getInt("pekko.remote.artery.canonical.port"))
         .isZero();
   }

@@ -1,5 +1,6 @@
 package io.quorate.node.fleet;
 
+import com.typesafe.config.ConfigFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -152,7 +153,7 @@ class FleetTest {
     int port = FreePorts.find(1).get(0);
     fleets.put(
         2L,
-        new Fleet(group.factsOf(2), new Fleet.ListenSettings(HERE, port, Optional.empty()), QUICK));
+        new Fleet(group.factsOf(2), new Fleet.ListenSettings(HERE, port, Optional.empty()), QUICK, ConfigFactory.empty()));
     fleets.get(2L).start();
     awaitTogether(1, 2);
     assertThat(fleets.get(1L).view().members().get(1).address()).isEqualTo(HERE + ":" + port);
@@ -184,7 +185,7 @@ class FleetTest {
   private void startAtAnyPort(long id) {
     Fleet.ListenSettings listen =
         new Fleet.ListenSettings(HERE, Fleet.ListenSettings.ANY_PORT, Optional.empty());
-    fleets.put(id, new Fleet(group.factsOf(id), listen, QUICK));
+    fleets.put(id, new Fleet(group.factsOf(id), listen, QUICK, ConfigFactory.empty()));
     fleets.get(id).start();
   }
 
@@ -277,7 +278,7 @@ class FleetTest {
 
   private static Fleet fleet(FakeRaftGroup group, long id, Optional<TlsContext> tls) {
     int port = group.fleetPort(id);
-    return new Fleet(group.factsOf(id), new Fleet.ListenSettings(HERE, port, tls), QUICK);
+    return new Fleet(group.factsOf(id), new Fleet.ListenSettings(HERE, port, tls), QUICK, ConfigFactory.empty());
   }
 
   private void awaitTogether(long... members) {

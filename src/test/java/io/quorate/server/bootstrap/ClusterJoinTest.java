@@ -1,5 +1,9 @@
 package io.quorate.server.bootstrap;
 
+import java.util.concurrent.CancellationException;
+import com.typesafe.config.ConfigFactory;
+import io.quorate.platform.pekko.TemporarySystem;
+import io.quorate.node.members.MembersClient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -44,7 +48,7 @@ class ClusterJoinTest {
             List.of(
                 new ClusterMember(1, "", List.of(first), List.of(), false),
                 new ClusterMember(2, "", List.of(second), List.of(), false)),
-            new UrlComparison(this::resolve, Duration.ZERO))
+            new UrlComparison(this::resolve, Duration.ZERO, new CompletableFuture<>()))
         .id();
   }
 
@@ -99,21 +103,33 @@ class ClusterJoinTest {
     AtomicInteger tries = new AtomicInteger();
     UrlComparison comparison =
         new UrlComparison(
-            name -> resolve(tries.incrementAndGet() < 2 ? "not yet" : name), WaitLimit.MAX);
+            name -> resolve(tries.incrementAndGet() < 2 ? "not yet" : name), WaitLimit.MAX, new CompletableFuture<>());
     assertThat(comparison.difference(List.of("http://shop_a:1"), List.of("http://10.0.0.1:1")))
         .isEmpty();
   }
 
   @Test
+  void aStopEndsTheWaitForAName() {
+    UrlComparison comparison =
+        new UrlComparison(this::resolve, Duration.ofSeconds(5), CompletableFuture.completedFuture(null));
+    assertThatThrownBy(() -> comparison.difference(List.of("http://unknown:1"), List.of("http://10.0.0.1:1")))
+        .isInstanceOf(CancellationException.class);
+    assertThat(lookups).hasSize(1);
+  }
+
+  @Test
   void saysInTheEndWhyEachPeerHasNotAnswered() {
     List<String> urls = List.of("http://127.0.0.1:0", "unix://");
+    try (TemporarySystem system = MembersClient.temporarySystem(ConfigFactory.empty())) {
+    MembersClient peers = new MembersClient(system, TlsContext.none(), WaitLimit.MAX);
     assertThatThrownBy(
             () ->
                 ClusterJoin.inquire(
-                    urls, TlsContext.none(), Duration.ofMillis(1), new CompletableFuture<>()))
+                    urls, peers, Duration.ofMillis(1), new CompletableFuture<>()))
         .hasMessage(
             "cannot fetch cluster info from peer urls: could not retrieve cluster information from"
                 + " the given URLs (http://127.0.0.1:0: peer URL without host and port:"
                 + " http://127.0.0.1:0; unix://: peer URL without host and port: unix://)");
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.server.bootstrap.kubernetes;
 
+import io.quorate.node.members.MembersClient;
 import io.quorate.base.EtcdException;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.discovery.DiscoveryException;
@@ -61,7 +62,7 @@ public final class PodBootstrap {
   private final StatefulSetPods pods;
   private final String token;
   private final StatefulSetApi api;
-  private final ClusterMembers.CallOptions options;
+  private final MembersClient peers;
   private final CompletionStage<?> stop;
   private String lastReason = "";
 
@@ -69,15 +70,15 @@ public final class PodBootstrap {
    * The bootstrap of one pod.
    *
    * @param api the API that returns the number of replicas
-   * @param tls for peers with {@code https} URLs
+   * @param peers asks the other pods
    * @param stop completes when the pod has to stop
    */
   public PodBootstrap(
-      StartMode.StatefulSetPod begin, StatefulSetApi api, TlsContext tls, CompletionStage<?> stop) {
+      StartMode.StatefulSetPod begin, StatefulSetApi api, MembersClient peers, CompletionStage<?> stop) {
     this.pods = begin.pods();
     this.token = begin.token();
     this.api = api;
-    this.options = new ClusterMembers.CallOptions(tls, ClusterJoin.PEER_TIMEOUT);
+    this.peers = peers;
     this.stop = stop;
   }
 
@@ -123,7 +124,7 @@ public final class PodBootstrap {
               .filter(ClusterJoin::isListening)
               .toList();
       List<ClusterMembers> clusters =
-          others.isEmpty() ? List.of() : ClusterMembers.fetchAll(others, options);
+          others.isEmpty() ? List.of() : peers.fetchAll(others);
       Optional<ClusterMembers> existing =
           clusters.stream().filter(ClusterMembers::hasStartedMember).findFirst();
       if (existing.isPresent()) {
@@ -161,12 +162,12 @@ public final class PodBootstrap {
       LOG.atInfo()
           .addKeyValue("cluster-id", MemberIdentity.hex(cluster.id()))
           .log("asking the cluster to add this member");
-      updated = ClusterMembers.join(others, ownUrls(), options);
+      updated = peers.join(others, ownUrls());
     } else if (!known.get().clientUrls().isEmpty()) {
       LOG.atInfo()
           .addKeyValue("member-id", MemberIdentity.hex(known.get().id()))
           .log("data is lost; asking the cluster for a replacement");
-      updated = ClusterMembers.replace(others, known.get(), options);
+      updated = peers.replace(others, known.get());
     }
     ClusterMember self =
         updated

@@ -1,5 +1,6 @@
 package io.quorate.server.bootstrap.kubernetes;
 
+import io.quorate.node.members.MembersClient;
 import io.quorate.base.Bytes;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.discovery.PodOrdinals;
@@ -60,7 +61,7 @@ public final class PodLifecycle {
   private final MemberState state;
   private final MemberThreads threads;
   private final NodeCluster cluster;
-  private final ClusterMembers.CallOptions options;
+  private final MembersClient peers;
   private final CompletableFuture<Throwable> otherCluster = new CompletableFuture<>();
 
   /** Since when members beyond the replicas have been unreachable, by id. */
@@ -83,7 +84,7 @@ public final class PodLifecycle {
     this.state = state;
     this.threads = threads;
     this.cluster = cluster;
-    this.options = new ClusterMembers.CallOptions(tls, ClusterJoin.PEER_TIMEOUT);
+    this.peers = new MembersClient(() -> Adapter.toClassic(threads.system()), tls, ClusterJoin.PEER_TIMEOUT);
   }
 
   /** Starts the periodic checks, which end with the member. */
@@ -120,7 +121,7 @@ public final class PodLifecycle {
             .filter(member -> member.id() != state.memberId())
             .flatMap(member -> member.peerUrls().stream())
             .toList();
-    ClusterMembers.ask(Adapter.toClassic(threads.system()), options, urls, Bytes.EMPTY)
+    peers.ask(urls, Bytes.EMPTY)
         .thenAccept(answers -> answers.forEach(this::checkCluster));
   }
 
@@ -158,7 +159,7 @@ public final class PodLifecycle {
             .mapToObj(ordinal -> EtcdUrl.texts(pods.urls(ordinal)).get(0))
             .toList();
     long incarnation = state.summary().incarnation();
-    ClusterMembers.ask(Adapter.toClassic(threads.system()), options, urls, Bytes.EMPTY)
+    peers.ask(urls, Bytes.EMPTY)
         .thenAccept(
             answers -> {
               List<ClusterMembers> foreign =

@@ -1,5 +1,8 @@
 package io.quorate.server.bootstrap.kubernetes;
 
+import java.time.Duration;
+import com.typesafe.config.ConfigFactory;
+import io.quorate.node.members.MembersClient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -65,7 +68,7 @@ class PodBootstrapTest {
         new PodBootstrap(
             new StartMode.StatefulSetPod(pods, "t"),
             api,
-            TlsContext.none(),
+new MembersClient(MembersClient.temporarySystem(ConfigFactory.empty()), TlsContext.none(), Duration.ZERO),
             new CompletableFuture<>());
     Thread.currentThread().interrupt();
     assertThatThrownBy(bootstrap::bootstrap)
