@@ -1,5 +1,16 @@
 package io.quorate.server;
 
+import java.util.concurrent.TimeUnit;
+import java.util.Optional;
+import java.util.ArrayList;
+import java.util.List;
+import ch.qos.logback.core.status.Status;
+import ch.qos.logback.core.joran.spi.JoranException;
+import ch.qos.logback.core.Appender;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.joran.JoranConfigurator;
+import io.quorate.platform.pekko.ApplicationConf;
+import io.quorate.server.ops.log.LogQueue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -7,10 +18,7 @@ import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.ServerConfig.LogFormat;
 import io.quorate.server.config.ServerConfig.LogLevel;
-import io.quorate.server.ops.log.AsyncLogAppender;
 import io.quorate.server.ops.log.LogOutputs;
-import io.quorate.server.ops.log.LogSink;
-import io.quorate.server.ops.log.StreamSink;
 import io.quorate.storage.lmdb.NativeLibraries;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -41,19 +49,58 @@ final class Logs {
 
   /** Writes warnings to standard error in the console format. */
   static void warnOnStandardError(LoggerContext context) {
-    install(
-        context,
-        new ServerConfig.Logging(LogLevel.WARN, LogFormat.CONSOLE),
-        new StreamSink(new FileOutputStream(FileDescriptor.err)));
+    reset(context, LogLevel.WARN);
+    OutputStream err = new FileOutputStream(FileDescriptor.err);
+    attach(root(context), LogOutputs.stream(err, LogFormat.CONSOLE, context));
   }
 
-  /** Writes events to the outputs of {@code logging}. Thread-safe. */
+  /**
+   * Applies {@code logging}, and then {@code logback.xml} if there is one. The outputs of {@code
+   * logging} are used unless that file gives the root logger an appender.
+   */
   static void configure(ServerConfig.Logging logging, LogOutputs.Surroundings process)
       throws ConfigException {
-    if (logging.outputs().contains(ServerConfig.Logging.JOURNAL)) {
-      loadNativeLibraries(process.workingDir());
+    LoggerContext context = context();
+    reset(context, logging.level());
+    Optional<Path> file =
+        Optional.ofNullable(System.getProperty("logback.configurationFile"))
+            .map(process.workingDir()::resolve)
+            .or(() -> ApplicationConf.file("logback.xml"));
+    if (file.isPresent()) {
+      apply(file.get(), context);
     }
-    install(context(), logging, LogOutputs.open(logging, process));
+    if (appenders(root(context)).isEmpty()) {
+      if (logging.outputs().contains(ServerConfig.Logging.JOURNAL)) {
+        loadNativeLibraries(process.workingDir());
+      }
+      LogOutputs.open(logging, process, context).forEach(output -> attach(root(context), output));
+    }
+  }
+
+  private static void apply(Path file, LoggerContext context) throws ConfigException {
+    context.getStatusManager().clear();
+    JoranConfigurator configurator = new JoranConfigurator();
+    configurator.setContext(context);
+    try {
+      configurator.doConfigure(file.toFile());
+    } catch (JoranException e) {
+      configurator.addError(e.getMessage());
+    }
+    for (Status status : context.getStatusManager().getCopyOfStatusList()) {
+      if (status.getLevel() == Status.ERROR) {
+        Throwable cause = status.getThrowable();
+        throw ConfigException.start(
+            "invalid configuration: " + file + ": " + status.getMessage() + (cause == null ? "" : ": " + cause.getMessage()));
+      }
+    }
+    // With scan="true" a reload would replace the queues, and the outputs of the flags.
+    context.cancelScheduledTasks();
+    for (Logger logger : context.getLoggerList()) {
+      for (Appender<ILoggingEvent> output : appenders(logger)) {
+        logger.detachAppender(output);
+        attach(logger, output);
+      }
+    }
   }
 
   /** The socket of the journal needs them, and they leave no files behind if loaded like this. */
@@ -67,19 +114,20 @@ final class Logs {
 
   /** Writes events to {@code out} with the level and format of {@code logging}. Thread-safe. */
   static void configure(ServerConfig.Logging logging, OutputStream out) {
-    install(context(), logging, new StreamSink(out));
+    reset(context(), logging.level());
+    attach(root(context()), LogOutputs.stream(out, logging.format(), context()));
   }
 
   /** Writes the queued events, for at most {@code millisMax}, and drops later ones. */
   static void close(long millisMax) {
-    Logger root = context().getLogger(Logger.ROOT_LOGGER_NAME);
-    root.iteratorForAppenders()
-        .forEachRemaining(
-            each -> {
-              if (each instanceof AsyncLogAppender writer) {
-                writer.stop(millisMax);
-              }
-            });
+    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millisMax);
+    for (Logger logger : context().getLoggerList()) {
+      for (Appender<ILoggingEvent> each : appenders(logger)) {
+        if (each instanceof LogQueue queue) {
+          queue.stop(TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime()));
+        }
+      }
+    }
     context().stop();
   }
 
@@ -87,19 +135,28 @@ final class Logs {
     return (LoggerContext) LoggerFactory.getILoggerFactory();
   }
 
-  private static void install(LoggerContext context, ServerConfig.Logging logging, LogSink sink) {
-    Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
-    root.detachAndStopAllAppenders();
-    AsyncLogAppender writer = new AsyncLogAppender(sink, logging.format());
-    writer.setContext(context);
-    writer.start();
-    root.addAppender(writer);
-    root.setLevel(level(logging.level()));
+  private static Logger root(LoggerContext context) {
+    return context.getLogger(Logger.ROOT_LOGGER_NAME);
+  }
+
+  private static List<Appender<ILoggingEvent>> appenders(Logger logger) {
+    List<Appender<ILoggingEvent>> all = new ArrayList<>();
+    logger.iteratorForAppenders().forEachRemaining(all::add);
+    return all;
+  }
+
+  private static void attach(Logger logger, Appender<ILoggingEvent> output) {
+    logger.addAppender(LogQueue.before(output, logger.getLoggerContext()));
+  }
+
+  /** Removes the outputs of the root logger, and sets the levels. */
+  private static void reset(LoggerContext context, LogLevel level) {
+    root(context).detachAndStopAllAppenders();
+    root(context).setLevel(level(level));
     // Libraries log nothing at level info that concerns operators.
-    Level libraries = logging.level() == LogLevel.INFO ? Level.WARN : level(logging.level());
+    Level libraries = level == LogLevel.INFO ? Level.WARN : level(level);
     context.getLogger("org.apache.pekko").setLevel(libraries);
     context.getLogger("io.netty").setLevel(libraries);
-    context.getLogger("io.quorate").setLevel(level(logging.level()));
   }
 
   private static Level level(LogLevel level) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import io.quorate.server.ops.log.AsyncLogAppender;
+import io.quorate.server.ops.log.LogQueue;
 import org.junit.jupiter.api.Test;
 
 class LogProviderTest {
@@ -20,7 +20,7 @@ class LogProviderTest {
       assertThat(root.getLevel()).isEqualTo(Level.WARN);
       assertThat(root.iteratorForAppenders())
           .toIterable()
-          .hasOnlyElementsOfType(AsyncLogAppender.class)
+          .hasOnlyElementsOfType(LogQueue.class)
           .hasSize(1);
     } finally {
       context.stop();

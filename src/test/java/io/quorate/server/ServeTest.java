@@ -1,5 +1,8 @@
 package io.quorate.server;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -42,6 +45,7 @@ class ServeTest {
 
   @AfterEach
   void restoreLogging() {
+    System.clearProperty("quorate.conf");
     Logs.configure(
         new ServerConfig.Logging(ServerConfig.LogLevel.WARN, ServerConfig.LogFormat.CONSOLE),
         System.err);
@@ -376,6 +380,59 @@ class ServeTest {
     assertThat(errText()).contains("values ([\\\"stderr\\\" \\\"systemd/journal\\\"]) are");
     assertThat(run("--log-outputs=no/a").exitCode()).isEqualTo(1);
     assertThat(errText()).contains("open sink \\\"no/a\\\": open no/a: no such file or directory");
+  }
+
+  private void writeConf(String name, String text) throws IOException {
+    System.setProperty("quorate.conf", dir.toString());
+    Files.writeString(dir.resolve(name), text);
+    stop.complete(Signal.TERM);
+  }
+
+  @Test
+  void passesApplicationConfToTheMember() throws IOException {
+    writeConf("application.conf", "pekko.loglevel = OFF");
+    run(ANY_PORT, ADVERTISED);
+    assertThat(member.get().request.overrides().getString("pekko.loglevel")).isEqualTo("OFF");
+  }
+
+  @Test
+  void discoveryFindsItsEndpointsInApplicationConf() throws IOException {
+    writeConf(
+        "application.conf",
+        "pekko.discovery.config.services.q.endpoints = [{host = \"127.0.0.1\", port = 1},"
+            + " {host = \"127.0.0.2\", port = 2}]");
+    run(ANY_PORT, ADVERTISED, "--initial-advertise-peer-urls=http://127.0.0.1:1", "--discovery-method=config", "--discovery-service=q", "--discovery-size=2");
+    assertThat(member.get().request.config().bootstrap().initialCluster()).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"application.conf", "logback.xml"})
+  void refusesAMalformedFileInOneLine(String name) throws IOException {
+    writeConf(name, "{ <");
+    assertThat(run(ANY_PORT, ADVERTISED, "--log-level=warn").exitCode()).isEqualTo(1);
+    assertThat(errText()).hasLineCount(1).contains("invalid configuration: " + dir.resolve(name));
+    assertThat(member.get()).isNull();
+  }
+
+  @Test
+  void logbackXmlSetsLevelsAndKeepsTheOutputsOfTheFlags() throws IOException {
+    writeConf("logback.xml", "<configuration><logger name='io.quorate.server' level='INFO'/></configuration>");
+    run(ANY_PORT, ADVERTISED, "--log-level=error");
+    assertThat(errText()).contains("\"msg\":\"starting a member\"");
+  }
+
+  @Test
+  void anAppenderOfLogbackXmlReplacesTheOutputsOfTheFlags() throws IOException {
+    Path log = dir.resolve("own.log");
+    writeConf(
+        "logback.xml",
+        Files.readString(Path.of("conf/logback.xml.example"))
+            .replace("ConsoleAppender", "FileAppender")
+            .replace("<target>System.err</target>", "<file>" + log + "</file>")
+            .replace(">JSON<", ">CONSOLE<"));
+    run(ANY_PORT, ADVERTISED);
+    assertThat(errText()).isEmpty();
+    assertThat(log).content().contains("\tinfo\tserver.Serve\tstarting a member\t");
   }
 
   @Test

@@ -14,12 +14,18 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Appender;
+import ch.qos.logback.core.Context;
+import ch.qos.logback.core.FileAppender;
+import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.rolling.RollingFileAppender;
+import io.quorate.server.config.ServerConfig.LogFormat;
+import java.io.FileOutputStream;
+import java.util.Locale;
 
-/**
- * The streams of {@code --log-outputs}, as one stream. If one of them fails, the others still get
- * every line. Used by one thread.
- */
-public final class LogOutputs extends OutputStream {
+/** The outputs of {@code --log-outputs} as appenders of Logback, which are started. Stateless. */
+public final class LogOutputs {
   /**
    * What the process can write to.
    *
@@ -31,41 +37,58 @@ public final class LogOutputs extends OutputStream {
   public record Surroundings(OutputStream out, OutputStream err, Path workingDir, String journal) {
     /** The process on a machine whose journal, if any, is that of systemd. */
     public Surroundings(OutputStream out, OutputStream err, Path workingDir) {
-      this(out, err, workingDir, JournalSink.SOCKET);
+      this(out, err, workingDir, JournalAppender.SOCKET);
     }
   }
 
-  private final List<OutputStream> targets;
-
-  private LogOutputs(List<OutputStream> targets) {
-    this.targets = targets;
-  }
+  private LogOutputs() {}
 
   /** Opens the outputs of {@code logging}. Lines are appended to existing files. */
-  public static LogSink open(ServerConfig.Logging logging, Surroundings process)
+  public static List<Appender<ILoggingEvent>> open(ServerConfig.Logging logging, Surroundings process, Context context)
       throws ConfigException {
-    if (logging.outputs().equals(List.of(ServerConfig.Logging.JOURNAL))) {
-      return JournalSink.open(process.journal(), process.err());
-    }
-    List<OutputStream> targets = new ArrayList<>();
+    List<Appender<ILoggingEvent>> outputs = new ArrayList<>();
+    LogFormat format = logging.format();
     for (String output : logging.outputs()) {
-      targets.add(
+      outputs.add(
           switch (output) {
-            case "stdout" -> process.out();
-            case "stderr", "default", "" -> process.err();
-            default -> file(output, process.workingDir(), logging.rotation());
+            case ServerConfig.Logging.JOURNAL -> started(JournalAppender.open(process.journal(), format, process.err()), context);
+            case "stdout" -> stream(process.out(), format, context);
+            case "stderr", "default", "" -> stream(process.err(), format, context);
+            default -> file(output, process.workingDir(), logging, context);
           });
     }
-    return new StreamSink(targets.size() == 1 ? targets.get(0) : new LogOutputs(targets));
+    return outputs;
   }
 
-  private static OutputStream file(String path, Path workingDir, Optional<LogRotation> rotation)
+  /** An output to {@code out}, which stays open. */
+  public static Appender<ILoggingEvent> stream(OutputStream out, LogFormat format, Context context) {
+    OutputStreamAppender<ILoggingEvent> appender =
+        new OutputStreamAppender<>() {
+          @Override
+          protected void closeOutputStream() {
+            // The process may print its last line after the log has stopped.
+          }
+        };
+    appender.setEncoder(encoder(format));
+    appender.setOutputStream(out);
+    return started(appender, context);
+  }
+
+  private static Appender<ILoggingEvent> file(String path, Path workingDir, ServerConfig.Logging logging, Context context)
       throws ConfigException {
     try {
       Path file = workingDir.resolve(path);
-      return rotation.isPresent()
-          ? new RotatedFile(file, rotation.get(), Clock.systemUTC(), RotatedFile.cleaner())
-          : Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+      // Logback would create missing directories, and only note a failure in its status.
+      OutputStream probe = Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+      try (probe) {
+        EtcdEncoder encoder = encoder(logging.format());
+        FileAppender<ILoggingEvent> appender =
+            logging.rotation().isEmpty()
+                ? plain(file)
+                : rolling(new EtcdRollingPolicy(file, logging.rotation().get(), encoder, Clock.systemUTC(), context.getScheduledExecutorService()));
+        appender.setEncoder(encoder);
+        return started(appender, context);
+      }
     } catch (IOException | InvalidPathException e) {
       String reason =
           e instanceof NoSuchFileException ? "no such file or directory" : e.getMessage();
@@ -73,36 +96,29 @@ public final class LogOutputs extends OutputStream {
     }
   }
 
-  @Override
-  public void write(int b) throws IOException {
-    write(new byte[] {(byte) b}, 0, 1);
+  private static FileAppender<ILoggingEvent> plain(Path file) {
+    FileAppender<ILoggingEvent> appender = new FileAppender<>();
+    appender.setFile(file.toString());
+    return appender;
   }
 
-  @Override
-  public void write(byte[] bytes, int offset, int length) throws IOException {
-    each(target -> target.write(bytes, offset, length));
+  static FileAppender<ILoggingEvent> rolling(EtcdRollingPolicy policy) {
+    RollingFileAppender<ILoggingEvent> appender = new RollingFileAppender<>();
+    appender.setFile(policy.getActiveFileName());
+    policy.start();
+    appender.setRollingPolicy(policy);
+    return appender;
   }
 
-  @Override
-  public void flush() throws IOException {
-    each(OutputStream::flush);
+  private static EtcdEncoder encoder(LogFormat format) {
+    EtcdEncoder encoder = new EtcdEncoder();
+    encoder.setFormat(format);
+    return encoder;
   }
 
-  private interface Action {
-    void on(OutputStream target) throws IOException;
-  }
-
-  private void each(Action action) throws IOException {
-    IOException failure = null;
-    for (OutputStream target : targets) {
-      try {
-        action.on(target);
-      } catch (IOException e) {
-        failure = e;
-      }
-    }
-    if (failure != null) {
-      throw failure;
-    }
+  private static Appender<ILoggingEvent> started(Appender<ILoggingEvent> appender, Context context) {
+    appender.setContext(context);
+    appender.start();
+    return appender;
   }
 }

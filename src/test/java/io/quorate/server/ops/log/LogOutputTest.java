@@ -33,11 +33,9 @@ class LogOutputTest {
     return event;
   }
 
-  private static AsyncLogAppender started(OutputStream out) {
-    AsyncLogAppender writer = new AsyncLogAppender(new StreamSink(out), LogFormat.JSON);
-    writer.setContext(new LoggerContext());
-    writer.start();
-    return writer;
+  private static LogQueue started(OutputStream out) {
+    LoggerContext context = new LoggerContext();
+    return LogQueue.before(LogOutputs.stream(out, LogFormat.JSON, context), context);
   }
 
   @Test
@@ -69,14 +67,14 @@ class LogOutputTest {
   @Test
   void dropsAndCountsEventsWhenOutputBlocks() {
     Blocked blocked = new Blocked();
-    AsyncLogAppender writer = started(blocked);
+    LogQueue writer = started(blocked);
     writer.doAppend(event("first"));
     await().until(() -> blocked.entered.getCount() == 0);
     int lost = 100;
-    for (int i = 0; i < AsyncLogAppender.QUEUE_EVENTS_MAX + lost; i++) {
+    for (int i = 0; i < LogQueue.QUEUE_EVENTS_MAX + lost; i++) {
       writer.doAppend(event("line"));
     }
-    blocked.released.countDown();
+    blocked.released.complete(null);
     await()
         .until(
             () ->
@@ -88,22 +86,22 @@ class LogOutputTest {
   @Test
   void flushesTheQueueBeforeItStops() {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    AsyncLogAppender writer = started(out);
+    LogQueue writer = started(out);
     for (int i = 0; i < 1_000; i++) {
       writer.doAppend(event("line " + i));
     }
-    writer.stop();
+    writer.stop(WaitLimit.MAX.toMillis());
     assertThat(out.toString(StandardCharsets.UTF_8)).contains("line 0\"").contains("line 999\"");
   }
 
   @RepeatedTest(20)
   void flushesTheQueueWhenTheStoppingThreadIsInterrupted() {
     Blocked blocked = new Blocked();
-    AsyncLogAppender writer = started(blocked);
+    LogQueue writer = started(blocked);
     writer.doAppend(event("first"));
     await().until(() -> blocked.entered.getCount() == 0);
     writer.doAppend(event("last"));
-    CompletableFuture.runAsync(blocked.released::countDown);
+    CompletableFuture.runAsync(() -> blocked.released.complete(null));
     Thread.currentThread().interrupt();
     writer.stop(WaitLimit.MAX.toMillis());
     assertThat(Thread.interrupted()).isTrue();
@@ -113,7 +111,7 @@ class LogOutputTest {
   /** An output that blocks until it is released. */
   private static final class Blocked extends OutputStream {
     final CountDownLatch entered = new CountDownLatch(1);
-    final CountDownLatch released = new CountDownLatch(1);
+    final CompletableFuture<Void> released = new CompletableFuture<>();
     private final ByteArrayOutputStream written = new ByteArrayOutputStream();
 
     @Override
@@ -123,12 +121,11 @@ class LogOutputTest {
 
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
-      entered.countDown();
-      try {
-        released.await();
-      } catch (InterruptedException e) {
-        throw new IOException(e);
+      if (length == 0) {
+        return;
       }
+      entered.countDown();
+      released.join();
       synchronized (written) {
         written.write(bytes, offset, length);
       }

@@ -1,5 +1,11 @@
 package io.quorate.server.ops.log;
 
+import java.util.Map;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.FileAppender;
+import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.LoggerContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.config.LogRotation;
@@ -17,7 +23,7 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class RotatedFileTest {
+class EtcdRollingPolicyTest {
   private static final Instant START = Instant.parse("2026-01-02T03:04:05.006Z");
 
   @TempDir Path dir;
@@ -27,10 +33,21 @@ class RotatedFileTest {
     for (int i = 0; i < lines; i++) {
       Instant now = START.plus(Duration.ofDays(i));
       Clock clock = Clock.fixed(now, ZoneOffset.UTC);
-      try (RotatedFile file =
-          new RotatedFile(dir.resolve("a.log"), rotation, clock, Runnable::run)) {
-        file.write(("line " + i + "   \n").getBytes(StandardCharsets.UTF_8));
-      }
+      LoggerContext context = new LoggerContext();
+      PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+      encoder.setContext(context);
+      encoder.setPattern("%msg");
+      encoder.start();
+      FileAppender<ILoggingEvent> file =
+          LogOutputs.rolling(new EtcdRollingPolicy(dir.resolve("a.log"), rotation, encoder, clock, Runnable::run));
+      file.setContext(context);
+      file.setEncoder(encoder);
+      file.start();
+      LoggingEvent event = new LoggingEvent();
+      event.setMessage("line " + i + "   \n");
+      event.setMDCPropertyMap(Map.of());
+      file.doAppend(event);
+      file.stop();
       Files.setLastModifiedTime(dir.resolve("a.log"), FileTime.from(now));
     }
   }

@@ -1,5 +1,9 @@
 package io.quorate.server.ops.log;
 
+import java.time.Instant;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Appender;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Logs to a journal of its own. */
-class JournalSinkTest {
+class JournalAppenderTest {
   private static final ServerConfig.Logging LOGGING =
       new ServerConfig.Logging(
           LogLevel.INFO, LogFormat.JSON, List.of("systemd/journal"), Optional.empty());
@@ -29,32 +33,35 @@ class JournalSinkTest {
 
   @TempDir Path dir;
 
-  private LogSink open() throws ConfigException {
+  private Appender<ILoggingEvent> open() throws ConfigException {
     String socket = dir.resolve("journal").toString();
-    return LogOutputs.open(LOGGING, new LogOutputs.Surroundings(err, err, dir, socket));
+    return LogOutputs.open(LOGGING, new LogOutputs.Surroundings(err, err, dir, socket), new LoggerContext()).get(0);
   }
 
-  private static LoggingEvent event(Level level, String logger) {
+  private static LoggingEvent event(Level level, String logger, String message) {
     LoggingEvent event = new LoggingEvent();
     event.setLoggerName(logger);
     event.setLevel(level);
+    event.setInstant(Instant.EPOCH);
+    event.setMessage(message);
     return event;
   }
 
   @Test
   void entriesHaveTheFieldsOfEtcd() throws Exception {
     try (UnixListener journal = new UnixListener(dir.resolve("journal").toString())) {
-      LogSink sink = open();
-      sink.write(event(Level.INFO, "io.quorate.server.ops.http.X"), "{\"msg\":\"ä\"}\n");
+      Appender<ILoggingEvent> sink = open();
+      sink.doAppend(event(Level.INFO, "io.quorate.server.ops.http.X", "ä"));
       assertThat(journal.receive())
           .isEqualTo(
-              "PRIORITY=6\nMESSAGE={\"msg\":\"ä\"}\nPACKAGE=server.ops.http\n"
+              "PRIORITY=6\nMESSAGE={\"level\":\"info\",\"ts\":\"1970-01-01T00:00:00.000000Z\","
+ + "\"logger\":\"server.ops.http.X\",\"msg\":\"ä\"}\nPACKAGE=server.ops.http\n"
                   + "SYSLOG_IDENTIFIER=quorate\n");
-      sink.write(event(Level.DEBUG, "a"), "a\n");
+      sink.doAppend(event(Level.DEBUG, "a", "a"));
       assertThat(journal.receive()).startsWith("PRIORITY=7\n").contains("PACKAGE=.\n");
-      sink.write(event(Level.WARN, "a"), "a\n");
+      sink.doAppend(event(Level.WARN, "a", "a"));
       assertThat(journal.receive()).startsWith("PRIORITY=4\n");
-      sink.write(event(Level.ERROR, "a"), "a\n");
+      sink.doAppend(event(Level.ERROR, "a", "a"));
       assertThat(journal.receive()).startsWith("PRIORITY=3\n");
     }
     assertThat(err.size()).isZero();
@@ -64,26 +71,26 @@ class JournalSinkTest {
   void passesLongLinesAsAFile() throws Exception {
     String line = "x".repeat(1 << 20);
     try (UnixListener journal = new UnixListener(dir.resolve("journal").toString())) {
-      open().write(event(Level.INFO, "a"), line + "\n");
-      assertThat(journal.receive()).contains("\nMESSAGE=" + line + "\n");
+      open().doAppend(event(Level.INFO, "a", line));
+      assertThat(journal.receive()).contains("\"" + line + "\"}\n");
     }
     assertThat(err.size()).isZero();
   }
 
   @Test
   void writesToStandardErrorWhileThereIsNoJournal() throws Exception {
-    LogSink sink;
+    Appender<ILoggingEvent> sink;
     try (UnixListener journal = new UnixListener(dir.resolve("journal").toString())) {
       sink = open();
-      sink.write(event(Level.INFO, "a"), "first\n");
+      sink.doAppend(event(Level.INFO, "a", "first"));
       assertThat(journal.receive()).contains("first");
     }
-    sink.write(event(Level.INFO, "a"), "line\n");
-    assertThat(err.toString(StandardCharsets.UTF_8)).isEqualTo("line\n");
+    sink.doAppend(event(Level.INFO, "a", "line"));
+    assertThat(err.toString(StandardCharsets.UTF_8)).hasLineCount(1).endsWith("\"line\"}\n");
     Files.delete(dir.resolve("journal"));
     try (UnixListener restarted = new UnixListener(dir.resolve("journal").toString())) {
-      sink.write(event(Level.INFO, "a"), "next\n");
-      assertThat(restarted.receive()).contains("\nMESSAGE=next\n");
+      sink.doAppend(event(Level.INFO, "a", "next"));
+      assertThat(restarted.receive()).contains("\"next\"");
     }
   }
 

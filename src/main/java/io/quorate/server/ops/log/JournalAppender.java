@@ -1,5 +1,7 @@
 package io.quorate.server.ops.log;
 
+import io.quorate.server.config.ServerConfig.LogFormat;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import io.quorate.platform.files.UnixDatagrams;
@@ -15,7 +17,7 @@ import java.util.Locale;
  *
  * @see <a href="https://systemd.io/JOURNAL_NATIVE_PROTOCOL/">The protocol</a>
  */
-final class JournalSink implements LogSink {
+final class JournalAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
   /** The socket of the journal on this machine. */
   static final String SOCKET = "/run/systemd/journal/socket";
 
@@ -28,20 +30,22 @@ final class JournalSink implements LogSink {
   private static final int DEBUG = 7;
 
   private final UnixDatagrams journal;
+  private final LogFormat format;
   private final OutputStream fallback;
 
-  private JournalSink(UnixDatagrams journal, OutputStream fallback) {
+  private JournalAppender(UnixDatagrams journal, LogFormat format, OutputStream fallback) {
     this.journal = journal;
+    this.format = format;
     this.fallback = fallback;
   }
 
   /** Refuses a {@code socket} at which no journal listens. */
-  static JournalSink open(String socket, OutputStream fallback) throws ConfigException {
+  static JournalAppender open(String socket, LogFormat format, OutputStream fallback) throws ConfigException {
     try {
       UnixDatagrams journal = UnixDatagrams.to(socket);
       try {
         journal.checkListener();
-        return new JournalSink(journal, fallback);
+        return new JournalAppender(journal, format, fallback);
       } catch (IOException e) {
         journal.close();
         throw e;
@@ -55,12 +59,17 @@ final class JournalSink implements LogSink {
   }
 
   @Override
-  public void write(ILoggingEvent event, String line) throws IOException {
+  protected void append(ILoggingEvent event) {
+    String line = LogFormatter.format(event, format);
     try {
       journal.sendOrPassFile(entry(event, line).getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
-      fallback.write(line.getBytes(StandardCharsets.UTF_8));
-      fallback.flush();
+      try {
+        fallback.write(line.getBytes(StandardCharsets.UTF_8));
+        fallback.flush();
+      } catch (IOException lost) {
+        addError("cannot write to the journal or to standard error", lost);
+      }
     }
   }
 
@@ -86,10 +95,5 @@ final class JournalSink implements LogSink {
       case Level.INFO_INT -> INFO;
       default -> DEBUG;
     };
-  }
-
-  @Override
-  public void flush() {
-    // Each line is sent at once.
   }
 }

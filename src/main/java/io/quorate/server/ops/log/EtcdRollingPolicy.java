@@ -24,97 +24,81 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.FileAppender;
+import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.rolling.RollingPolicy;
+import ch.qos.logback.core.rolling.RolloverFailure;
+import ch.qos.logback.core.rolling.TriggeringPolicyBase;
+import ch.qos.logback.core.rolling.helper.CompressionMode;
+import java.io.File;
 
 /**
- * A log file that is renamed when it is full. A new file follows it, and old ones are compressed or
- * deleted by a thread of their own. Their names are those of etcd: {@code a.log} becomes {@code
- * a-2026-01-02T03-04-05.006.log}, with {@code .gz} if it is compressed. Used by one thread.
+ * Rotates the file of a {@code RollingFileAppender} as etcd does, whose file names Logback's own
+ * policies cannot produce: {@code a.log} becomes {@code a-2026-01-02T03-04-05.006.log} before it
+ * would exceed its size, with {@code .gz} if it is compressed.
  */
-final class RotatedFile extends OutputStream {
+final class EtcdRollingPolicy extends TriggeringPolicyBase<ILoggingEvent> implements RollingPolicy {
   private static final String GZIP = ".gz";
 
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH-mm-ss.SSS");
 
-  private static final Logger LOG = LoggerFactory.getLogger(RotatedFile.class);
+  private static final Logger LOG = LoggerFactory.getLogger(EtcdRollingPolicy.class);
 
   private final Path file;
   private final LogRotation rotation;
   private final Clock clock;
   private final Executor cleaner;
-  private OutputStream out;
+  private final Encoder<ILoggingEvent> encoder;
   private long bytes;
 
   /**
-   * Opens the file, and appends to it if it exists.
-   *
    * @param cleaner compresses and deletes old files
    */
-  RotatedFile(Path file, LogRotation rotation, Clock clock, Executor cleaner) throws IOException {
+  EtcdRollingPolicy(Path file, LogRotation rotation, Encoder<ILoggingEvent> encoder, Clock clock, Executor cleaner) {
     this.file = file.toAbsolutePath();
     this.rotation = rotation;
+    this.encoder = encoder;
     this.clock = clock;
     this.cleaner = cleaner;
-    this.out = open();
-  }
-
-  /**
-   * Returns an executor with one thread, which ends when it has nothing to do. At most one task
-   * waits: it cleans up after all rotations up to its start.
-   */
-  static Executor cleaner() {
-    return new ThreadPoolExecutor(
-        0,
-        1,
-        1,
-        TimeUnit.SECONDS,
-        new ArrayBlockingQueue<>(1),
-        task -> {
-          Thread thread = new Thread(task, "log-rotation");
-          thread.setDaemon(true);
-          return thread;
-        },
-        new ThreadPoolExecutor.DiscardPolicy());
-  }
-
-  private OutputStream open() throws IOException {
-    OutputStream opened =
-        Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-    bytes = Files.size(file);
-    return opened;
+    this.bytes = file.toFile().length();
   }
 
   @Override
-  public void write(int b) throws IOException {
-    write(new byte[] {(byte) b}, 0, 1);
+  public boolean isTriggeringEvent(File active, ILoggingEvent event) {
+    int length = encoder.encode(event).length;
+    boolean full = bytes > 0 && bytes + length > rotation.bytesMax();
+    bytes = (full ? 0 : bytes) + length;
+    return full;
   }
 
-  /** Writes whole lines, which stay together. */
   @Override
-  public void write(byte[] lines, int offset, int length) throws IOException {
-    if (bytes > 0 && bytes + length > rotation.bytesMax()) {
-      rotate();
-    }
-    out.write(lines, offset, length);
-    bytes += length;
-  }
-
-  private void rotate() throws IOException {
-    out.close();
+  public void rollover() {
+    ZoneId zone = rotation.localTime() ? ZoneId.systemDefault() : ZoneOffset.UTC;
+    Path backup = file.resolveSibling(prefix() + TIME.format(clock.instant().atZone(zone)) + suffix());
     try {
-      ZoneId zone = rotation.localTime() ? ZoneId.systemDefault() : ZoneOffset.UTC;
-      String time = TIME.format(clock.instant().atZone(zone));
-      Files.move(
-          file,
-          file.resolveSibling(prefix() + time + suffix()),
-          StandardCopyOption.REPLACE_EXISTING);
-    } finally {
-      out = open();
+      Files.move(file, backup, StandardCopyOption.REPLACE_EXISTING);
+    } catch (IOException e) {
+      throw new RolloverFailure("cannot rename " + file, e);
     }
     cleaner.execute(this::cleanUp);
   }
 
-  private void cleanUp() {
+  @Override
+  public String getActiveFileName() {
+    return file.toString();
+  }
+
+  @Override
+  public CompressionMode getCompressionMode() {
+    return rotation.compress() ? CompressionMode.GZ : CompressionMode.NONE;
+  }
+
+  @Override
+  public void setParent(FileAppender<?> appender) {}
+
+  private synchronized void cleanUp() {
     try {
       removeOld();
       if (rotation.compress()) {
@@ -179,15 +163,5 @@ final class RotatedFile extends OutputStream {
     String name = String.valueOf(file.getFileName());
     int dot = name.lastIndexOf('.');
     return dot < 0 ? "" : name.substring(dot);
-  }
-
-  @Override
-  public void flush() throws IOException {
-    out.flush();
-  }
-
-  @Override
-  public void close() throws IOException {
-    out.close();
   }
 }
