@@ -1,9 +1,7 @@
 package io.quorate.node;
 
-import java.util.Map;
-import com.typesafe.config.ConfigFactory;
-import io.quorate.platform.pekko.ApplicationConf;
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.statemachine.ClusterMember;
@@ -36,15 +34,16 @@ import io.quorate.node.store.InitialStore;
 import io.quorate.node.store.StoreReader;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.node.watch.WatchActor;
+import io.quorate.platform.pekko.ApplicationConf;
 import io.quorate.storage.lmdb.CorruptStoreException;
 import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntConsumer;
-import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -89,8 +88,7 @@ public final class Node implements MemberFacts {
   private final StoreMaintenance maintenance;
   private final CompletableFuture<NodeGuardian.Refs> refs = new CompletableFuture<>();
 
-  private Node(NodeSettings settings, Listeners listeners, Config config)
-      throws IOException {
+  private Node(NodeSettings settings, Listeners listeners, Config config) throws IOException {
     this.settings = settings;
     this.listeners = listeners;
     OpenedStore opened = OpenedStore.open(settings);
@@ -165,8 +163,12 @@ public final class Node implements MemberFacts {
    */
   public static Node start(NodeSettings settings, Listeners listeners, Config overrides)
       throws IOException {
-    Config own = ConfigFactory.parseMap(Map.of("quorate.journal.dir", settings.journalDir().toString()));
-    return new Node(settings, listeners, ApplicationConf.resolve(own.withFallback(overrides), "quorate-node.conf"));
+    Config own =
+        ConfigFactory.parseMap(Map.of("quorate.journal.dir", settings.journalDir().toString()));
+    return new Node(
+        settings,
+        listeners,
+        ApplicationConf.resolve(own.withFallback(overrides), "quorate-node.conf"));
   }
 
   /** {@link #start(NodeSettings, Listeners, Config)} where nobody listens. */

@@ -1,13 +1,13 @@
 package io.quorate.server;
 
-import io.quorate.platform.pekko.TemporarySystem;
-import io.quorate.node.members.MembersClient;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.discovery.StatefulSetApi;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
 import io.quorate.node.datadir.MemberIdentity;
+import io.quorate.node.members.MembersClient;
+import io.quorate.platform.pekko.TemporarySystem;
 import io.quorate.server.bootstrap.BootstrapResult;
 import io.quorate.server.bootstrap.ClusterJoin;
 import io.quorate.server.bootstrap.ForcedStart;

@@ -113,7 +113,11 @@ public final class EmbeddedMember {
       EmbeddedMember embedded =
           new EmbeddedMember(
               new MemberStarter.Request(
-                  config, StartMode.of(config, dataDir), dataDir, new CompletableFuture<>(), overrides(durable)));
+                  config,
+                  StartMode.of(config, dataDir),
+                  dataDir,
+                  new CompletableFuture<>(),
+                  overrides(durable)));
       embedded.observe();
       started = true;
       return embedded;

@@ -1,30 +1,30 @@
 package io.quorate.server;
 
-import java.util.concurrent.TimeUnit;
-import java.util.Optional;
-import java.util.ArrayList;
-import java.util.List;
-import ch.qos.logback.core.status.Status;
-import ch.qos.logback.core.joran.spi.JoranException;
-import ch.qos.logback.core.Appender;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.classic.joran.JoranConfigurator;
-import io.quorate.platform.pekko.ApplicationConf;
-import io.quorate.server.ops.log.LogQueue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.joran.JoranConfigurator;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Appender;
+import ch.qos.logback.core.joran.spi.JoranException;
+import ch.qos.logback.core.status.Status;
+import io.quorate.platform.pekko.ApplicationConf;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.ServerConfig.LogFormat;
 import io.quorate.server.config.ServerConfig.LogLevel;
 import io.quorate.server.ops.log.LogOutputs;
+import io.quorate.server.ops.log.LogQueue;
 import io.quorate.storage.lmdb.NativeLibraries;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -90,11 +90,15 @@ final class Logs {
       if (status.getLevel() == Status.ERROR) {
         Throwable cause = status.getThrowable();
         throw ConfigException.start(
-            "invalid configuration: " + file + ": " + status.getMessage() + (cause == null ? "" : ": " + cause.getMessage()));
+            "invalid configuration: "
+                + file
+                + ": "
+                + status.getMessage()
+                + (cause == null ? "" : ": " + cause.getMessage()));
       }
     }
     // With scan="true" a reload would replace the queues, and the outputs of the flags.
-    context.cancelScheduledTasks();
+    context.getCopyOfScheduledFutures().forEach(reload -> reload.cancel(false));
     for (Logger logger : context.getLoggerList()) {
       for (Appender<ILoggingEvent> output : appenders(logger)) {
         logger.detachAppender(output);

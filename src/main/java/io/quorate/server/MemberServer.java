@@ -1,7 +1,5 @@
 package io.quorate.server;
 
-import io.quorate.platform.pekko.ApplicationConf;
-import com.typesafe.config.Config;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.discovery.DiscoverySettings;
 import io.quorate.net.discovery.StatefulSetApi;
@@ -9,6 +7,7 @@ import io.quorate.net.tls.TlsContext;
 import io.quorate.node.Node;
 import io.quorate.node.config.StartException;
 import io.quorate.node.fleet.Fleet;
+import io.quorate.platform.pekko.ApplicationConf;
 import io.quorate.server.api.HealthService;
 import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.bootstrap.RunningMember;
@@ -66,7 +65,8 @@ public final class MemberServer implements RunningMember {
     Fleet fleet =
         new Fleet(
             new NodeFleetFacts(node, self.name()),
-            NodeFleetFacts.listenSettings(request.config().urls(), tls), request.overrides());
+            NodeFleetFacts.listenSettings(request.config().urls(), tls),
+            request.overrides());
     Optional<PodLifecycle> pod =
         request
             .config()
@@ -114,7 +114,8 @@ public final class MemberServer implements RunningMember {
       throw ConfigException.start(
           e instanceof com.typesafe.config.ConfigException invalid
               ? ApplicationConf.describe(invalid)
-              : "cannot open the data: " + e.getMessage(), e);
+              : "cannot open the data: " + e.getMessage(),
+          e);
     }
   }
 

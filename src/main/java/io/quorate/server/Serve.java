@@ -10,6 +10,7 @@ import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.integrity.QuarantinedException;
 import io.quorate.node.integrity.RebuildException;
 import io.quorate.node.members.MemberGoneException;
+import io.quorate.platform.pekko.ApplicationConf;
 import io.quorate.platform.process.PlatformText;
 import io.quorate.server.Signals.Signal;
 import io.quorate.server.bootstrap.MemberStarter;
@@ -325,7 +326,11 @@ public final class Serve {
               : String.valueOf(cause));
     }
     return new MemberStarter.Request(
-        config, StartMode.of(config, request.dataDir()), request.dataDir(), request.stop(), request.overrides());
+        config,
+        StartMode.of(config, request.dataDir()),
+        request.dataDir(),
+        request.stop(),
+        request.overrides());
   }
 
   private static boolean mayBeReplaced(ServerConfig config) {

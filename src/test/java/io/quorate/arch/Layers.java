@@ -183,7 +183,8 @@ final class Layers {
           Map.entry(
               "server.bootstrap",
               Set.of(
-                  "base", "platform.pekko",
+                  "base",
+                  "platform.pekko",
                   "core.statemachine",
                   "node",
                   "net.tls",

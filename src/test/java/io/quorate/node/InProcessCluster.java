@@ -1,7 +1,5 @@
 package io.quorate.node;
 
-import io.quorate.platform.pekko.TemporarySystem;
-import io.quorate.node.members.MembersClient;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
@@ -18,8 +16,9 @@ import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.net.peer.PeerTransport;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.node.config.NodeSettings;
-import io.quorate.node.members.ClusterMembers;
+import io.quorate.node.members.MembersClient;
 import io.quorate.platform.freeports.FreePorts;
+import io.quorate.platform.pekko.TemporarySystem;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

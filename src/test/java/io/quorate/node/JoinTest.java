@@ -37,8 +37,7 @@ class JoinTest extends InProcessCluster {
     assertThat(self.learner()).isTrue();
     assertThat(after.id()).isEqualTo(CLUSTER);
     // A process that got no response asks again, and gets the same member.
-    assertThat(byUrls(peers().join(all(), wanted.peerUrls()), wanted).id())
-        .isEqualTo(self.id());
+    assertThat(byUrls(peers().join(all(), wanted.peerUrls()), wanted).id()).isEqualTo(self.id());
     members.put(self.id(), self);
     Node joined = start(self.id(), after.members(), true);
     await().until(() -> joined.state().members().size() == 2);
@@ -54,8 +53,7 @@ class JoinTest extends InProcessCluster {
     long id = follower().memberId();
     publish(id);
     List<String> known = members.get(id).peerUrls();
-    assertThatThrownBy(() -> peers().join(all(), known))
-        .hasMessageContaining("Peer URLs");
+    assertThatThrownBy(() -> peers().join(all(), known)).hasMessageContaining("Peer URLs");
     assertThat(leader().state().members()).hasSize(2);
   }
 

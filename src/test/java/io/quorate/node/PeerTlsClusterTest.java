@@ -5,12 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.net.tls.TestAuthority;
 import io.quorate.net.tls.TlsContext;
-import io.quorate.node.members.ClusterMembers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,13 +82,7 @@ class PeerTlsClusterTest extends InProcessCluster {
   @Test
   void requiresACertificateToListTheMembers() throws IOException {
     List<String> urls = members.get(1L).peerUrls();
-    assertThat(
-            peers(tls(9)).fetch(urls)
-                .orElseThrow()
-                .members())
-        .hasSize(3);
-    assertThat(
-            peers().fetch(urls))
-        .isEmpty();
+    assertThat(peers(tls(9)).fetch(urls).orElseThrow().members()).hasSize(3);
+    assertThat(peers().fetch(urls)).isEmpty();
   }
 }

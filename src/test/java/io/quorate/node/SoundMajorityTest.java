@@ -3,7 +3,6 @@ package io.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.net.tls.TlsContext;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.server.bootstrap.SoundMajority;
 import java.io.IOException;

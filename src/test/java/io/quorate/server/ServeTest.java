@@ -1,8 +1,5 @@
 package io.quorate.server;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,6 +17,7 @@ import io.quorate.server.config.Flag;
 import io.quorate.server.config.FlagTable;
 import io.quorate.server.config.ServerConfig;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -32,6 +30,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ServeTest {
   private static final String ANY_PORT = "--listen-client-urls=http://127.0.0.1:0";
@@ -401,7 +401,13 @@ class ServeTest {
         "application.conf",
         "pekko.discovery.config.services.q.endpoints = [{host = \"127.0.0.1\", port = 1},"
             + " {host = \"127.0.0.2\", port = 2}]");
-    run(ANY_PORT, ADVERTISED, "--initial-advertise-peer-urls=http://127.0.0.1:1", "--discovery-method=config", "--discovery-service=q", "--discovery-size=2");
+    run(
+        ANY_PORT,
+        ADVERTISED,
+        "--initial-advertise-peer-urls=http://127.0.0.1:1",
+        "--discovery-method=config",
+        "--discovery-service=q",
+        "--discovery-size=2");
     assertThat(member.get().request.config().bootstrap().initialCluster()).hasSize(2);
   }
 
@@ -416,7 +422,9 @@ class ServeTest {
 
   @Test
   void logbackXmlSetsLevelsAndKeepsTheOutputsOfTheFlags() throws IOException {
-    writeConf("logback.xml", "<configuration><logger name='io.quorate.server' level='INFO'/></configuration>");
+    writeConf(
+        "logback.xml",
+        "<configuration><logger name='io.quorate.server' level='INFO'/></configuration>");
     run(ANY_PORT, ADVERTISED, "--log-level=error");
     assertThat(errText()).contains("\"msg\":\"starting a member\"");
   }

@@ -1,14 +1,13 @@
 package io.quorate.net.discovery;
 
-import io.quorate.platform.pekko.ApplicationConf;
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
+import io.quorate.platform.pekko.ApplicationConf;
 import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * The settings of discovery besides flags: those of {@code quorate-discovery.conf}, which
- * {@link ApplicationConf} overrides.
+ * The settings of discovery besides flags: those of {@code quorate-discovery.conf}, which {@link
+ * ApplicationConf} overrides.
  *
  * @param dns how names are looked up
  * @param timeout how long to wait for the expected members

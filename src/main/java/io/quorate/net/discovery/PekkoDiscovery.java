@@ -1,8 +1,8 @@
 package io.quorate.net.discovery;
 
-import io.quorate.platform.pekko.TemporarySystem;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.quorate.platform.pekko.TemporarySystem;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Comparator;
@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the members of a new cluster by Pekko Discovery, with one actor system for all lookups. All members
- * must find the same ones, so it waits for exactly the expected number. The name of a member is the
- * first label of its host name. This member is recognized by its address.
+ * Finds the members of a new cluster by Pekko Discovery, with one actor system for all lookups. All
+ * members must find the same ones, so it waits for exactly the expected number. The name of a
+ * member is the first label of its host name. This member is recognized by its address.
  */
 public final class PekkoDiscovery {
   /** Pekko's names of the methods, by value of the flag. */
@@ -81,12 +81,14 @@ public final class PekkoDiscovery {
     }
   }
 
-  private static ServiceDiscovery loadMethod(ActorSystem system, String method) throws DiscoveryException {
+  private static ServiceDiscovery loadMethod(ActorSystem system, String method)
+      throws DiscoveryException {
     try {
       return Discovery.get(system).loadServiceDiscovery(METHODS.getOrDefault(method, ""));
     } catch (IllegalArgumentException e) {
       Throwable reason = e.getCause() == null ? e : e.getCause();
-      throw new DiscoveryException("invalid settings of --discovery-method=" + method + ": " + reason.getMessage());
+      throw new DiscoveryException(
+          "invalid settings of --discovery-method=" + method + ": " + reason.getMessage());
     }
   }
 

@@ -15,6 +15,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
@@ -57,7 +60,8 @@ public final class UrlComparison {
   public UrlComparison(CompletionStage<?> stop) {
     this(
         name -> Stream.of(InetAddress.getAllByName(name)).map(InetAddress::getHostAddress).toList(),
-        RESOLVE_WITHIN, stop);
+        RESOLVE_WITHIN,
+        stop);
   }
 
   /** A comparison that repeats failed lookups until {@code within} has passed. */

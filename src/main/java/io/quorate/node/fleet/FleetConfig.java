@@ -1,9 +1,9 @@
 package io.quorate.node.fleet;
 
-import io.quorate.platform.pekko.ApplicationConf;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
+import io.quorate.platform.pekko.ApplicationConf;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,8 @@ final class FleetConfig {
   private FleetConfig() {}
 
   /** The configuration of the fleet of {@code member}, which others reach at {@code host}. */
-  static Config of(long member, String host, Fleet.ListenSettings listen, FleetTiming timing, Config overrides) {
+  static Config of(
+      long member, String host, Fleet.ListenSettings listen, FleetTiming timing, Config overrides) {
     Map<String, Object> values = new HashMap<>();
     values.put("pekko.remote.artery.canonical.hostname", HostAlias.of(host));
     values.put("pekko.remote.artery.canonical.port", listen.fixedPort());
@@ -33,7 +34,9 @@ final class FleetConfig {
     values.put("pekko.remote.artery.advanced.maximum-frame-size", FrameCheck.FRAME_BYTES_MAX);
     values.put("pekko.cluster.roles", List.of(FleetActor.role(member)));
     Config settings =
-        ConfigFactory.parseMap(values).withFallback(overrides).withFallback(ConfigFactory.parseMap(timing.settings()));
+        ConfigFactory.parseMap(values)
+            .withFallback(overrides)
+            .withFallback(ConfigFactory.parseMap(timing.settings()));
     return withKnownSerializers(ApplicationConf.resolve(settings, "quorate-fleet.conf"));
   }
 

@@ -1,33 +1,18 @@
 package io.quorate.node.members;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
-import io.quorate.base.EtcdError;
-import io.quorate.base.EtcdException;
 import io.quorate.base.Incarnation;
 import io.quorate.core.statemachine.ClusterMember;
-import io.quorate.net.peer.PeerTransport;
-import io.quorate.net.tls.TlsContext;
 import io.quorate.node.apply.StateSummary;
 import io.quorate.node.raft.MemberState;
-import io.quorate.node.request.EtcdExceptions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
-import org.apache.pekko.actor.ActorSystem;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The members of a cluster as one of them knows it.

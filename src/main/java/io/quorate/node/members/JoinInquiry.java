@@ -9,7 +9,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.apache.pekko.actor.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,7 +61,8 @@ public final class JoinInquiry implements AutoCloseable {
 
   private void ask(String url) {
     if (!answer.isDone()) {
-      client.request(url, Bytes.EMPTY)
+      client
+          .request(url, Bytes.EMPTY)
           .thenAccept(answer::complete)
           .exceptionally(
               failure -> {
@@ -84,6 +84,7 @@ public final class JoinInquiry implements AutoCloseable {
           .addKeyValue("error", reason)
           .log("failed to get cluster response");
     }
-    CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS).execute(() -> ask(url));
+    CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS)
+        .execute(() -> ask(url));
   }
 }

@@ -2,35 +2,27 @@ package io.quorate.node.members;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.quorate.base.ByteReader;
-import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
-import io.quorate.base.Incarnation;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.peer.PeerTransport;
 import io.quorate.net.tls.TlsContext;
-import io.quorate.node.apply.StateSummary;
-import io.quorate.node.raft.MemberState;
 import io.quorate.node.request.EtcdExceptions;
+import io.quorate.platform.pekko.ApplicationConf;
+import io.quorate.platform.pekko.TemporarySystem;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.function.Supplier;
-import io.quorate.platform.pekko.ApplicationConf;
-import io.quorate.platform.pekko.TemporarySystem;
 
 /**
  * Asks members, known only by their peer URLs, about their cluster, or to admit this process.
@@ -59,9 +51,11 @@ public final class MembersClient {
   public static TemporarySystem temporarySystem(Config overrides) {
     // A program that embeds a member must survive any failure here.
     Config harmless =
-        ConfigFactory.parseMap(Map.of("pekko.daemonic", "on", "pekko.jvm-exit-on-fatal-error", "off"));
+        ConfigFactory.parseMap(
+            Map.of("pekko.daemonic", "on", "pekko.jvm-exit-on-fatal-error", "off"));
     return new TemporarySystem(
-        "join", () -> ApplicationConf.resolve(harmless.withFallback(overrides), "quorate-node.conf"));
+        "join",
+        () -> ApplicationConf.resolve(harmless.withFallback(overrides), "quorate-node.conf"));
   }
 
   /** This client with another time-out. */
@@ -75,11 +69,10 @@ public final class MembersClient {
    * @return the first answer; empty without any
    */
   public Optional<ClusterMembers> fetch(List<String> peerUrls) {
-      return askForFirst(peerUrls).toCompletableFuture().join();
+    return askForFirst(peerUrls).toCompletableFuture().join();
   }
 
-  private CompletionStage<Optional<ClusterMembers>> askForFirst(
-      List<String> peerUrls) {
+  private CompletionStage<Optional<ClusterMembers>> askForFirst(List<String> peerUrls) {
     CompletableFuture<Optional<ClusterMembers>> first = new CompletableFuture<>();
     CompletionStage<List<ClusterMembers>> all = CompletableFuture.completedFuture(List.of());
     for (String url : peerUrls) {
@@ -96,7 +89,7 @@ public final class MembersClient {
    * lost. Blocks.
    */
   public List<ClusterMembers> fetchAll(List<String> peerUrls) {
-      return ask(peerUrls, Bytes.EMPTY).toCompletableFuture().join();
+    return ask(peerUrls, Bytes.EMPTY).toCompletableFuture().join();
   }
 
   /**
@@ -106,10 +99,8 @@ public final class MembersClient {
    * @return the members afterwards, with a new one at the same peer URLs
    * @throws EtcdException the last error, if all have refused
    */
-  public ClusterMembers replace(
-      List<String> peerUrls, ClusterMember lost) {
-    return requestInTurn(
-        peerUrls, PeerRequest.REPLACE, MemberChanges.replaceRequest(lost));
+  public ClusterMembers replace(List<String> peerUrls, ClusterMember lost) {
+    return requestInTurn(peerUrls, PeerRequest.REPLACE, MemberChanges.replaceRequest(lost));
   }
 
   /**
@@ -119,8 +110,7 @@ public final class MembersClient {
    * @return the members afterwards, with the new one
    * @throws EtcdException the last error, if all have refused
    */
-  public ClusterMembers join(
-      List<String> peerUrls, List<String> ownUrls) {
+  public ClusterMembers join(List<String> peerUrls, List<String> ownUrls) {
     return requestInTurn(peerUrls, PeerRequest.JOIN, MemberChanges.joinRequest(ownUrls));
   }
 
@@ -134,32 +124,28 @@ public final class MembersClient {
     return requestInTurn(peerUrls, PeerRequest.CONFIRMED_MEMBERS, Bytes.EMPTY);
   }
 
-  private ClusterMembers requestInTurn(
-      List<String> peerUrls, PeerRequest type, Bytes request) {
-      EtcdException error = EtcdError.NO_LEADER.exception();
-      for (String url : peerUrls) {
-        try {
-          Bytes answer =
-              PeerTransport.requestUrl(
-                      system.get(), tls, url, type.code(), request, timeout)
-                  .toCompletableFuture()
-                  .join();
-          return ClusterMembers.decode(PeerRequest.unwrap(answer));
-        } catch (CompletionException | EtcdException e) {
-          error = EtcdExceptions.of(e);
-        }
+  private ClusterMembers requestInTurn(List<String> peerUrls, PeerRequest type, Bytes request) {
+    EtcdException error = EtcdError.NO_LEADER.exception();
+    for (String url : peerUrls) {
+      try {
+        Bytes answer =
+            PeerTransport.requestUrl(system.get(), tls, url, type.code(), request, timeout)
+                .toCompletableFuture()
+                .join();
+        return ClusterMembers.decode(PeerRequest.unwrap(answer));
+      } catch (CompletionException | EtcdException e) {
+        error = EtcdExceptions.of(e);
       }
-      throw error;
+    }
+    throw error;
   }
 
   /**
-   * Like {@link #fetchAll}, but does not block. The answers are
-   * in the order of the URLs.
+   * Like {@link #fetchAll}, but does not block. The answers are in the order of the URLs.
    *
    * @param sender the cluster with the member that asks, encoded; or empty
    */
-  public CompletionStage<List<ClusterMembers>> ask(
-      List<String> peerUrls, Bytes sender) {
+  public CompletionStage<List<ClusterMembers>> ask(List<String> peerUrls, Bytes sender) {
     CompletionStage<List<ClusterMembers>> all = CompletableFuture.completedFuture(List.of());
     for (String url : peerUrls) {
       all = all.thenCombine(askOne(url, sender), MembersClient::concat);
@@ -168,8 +154,7 @@ public final class MembersClient {
   }
 
   /** The answer of the member at {@code url}, if it has one. */
-  private CompletionStage<List<ClusterMembers>> askOne(
-      String url, Bytes sender) {
+  private CompletionStage<List<ClusterMembers>> askOne(String url, Bytes sender) {
     return request(url, sender)
         .thenApply(List::of)
         .exceptionally(
@@ -180,8 +165,7 @@ public final class MembersClient {
   }
 
   /** Asks the member at {@code url} once; fails with the reason. */
-  CompletionStage<ClusterMembers> request(
-      String url, Bytes sender) {
+  CompletionStage<ClusterMembers> request(String url, Bytes sender) {
     try {
       return PeerTransport.requestUrl(
               system.get(), tls, url, PeerRequest.MEMBERS.code(), sender, timeout)

@@ -84,7 +84,10 @@ public final class ApplicationConf {
     ConfigParseOptions mustExist = ConfigParseOptions.defaults().setAllowMissing(false);
     Config file =
         ConfigFactory.parseApplicationReplacement(mustExist)
-            .or(() -> file("application.conf").map(f -> ConfigFactory.parseFile(f.toFile(), mustExist)))
+            .or(
+                () ->
+                    file("application.conf")
+                        .map(f -> ConfigFactory.parseFile(f.toFile(), mustExist)))
             .orElse(ConfigFactory.empty());
     Config settings = ConfigFactory.defaultOverrides().withFallback(file);
     refuseReserved(settings.resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true)));

@@ -15,6 +15,16 @@ import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.members.JoinInquiry;
 import io.quorate.node.members.MemberGoneException;
+import io.quorate.node.members.ClusterMembers;
+import io.quorate.node.members.JoinInquiry;
+import io.quorate.node.members.MemberGoneException;
+import io.quorate.node.members.MembersClient;
+import io.quorate.server.config.ConfigException;
+import io.quorate.server.config.EtcdUrl;
+import io.quorate.server.config.GoText;
+import io.quorate.server.config.UrlComparison;
+import io.quorate.server.datadir.DataDir;
+import io.quorate.server.datadir.MemberIdentity;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -92,11 +102,14 @@ public final class ClusterJoin {
    * Gets the id of this member from the running cluster, which must have added it already. Blocks.
    *
    * @param replaceLost whether to ask for a replacement if the member has been started before
-   * @throws CancellationException when {@code stop} completes before a peer has answered, or
-   *     while a name is not resolved
+   * @throws CancellationException when {@code stop} completes before a peer has answered, or while
+   *     a name is not resolved
    */
   public static JoinedMember join(
-      StartMode.ExistingCluster mode, boolean replaceLost, MembersClient peers, CompletionStage<?> stop)
+      StartMode.ExistingCluster mode,
+      boolean replaceLost,
+      MembersClient peers,
+      CompletionStage<?> stop)
       throws ConfigException {
     List<String> others = new ArrayList<>();
     mode.cluster()
@@ -122,8 +135,7 @@ public final class ClusterJoin {
   static ClusterMembers inquire(
       List<String> peerUrls, MembersClient peers, Duration within, CompletionStage<?> stop)
       throws ConfigException {
-    try (JoinInquiry inquiry =
-        new JoinInquiry(peerUrls, peers.withTimeout(JOIN_TIMEOUT))) {
+    try (JoinInquiry inquiry = new JoinInquiry(peerUrls, peers.withTimeout(JOIN_TIMEOUT))) {
       CompletableFuture<ClusterMembers> answer = inquiry.start(within);
       stop.thenRun(() -> answer.cancel(false));
       try {
@@ -257,11 +269,7 @@ public final class ClusterJoin {
    * member.
    */
   private static JoinedMember replace(
-      long cluster,
-      ClusterMember lost,
-      String name,
-      List<String> others,
-      MembersClient peers)
+      long cluster, ClusterMember lost, String name, List<String> others, MembersClient peers)
       throws ConfigException {
     LOG.info(
         "data of member {} is lost; asking the cluster for a replacement",

@@ -23,7 +23,11 @@ public interface MemberStarter {
    * @param overrides settings that override the defaults of its actor systems
    */
   record Request(
-      ServerConfig config, StartMode startMode, DataDir dataDir, CompletionStage<?> stop, Config overrides) {}
+      ServerConfig config,
+      StartMode startMode,
+      DataDir dataDir,
+      CompletionStage<?> stop,
+      Config overrides) {}
 
   /**
    * Writes the identity to a new data directory (see {@link StartMode}), binds the ports and starts

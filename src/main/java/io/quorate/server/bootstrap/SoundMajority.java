@@ -1,15 +1,16 @@
 package io.quorate.server.bootstrap;
 
-import io.quorate.net.tls.TlsContext;
-import io.quorate.platform.pekko.TemporarySystem;
-import io.quorate.node.members.MembersClient;
 import io.quorate.base.EtcdException;
 import io.quorate.base.Incarnation;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
+import io.quorate.net.tls.TlsContext;
 import io.quorate.node.members.ClusterMembers;
+import io.quorate.node.members.MembersClient;
 import io.quorate.node.store.StoppedStore;
+import io.quorate.platform.pekko.TemporarySystem;
+import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.TlsFlags;
 import java.io.IOException;
 import java.time.Duration;
@@ -40,13 +41,14 @@ public final class SoundMajority {
     ClusterMembers known = known(owner, stopped.dataDir());
     long deadline = System.nanoTime() + WAIT_MAX.toNanos();
     try (TemporarySystem system = MembersClient.temporarySystem(stopped.overrides())) {
-    MembersClient peers = new MembersClient(system, tls, ClusterJoin.PEER_TIMEOUT);
-    while (!exists(known, peers)) {
-      if (System.nanoTime() - deadline >= 0 || stopped.stop().toCompletableFuture().isDone()) {
-        return false;
+      MembersClient peers = new MembersClient(system, tls, ClusterJoin.PEER_TIMEOUT);
+      while (!exists(known, peers)) {
+        if (System.nanoTime() - deadline >= 0 || stopped.stop().toCompletableFuture().isDone()) {
+          return false;
+        }
+        LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
       }
-      LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
-    }}
+    }
     return true;
   }
 

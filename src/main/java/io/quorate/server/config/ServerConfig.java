@@ -214,8 +214,7 @@ public record ServerConfig(
    * @param rowsMax how many revisions one step of any compaction removes; 0 for the default
    * @param pause the pause between two steps; 0 for the default
    */
-  public record Compaction(CompactionMode mode, long retention, int rowsMax, Duration pause) {
-  }
+  public record Compaction(CompactionMode mode, long retention, int rowsMax, Duration pause) {}
 
   /** The format of log lines. */
   public enum LogFormat {

@@ -103,7 +103,11 @@ final class TrainingCluster {
       DataDir own = DataDir.open(config.dataDir());
       MemberStarter.Request request =
           new MemberStarter.Request(
-              config, StartMode.of(config, own), own, new CompletableFuture<>(), ConfigFactory.empty());
+              config,
+              StartMode.of(config, own),
+              own,
+              new CompletableFuture<>(),
+              ConfigFactory.empty());
       started.add(new Started(starter.start(request), own));
     }
   }

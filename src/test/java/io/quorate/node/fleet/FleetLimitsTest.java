@@ -1,10 +1,10 @@
 package io.quorate.node.fleet;
 
-import com.typesafe.config.ConfigFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -68,7 +68,9 @@ class FleetLimitsTest {
 
   @Test
   void decodesOnlyWhatItKnowsAndTrustsNoOtherSystem() {
-    Config config = FleetConfig.of(1, "h", Fleet.ListenSettings.DISABLED, FleetTiming.DEFAULT, ConfigFactory.empty());
+    Config config =
+        FleetConfig.of(
+            1, "h", Fleet.ListenSettings.DISABLED, FleetTiming.DEFAULT, ConfigFactory.empty());
     // An actor system adds the settings of all libraries once more.
     config = config.withFallback(ConfigFactory.defaultReference());
     assertThat(config.getObject("pekko.actor.serializers").keySet())
@@ -80,7 +82,10 @@ class FleetLimitsTest {
   @Test
   void takesTheSettingsOfTheOperator() {
     Config overrides = ConfigFactory.parseString("pekko.cluster.gossip-interval = 7s");
-    assertThat(FleetConfig.of(1, "h", Fleet.ListenSettings.DISABLED, FleetTiming.DEFAULT, overrides).getString("pekko.cluster.gossip-interval")).isEqualTo("7s");
+    assertThat(
+            FleetConfig.of(1, "h", Fleet.ListenSettings.DISABLED, FleetTiming.DEFAULT, overrides)
+                .getString("pekko.cluster.gossip-interval"))
+        .isEqualTo("7s");
   }
 
   @Test

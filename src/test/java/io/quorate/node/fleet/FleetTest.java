@@ -1,9 +1,9 @@
 package io.quorate.node.fleet;
 
-import com.typesafe.config.ConfigFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.typesafe.config.ConfigFactory;
 import io.quorate.base.WaitLimit;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.peer.LogCapture;
@@ -153,7 +153,11 @@ class FleetTest {
     int port = FreePorts.find(1).get(0);
     fleets.put(
         2L,
-        new Fleet(group.factsOf(2), new Fleet.ListenSettings(HERE, port, Optional.empty()), QUICK, ConfigFactory.empty()));
+        new Fleet(
+            group.factsOf(2),
+            new Fleet.ListenSettings(HERE, port, Optional.empty()),
+            QUICK,
+            ConfigFactory.empty()));
     fleets.get(2L).start();
     awaitTogether(1, 2);
     assertThat(fleets.get(1L).view().members().get(1).address()).isEqualTo(HERE + ":" + port);
@@ -278,7 +282,8 @@ class FleetTest {
 
   private static Fleet fleet(FakeRaftGroup group, long id, Optional<TlsContext> tls) {
     int port = group.fleetPort(id);
-    return new Fleet(group.factsOf(id), new Fleet.ListenSettings(HERE, port, tls), QUICK, ConfigFactory.empty());
+    return new Fleet(
+        group.factsOf(id), new Fleet.ListenSettings(HERE, port, tls), QUICK, ConfigFactory.empty());
   }
 
   private void awaitTogether(long... members) {

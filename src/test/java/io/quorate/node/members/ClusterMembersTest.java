@@ -98,13 +98,9 @@ class ClusterMembersTest {
   }
 
   private CompletableFuture<List<Long>> fetch(String... urls) {
-    MembersClient patient =
-        new MembersClient(() -> system, TlsContext.none(), Duration.ofHours(1));
+    MembersClient patient = new MembersClient(() -> system, TlsContext.none(), Duration.ofHours(1));
     return CompletableFuture.supplyAsync(
-            () ->
-                patient.fetch(List.of(urls)).stream()
-                    .map(ClusterMembers::id)
-                    .toList())
+            () -> patient.fetch(List.of(urls)).stream().map(ClusterMembers::id).toList())
         .orTimeout(WaitLimit.SECONDS, TimeUnit.SECONDS);
   }
 
@@ -128,8 +124,7 @@ class ClusterMembersTest {
     String late = "http://127.0.0.1:" + port;
     String refuses = listen(1, CompletableFuture.failedFuture(new IllegalStateException("no")));
     String silent = listen(2, new CompletableFuture<>());
-    MembersClient patient =
-        new MembersClient(() -> system, TlsContext.none(), Duration.ofHours(1));
+    MembersClient patient = new MembersClient(() -> system, TlsContext.none(), Duration.ofHours(1));
     try (LogCapture log = LogCapture.of(JoinInquiry.class.getName());
         JoinInquiry inquiry = new JoinInquiry(List.of(silent, refuses, late), patient)) {
       CompletableFuture<ClusterMembers> answer = inquiry.start(WaitLimit.MAX);

@@ -30,7 +30,8 @@ class ApplicationConfTest {
 
   @AfterEach
   void clearProperties() {
-    List.of("quorate.conf", "config.file", "quorate.journal.sync", LEVEL).forEach(System::clearProperty);
+    List.of("quorate.conf", "config.file", "quorate.journal.sync", LEVEL)
+        .forEach(System::clearProperty);
     ConfigFactory.invalidateCaches();
   }
 
@@ -84,7 +85,9 @@ class ApplicationConfTest {
       })
   void refusesMalformedAndUnsafeSettings(String text, String message) throws IOException {
     write(text);
-    assertThatThrownBy(ApplicationConf::load).isInstanceOf(ConfigException.class).hasMessageContaining(message);
+    assertThatThrownBy(ApplicationConf::load)
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining(message);
   }
 
   @Test
@@ -105,8 +108,13 @@ class ApplicationConfTest {
             .collect(Collectors.joining("\n"));
     write(examples);
     assertThat(member().getList("pekko.discovery.config.services.quorate.endpoints")).hasSize(3);
-    assertThat(ConfigFactory.parseString(examples).withoutPath(LEVEL).withoutPath("pekko.discovery").entrySet())
+    assertThat(
+            ConfigFactory.parseString(examples)
+                .withoutPath(LEVEL)
+                .withoutPath("pekko.discovery")
+                .entrySet())
         .hasSizeGreaterThan(4)
-        .allSatisfy(each -> assertThat(defaults.getValue(each.getKey())).isEqualTo(each.getValue()));
+        .allSatisfy(
+            each -> assertThat(defaults.getValue(each.getKey())).isEqualTo(each.getValue()));
   }
 }

@@ -1,22 +1,24 @@
 package io.quorate.server.bootstrap;
 
-import java.util.concurrent.CancellationException;
-import com.typesafe.config.ConfigFactory;
-import io.quorate.platform.pekko.TemporarySystem;
-import io.quorate.node.members.MembersClient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigFactory;
 import io.quorate.base.WaitLimit;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.net.urls.EtcdUrl;
 import io.quorate.net.urls.UrlComparison;
+import io.quorate.node.members.MembersClient;
+import io.quorate.platform.pekko.TemporarySystem;
+import io.quorate.server.config.InitialCluster;
+import io.quorate.server.config.UrlComparison;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -103,7 +105,9 @@ class ClusterJoinTest {
     AtomicInteger tries = new AtomicInteger();
     UrlComparison comparison =
         new UrlComparison(
-            name -> resolve(tries.incrementAndGet() < 2 ? "not yet" : name), WaitLimit.MAX, new CompletableFuture<>());
+            name -> resolve(tries.incrementAndGet() < 2 ? "not yet" : name),
+            WaitLimit.MAX,
+            new CompletableFuture<>());
     assertThat(comparison.difference(List.of("http://shop_a:1"), List.of("http://10.0.0.1:1")))
         .isEmpty();
   }
@@ -111,8 +115,10 @@ class ClusterJoinTest {
   @Test
   void aStopEndsTheWaitForAName() {
     UrlComparison comparison =
-        new UrlComparison(this::resolve, Duration.ofSeconds(5), CompletableFuture.completedFuture(null));
-    assertThatThrownBy(() -> comparison.difference(List.of("http://unknown:1"), List.of("http://10.0.0.1:1")))
+        new UrlComparison(
+            this::resolve, Duration.ofSeconds(5), CompletableFuture.completedFuture(null));
+    assertThatThrownBy(
+            () -> comparison.difference(List.of("http://unknown:1"), List.of("http://10.0.0.1:1")))
         .isInstanceOf(CancellationException.class);
     assertThat(lookups).hasSize(1);
   }
@@ -121,15 +127,14 @@ class ClusterJoinTest {
   void saysInTheEndWhyEachPeerHasNotAnswered() {
     List<String> urls = List.of("http://127.0.0.1:0", "unix://");
     try (TemporarySystem system = MembersClient.temporarySystem(ConfigFactory.empty())) {
-    MembersClient peers = new MembersClient(system, TlsContext.none(), WaitLimit.MAX);
-    assertThatThrownBy(
-            () ->
-                ClusterJoin.inquire(
-                    urls, peers, Duration.ofMillis(1), new CompletableFuture<>()))
-        .hasMessage(
-            "cannot fetch cluster info from peer urls: could not retrieve cluster information from"
-                + " the given URLs (http://127.0.0.1:0: peer URL without host and port:"
-                + " http://127.0.0.1:0; unix://: peer URL without host and port: unix://)");
+      MembersClient peers = new MembersClient(system, TlsContext.none(), WaitLimit.MAX);
+      assertThatThrownBy(
+              () ->
+                  ClusterJoin.inquire(urls, peers, Duration.ofMillis(1), new CompletableFuture<>()))
+          .hasMessage(
+              "cannot fetch cluster info from peer urls: could not retrieve cluster information from"
+                  + " the given URLs (http://127.0.0.1:0: peer URL without host and port:"
+                  + " http://127.0.0.1:0; unix://: peer URL without host and port: unix://)");
     }
   }
 }

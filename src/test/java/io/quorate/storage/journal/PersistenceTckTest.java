@@ -41,8 +41,8 @@ class PersistenceTckTest {
   }
 
   @Test
-  void tckFailsForAMissingJournal() {
-    Config broken = ConfigFactory.parseString("pekko.persistence.journal.plugin = no-such-plugin");
+  void tckFailsForAJournalThatAcceptsUnserializableEvents() {
+    Config broken = ConfigFactory.parseString("pekko.persistence.journal.plugin = pekko.persistence.journal.inmem");
     assertThatThrownBy(() -> run(new JournalTck(broken.withFallback(config(directory))), 1))
         .isInstanceOf(AssertionError.class);
   }

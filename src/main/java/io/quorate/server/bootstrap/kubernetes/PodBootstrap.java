@@ -1,6 +1,5 @@
 package io.quorate.server.bootstrap.kubernetes;
 
-import io.quorate.node.members.MembersClient;
 import io.quorate.base.EtcdException;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.discovery.DiscoveryException;
@@ -12,6 +11,7 @@ import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
 import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.members.ClusterMembers;
+import io.quorate.node.members.MembersClient;
 import io.quorate.server.bootstrap.BootstrapResult;
 import io.quorate.server.bootstrap.ClusterJoin;
 import io.quorate.server.bootstrap.StartMode;
@@ -74,7 +74,10 @@ public final class PodBootstrap {
    * @param stop completes when the pod has to stop
    */
   public PodBootstrap(
-      StartMode.StatefulSetPod begin, StatefulSetApi api, MembersClient peers, CompletionStage<?> stop) {
+      StartMode.StatefulSetPod begin,
+      StatefulSetApi api,
+      MembersClient peers,
+      CompletionStage<?> stop) {
     this.pods = begin.pods();
     this.token = begin.token();
     this.api = api;
@@ -123,8 +126,7 @@ public final class PodBootstrap {
           pods.others(pods.ordinal() == ordinals.first() ? around(ordinals) : ordinals).stream()
               .filter(ClusterJoin::isListening)
               .toList();
-      List<ClusterMembers> clusters =
-          others.isEmpty() ? List.of() : peers.fetchAll(others);
+      List<ClusterMembers> clusters = others.isEmpty() ? List.of() : peers.fetchAll(others);
       Optional<ClusterMembers> existing =
           clusters.stream().filter(ClusterMembers::hasStartedMember).findFirst();
       if (existing.isPresent()) {

@@ -1,6 +1,5 @@
 package io.quorate.server.bootstrap.kubernetes;
 
-import io.quorate.node.members.MembersClient;
 import io.quorate.base.Bytes;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.discovery.PodOrdinals;
@@ -10,6 +9,7 @@ import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.members.MemberGoneException;
+import io.quorate.node.members.MembersClient;
 import io.quorate.node.members.NodeCluster;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.request.EtcdExceptions;
@@ -84,7 +84,8 @@ public final class PodLifecycle {
     this.state = state;
     this.threads = threads;
     this.cluster = cluster;
-    this.peers = new MembersClient(() -> Adapter.toClassic(threads.system()), tls, ClusterJoin.PEER_TIMEOUT);
+    this.peers =
+        new MembersClient(() -> Adapter.toClassic(threads.system()), tls, ClusterJoin.PEER_TIMEOUT);
   }
 
   /** Starts the periodic checks, which end with the member. */
@@ -121,8 +122,7 @@ public final class PodLifecycle {
             .filter(member -> member.id() != state.memberId())
             .flatMap(member -> member.peerUrls().stream())
             .toList();
-    peers.ask(urls, Bytes.EMPTY)
-        .thenAccept(answers -> answers.forEach(this::checkCluster));
+    peers.ask(urls, Bytes.EMPTY).thenAccept(answers -> answers.forEach(this::checkCluster));
   }
 
   private void checkCluster(ClusterMembers members) {
@@ -159,7 +159,8 @@ public final class PodLifecycle {
             .mapToObj(ordinal -> EtcdUrl.texts(pods.urls(ordinal)).get(0))
             .toList();
     long incarnation = state.summary().incarnation();
-    peers.ask(urls, Bytes.EMPTY)
+    peers
+        .ask(urls, Bytes.EMPTY)
         .thenAccept(
             answers -> {
               List<ClusterMembers> foreign =

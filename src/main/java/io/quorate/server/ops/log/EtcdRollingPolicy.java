@@ -1,29 +1,5 @@
 package io.quorate.server.ops.log;
 
-import io.quorate.server.config.LogRotation;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.time.Clock;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.util.Comparator;
-import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import java.util.zip.GZIPOutputStream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.encoder.Encoder;
@@ -31,7 +7,27 @@ import ch.qos.logback.core.rolling.RollingPolicy;
 import ch.qos.logback.core.rolling.RolloverFailure;
 import ch.qos.logback.core.rolling.TriggeringPolicyBase;
 import ch.qos.logback.core.rolling.helper.CompressionMode;
+import io.quorate.server.config.LogRotation;
 import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Rotates the file of a {@code RollingFileAppender} as etcd does, whose file names Logback's own
@@ -56,7 +52,12 @@ final class EtcdRollingPolicy extends TriggeringPolicyBase<ILoggingEvent> implem
   /**
    * @param cleaner compresses and deletes old files
    */
-  EtcdRollingPolicy(Path file, LogRotation rotation, Encoder<ILoggingEvent> encoder, Clock clock, Executor cleaner) {
+  EtcdRollingPolicy(
+      Path file,
+      LogRotation rotation,
+      Encoder<ILoggingEvent> encoder,
+      Clock clock,
+      Executor cleaner) {
     this.file = file.toAbsolutePath();
     this.rotation = rotation;
     this.encoder = encoder;
@@ -76,7 +77,8 @@ final class EtcdRollingPolicy extends TriggeringPolicyBase<ILoggingEvent> implem
   @Override
   public void rollover() {
     ZoneId zone = rotation.localTime() ? ZoneId.systemDefault() : ZoneOffset.UTC;
-    Path backup = file.resolveSibling(prefix() + TIME.format(clock.instant().atZone(zone)) + suffix());
+    Path backup =
+        file.resolveSibling(prefix() + TIME.format(clock.instant().atZone(zone)) + suffix());
     try {
       Files.move(file, backup, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {

@@ -1,11 +1,11 @@
 package io.quorate.server.ops.log;
 
-import io.quorate.server.config.ServerConfig.LogFormat;
-import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import io.quorate.platform.files.UnixDatagrams;
 import io.quorate.server.config.ConfigException;
+import io.quorate.server.config.ServerConfig.LogFormat;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +40,8 @@ final class JournalAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
   }
 
   /** Refuses a {@code socket} at which no journal listens. */
-  static JournalAppender open(String socket, LogFormat format, OutputStream fallback) throws ConfigException {
+  static JournalAppender open(String socket, LogFormat format, OutputStream fallback)
+      throws ConfigException {
     try {
       UnixDatagrams journal = UnixDatagrams.to(socket);
       try {

@@ -1,8 +1,14 @@
 package io.quorate.server.ops.log;
 
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Appender;
+import ch.qos.logback.core.Context;
+import ch.qos.logback.core.FileAppender;
+import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.rolling.RollingFileAppender;
 import io.quorate.server.config.ConfigException;
-import io.quorate.server.config.LogRotation;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.config.ServerConfig.LogFormat;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -13,16 +19,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.Appender;
-import ch.qos.logback.core.Context;
-import ch.qos.logback.core.FileAppender;
-import ch.qos.logback.core.OutputStreamAppender;
-import ch.qos.logback.core.rolling.RollingFileAppender;
-import io.quorate.server.config.ServerConfig.LogFormat;
-import java.io.FileOutputStream;
-import java.util.Locale;
 
 /** The outputs of {@code --log-outputs} as appenders of Logback, which are started. Stateless. */
 public final class LogOutputs {
@@ -44,14 +40,15 @@ public final class LogOutputs {
   private LogOutputs() {}
 
   /** Opens the outputs of {@code logging}. Lines are appended to existing files. */
-  public static List<Appender<ILoggingEvent>> open(ServerConfig.Logging logging, Surroundings process, Context context)
-      throws ConfigException {
+  public static List<Appender<ILoggingEvent>> open(
+      ServerConfig.Logging logging, Surroundings process, Context context) throws ConfigException {
     List<Appender<ILoggingEvent>> outputs = new ArrayList<>();
     LogFormat format = logging.format();
     for (String output : logging.outputs()) {
       outputs.add(
           switch (output) {
-            case ServerConfig.Logging.JOURNAL -> started(JournalAppender.open(process.journal(), format, process.err()), context);
+            case ServerConfig.Logging.JOURNAL ->
+                started(JournalAppender.open(process.journal(), format, process.err()), context);
             case "stdout" -> stream(process.out(), format, context);
             case "stderr", "default", "" -> stream(process.err(), format, context);
             default -> file(output, process.workingDir(), logging, context);
@@ -61,7 +58,8 @@ public final class LogOutputs {
   }
 
   /** An output to {@code out}, which stays open. */
-  public static Appender<ILoggingEvent> stream(OutputStream out, LogFormat format, Context context) {
+  public static Appender<ILoggingEvent> stream(
+      OutputStream out, LogFormat format, Context context) {
     OutputStreamAppender<ILoggingEvent> appender =
         new OutputStreamAppender<>() {
           @Override
@@ -74,18 +72,26 @@ public final class LogOutputs {
     return started(appender, context);
   }
 
-  private static Appender<ILoggingEvent> file(String path, Path workingDir, ServerConfig.Logging logging, Context context)
+  private static Appender<ILoggingEvent> file(
+      String path, Path workingDir, ServerConfig.Logging logging, Context context)
       throws ConfigException {
     try {
       Path file = workingDir.resolve(path);
       // Logback would create missing directories, and only note a failure in its status.
-      OutputStream probe = Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+      OutputStream probe =
+          Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
       try (probe) {
         EtcdEncoder encoder = encoder(logging.format());
         FileAppender<ILoggingEvent> appender =
             logging.rotation().isEmpty()
                 ? plain(file)
-                : rolling(new EtcdRollingPolicy(file, logging.rotation().get(), encoder, Clock.systemUTC(), context.getScheduledExecutorService()));
+                : rolling(
+                    new EtcdRollingPolicy(
+                        file,
+                        logging.rotation().get(),
+                        encoder,
+                        Clock.systemUTC(),
+                        context.getScheduledExecutorService()));
         appender.setEncoder(encoder);
         return started(appender, context);
       }
@@ -116,7 +122,8 @@ public final class LogOutputs {
     return encoder;
   }
 
-  private static Appender<ILoggingEvent> started(Appender<ILoggingEvent> appender, Context context) {
+  private static Appender<ILoggingEvent> started(
+      Appender<ILoggingEvent> appender, Context context) {
     appender.setContext(context);
     appender.start();
     return appender;

@@ -1,11 +1,9 @@
 package io.quorate.server.bootstrap.kubernetes;
 
-import java.time.Duration;
-import com.typesafe.config.ConfigFactory;
-import io.quorate.node.members.MembersClient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigFactory;
 import io.quorate.net.discovery.DiscoverySettings;
 import io.quorate.net.discovery.PodOrdinals;
 import io.quorate.net.discovery.StatefulSetApi;
@@ -14,8 +12,12 @@ import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
 import io.quorate.node.datadir.MemberIdentity;
+import io.quorate.node.members.MembersClient;
 import io.quorate.server.bootstrap.StartMode;
 import io.quorate.server.config.StatefulSetPods;
+import io.quorate.server.datadir.DataDir;
+import io.quorate.server.datadir.MemberIdentity;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -68,7 +70,10 @@ class PodBootstrapTest {
         new PodBootstrap(
             new StartMode.StatefulSetPod(pods, "t"),
             api,
-new MembersClient(MembersClient.temporarySystem(ConfigFactory.empty()), TlsContext.none(), Duration.ZERO),
+            new MembersClient(
+                MembersClient.temporarySystem(ConfigFactory.empty()),
+                TlsContext.none(),
+                Duration.ZERO),
             new CompletableFuture<>());
     Thread.currentThread().interrupt();
     assertThatThrownBy(bootstrap::bootstrap)

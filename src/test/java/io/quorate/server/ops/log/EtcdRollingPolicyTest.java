@@ -1,13 +1,12 @@
 package io.quorate.server.ops.log;
 
-import java.util.Map;
-import ch.qos.logback.classic.spi.LoggingEvent;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.FileAppender;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
-import ch.qos.logback.classic.LoggerContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.FileAppender;
 import io.quorate.server.config.LogRotation;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
@@ -39,7 +39,8 @@ class EtcdRollingPolicyTest {
       encoder.setPattern("%msg");
       encoder.start();
       FileAppender<ILoggingEvent> file =
-          LogOutputs.rolling(new EtcdRollingPolicy(dir.resolve("a.log"), rotation, encoder, clock, Runnable::run));
+          LogOutputs.rolling(
+              new EtcdRollingPolicy(dir.resolve("a.log"), rotation, encoder, clock, Runnable::run));
       file.setContext(context);
       file.setEncoder(encoder);
       file.start();

@@ -1,14 +1,13 @@
 package io.quorate.server.ops.log;
 
-import java.time.Instant;
-import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.Appender;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.Appender;
 import io.quorate.platform.files.UnixListener;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ServerConfig;
@@ -18,6 +17,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -35,7 +35,9 @@ class JournalAppenderTest {
 
   private Appender<ILoggingEvent> open() throws ConfigException {
     String socket = dir.resolve("journal").toString();
-    return LogOutputs.open(LOGGING, new LogOutputs.Surroundings(err, err, dir, socket), new LoggerContext()).get(0);
+    return LogOutputs.open(
+            LOGGING, new LogOutputs.Surroundings(err, err, dir, socket), new LoggerContext())
+        .get(0);
   }
 
   private static LoggingEvent event(Level level, String logger, String message) {
@@ -55,7 +57,7 @@ class JournalAppenderTest {
       assertThat(journal.receive())
           .isEqualTo(
               "PRIORITY=6\nMESSAGE={\"level\":\"info\",\"ts\":\"1970-01-01T00:00:00.000000Z\","
- + "\"logger\":\"server.ops.http.X\",\"msg\":\"ä\"}\nPACKAGE=server.ops.http\n"
+                  + "\"logger\":\"server.ops.http.X\",\"msg\":\"ä\"}\nPACKAGE=server.ops.http\n"
                   + "SYSLOG_IDENTIFIER=quorate\n");
       sink.doAppend(event(Level.DEBUG, "a", "a"));
       assertThat(journal.receive()).startsWith("PRIORITY=7\n").contains("PACKAGE=.\n");
