@@ -34,7 +34,7 @@ record BootstrappedMember(
    */
   static BootstrappedMember of(
       MemberStarter.Request request, Optional<StatefulSetApi> api, TlsContext tls)
-      throws ConfigException {
+      throws StartException {
     try (TemporarySystem system = MembersClient.temporarySystem(request.overrides())) {
       return bootstrap(request, api, new MembersClient(system, tls, ClusterJoin.PEER_TIMEOUT));
     }
@@ -42,7 +42,7 @@ record BootstrappedMember(
 
   private static BootstrappedMember bootstrap(
       MemberStarter.Request request, Optional<StatefulSetApi> api, MembersClient peers)
-      throws ConfigException {
+      throws StartException {
     boolean replaceLost = request.config().consensus().replaceLostMember();
     if (request.startMode() instanceof StartMode.ExistingCluster join) {
       return initializeJoined(request, ClusterJoin.join(join, replaceLost, peers, request.stop()));

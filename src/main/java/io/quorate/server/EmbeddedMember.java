@@ -59,7 +59,7 @@ public final class EmbeddedMember {
   private MemberServer member;
   private @Nullable CompletableFuture<Void> end;
 
-  private EmbeddedMember(MemberStarter.Request request) throws ConfigException {
+  private EmbeddedMember(MemberStarter.Request request) throws StartException {
     this.request = request;
     this.member = MemberServer.start(request);
   }

@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import com.typesafe.config.ConfigException;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.discovery.DiscoverySettings;
 import io.quorate.net.discovery.StatefulSetApi;
@@ -53,7 +54,7 @@ public final class MemberServer implements RunningMember {
   }
 
   /** Starts a member; see {@link MemberStarter#start}. */
-  static MemberServer start(MemberStarter.Request request) throws ConfigException {
+  static MemberServer start(MemberStarter.Request request) throws StartException {
     NativeLibraries.loadAhead(request.config().dataDir());
     TlsContext tls = TlsFlags.openPeers(request.config());
     TlsContext clients = TlsFlags.openClients(request.config());
@@ -103,7 +104,7 @@ public final class MemberServer implements RunningMember {
       BootstrappedMember bootstrapped,
       TlsContext tls,
       CallContext callContext)
-      throws ConfigException {
+      throws StartException {
     try {
       return Node.start(
           NodeFlags.settings(request, bootstrapped, tls),
@@ -111,8 +112,8 @@ public final class MemberServer implements RunningMember {
           NodeFlags.raftLogSettings(request.config(), request.overrides()));
     } catch (IOException | RuntimeException e) {
       callContext.tracing().close().toCompletableFuture().join();
-      throw ConfigException.start(
-          e instanceof com.typesafe.config.ConfigException invalid
+      throw new StartException(
+          e instanceof ConfigException invalid
               ? ApplicationConf.describe(invalid)
               : "cannot open the data: " + e.getMessage(),
           e);

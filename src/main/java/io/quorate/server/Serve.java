@@ -1,8 +1,6 @@
 package io.quorate.server;
 
 import com.typesafe.config.Config;
-import io.quorate.platform.pekko.ApplicationConf;
-import com.typesafe.config.ConfigFactory;
 import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
 import io.quorate.node.datadir.DataDirLayout;
@@ -124,10 +122,10 @@ public final class Serve {
     LogFormatHolder format = new LogFormatHolder();
     try {
       return serve(args, format);
-    } catch (ConfigException e) {
+    } catch (StartException e) {
       return refuse(e, format);
     } catch (com.typesafe.config.ConfigException e) {
-      return refuse(ConfigException.start(ApplicationConf.describe(e)), format);
+      return refuse(new StartException(ApplicationConf.describe(e)), format);
     }
   }
 
@@ -378,7 +376,8 @@ public final class Serve {
     }
   }
 
-  private ExitStatus refuse(ConfigException e, LogFormatHolder format) {
+  private ExitStatus refuse(StartException e, LogFormatHolder format) {
+    Kind kind = e instanceof ConfigException config ? config.kind() : Kind.START;
     Logs.close(END_MILLIS_MAX);
     String message = String.valueOf(e.getMessage());
     if (kind == Kind.USAGE) {
@@ -396,7 +395,7 @@ public final class Serve {
           .print(LogFormatter.formatFinal(LOG.getName(), level, what, message, format.value));
     }
     context.err().flush();
-    return ExitStatus.exit(e.kind().exitCode());
+    return ExitStatus.exit(kind.exitCode());
   }
 
   private static String help() {

@@ -58,6 +58,17 @@ class HostProgramTest {
   }
 
   @Test
+  void ignoresThePekkoSettingsOfTheProgram() throws Exception {
+    Files.writeString(dir.resolve("application.conf"), "pekko.actor.provider = no.such.Class");
+    String output =
+        run(
+            dir + File.pathSeparator + System.getProperty("java.class.path"),
+            List.of(
+                "-Dconfig.file=application.conf", "-Dquorate.conf=.", "-Dpekko.loglevel=nonsense"));
+    assertThat(output).contains("got [v]");
+  }
+
+  @Test
   void leavesNoHookBehindAndNoFolderWhenTheProgramEndsWithoutClosing() throws Exception {
     String output =
         run(

@@ -1,9 +1,6 @@
 package io.quorate.net.urls;
 
 import io.quorate.base.GoText;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CompletableFuture;
 import io.quorate.base.IpAddresses;
 import io.quorate.base.Url;
 import java.net.InetAddress;

@@ -1,12 +1,10 @@
 package io.quorate.server.bootstrap;
 
 import io.quorate.base.BadValueException;
-import io.quorate.node.members.MembersClient;
 import io.quorate.base.Dialling;
 import io.quorate.base.EtcdException;
 import io.quorate.base.GoText;
 import io.quorate.core.statemachine.ClusterMember;
-import io.quorate.net.tls.TlsContext;
 import io.quorate.net.urls.EtcdUrl;
 import io.quorate.net.urls.UrlComparison;
 import io.quorate.node.config.StartException;
@@ -15,11 +13,7 @@ import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.members.JoinInquiry;
 import io.quorate.node.members.MemberGoneException;
-import io.quorate.node.members.ClusterMembers;
-import io.quorate.node.members.JoinInquiry;
-import io.quorate.node.members.MemberGoneException;
 import io.quorate.node.members.MembersClient;
-import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.EtcdUrl;
 import io.quorate.server.config.GoText;
 import io.quorate.server.config.UrlComparison;
@@ -110,7 +104,7 @@ public final class ClusterJoin {
       boolean replaceLost,
       MembersClient peers,
       CompletionStage<?> stop)
-      throws ConfigException {
+      throws StartException {
     List<String> others = new ArrayList<>();
     mode.cluster()
         .forEach(
@@ -134,7 +128,7 @@ public final class ClusterJoin {
   /** The first answer of a peer. */
   static ClusterMembers inquire(
       List<String> peerUrls, MembersClient peers, Duration within, CompletionStage<?> stop)
-      throws ConfigException {
+      throws StartException {
     try (JoinInquiry inquiry = new JoinInquiry(peerUrls, peers.withTimeout(JOIN_TIMEOUT))) {
       CompletableFuture<ClusterMembers> answer = inquiry.start(within);
       stop.thenRun(() -> answer.cancel(false));
@@ -210,7 +204,7 @@ public final class ClusterJoin {
    * the other initial members, as far as they can be reached. Blocks.
    */
   public static Optional<JoinedMember> replaceIfBootstrapped(
-      DataDir.Owner owner, boolean replaceLost, MembersClient peers) throws ConfigException {
+      DataDir.Owner owner, boolean replaceLost, MembersClient peers) throws StartException {
     List<String> others = new ArrayList<>();
     List<String> own = List.of();
     long self = owner.identity().memberId();
@@ -270,7 +264,7 @@ public final class ClusterJoin {
    */
   private static JoinedMember replace(
       long cluster, ClusterMember lost, String name, List<String> others, MembersClient peers)
-      throws ConfigException {
+      throws StartException {
     LOG.info(
         "data of member {} is lost; asking the cluster for a replacement",
         MemberIdentity.hex(lost.id()));

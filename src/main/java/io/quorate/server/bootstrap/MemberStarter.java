@@ -1,9 +1,8 @@
 package io.quorate.server.bootstrap;
 
+import com.typesafe.config.Config;
 import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
-import com.typesafe.config.Config;
-import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ServerConfig;
 import java.util.concurrent.CompletionStage;
 

@@ -11,7 +11,6 @@ import io.quorate.net.urls.EtcdUrl;
 import io.quorate.net.urls.UrlComparison;
 import io.quorate.node.members.MembersClient;
 import io.quorate.platform.pekko.TemporarySystem;
-import io.quorate.server.config.InitialCluster;
 import io.quorate.server.config.UrlComparison;
 import java.net.UnknownHostException;
 import java.time.Duration;

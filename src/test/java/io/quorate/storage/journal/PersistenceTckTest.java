@@ -42,7 +42,9 @@ class PersistenceTckTest {
 
   @Test
   void tckFailsForAJournalThatAcceptsUnserializableEvents() {
-    Config broken = ConfigFactory.parseString("pekko.persistence.journal.plugin = pekko.persistence.journal.inmem");
+    Config broken =
+        ConfigFactory.parseString(
+            "pekko.persistence.journal.plugin = pekko.persistence.journal.inmem");
     assertThatThrownBy(() -> run(new JournalTck(broken.withFallback(config(directory))), 1))
         .isInstanceOf(AssertionError.class);
   }

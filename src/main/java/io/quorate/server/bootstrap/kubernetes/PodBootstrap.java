@@ -5,7 +5,6 @@ import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.discovery.DiscoveryException;
 import io.quorate.net.discovery.PodOrdinals;
 import io.quorate.net.discovery.StatefulSetApi;
-import io.quorate.net.tls.TlsContext;
 import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
