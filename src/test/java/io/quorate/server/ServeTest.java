@@ -1,5 +1,7 @@
 package io.quorate.server;
 
+import org.slf4j.LoggerFactory;
+import ch.qos.logback.classic.Logger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -46,6 +48,7 @@ class ServeTest {
   @AfterEach
   void restoreLogging() {
     System.clearProperty("quorate.conf");
+    ((Logger) LoggerFactory.getLogger("io.quorate.server")).setLevel(null);
     Logs.configure(
         new ServerConfig.Logging(ServerConfig.LogLevel.WARN, ServerConfig.LogFormat.CONSOLE),
         System.err);

@@ -1,5 +1,8 @@
 package io.quorate.node.fleet;
 
+import org.apache.pekko.serialization.DisabledJavaSerializer;
+import com.typesafe.config.ConfigValueFactory;
+import com.typesafe.config.ConfigValue;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
@@ -12,15 +15,14 @@ import java.util.Set;
 /** The configuration of a fleet's actor system. Stateless. */
 final class FleetConfig {
   private static final String SERIALIZERS = "pekko.actor.serializers";
-  private static final String BINDINGS = "pekko.actor.serialization-bindings";
 
   /**
    * What can be decoded: reports, Pekko Cluster, the handshake of its transport, and the envelope
    * of a message to a path. Pekko's libraries register many more serializers, some of which load
-   * the classes that a message names. It replaces {@code java} by one that refuses everything.
+   * the classes that a message names. These are replaced by one that refuses everything.
    */
   private static final Set<String> KNOWN_SERIALIZERS =
-      Set.of("quorate-fleet", "pekko-cluster", "artery", "pekko-containers", "java");
+      Set.of("quorate-fleet", "pekko-cluster", "artery", "pekko-containers");
 
   private FleetConfig() {}
 
@@ -40,19 +42,15 @@ final class FleetConfig {
     return withKnownSerializers(ApplicationConf.resolve(settings, "quorate-fleet.conf"));
   }
 
+  /** Removing the others is not enough: an actor system adds the defaults of all libraries. */
   private static Config withKnownSerializers(Config config) {
+    ConfigValue disabled = ConfigValueFactory.fromAnyRef(DisabledJavaSerializer.class.getName());
     ConfigObject serializers = config.getObject(SERIALIZERS);
     for (String name : config.getObject(SERIALIZERS).keySet()) {
       if (!KNOWN_SERIALIZERS.contains(name)) {
-        serializers = serializers.withoutKey(name);
+        serializers = serializers.withValue(name, disabled);
       }
     }
-    ConfigObject bindings = config.getObject(BINDINGS);
-    for (Map.Entry<String, Object> each : config.getObject(BINDINGS).unwrapped().entrySet()) {
-      if (!KNOWN_SERIALIZERS.contains(String.valueOf(each.getValue()))) {
-        bindings = bindings.withoutKey(each.getKey());
-      }
-    }
-    return config.withValue(SERIALIZERS, serializers).withValue(BINDINGS, bindings);
+    return config.withValue(SERIALIZERS, serializers);
   }
 }

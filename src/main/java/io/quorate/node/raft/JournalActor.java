@@ -126,7 +126,6 @@ public final class JournalActor extends AbstractPersistentActor {
   private static final String NO_SNAPSHOTS = "pekko.persistence.no-snapshot-store";
   private static final int REPLAY_KIB_MAX = 16 << 10;
 
-  private final Settings settings;
   private final ActorRef<? super Notice> receiver;
   private final JournalRegistry journals = JournalRegistry.get(getContext().getSystem());
   private final JournalRegistry.Recovering recovering;
@@ -135,7 +134,6 @@ public final class JournalActor extends AbstractPersistentActor {
   private long deletedTo;
 
   private JournalActor(Settings settings, ActorRef<? super Notice> receiver) {
-    this.settings = settings;
     this.receiver = receiver;
     this.dataDirVersion = new DataDirVersion(settings.raiseDataDir());
     this.recovered = new LogRecovery(settings.appliedIndex(), settings.tailBytesMax());

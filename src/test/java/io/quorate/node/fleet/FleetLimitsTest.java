@@ -1,5 +1,6 @@
 package io.quorate.node.fleet;
 
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -73,8 +74,10 @@ class FleetLimitsTest {
             1, "h", Fleet.ListenSettings.DISABLED, FleetTiming.DEFAULT, ConfigFactory.empty());
     // An actor system adds the settings of all libraries once more.
     config = config.withFallback(ConfigFactory.defaultReference());
-    assertThat(config.getObject("pekko.actor.serializers").keySet())
-        .containsOnly("quorate-fleet", "pekko-cluster", "artery", "pekko-containers", "java");
+    assertThat(config.getObject("pekko.actor.serializers").unwrapped().entrySet())
+        .filteredOn(each -> !each.getValue().toString().endsWith(".DisabledJavaSerializer"))
+        .extracting(Map.Entry::getKey)
+        .containsOnly("quorate-fleet", "pekko-cluster", "artery", "pekko-containers");
     assertThat(config.getBoolean("pekko.actor.allow-java-serialization")).isFalse();
     assertThat(config.getBoolean("pekko.remote.artery.untrusted-mode")).isTrue();
   }

@@ -11,7 +11,6 @@ import io.quorate.net.urls.EtcdUrl;
 import io.quorate.net.urls.UrlComparison;
 import io.quorate.node.members.MembersClient;
 import io.quorate.platform.pekko.TemporarySystem;
-import io.quorate.server.config.UrlComparison;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -131,8 +130,8 @@ class ClusterJoinTest {
               () ->
                   ClusterJoin.inquire(urls, peers, Duration.ofMillis(1), new CompletableFuture<>()))
           .hasMessage(
-              "cannot fetch cluster info from peer urls: could not retrieve cluster information from"
-                  + " the given URLs (http://127.0.0.1:0: peer URL without host and port:"
+              "cannot fetch cluster info from peer urls: could not retrieve cluster information"
+                  + " from the given URLs (http://127.0.0.1:0: peer URL without host and port:"
                   + " http://127.0.0.1:0; unix://: peer URL without host and port: unix://)");
     }
   }

@@ -35,7 +35,10 @@ public final class LogQueue extends AsyncAppender {
     queue.setNeverBlock(true);
     queue.setDiscardingThreshold(0);
     queue.setMaxFlushTime(STOP_MILLIS_MAX);
-    queue.addAppender(queue.new Writer(output));
+    Writer writer = queue.new Writer(output);
+    writer.setContext(context);
+    writer.start();
+    queue.addAppender(writer);
     queue.start();
     return queue;
   }
@@ -61,7 +64,6 @@ public final class LogQueue extends AsyncAppender {
 
     Writer(Appender<ILoggingEvent> output) {
       this.output = output;
-      this.started = true;
     }
 
     @Override

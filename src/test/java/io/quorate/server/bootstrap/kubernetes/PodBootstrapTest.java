@@ -15,8 +15,6 @@ import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.members.MembersClient;
 import io.quorate.server.bootstrap.StartMode;
 import io.quorate.server.config.StatefulSetPods;
-import io.quorate.server.datadir.DataDir;
-import io.quorate.server.datadir.MemberIdentity;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
