@@ -1,10 +1,9 @@
 package io.quorate.server;
 
-import org.slf4j.LoggerFactory;
-import ch.qos.logback.classic.Logger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
 import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
 import io.quorate.node.datadir.DataDirLayout;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 class ServeTest {
   private static final String ANY_PORT = "--listen-client-urls=http://127.0.0.1:0";
@@ -48,7 +48,9 @@ class ServeTest {
   @AfterEach
   void restoreLogging() {
     System.clearProperty("quorate.conf");
-    ((Logger) LoggerFactory.getLogger("io.quorate.server")).setLevel(null);
+    for (String configured : List.of("io.quorate.server", "io.quorate.net.peer")) {
+      ((Logger) LoggerFactory.getLogger(configured)).setLevel(null);
+    }
     Logs.configure(
         new ServerConfig.Logging(ServerConfig.LogLevel.WARN, ServerConfig.LogFormat.CONSOLE),
         System.err);

@@ -1,16 +1,16 @@
 package io.quorate.node.fleet;
 
-import org.apache.pekko.serialization.DisabledJavaSerializer;
-import com.typesafe.config.ConfigValueFactory;
-import com.typesafe.config.ConfigValue;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
 import io.quorate.platform.pekko.ApplicationConf;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.pekko.serialization.DisabledJavaSerializer;
 
 /** The configuration of a fleet's actor system. Stateless. */
 final class FleetConfig {
