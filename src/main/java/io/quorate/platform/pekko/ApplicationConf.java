@@ -22,7 +22,11 @@ public final class ApplicationConf {
   private static final String DIRECTORY = "quorate.conf";
 
   /** Settings that an operator must not change, with the reason. */
-  private record Reserved(String reason, String... paths) {}
+  private record Reserved(String reason, List<String> paths) {
+    Reserved(String reason, String... paths) {
+      this(reason, List.of(paths));
+    }
+  }
 
   /** The settings of the journal that affect only speed and patience. */
   private static final List<String> JOURNAL_TUNING =
