@@ -157,7 +157,7 @@ final class Layers {
                   "proto",
                   "server.config",
                   "net.grpc")),
-          Map.entry("net.discovery", Set.of("base", "platform.pekko", "net.tls")),
+          Map.entry("net.discovery", Set.of("base", "platform.pekko", "net.dns", "net.tls")),
           // From flags to a running member: each of these builds on the ones before it.
           Map.entry(
               "server.config",
