@@ -115,7 +115,7 @@ public final class MemberServer implements RunningMember {
       throw new StartException(
           e instanceof ConfigException invalid
               ? ApplicationConf.describe(invalid)
-              : "cannot open the data: " + e.getMessage(),
+              : "cannot open the data directory: " + e.getMessage(),
           e);
     }
   }

@@ -63,7 +63,7 @@ class JoinTest extends InProcessCluster {
     admitted = urls -> !urls.equals(wanted.peerUrls());
     bootstrap(1);
     assertThatThrownBy(() -> peers().join(all(), wanted.peerUrls()))
-        .hasMessage("no process at " + wanted.peerUrls() + " may join without an operator");
+        .hasMessage("no process at " + wanted.peerUrls() + " may join automatically");
   }
 
   /** A proxy of etcd's tests accepts only 16 connections while its member does not listen. */

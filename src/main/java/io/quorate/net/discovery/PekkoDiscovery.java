@@ -13,7 +13,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.discovery.Discovery;
 import org.apache.pekko.discovery.Lookup;
 import org.apache.pekko.discovery.ServiceDiscovery;
@@ -77,18 +76,8 @@ public final class PekkoDiscovery {
    */
   public List<DiscoveredPeer> find(Query query) throws DiscoveryException {
     try (TemporarySystem system = new TemporarySystem("discovery", this::config)) {
-      return toPeers(targets(loadMethod(system.get(), query.method()), query));
-    }
-  }
-
-  private static ServiceDiscovery loadMethod(ActorSystem system, String method)
-      throws DiscoveryException {
-    try {
-      return Discovery.get(system).loadServiceDiscovery(METHODS.getOrDefault(method, ""));
-    } catch (IllegalArgumentException e) {
-      Throwable reason = e.getCause() == null ? e : e.getCause();
-      throw new DiscoveryException(
-          "invalid settings of --discovery-method=" + method + ": " + reason.getMessage());
+      String method = METHODS.getOrDefault(query.method(), "");
+      return toPeers(targets(Discovery.get(system.get()).loadServiceDiscovery(method), query));
     }
   }
 

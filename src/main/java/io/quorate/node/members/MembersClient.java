@@ -159,7 +159,7 @@ public final class MembersClient {
         .thenApply(List::of)
         .exceptionally(
             failure -> {
-              LOG.debug("{} does not name its members: {}", url, failure.getMessage());
+              LOG.debug("{} did not return its member list: {}", url, failure.getMessage());
               return List.of();
             });
   }

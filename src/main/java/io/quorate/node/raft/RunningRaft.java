@@ -117,7 +117,7 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
       dependencies.owner().onHeartbeatLate();
     }
     if (stalledPart != null && raft.resign()) {
-      LOG.warn("transferring leadership: the {} stalls", stalledPart);
+      LOG.warn("transferring leadership: the {} is stalled", stalledPart);
     }
     submitter.tick(raft, now);
   }

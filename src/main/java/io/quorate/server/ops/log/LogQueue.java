@@ -87,7 +87,7 @@ public final class LogQueue extends AsyncAppender {
     event.setLoggerName(LogQueue.class.getName());
     event.setLevel(Level.WARN);
     event.setInstant(Instant.now());
-    event.setMessage("log lines were discarded, since nobody read them fast enough");
+    event.setMessage("log lines were dropped because the output is too slow");
     event.setMDCPropertyMap(Map.of());
     event.addKeyValuePair(new KeyValuePair("count", lost));
     return event;
