@@ -83,7 +83,7 @@ class BuildChecksTest {
         build(COMPILE, "  static java.util.List raw(java.util.List a) {\n    return a;\n  }\n");
     assertThat(log)
         .startsWith("1\n")
-        .contains("[rawtypes]")
+        .contains("found raw type")
         .contains("warnings found and -Werror specified");
   }
 
