@@ -18,9 +18,8 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Measures Quorate, and beside it etcd if --etcd or --peers names one: the same requests, on"
-          + " the",
-      "same machine, in turns. Prints the medians of all rounds as a table in Markdown, and writes",
+      "Benchmarks Quorate, and etcd if --etcd or --peers is set, with the same requests on the",
+      "same machine in interleaved rounds. Prints the medians as a Markdown table, and writes",
       "the table and a page with plots.",
       ""
     },
@@ -46,7 +45,8 @@ public final class BenchMain extends Benchmark {
       names = "--rounds",
       paramLabel = "N",
       defaultValue = "5",
-      description = "how many rounds count, after one that warms up; default: ${DEFAULT-VALUE}")
+      description =
+          "the number of measured rounds, after one warm-up round; default: ${DEFAULT-VALUE}")
   private int rounds;
 
   @Option(
@@ -60,7 +60,8 @@ public final class BenchMain extends Benchmark {
       names = "--only",
       paramLabel = "CASES",
       description = {
-        "separated by commas: young, put-1, put-100, put-1000, get-l-1, get-l-100, get-s-1000,",
+        "comma-separated: young (cold start), put-1, put-100, put-1000, get-l-1,"
+            + " get-l-100, get-s-1000,",
         "list-1000, list-1000-l, txn-10, watch, lease, connect, mixed-20, beside-lists,",
         "beside-streams, beside-values; default: all"
       })
@@ -112,7 +113,7 @@ public final class BenchMain extends Benchmark {
     check("--rounds", rounds, 1, ROUNDS_MAX);
     if (!(scale > 0 && scale <= SCALE_MAX)) {
       throw new IllegalArgumentException(
-          "--scale is above 0 and at most " + SCALE_MAX + ", not " + scale);
+          "--scale must be positive and at most " + SCALE_MAX + ", not " + scale);
     }
     List<String> names =
         chosen("--only", only, BenchCase.ALL.stream().map(BenchCase::name).toList());

@@ -36,7 +36,7 @@ abstract class Benchmark implements Callable<Integer> {
       names = "--peers",
       paramLabel = "DIR",
       defaultValue = "${env:QUORATE_PEERS:-}",
-      description = "the folder with the etcd to compare with; default: that of QUORATE_PEERS")
+      description = "the directory with the etcd to compare with; default: that of QUORATE_PEERS")
   private String peers = "";
 
   @Option(
@@ -57,13 +57,13 @@ abstract class Benchmark implements Callable<Integer> {
       description = "the number of members of each server; default: ${DEFAULT-VALUE}")
   private int members;
 
-  @Option(names = "--tls", description = "use TLS with certificates of clients and members")
+  @Option(names = "--tls", description = "use mutual TLS for clients and members")
   private boolean isTls;
 
   @Option(
       names = "--out",
       paramLabel = "DIR",
-      description = "the folder for results, and for the data meanwhile; default: bench-TIME")
+      description = "the directory for results and temporary data; default: bench-TIME")
   private @Nullable Path out;
 
   /** A benchmark that has {@code members} members by default. */
@@ -106,7 +106,7 @@ abstract class Benchmark implements Callable<Integer> {
     for (String each : given) {
       if (!names.contains(each)) {
         throw new IllegalArgumentException(
-            flag + " has " + each + ", which is none of " + String.join(", ", names));
+            flag + " has " + each + ", which is not one of " + String.join(", ", names));
       }
     }
     return names.stream().filter(given::contains).toList();
@@ -167,7 +167,7 @@ abstract class Benchmark implements Callable<Integer> {
   /** Returns the programs of the members: that of Quorate last. */
   private List<MemberProgram> programs() throws IOException {
     if (program.isBlank()) {
-      throw new IllegalArgumentException("--program is missing: the command that starts a member");
+      throw new IllegalArgumentException("--program is required: the command that starts a member");
     }
     List<MemberProgram> programs = new ArrayList<>();
     if (!etcd.isBlank()) {

@@ -32,7 +32,7 @@ final class FailoverScenario extends Scenario {
   @Option(
       names = "--kills",
       paramLabel = "N",
-      description = "how often to kill the leader; default: ${DEFAULT-VALUE}")
+      description = "how many times to kill the leader; default: ${DEFAULT-VALUE}")
   private int kills = 20;
 
   FailoverScenario() {

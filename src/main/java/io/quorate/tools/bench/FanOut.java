@@ -149,7 +149,7 @@ final class FanOut implements Load {
 
       @Override
       public void onEnd(GrpcStream<WatchRequest, WatchResponse> stream, Code code, String text) {
-        IOException failure = new IOException("a watch ended: " + text);
+        IOException failure = new IOException("a watch was cancelled: " + text);
         created.completeExceptionally(failure);
         ended.completeExceptionally(failure);
       }

@@ -232,7 +232,7 @@ final class LargeStore implements AutoCloseable {
     long deadline = System.nanoTime() + Scenario.STEP_WITHIN.toNanos();
     while (!done.holds()) {
       if (System.nanoTime() - deadline > 0) {
-        throw new IOException("no end within " + Scenario.STEP_WITHIN.toSeconds() + " s");
+        throw new IOException("did not finish within " + Scenario.STEP_WITHIN.toSeconds() + " s");
       }
       Scenario.sleep(POLL);
     }

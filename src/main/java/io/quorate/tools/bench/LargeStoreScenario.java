@@ -39,7 +39,7 @@ final class LargeStoreScenario extends Scenario {
   @Option(
       names = "--rate",
       paramLabel = "N",
-      description = "writes a second during the steps, or 0 for none; default: ${DEFAULT-VALUE}")
+      description = "writes per second during the steps, or 0 for none; default: ${DEFAULT-VALUE}")
   private int rate = 1_000;
 
   @Option(
@@ -53,7 +53,7 @@ final class LargeStoreScenario extends Scenario {
       names = "--only",
       paramLabel = "STEPS",
       description = {
-        "separated by commas: get, list, compact, snapshot, backup, defragment, join, restart,",
+        "comma-separated: get, list, compact, snapshot, backup, defragment, join, restart,",
         "delete; default: all"
       })
   private String only = "";

@@ -88,7 +88,7 @@ interface Load {
       } catch (TimeoutException e) {
         observer.onProgress(share.getAsDouble());
         if (System.nanoTime() - begin > TimeUnit.SECONDS.toNanos(observer.secondsMax())) {
-          throw new IOException("no end within " + observer.secondsMax() + " s", e);
+          throw new IOException("did not finish within " + observer.secondsMax() + " s", e);
         }
       } catch (ExecutionException e) {
         Throwable cause = e.getCause() == null ? e : e.getCause();

@@ -87,7 +87,7 @@ final class MeasuredCluster implements AutoCloseable {
   /** Starts a member that does not run, and returns at once. */
   synchronized void launch(int member) throws IOException {
     if (isClosed) {
-      throw new IOException("the run was ended");
+      throw new IOException("the run was stopped");
     }
     List<String> cluster = new ArrayList<>();
     for (int i = 0; i < Math.max(count, member + 1); i++) {

@@ -178,7 +178,7 @@ final class RestScenario extends Scenario {
 
     @Override
     public void onEnd(GrpcStream<WatchRequest, WatchResponse> stream, Code code, String text) {
-      IOException failure = new IOException("a watch ended: " + text);
+      IOException failure = new IOException("a watch was cancelled: " + text);
       created.completeExceptionally(failure);
       notified.completeExceptionally(failure);
     }

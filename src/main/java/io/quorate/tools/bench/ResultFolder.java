@@ -33,7 +33,7 @@ record ResultFolder(Path path, boolean isNew) {
     }
     boolean isNew = !Files.exists(path);
     if (!isNew && !Files.isDirectory(path)) {
-      throw new IllegalArgumentException("--out: " + path + " is not a folder");
+      throw new IllegalArgumentException("--out: " + path + " is not a directory");
     }
     return new ResultFolder(Files.createDirectories(path).toAbsolutePath(), isNew);
   }

@@ -52,8 +52,8 @@ final class ResultPage {
     out.close().line();
     out.element("h2", "Figures");
     out.note(
-        "Rate: answers in a second. p50 and p99: latency in ms. CPU: time of all members for a"
-            + " request in µs. Medians of the rounds.");
+        "Rate: responses per second. p50 and p99: latency in ms. CPU: time of all members"
+            + " for a request in µs. Medians of the rounds.");
     table(FigureTable.ofCases(results));
   }
 

@@ -39,7 +39,7 @@ final class RunningClusters implements AutoCloseable {
   /** Starts a new cluster, and returns at once. */
   synchronized MeasuredCluster start(Server server) throws IOException {
     if (isClosed) {
-      throw new IOException("the run was ended");
+      throw new IOException("the run was stopped");
     }
     Path data = folder.resolve("cluster-" + started++);
     MeasuredCluster cluster = new MeasuredCluster(server, members, data, certificate);

@@ -107,11 +107,11 @@ class BenchMainIT {
       value = {
         "--members=0 | --members is 1 to 7, not 0",
         "--rounds=x | Invalid value for option '--rounds': 'x' is not an int",
-        "--scale=NaN | --scale is above 0 and at most 100.0, not NaN",
-        "--only=put-1,pit | --only has pit, which is none of young, put-1,",
+        "--scale=NaN | --scale must be positive and at most 100.0, not NaN",
+        "--only=put-1,pit | --only has pit, which is not one of young, put-1,",
         "failover --members=2 | --members is 3 to 7, not 2",
         "rest --seconds=0 | --seconds is 1 to 3600, not 0",
-        "large --only=lost | --only has lost, which is none of get, list,",
+        "large --only=lost | --only has lost, which is not one of get, list,",
         "--unknown | Unknown option: '--unknown'",
         "--etcd=/nowhere/etcd | --etcd: Cannot run program \"/nowhere/etcd\"",
       })
