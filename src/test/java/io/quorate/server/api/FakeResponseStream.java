@@ -15,6 +15,8 @@ public class FakeResponseStream implements ResponseStream {
   private final List<FramedMessage> queue = new ArrayList<>();
   // The beginning of a message whose remaining parts have not been sent yet.
   private final ByteArrayOutputStream partial = new ByteArrayOutputStream();
+  // The length of that message, or 0 if it is not known yet.
+  private int partialBytes;
   private long queued;
   private boolean reading = true;
   private @Nullable Runnable action;
@@ -42,6 +44,11 @@ public class FakeResponseStream implements ResponseStream {
     for (FramedMessage message : queue) {
       partial.write(message.unsafeArray(), 0, message.length());
     }
+    queue.clear();
+    queued = 0;
+    if (partial.size() < partialBytes) {
+      return;
+    }
     ByteBuffer bytes = ByteBuffer.wrap(partial.toByteArray());
     while (bytes.remaining() >= FramedMessage.PREFIX_BYTES
         && bytes.remaining() - FramedMessage.PREFIX_BYTES >= bytes.getInt(bytes.position() + 1)) {
@@ -54,8 +61,8 @@ public class FakeResponseStream implements ResponseStream {
     }
     partial.reset();
     partial.write(bytes.array(), bytes.position(), bytes.remaining());
-    queue.clear();
-    queued = 0;
+    boolean hasPrefix = bytes.remaining() >= FramedMessage.PREFIX_BYTES;
+    partialBytes = hasPrefix ? bytes.getInt(bytes.position() + 1) : 0;
   }
 
   /** Lets the client stop reading, or read everything queued and continue. */

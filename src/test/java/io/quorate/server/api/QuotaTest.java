@@ -11,13 +11,12 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.quorate.base.WaitLimit;
 import io.quorate.core.statemachine.AutoCompaction;
-import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.grpc.CallMetrics;
 import io.quorate.net.grpc.GrpcLimits;
 import io.quorate.net.grpc.TestCall;
 import io.quorate.net.grpc.TestServer;
-import io.quorate.net.tls.TlsContext;
 import io.quorate.node.Node;
+import io.quorate.node.SingleNode;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.proto.etcd.AlarmMember;
 import io.quorate.proto.etcd.AlarmRequest;
@@ -34,7 +33,6 @@ import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.StatusResponse;
 import io.quorate.server.login.TestLogins;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A complete member with a small quota, tested through its port. */
 class QuotaTest {
   private static final long QUOTA_BYTES = 53_248;
-  private static final long MEMBER = 0x1234;
+  private static final long MEMBER = SingleNode.ID;
   private static final AlarmMember NOSPACE =
       AlarmMember.newBuilder().setMemberID(MEMBER).setAlarm(AlarmType.NOSPACE).build();
   private static final String NO_SPACE = "etcdserver: mvcc: database space exceeded";
@@ -57,25 +55,10 @@ class QuotaTest {
 
   private void start(long quotaBytes, long freeBytesMin, AutoCompaction.Policy compaction)
       throws IOException {
-    ClusterMember self =
-        new ClusterMember(MEMBER, "m0", List.of("http://127.0.0.1:2380"), List.of(), false);
     node =
         Node.start(
-            new NodeSettings(
-                new NodeSettings.Cluster(1, List.of(self), false),
-                self,
-                Files.createDirectories(folder.resolve("journal")),
-                Files.createDirectories(folder.resolve("store")),
-                new NodeSettings.Timing(Duration.ofMillis(10), 10, Duration.ofMinutes(10)),
-                new NodeSettings.Space(quotaBytes, freeBytesMin, compaction),
-                new NodeSettings.Peers(
-                    List.of(),
-                    TlsContext.none(),
-                    true,
-                    true,
-                    true,
-                    1,
-                    NodeSettings.JoinPolicy.NONE)),
+            SingleNode.settings(
+                folder, new NodeSettings.Space(quotaBytes, freeBytesMin, compaction)),
             ConfigFactory.defaultOverrides());
     server =
         new TestServer(

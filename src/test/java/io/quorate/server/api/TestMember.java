@@ -12,15 +12,12 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.quorate.base.WaitLimit;
 import io.quorate.core.auth.User;
-import io.quorate.core.statemachine.AutoCompaction;
-import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.grpc.CallMetrics;
 import io.quorate.net.grpc.GrpcLimits;
 import io.quorate.net.grpc.TestCall;
 import io.quorate.net.grpc.TestServer;
-import io.quorate.net.tls.TlsContext;
 import io.quorate.node.Node;
-import io.quorate.node.config.NodeSettings;
+import io.quorate.node.SingleNode;
 import io.quorate.node.request.ProposalObserver;
 import io.quorate.proto.etcd.AuthUserAddRequest;
 import io.quorate.proto.etcd.AuthUserGrantRoleRequest;
@@ -30,7 +27,6 @@ import io.quorate.server.api.common.Authenticator;
 import io.quorate.server.login.TestLogins;
 import io.quorate.server.login.TokenProvider;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -51,26 +47,10 @@ public final class TestMember implements AutoCloseable {
   private final ManagedChannel channel;
 
   public TestMember(Path folder) throws IOException {
-    ClusterMember self =
-        new ClusterMember(1, "m0", List.of("http://127.0.0.1:2380"), List.of(), false);
     TokenProvider tokens = TestLogins.tokens(Duration.ofMinutes(5));
     node =
         Node.start(
-            new NodeSettings(
-                new NodeSettings.Cluster(1, List.of(self), false),
-                self,
-                Files.createDirectories(folder.resolve("journal")),
-                Files.createDirectories(folder.resolve("store")),
-                new NodeSettings.Timing(Duration.ofMillis(20), 10, Duration.ofMinutes(10)),
-                new NodeSettings.Space(-1, 0, AutoCompaction.Policy.OFF),
-                new NodeSettings.Peers(
-                    List.of(),
-                    TlsContext.none(),
-                    true,
-                    true,
-                    true,
-                    1,
-                    NodeSettings.JoinPolicy.NONE)),
+            SingleNode.settings(folder),
             new Node.Listeners(ProposalObserver.NONE, new TokenListener(tokens)),
             ConfigFactory.defaultOverrides());
     usersAtStart = node.state().auth().users();

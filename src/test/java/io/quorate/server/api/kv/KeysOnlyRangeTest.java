@@ -10,17 +10,14 @@ import com.typesafe.config.ConfigFactory;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.quorate.base.WaitLimit;
-import io.quorate.core.statemachine.AutoCompaction;
-import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.net.grpc.GrpcLimits;
 import io.quorate.net.grpc.HttpRoutes;
 import io.quorate.net.grpc.MethodTable;
 import io.quorate.net.grpc.TestCall;
 import io.quorate.net.grpc.TestServer;
-import io.quorate.net.tls.TlsContext;
 import io.quorate.node.Node;
-import io.quorate.node.config.NodeSettings;
+import io.quorate.node.SingleNode;
 import io.quorate.proto.etcd.KV;
 import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.PutRequest;
@@ -33,9 +30,7 @@ import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.proto.etcd.TxnResponse;
 import io.quorate.server.api.TestClients;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -111,25 +106,7 @@ class KeysOnlyRangeTest {
 
   @BeforeAll
   static void start() throws Exception {
-    ClusterMember self = new ClusterMember(1, "m", List.of("http://127.0.0.1:1"), List.of(), false);
-    node =
-        Node.start(
-            new NodeSettings(
-                new NodeSettings.Cluster(7, List.of(self), false),
-                self,
-                Files.createDirectories(dir.resolve("journal")),
-                Files.createDirectories(dir.resolve("store")),
-                new NodeSettings.Timing(Duration.ofMillis(20), 10, Duration.ofMinutes(10)),
-                new NodeSettings.Space(-1, 0, AutoCompaction.Policy.OFF),
-                new NodeSettings.Peers(
-                    List.of(),
-                    TlsContext.none(),
-                    true,
-                    true,
-                    true,
-                    1,
-                    NodeSettings.JoinPolicy.NONE)),
-            ConfigFactory.defaultOverrides());
+    node = Node.start(SingleNode.settings(dir), ConfigFactory.defaultOverrides());
     MethodTable.Builder table = MethodTable.builder();
     KvService.addTo(table, new KvService.Shared(node, TestClients.withoutUsers(), 128, 2 << 20));
     server = new TestServer(table.build(), HttpRoutes.NONE, GrpcLimits.defaults());

@@ -16,8 +16,6 @@ import io.quorate.base.EtcdError;
 import io.quorate.base.WaitLimit;
 import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.KvOp;
-import io.quorate.core.statemachine.AutoCompaction;
-import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.net.grpc.FramedMessage;
 import io.quorate.net.grpc.GrpcLimits;
@@ -28,11 +26,10 @@ import io.quorate.net.grpc.TestCall;
 import io.quorate.net.grpc.TestServer;
 import io.quorate.net.grpc.UnaryReply;
 import io.quorate.net.grpc.pekko.TestCalls;
-import io.quorate.net.tls.TlsContext;
 import io.quorate.node.Node;
 import io.quorate.node.ReadAccess;
+import io.quorate.node.SingleNode;
 import io.quorate.node.commands.KvRequests;
-import io.quorate.node.config.NodeSettings;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.KV;
@@ -46,7 +43,6 @@ import io.quorate.server.api.TestClients;
 import io.quorate.server.api.common.ResponseBudget;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,27 +72,7 @@ class LargeRangeTest {
 
   @BeforeAll
   static void start() throws Exception {
-    Files.createDirectories(dir.resolve("journal"));
-    Files.createDirectories(dir.resolve("store"));
-    ClusterMember self = new ClusterMember(1, "m", List.of("http://127.0.0.1:1"), List.of(), false);
-    node =
-        Node.start(
-            new NodeSettings(
-                new NodeSettings.Cluster(7, List.of(self), false),
-                self,
-                dir.resolve("journal"),
-                dir.resolve("store"),
-                new NodeSettings.Timing(Duration.ofMillis(20), 10, Duration.ofMinutes(10)),
-                new NodeSettings.Space(-1, 0, AutoCompaction.Policy.OFF),
-                new NodeSettings.Peers(
-                    List.of(),
-                    TlsContext.none(),
-                    true,
-                    true,
-                    true,
-                    1,
-                    NodeSettings.JoinPolicy.NONE)),
-            ConfigFactory.defaultOverrides());
+    node = Node.start(SingleNode.settings(dir), ConfigFactory.defaultOverrides());
     KvService.Shared kv = new KvService.Shared(node, TestClients.withoutUsers(), 128, 2 << 20);
     budget = kv.budget();
     pageCounts = kv.pageCounts();
