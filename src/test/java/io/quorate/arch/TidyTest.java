@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class TidyTest {
+  private static final int PACKAGE_FILES_MAX = 40;
   private static final String MAIN = "src/main/java/io/quorate/server/A.java";
   private static final String PURE = "src/main/java/io/quorate/core/watch/A.java";
 
@@ -66,6 +67,21 @@ class TidyTest {
     }
     assertThat(texts.size()).isGreaterThan(50);
     assertThat(Tidy.problems(texts)).isEmpty();
+  }
+
+  @Test
+  void noPackageHasTooManyFiles() throws IOException {
+    Map<Path, Long> counts =
+        files().stream()
+            .filter(file -> file.toString().endsWith(".java"))
+            .collect(Collectors.groupingBy(Path::getParent, Collectors.counting()));
+    assertThat(counts)
+        .isNotEmpty()
+        .allSatisfy(
+            (folder, count) ->
+                assertThat(count)
+                    .as("files in %s; split the package by its jobs", folder)
+                    .isLessThanOrEqualTo(PACKAGE_FILES_MAX));
   }
 
   @Test
