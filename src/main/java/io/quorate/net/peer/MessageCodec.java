@@ -105,7 +105,7 @@ public final class MessageCodec {
     int version = in.get();
     if (version != VERSION) {
       throw new IllegalArgumentException(
-          "message of version " + version + ", supported is " + VERSION);
+          "message of version " + version + ", but this member supports " + VERSION);
     }
     Message.Kind kind = Message.Kind.of(in.get());
     Message message = fields(kind, in.getLong(), in.getLong(), in.getLong(), in);

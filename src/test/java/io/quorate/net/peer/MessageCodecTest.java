@@ -115,7 +115,7 @@ class MessageCodecTest {
     array[0] = 2;
     assertThatIllegalArgumentException()
         .isThrownBy(() -> MessageCodec.decode(Bytes.copyOf(array)))
-        .withMessage("message of version 2, supported is 1");
+        .withMessage("message of version 2, but this member supports 1");
     array[0] = MessageCodec.VERSION;
     for (int code : new int[] {0, Message.Kind.values().length + 1, 255}) {
       array[1] = (byte) code;

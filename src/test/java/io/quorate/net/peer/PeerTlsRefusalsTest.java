@@ -162,10 +162,17 @@ class PeerTlsRefusalsTest {
         TestPeer thirdPeer = tls(4, TestAuthority.mutual(issue("m4"), trusted));
         TestPeer known = tls(1, TestAuthority.mutual(issue("m1"), trusted))) {
       refused(
-          thirdPeer, strict, "certificate has the common name \"m4\", expected [m1, m3]", CLOSED);
+          thirdPeer,
+          strict,
+          "certificate has the common name \"m4\", but the allowed names are [m1, m3]",
+          CLOSED);
       known.connect(strict);
       // The rule applies to dialled peers, too.
-      refused(strict, thirdPeer, "", "certificate has the common name \"m4\", expected [m1, m3]");
+      refused(
+          strict,
+          thirdPeer,
+          "",
+          "certificate has the common name \"m4\", but the allowed names are [m1, m3]");
     }
   }
 
