@@ -146,7 +146,7 @@ class QuotaTest {
   void anOperatorDisarmsTheAlarmOfTheQuotaAfterACompaction() throws Exception {
     start();
     fill();
-    assertThat(errors()).containsExactly("memberID:4660 alarm:NOSPACE");
+    assertThat(errors()).containsExactly("memberID:" + MEMBER + " alarm:NOSPACE");
     assertRefused(put("b", 0));
     assertRefused(call("Lease/LeaseGrant", LeaseGrantRequest.newBuilder().setTTL(60).build()));
     Status deleted =
