@@ -624,11 +624,11 @@
         <version>3.8.1</version>
         <configuration>
           <includeScope>runtime</includeScope>
-          <!-- Annotations, and parts of Guava and ASM that nothing loads. Exclusions would take
-               them from the projects that depend on Quorate, too. -->
+          <!-- Annotations, and parts of Guava, ASM and ScalaPB that nothing loads. Exclusions would
+               take them from the projects that depend on Quorate, too. -->
           <excludeArtifactIds>
             annotations, checker-qual, error_prone_annotations, j2objc-annotations, jspecify,
-            jsr305, failureaccess, listenablefuture, asm-commons
+            jsr305, failureaccess, listenablefuture, asm-commons, scala-collection-compat_2.13
           </excludeArtifactIds>
         </configuration>
         <executions>
