@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -368,12 +369,12 @@ class EmbeddedClusterTest {
     Logger ours = (Logger) LoggerFactory.getLogger("io.quorate");
     List<Object> before = new ArrayList<>();
     root.iteratorForAppenders().forEachRemaining(before::add);
-    List<Object> levels = List.of(root.getLevel(), ours.getLevel());
+    List<Object> levels = Arrays.asList(root.getLevel(), ours.getLevel());
     Quorate.start().close();
     List<Object> after = new ArrayList<>();
     root.iteratorForAppenders().forEachRemaining(after::add);
     assertThat(after).isEqualTo(before);
-    assertThat(List.of(root.getLevel(), ours.getLevel())).isEqualTo(levels);
+    assertThat(Arrays.asList(root.getLevel(), ours.getLevel())).isEqualTo(levels);
   }
 
   @Test
