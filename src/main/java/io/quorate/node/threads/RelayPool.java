@@ -346,10 +346,12 @@ public final class RelayPool extends AbstractExecutorService {
 
     private void work() {
       while (true) {
+        // Read first, so that a task that was accepted before the shutdown is found below.
+        boolean wasShutDown = shutdown;
         Runnable task = take();
         if (task != null) {
           perform(task);
-        } else if (shutdown) {
+        } else if (wasShutDown) {
           return;
         } else {
           sleep();
