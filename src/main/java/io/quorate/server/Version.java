@@ -1,7 +1,6 @@
 package io.quorate.server;
 
 import io.quorate.base.EtcdVersion;
-import io.quorate.core.statemachine.ClusterVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -15,9 +14,6 @@ public final class Version {
 
   /** The version of etcd whose API Quorate implements. */
   public static final String ETCD = EtcdVersion.RELEASE;
-
-  /** The storage version that this etcd reports. The file formats are Quorate's. */
-  public static final String STORAGE = ClusterVersion.SUPPORTED.withPatch();
 
   /** The version of Quorate. */
   public static final String QUORATE = TEXT.substring(TEXT.lastIndexOf(' ')).strip();

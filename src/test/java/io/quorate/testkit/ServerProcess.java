@@ -220,23 +220,9 @@ public final class ServerProcess implements AutoCloseable {
     return running().pid();
   }
 
-  /** The memory of the running process that no file backs; only on Linux. */
-  public long anonymousBytes() throws IOException {
-    return 1024
-        * Files.readAllLines(Path.of("/proc/" + pid() + "/status")).stream()
-            .filter(line -> line.startsWith("RssAnon:"))
-            .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")))
-            .sum();
-  }
-
   /** How long the process has been running. */
   public Duration age() {
     return Duration.between(running().info().startInstant().orElseThrow(), Instant.now());
-  }
-
-  /** The processor time of the running process so far. */
-  public double cpuSeconds() {
-    return running().info().totalCpuDuration().orElse(Duration.ZERO).toNanos() / 1e9;
   }
 
   private Process running() {
