@@ -39,6 +39,6 @@ initial-cluster: default=http://localhost:2380
 # election-timeout: 1000
 
 # Serves /metrics and /health on a port of their own.
-# listen-metrics-urls: http://localhost:2381
+# listen-metrics-urls: http://localhost:2382
 
 # log-level: info

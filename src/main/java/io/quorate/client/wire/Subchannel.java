@@ -219,7 +219,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
   private void onConnected() {
     if (state == State.CONNECTING) {
       wasSuspected = false;
-      setState(State.UNIDENTIFIED, "the member has not identified itself yet");
+      setState(State.UNIDENTIFIED, "connected, but the member has not responded yet");
       sendProbe();
     }
   }

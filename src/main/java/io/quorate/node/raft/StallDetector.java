@@ -71,7 +71,7 @@ final class StallDetector {
     sinceTick = nowNanos - tickedAt;
     tickedAt = nowNanos;
     if (sinceTick > limitNanos) {
-      return "ticks";
+      return "Raft clock";
     }
     if (writingSince != NOTHING && nowNanos - writingSince > limitNanos) {
       return "disk";

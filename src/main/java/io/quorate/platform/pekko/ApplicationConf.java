@@ -5,10 +5,12 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigResolveOptions;
+import com.typesafe.config.ConfigValue;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -36,6 +38,9 @@ public final class ApplicationConf {
           "index-step",
           "recovery-event-timeout",
           "circuit-breaker");
+
+  private static final List<String> JOURNAL_SIZES =
+      List.of("segment-size", "first-segment-size", "index-step");
 
   private static final String JOURNAL = "quorate.journal";
 
@@ -94,10 +99,12 @@ public final class ApplicationConf {
                         .map(f -> ConfigFactory.parseFile(f.toFile(), mustExist)))
             .orElse(ConfigFactory.empty());
     Config settings = ConfigFactory.defaultOverrides().withFallback(file);
+    refuseUnknown(file);
     refuseReserved(settings.resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true)));
-    if (!settings.isResolved()) {
-      // Reports a substitution without a value now, and not when an actor system starts.
-      resolve(settings, "quorate-node.conf");
+    if (!settings.isResolved() || settings.hasPath(JOURNAL)) {
+      // Reports a bad value or substitution now, and not when an actor system or the log starts.
+      Config journal = resolve(settings, "quorate-node.conf").getConfig(JOURNAL);
+      JOURNAL_SIZES.forEach(journal::getBytes);
     }
     return settings;
   }
@@ -114,6 +121,18 @@ public final class ApplicationConf {
   /** The message for the operator, which names the file and the line where they are known. */
   public static String describe(ConfigException invalid) {
     return "invalid configuration: " + invalid.getMessage();
+  }
+
+  /** Refuses misspelled settings in the sections whose defaults list all of them. */
+  private static void refuseUnknown(Config file) {
+    for (Map.Entry<String, ConfigValue> setting : file.entrySet()) {
+      String path = setting.getKey();
+      if ((path.startsWith(JOURNAL + ".") || path.startsWith("quorate.discovery."))
+          && !resolve(ConfigFactory.empty(), "quorate-discovery.conf").hasPath(path)) {
+        throw new ConfigException.Generic(
+            setting.getValue().origin().description() + ": unknown setting " + path);
+      }
+    }
   }
 
   private static void refuseReserved(Config settings) {

@@ -74,6 +74,9 @@ class ApplicationConfTest {
       delimiter = '|',
       value = {
         "a { | application.conf: 1: ",
+        "quorate.journal.segmnt-size = 1 | 1: unknown setting quorate.journal.segmnt-size",
+        "quorate.discovery.withn = 1s | 1: unknown setting quorate.discovery.withn",
+        "quorate.journal.segment-size = big | application.conf: 1: Invalid value",
         "a = ${nowhere} | ${nowhere}",
         "quorate.journal.sync = off | quorate.journal.sync cannot be set: only --unsafe-no-fsync",
         "quorate.journal.sync = null | quorate.journal.sync cannot be set",
