@@ -4,7 +4,7 @@ import io.quorate.base.EtcdError;
 import io.quorate.net.grpc.FramedMessage;
 import io.quorate.net.grpc.GrpcStatus;
 import io.quorate.net.grpc.ResponseStream;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.http.javadsl.model.HttpEntity.ChunkStreamPart;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.Inlet;
@@ -23,14 +23,14 @@ final class ResponseSink extends GraphStage<SinkShape<ChunkStreamPart>> {
   private final Inlet<ChunkStreamPart> in = Inlet.create("ResponseSink.in");
   private final SinkShape<ChunkStreamPart> shape = SinkShape.of(in);
   private final ResponseStream out;
-  private final CompletionStage<?> over;
+  private final CompletableFuture<?> over;
   private final Runnable onStopped;
 
   /**
    * @param over cancels the stream when it completes
    * @param onStopped runs when the stream has stopped, for whatever reason
    */
-  ResponseSink(ResponseStream out, CompletionStage<?> over, Runnable onStopped) {
+  ResponseSink(ResponseStream out, CompletableFuture<?> over, Runnable onStopped) {
     this.out = out;
     this.over = over;
     this.onStopped = onStopped;
@@ -61,7 +61,7 @@ final class ResponseSink extends GraphStage<SinkShape<ChunkStreamPart>> {
 
             @Override
             public void onUpstreamFailure(Throwable failure) {
-              out.close(failure);
+              close(GrpcStatus.of(failure, false));
               completeStage();
             }
           });
@@ -69,7 +69,7 @@ final class ResponseSink extends GraphStage<SinkShape<ChunkStreamPart>> {
 
     @Override
     public void preStart() {
-      over.thenRun(() -> inStage.invoke(this::completeStage));
+      var unused = over.thenRun(() -> inStage.invoke(this::completeStage));
       if (out.isClosed()) {
         completeStage();
       } else {
@@ -79,8 +79,7 @@ final class ResponseSink extends GraphStage<SinkShape<ChunkStreamPart>> {
 
     private void send(ChunkStreamPart chunk) {
       if (chunk.isLastChunk()) {
-        GrpcStatus status = Statuses.of(chunk.getTrailerHeaders());
-        out.close(status.code(), status.text());
+        close(Statuses.of(chunk.getTrailerHeaders()));
         completeStage();
       } else if (out.offer(FramedMessage.raw(chunk.data().toArrayUnsafe()))) {
         out.onWritable(0, () -> inStage.invoke(() -> tryPull(in)));
@@ -90,9 +89,16 @@ final class ResponseSink extends GraphStage<SinkShape<ChunkStreamPart>> {
       }
     }
 
+    /** The status of a cancelled call is that of whoever cancelled it. */
+    private void close(GrpcStatus status) {
+      if (!over.isDone()) {
+        out.close(status.code(), status.text());
+      }
+    }
+
     @Override
     public void postStop() {
-      out.close(EtcdError.STOPPED);
+      close(new GrpcStatus(EtcdError.STOPPED.code(), EtcdError.STOPPED.text()));
       onStopped.run();
     }
   }

@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.net.grpc.MethodTable;
+import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.TestCall;
 import io.quorate.net.grpc.TestServer;
 import io.quorate.proto.etcd.Lease;
@@ -26,10 +27,12 @@ import io.quorate.proto.etcd.LeaseRevokeRequest;
 import io.quorate.proto.etcd.LeaseRevokeResponse;
 import io.quorate.proto.etcd.LeaseTimeToLiveRequest;
 import io.quorate.proto.etcd.LeaseTimeToLiveResponse;
+import io.quorate.server.api.FakeResponseStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -37,6 +40,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -197,6 +201,30 @@ class GrpcServiceTest {
     unary.cancel();
     await().until(() -> CANCELLED.get() == before + 1);
     stream.cancel();
+  }
+
+  /** The transport cancels a handler first, and then sends the status of a deadline or a stop. */
+  @Test
+  void aCancelledStreamLeavesItsStatusToTheTransport() {
+    CompletableFuture<Void> stopped = new CompletableFuture<>();
+    FakeResponseStream out =
+        new FakeResponseStream() {
+          @Override
+          public Runnable holdState(int bytes) {
+            return () -> stopped.complete(null);
+          }
+        };
+    Materializer materializer = Materializer.matFromSystem(KIT.system());
+    new HandledMethod(
+            "/" + KEEP_ALIVE,
+            true,
+            call -> LeaseHandlerFactory.create(new Service(call), KIT.system()),
+            materializer,
+            "pekko.actor.default-dispatcher")
+        .open(RequestContext.of(KEEP_ALIVE, Map.of()), out)
+        .onCancel();
+    stopped.join();
+    assertThat(out.status()).isNull();
   }
 
   @Test
