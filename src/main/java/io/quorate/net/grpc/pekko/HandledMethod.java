@@ -9,6 +9,7 @@ import io.quorate.net.grpc.UnaryHandler;
 import io.quorate.net.grpc.UnaryReply;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -39,6 +40,7 @@ final class HandledMethod implements UnaryHandler, StreamMethod {
   private final Handlers handlers;
   private final Materializer materializer;
   private final Attributes attributes;
+  private final Executor executor;
 
   // Parsed by the first call, so that a member starts without the parser of URIs.
   private volatile @Nullable HttpRequest emptyRequest;
@@ -56,6 +58,7 @@ final class HandledMethod implements UnaryHandler, StreamMethod {
     this.streamsRequests = streamsRequests;
     this.handlers = handlers;
     this.materializer = materializer;
+    this.executor = materializer.system().dispatchers().lookup(dispatcher);
     // A stream fails with the status of its call. The mapper logs what is unexpected.
     this.attributes =
         ActorAttributes.dispatcher(dispatcher)
@@ -91,6 +94,11 @@ final class HandledMethod implements UnaryHandler, StreamMethod {
     } catch (Exception e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /** Where to materialize streams, so that a burst of calls does not delay other connections. */
+  Executor executor() {
+    return executor;
   }
 
   /** Materializes the stream of a call. */

@@ -47,7 +47,7 @@ final class StreamingCall implements Call, StreamHandler {
         };
     method
         .handle(this, entity)
-        .thenAccept(response -> send(response, onStopped))
+        .thenAcceptAsync(response -> send(response, onStopped), method.executor())
         .exceptionally(
             failure -> {
               out.close(failure);
