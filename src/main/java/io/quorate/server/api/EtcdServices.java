@@ -100,9 +100,11 @@ public final class EtcdServices {
             ClusterService.of(node, authenticator),
             MaintenanceService.of(node, authenticator, version),
             AuthService.of(node, authenticator, login),
-            BackupService.of(node, authenticator),
             health.service())
         .forEach(service -> service.addTo(table, system));
+    // The metrics list the same methods as etcd's, and the others once they are called.
+    metrics.initialize();
+    BackupService.of(node, authenticator).addTo(table, system);
     RequireLeaderInterceptor leader = new RequireLeaderInterceptor(node);
     node.threads().scheduleRepeatedly(LEADER_CHECK, leader::check);
     MethodTable.Interceptor state = new MemberStateInterceptor(node.state(), node::isQuarantined);
@@ -113,7 +115,6 @@ public final class EtcdServices {
             .intercept(new CatchUpInterceptor(authenticator, node.requests(), node.state()))
             .intercept(state)
             .build();
-    metrics.initialize();
 
     // Locks and elections call the other services, with the token of their client.
     LocalCalls calls = new LocalCalls(methods);
