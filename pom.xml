@@ -747,7 +747,7 @@
                   </includes>
                   <!-- The services of Pekko gRPC belong to the server. -->
                   <excludes>
-                    <exclude>%regex[io/quorate/proto/.*/(KV|Watch|Lease|Cluster|Maintenance|Auth|Lock|Election|Health|Backup)(HandlerFactory)?([$].*)?[.]class]</exclude>
+                    <exclude>%regex[io/quorate/proto/.*/(KV|Watch|Lease|Cluster|Maintenance|Auth|Lock|Election|Health|Backup|Renewal)(HandlerFactory)?([$].*)?[.]class]</exclude>
                     <exclude>io/quorate/proto/StrictRequest.class</exclude>
                   </excludes>
                 </filter>

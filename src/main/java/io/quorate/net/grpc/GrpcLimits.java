@@ -1,6 +1,8 @@
 package io.quorate.net.grpc;
 
 import io.quorate.base.Check;
+import io.quorate.base.EtcdError;
+import io.quorate.base.EtcdException;
 import io.quorate.net.http.ConnectionPolicy;
 import java.time.Duration;
 
@@ -36,6 +38,13 @@ public record GrpcLimits(
         "low-water mark of %d bytes, limit of %d",
         outboundBytesLow,
         outboundBytesMax);
+  }
+
+  /** The refusal of a request message above its limit, with the text of grpc-go. */
+  public static EtcdException tooLarge(long bytes, long bytesMax) {
+    return new EtcdException(
+        EtcdError.Code.RESOURCE_EXHAUSTED,
+        "grpc: received message larger than max (" + bytes + " vs. " + bytesMax + ")");
   }
 
   /** The limits that follow from etcd's {@code --max-request-bytes}. */

@@ -98,9 +98,7 @@ final class MessageDeframer {
             | (data[offset + 3] & 0xff) << 8
             | (data[offset + 4] & 0xff);
     if (length > messageBytesMax) {
-      throw new EtcdException(
-          Code.RESOURCE_EXHAUSTED,
-          "grpc: received message larger than max (" + length + " vs. " + messageBytesMax + ")");
+      throw GrpcLimits.tooLarge(length, messageBytesMax);
     }
     return (int) length;
   }

@@ -33,6 +33,8 @@ import io.quorate.proto.etcd.LeaseStatus;
 import io.quorate.proto.etcd.LeaseTimeToLiveRequest;
 import io.quorate.proto.etcd.LeaseTimeToLiveResponse;
 import io.quorate.proto.etcd.ResponseHeader;
+import io.quorate.proto.own.Renewal;
+import io.quorate.proto.own.RenewalHandlerFactory;
 import io.quorate.server.api.common.Authenticator;
 import io.quorate.server.api.common.HeapGuard;
 import io.quorate.server.api.common.ResponseHeaderCodec;
@@ -51,7 +53,7 @@ import org.apache.pekko.stream.javadsl.Source;
  * The Lease service: proposes grants and revocations to Raft, and asks {@link LeaseActor} for the
  * rest.
  */
-final class LeaseService implements Lease {
+final class LeaseService implements Lease, Renewal {
   /**
    * What all calls of a member share.
    *
@@ -84,10 +86,16 @@ final class LeaseService implements Lease {
   static GrpcService<Lease> of(Shared shared) {
     LeasePort port = shared.port();
     StateQuota heap = HeapGuard.leases(MemoryLimits.LEASES_BYTES, port::count, port::awaitApplied);
-    return new GrpcService<>(
-        Lease.description,
-        LeaseHandlerFactory::partial,
-        call -> new LeaseService(shared, heap, call));
+    return new GrpcService<Lease>(
+            Lease.description,
+            LeaseHandlerFactory::partial,
+            call -> new LeaseService(shared, heap, call))
+        .answeringEach(
+            "LeaseKeepAlive",
+            new GrpcService<Renewal>(
+                Renewal.description,
+                RenewalHandlerFactory::partial,
+                call -> new LeaseService(shared, heap, call)));
   }
 
   @Override
@@ -121,12 +129,17 @@ final class LeaseService implements Lease {
 
   /**
    * As in etcd, one lease is renewed at a time, so the responses have the order of the requests.
+   * The client port has the same effect by calling {@link #renew} without a stream.
    */
   @Override
   public Source<LeaseKeepAliveResponse, NotUsed> leaseKeepAlive(
       Source<LeaseKeepAliveRequest, NotUsed> requests) {
-    return requests.mapAsync(
-        1, request -> mayRenew(request.getID()).thenCompose(permitted -> renew(request.getID())));
+    return requests.mapAsync(1, this::renew);
+  }
+
+  @Override
+  public CompletionStage<LeaseKeepAliveResponse> renew(LeaseKeepAliveRequest request) {
+    return mayRenew(request.getID()).thenCompose(permitted -> renewPermitted(request.getID()));
   }
 
   /** A renewal keeps the keys of the lease alive, so it needs the permission to write them. */
@@ -141,7 +154,7 @@ final class LeaseService implements Lease {
     return CompletableFuture.completedFuture(null);
   }
 
-  private CompletionStage<LeaseKeepAliveResponse> renew(long id) {
+  private CompletionStage<LeaseKeepAliveResponse> renewPermitted(long id) {
     // Read before the renewal: if a later revision ends the lease, the response must not claim that
     // the lease was renewed at that revision.
     long revision = shared.facts().revision();

@@ -3,6 +3,7 @@ package io.quorate.server.gateway;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.base.EtcdException;
 import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.grpc.GrpcLimits;
 import io.quorate.net.grpc.GrpcStatus;
 import io.quorate.net.http.PartialMessage;
 import io.quorate.net.http.RequestReader;
@@ -77,9 +78,7 @@ final class JsonRequest implements RequestReader {
   private void keep(byte[] array, int from, int to) {
     long bytes = begun.size() + (long) to - from;
     if (bytes > documentBytesMax) {
-      throw new EtcdException(
-          Code.RESOURCE_EXHAUSTED,
-          "grpc: received message larger than max (" + bytes + " vs. " + documentBytesMax + ")");
+      throw GrpcLimits.tooLarge(bytes, documentBytesMax);
     }
     if (scanner.isBegun() || begun.size() > 0) {
       begun.add(array, from, to);

@@ -3,7 +3,6 @@ package io.quorate.net.grpc.pekko;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.ToIntFunction;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
@@ -27,7 +26,7 @@ public final class Feed<T> {
   private final ArrayDeque<T> waiting = new ArrayDeque<>(0);
   private long waitingBytes;
   // What the stream gets after the waiting elements: the next one, or the end.
-  private @Nullable CompletableFuture<Optional<Pair<NotUsed, T>>> demand;
+  private @Nullable CompletableFuture<Optional<T>> demand;
   private @Nullable Runnable onEmpty;
   private boolean completed;
 
@@ -38,7 +37,9 @@ public final class Feed<T> {
 
   /** The elements, for one materialization. */
   public Source<T, NotUsed> source() {
-    return Source.unfoldAsync(NotUsed.notUsed(), unused -> next());
+    return Source.unfoldAsync(
+        NotUsed.notUsed(),
+        unused -> next().thenApply(next -> next.map(element -> Pair.create(unused, element))));
   }
 
   /**
@@ -47,7 +48,7 @@ public final class Feed<T> {
    * @return whether there is room for another one; if not, wait for {@link #whenEmpty}
    */
   public boolean add(T element) {
-    CompletableFuture<Optional<Pair<NotUsed, T>>> wanted;
+    CompletableFuture<Optional<T>> wanted;
     synchronized (this) {
       if (completed) {
         return false;
@@ -60,7 +61,7 @@ public final class Feed<T> {
         return waitingBytes < BYTES_MAX;
       }
     }
-    wanted.complete(present(element));
+    wanted.complete(Optional.of(element));
     return true;
   }
 
@@ -89,7 +90,7 @@ public final class Feed<T> {
   }
 
   private void end(@Nullable Throwable error) {
-    CompletableFuture<Optional<Pair<NotUsed, T>>> last;
+    CompletableFuture<Optional<T>> last;
     synchronized (this) {
       if (completed) {
         return;
@@ -105,7 +106,8 @@ public final class Feed<T> {
     }
   }
 
-  private CompletionStage<Optional<Pair<NotUsed, T>>> next() {
+  /** The next element, or empty at the end; for a consumer that takes one at a time. */
+  CompletableFuture<Optional<T>> next() {
     T element;
     Runnable action = null;
     synchronized (this) {
@@ -125,10 +127,6 @@ public final class Feed<T> {
     if (action != null) {
       action.run();
     }
-    return CompletableFuture.completedFuture(present(element));
-  }
-
-  private Optional<Pair<NotUsed, T>> present(T element) {
-    return Optional.of(Pair.create(NotUsed.notUsed(), element));
+    return CompletableFuture.completedFuture(Optional.of(element));
   }
 }

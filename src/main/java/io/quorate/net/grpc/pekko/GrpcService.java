@@ -2,11 +2,16 @@ package io.quorate.net.grpc.pekko;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.quorate.net.grpc.MethodTable;
+import io.quorate.net.grpc.StreamMethod;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.dispatch.Dispatchers;
+import org.apache.pekko.dispatch.MessageDispatcher;
 import org.apache.pekko.grpc.ServiceDescription;
 import org.apache.pekko.grpc.Trailers;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -45,6 +50,7 @@ public final class GrpcService<S> {
   private final HandlerFactory<S> factory;
   private final Implementation<S> implementation;
   private Set<String> waiting = Set.of();
+  private Map<String, GrpcService<?>> exchanges = Map.of();
   private String dispatcher = Dispatchers.DefaultDispatcherId();
 
   /** The service that {@code description} describes. */
@@ -67,33 +73,57 @@ public final class GrpcService<S> {
     return this;
   }
 
+  /**
+   * Answers each request of a bidirectional method with the only method of {@code unary}, see
+   * {@link BidiStreamCall}. Every bidirectional method needs this.
+   */
+  public GrpcService<S> answeringEach(String method, GrpcService<?> unary) {
+    exchanges = Map.of(method, unary);
+    return this;
+  }
+
   /** Adds all methods of the service. */
   public void addTo(MethodTable.Builder table, ClassicActorSystemProvider system) {
     String service = description.name();
-    Materializer materializer = SystemMaterializer.get(system).materializer();
-    String simpleName = service.substring(service.lastIndexOf('.') + 1);
-    for (MethodDescriptor each :
-        description.descriptor().findServiceByName(simpleName).getMethods()) {
+    for (MethodDescriptor each : methods()) {
       String name = each.getName();
-      String path = "/" + service + "/" + name;
-      var mapper = Statuses.mapper(path, !each.isServerStreaming());
-      HandledMethod method =
-          new HandledMethod(
-              path,
-              each.isClientStreaming(),
-              call ->
-                  factory.partial(implementation.of(call), service, materializer, mapper, system),
-              materializer,
-              dispatcher);
+      var mapper = Statuses.mapper("/" + service + "/" + name, !each.isServerStreaming());
       if (each.isClientStreaming()) {
-        table.bidiStream(service, name, method);
+        GrpcService<?> unary = Objects.requireNonNull(exchanges.get(name), name);
+        HandledMethod method = unary.handled(unary.methods().get(0), mapper, system);
+        table.bidiStream(
+            service, name, (context, out) -> BidiStreamCall.open(method, context, out));
       } else if (each.isServerStreaming()) {
-        table.serverStream(service, name, method);
+        table.serverStream(service, name, streaming(handled(each, mapper, system), system));
       } else if (waiting.contains(name)) {
-        table.waitingUnary(service, name, method);
+        table.waitingUnary(service, name, handled(each, mapper, system));
       } else {
-        table.unary(service, name, method);
+        table.unary(service, name, handled(each, mapper, system));
       }
     }
+  }
+
+  private List<MethodDescriptor> methods() {
+    String name = description.name();
+    String simpleName = name.substring(name.lastIndexOf('.') + 1);
+    return description.descriptor().findServiceByName(simpleName).getMethods();
+  }
+
+  @SuppressWarnings("deprecation") // The generated handlers take this type of function.
+  private HandledMethod handled(
+      MethodDescriptor method,
+      Function<ActorSystem, Function<Throwable, Trailers>> mapper,
+      ClassicActorSystemProvider system) {
+    String service = description.name();
+    Materializer materializer = SystemMaterializer.get(system).materializer();
+    return new HandledMethod(
+        "/" + service + "/" + method.getName(),
+        call -> factory.partial(implementation.of(call), service, materializer, mapper, system));
+  }
+
+  private StreamMethod streaming(HandledMethod method, ClassicActorSystemProvider system) {
+    Materializer materializer = SystemMaterializer.get(system).materializer();
+    MessageDispatcher runner = system.classicSystem().dispatchers().lookup(dispatcher);
+    return (context, out) -> new ServerStreamCall(method, materializer, runner, context, out);
   }
 }

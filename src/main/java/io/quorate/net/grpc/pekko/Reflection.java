@@ -7,12 +7,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
-import org.apache.pekko.dispatch.Dispatchers;
 import org.apache.pekko.grpc.ServiceDescription;
 import org.apache.pekko.grpc.internal.ServerReflectionImpl;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
-import org.apache.pekko.stream.SystemMaterializer;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.jspecify.annotations.Nullable;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -41,16 +42,27 @@ public final class Reflection {
   /** Adds the method of both versions. */
   public void addTo(MethodTable.Builder table) {
     for (String name : NAMES) {
-      table.bidiStream(
-          name,
-          METHOD,
+      HandledMethod method =
           new HandledMethod(
-              "/" + name + "/" + METHOD,
-              true,
-              call -> request -> handle(name, (HttpRequest) request),
-              SystemMaterializer.get(system).materializer(),
-              Dispatchers.DefaultDispatcherId()));
+              "/" + name + "/" + METHOD, call -> request -> answer(name, (HttpRequest) request));
+      table.bidiStream(name, METHOD, (context, out) -> BidiStreamCall.open(method, context, out));
     }
+  }
+
+  /** Streams one request through the handler, and returns the response as that of a unary call. */
+  private CompletionStage<HttpResponse> answer(String name, HttpRequest request) {
+    return handle(name, request)
+        .thenCompose(
+            response ->
+                response.entity() instanceof HttpEntity.Chunked chunks
+                    ? chunks.getChunks().runWith(Sink.head(), system).thenApply(Reflection::unary)
+                    : CompletableFuture.completedFuture(response));
+  }
+
+  private static HttpResponse unary(HttpEntity.ChunkStreamPart first) {
+    return HttpResponse.create()
+        .addHeaders(first.getTrailerHeaders())
+        .withEntity(ContentTypes.APPLICATION_GRPC_PROTO, first.data());
   }
 
   private CompletionStage<HttpResponse> handle(String name, HttpRequest request) {

@@ -6,7 +6,6 @@ import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.ResponseStream;
 import io.quorate.net.grpc.UnaryReply;
 import java.util.Objects;
-import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +15,11 @@ record UnaryCall(RequestContext context, int requestBytes, UnaryReply reply) imp
   void respond(@Nullable HttpResponse response, @Nullable Throwable failure) {
     if (response == null) {
       reply.fail(Objects.requireNonNull(failure));
-    } else if (response.entity() instanceof HttpEntity.Strict whole && !whole.isKnownEmpty()) {
-      reply.ok(FramedMessage.raw(whole.getData().toArrayUnsafe()));
+      return;
+    }
+    FramedMessage message = HandledMethod.message(response);
+    if (message != null) {
+      reply.ok(message);
     } else {
       GrpcStatus status = Statuses.of(response.getHeaders());
       reply.fail(status.code(), status.text());

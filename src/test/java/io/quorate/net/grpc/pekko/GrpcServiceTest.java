@@ -11,8 +11,10 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
+import io.quorate.net.grpc.FramedMessage;
 import io.quorate.net.grpc.MethodTable;
 import io.quorate.net.grpc.RequestContext;
+import io.quorate.net.grpc.StreamHandler;
 import io.quorate.net.grpc.TestCall;
 import io.quorate.net.grpc.TestServer;
 import io.quorate.proto.etcd.Lease;
@@ -27,6 +29,14 @@ import io.quorate.proto.etcd.LeaseRevokeRequest;
 import io.quorate.proto.etcd.LeaseRevokeResponse;
 import io.quorate.proto.etcd.LeaseTimeToLiveRequest;
 import io.quorate.proto.etcd.LeaseTimeToLiveResponse;
+import io.quorate.proto.health.Health;
+import io.quorate.proto.health.HealthCheckRequest;
+import io.quorate.proto.health.HealthCheckResponse;
+import io.quorate.proto.health.HealthHandlerFactory;
+import io.quorate.proto.health.HealthListRequest;
+import io.quorate.proto.health.HealthListResponse;
+import io.quorate.proto.own.Renewal;
+import io.quorate.proto.own.RenewalHandlerFactory;
 import io.quorate.server.api.FakeResponseStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +50,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterAll;
@@ -53,10 +64,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GrpcServiceTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final String KEEP_ALIVE = Lease.name + "/LeaseKeepAlive";
+  private static final String WATCH = Health.name + "/Watch";
   private static final long REFUSED = 1;
   private static final long BROKEN = 2;
   private static final long SILENT = 3;
-  private static final long ENDLESS = 4;
 
   private static final AtomicInteger OPEN_STREAMS = new AtomicInteger();
   private static final AtomicInteger PRODUCED = new AtomicInteger();
@@ -65,7 +76,7 @@ class GrpcServiceTest {
   private static TestServer server;
   private static ManagedChannel channel;
 
-  private record Service(Call call) implements Lease {
+  private record Service(Call call) implements Lease, Renewal {
     @Override
     public CompletionStage<LeaseGrantResponse> leaseGrant(LeaseGrantRequest request) {
       stack =
@@ -90,21 +101,14 @@ class GrpcServiceTest {
     @Override
     public Source<LeaseKeepAliveResponse, NotUsed> leaseKeepAlive(
         Source<LeaseKeepAliveRequest, NotUsed> requests) {
-      OPEN_STREAMS.incrementAndGet();
-      return requests
-          .mapAsync(1, request -> outcome(request.getID()))
-          .flatMapConcat(id -> id == ENDLESS ? Source.repeat(id) : Source.single(id))
-          .map(
-              id ->
-                  LeaseKeepAliveResponse.newBuilder()
-                      .setID(id)
-                      .setTTL(PRODUCED.incrementAndGet())
-                      .build())
-          .watchTermination(
-              (unused, stopped) -> {
-                stopped.whenComplete((done, failure) -> OPEN_STREAMS.decrementAndGet());
-                return unused;
-              });
+      throw new AssertionError("a renewal must not materialize a stream");
+    }
+
+    @Override
+    public CompletionStage<LeaseKeepAliveResponse> renew(LeaseKeepAliveRequest request) {
+      PRODUCED.incrementAndGet();
+      return outcome(request.getID())
+          .thenApply(id -> LeaseKeepAliveResponse.newBuilder().setID(id).build());
     }
 
     @Override
@@ -124,10 +128,46 @@ class GrpcServiceTest {
     }
   }
 
+  /** A server stream without an end. */
+  private static final class Endless implements Health {
+    @Override
+    public Source<HealthCheckResponse, NotUsed> watch(HealthCheckRequest request) {
+      OPEN_STREAMS.incrementAndGet();
+      return Source.repeat(HealthCheckResponse.getDefaultInstance())
+          .map(
+              response -> {
+                PRODUCED.incrementAndGet();
+                return response;
+              })
+          .watchTermination(
+              (unused, stopped) -> {
+                stopped.whenComplete((done, failure) -> OPEN_STREAMS.decrementAndGet());
+                return unused;
+              });
+    }
+
+    @Override
+    public CompletionStage<HealthCheckResponse> check(HealthCheckRequest request) {
+      return new CompletableFuture<>();
+    }
+
+    @Override
+    public CompletionStage<HealthListResponse> list(HealthListRequest request) {
+      return new CompletableFuture<>();
+    }
+  }
+
   @BeforeAll
   static void start() {
     MethodTable.Builder table = MethodTable.builder();
     new GrpcService<Lease>(Lease.description, LeaseHandlerFactory::partial, Service::new)
+        .answeringEach(
+            "LeaseKeepAlive",
+            new GrpcService<Renewal>(
+                Renewal.description, RenewalHandlerFactory::partial, Service::new))
+        .addTo(table, KIT.system());
+    new GrpcService<Health>(
+            Health.description, HealthHandlerFactory::partial, call -> new Endless())
         .addTo(table, KIT.system());
     new Reflection(List.of(Lease.description), KIT.system()).addTo(table);
     server = new TestServer(table.build());
@@ -195,17 +235,19 @@ class GrpcServiceTest {
   @Test
   void aServiceHearsOfCancellation() {
     int before = CANCELLED.get();
+    int produced = PRODUCED.get();
     TestCall unary = grant(SILENT);
     TestCall stream = TestCall.stream(channel, KEEP_ALIVE).send(renewal(SILENT));
-    await().until(() -> server.server().pendingCalls() == 1 && OPEN_STREAMS.get() == 1);
+    await().until(() -> server.server().pendingCalls() == 1 && PRODUCED.get() > produced);
     unary.cancel();
     await().until(() -> CANCELLED.get() == before + 1);
     stream.cancel();
+    await().until(() -> CANCELLED.get() == before + 2);
   }
 
   /** The transport cancels a handler first, and then sends the status of a deadline or a stop. */
   @Test
-  void aCancelledStreamLeavesItsStatusToTheTransport() {
+  void aCancelledStreamLeavesItsStatusToTheTransport() throws Exception {
     CompletableFuture<Void> stopped = new CompletableFuture<>();
     FakeResponseStream out =
         new FakeResponseStream() {
@@ -214,15 +256,16 @@ class GrpcServiceTest {
             return () -> stopped.complete(null);
           }
         };
-    Materializer materializer = Materializer.matFromSystem(KIT.system());
-    new HandledMethod(
-            "/" + KEEP_ALIVE,
-            true,
-            call -> LeaseHandlerFactory.create(new Service(call), KIT.system()),
-            materializer,
-            "pekko.actor.default-dispatcher")
-        .open(RequestContext.of(KEEP_ALIVE, Map.of()), out)
-        .onCancel();
+    StreamHandler call =
+        new ServerStreamCall(
+            new HandledMethod(
+                "/" + WATCH, each -> HealthHandlerFactory.create(new Endless(), KIT.system())),
+            Materializer.matFromSystem(KIT.system()),
+            KIT.system().classicSystem().dispatchers().defaultGlobalDispatcher(),
+            RequestContext.of(WATCH, Map.of()),
+            out);
+    call.onMessage(new byte[0]);
+    call.onCancel();
     stopped.join();
     assertThat(out.status()).isNull();
   }
@@ -240,6 +283,25 @@ class GrpcServiceTest {
     assertThat(answered).isEqualTo(ids);
   }
 
+  /** The requests wait for the first response, and are then answered at once. */
+  @Test
+  void manyWaitingRequestsNeedNoDeepStack() throws Exception {
+    FakeResponseStream out = new FakeResponseStream();
+    CompletableFuture<Void> first = new CompletableFuture<>();
+    HttpResponse empty = HttpResponse.create().withEntity(new byte[FramedMessage.PREFIX_BYTES]);
+    StreamHandler call =
+        BidiStreamCall.open(
+            new HandledMethod("/a/b", each -> request -> first.thenApply(done -> empty)),
+            RequestContext.of(KEEP_ALIVE, Map.of()),
+            out);
+    for (int i = 0; i < 20_000; i++) {
+      call.onMessage(new byte[0]);
+    }
+    call.onHalfClose();
+    first.complete(null);
+    assertThat(out.messages()).hasSize(20_000);
+  }
+
   @Test
   void requestsThatWaitStopTheClient() {
     TestCall stream = TestCall.stream(channel, KEEP_ALIVE).send(renewal(SILENT));
@@ -254,21 +316,22 @@ class GrpcServiceTest {
       TestCall.unary(channel, Lease.name + "/LeaseRevoke", field(9, new byte[400_000])).only();
     }
     assertThat(stream.isReady()).isFalse();
+    int before = CANCELLED.get();
     stream.cancel();
+    await().until(() -> CANCELLED.get() == before + 1);
   }
 
   @Test
   void aLargeMessageOfAStreamIsRefused() {
-    byte[] large = field(9, new byte[StreamingCall.MESSAGE_BYTES_MAX]);
+    byte[] large = field(9, new byte[BidiStreamCall.MESSAGE_BYTES_MAX]);
     assertThat(text(TestCall.stream(channel, KEEP_ALIVE).read(1).send(large).status()))
         .startsWith("RESOURCE_EXHAUSTED grpc: received message larger than max");
   }
 
   @Test
   void aClientThatDoesNotReadStopsTheService() {
-    TestCall stream =
-        TestCall.stream(server.channelOfWindow(1024), KEEP_ALIVE).send(renewal(ENDLESS));
     int first = PRODUCED.get();
+    TestCall stream = TestCall.stream(server.channelOfWindow(1024), WATCH).send(new byte[0]).end();
     AtomicInteger last = new AtomicInteger();
     await()
         .until(

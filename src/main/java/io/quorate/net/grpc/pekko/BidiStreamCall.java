@@ -1,0 +1,109 @@
+package io.quorate.net.grpc.pekko;
+
+import io.quorate.base.EtcdError;
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.grpc.GrpcLimits;
+import io.quorate.net.grpc.GrpcStatus;
+import io.quorate.net.grpc.RequestContext;
+import io.quorate.net.grpc.ResponseStream;
+import io.quorate.net.grpc.StreamHandler;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * A bidirectional call with one response for each request. A generated handler answers the requests
+ * as unary calls, one at a time and in order. No Pekko stream is materialized, which would cost
+ * five times as much CPU time as a lease renewal: etcd's clients may open a call for each.
+ */
+final class BidiStreamCall extends StreamingCall {
+  /** The largest request: an id, or the name of a symbol. */
+  static final int MESSAGE_BYTES_MAX = Feed.BYTES_MAX;
+
+  private static final GrpcStatus OK = new GrpcStatus(EtcdError.Code.OK, "");
+
+  private final HandledMethod method;
+  private final ResponseStream out;
+  private final Feed<byte[]> requests = new Feed<>(message -> message.length);
+  private final AtomicBoolean paused = new AtomicBoolean();
+
+  private BidiStreamCall(HandledMethod method, RequestContext context, ResponseStream out) {
+    super(context);
+    this.method = method;
+    this.out = out;
+  }
+
+  /** Opens a call whose requests {@code method} answers. */
+  static StreamHandler open(HandledMethod method, RequestContext context, ResponseStream out) {
+    BidiStreamCall call = new BidiStreamCall(method, context, out);
+    call.serve();
+    return call;
+  }
+
+  /** A loop instead of a chain of stages, which would recurse for requests that do not wait. */
+  private void serve() {
+    while (!isDone()) {
+      CompletableFuture<?> answered =
+          requests
+              .next()
+              .thenCompose(request -> request.isPresent() ? answer(request.get()) : close(OK))
+              .exceptionallyCompose(failure -> close(GrpcStatus.of(failure, false)));
+      if (!answered.isDone()) {
+        var unused = answered.thenRun(this::serve);
+        return;
+      }
+    }
+  }
+
+  private CompletionStage<Void> answer(byte[] request) {
+    return method
+        .handle(this, request, 0, request.length)
+        .thenCompose(
+            response -> {
+              FramedMessage message = HandledMethod.message(response);
+              return message != null ? send(message) : close(Statuses.of(response.getHeaders()));
+            });
+  }
+
+  private CompletionStage<Void> send(FramedMessage response) {
+    if (out.offer(response)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<Void> writable = new CompletableFuture<>();
+    out.onWritable(() -> writable.complete(null));
+    return writable.thenCompose(done -> send(response));
+  }
+
+  /** The status of a cancelled call is that of whoever cancelled it. */
+  private CompletionStage<Void> close(GrpcStatus status) {
+    if (over().complete(null)) {
+      out.close(status.code(), status.text());
+    }
+    return over();
+  }
+
+  @Override
+  public void onMessage(byte[] message) {
+    if (message.length > MESSAGE_BYTES_MAX) {
+      throw GrpcLimits.tooLarge(message.length, MESSAGE_BYTES_MAX);
+    }
+    if (!requests.add(message) && !paused.getAndSet(true)) {
+      out.pauseRequests();
+      requests.whenEmpty(
+          () -> {
+            paused.set(false);
+            out.resumeRequests();
+          });
+    }
+  }
+
+  @Override
+  public void onHalfClose() {
+    requests.complete();
+  }
+
+  @Override
+  public int requestBytes() {
+    return 0;
+  }
+}

@@ -1,0 +1,87 @@
+package io.quorate.net.grpc.pekko;
+
+import io.quorate.net.grpc.GrpcStatus;
+import io.quorate.net.grpc.RequestContext;
+import io.quorate.net.grpc.ResponseStream;
+import org.apache.pekko.dispatch.MessageDispatcher;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.stream.ActorAttributes;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.Materializer;
+
+/** A call with one request, whose responses a generated handler produces as one Pekko stream. */
+final class ServerStreamCall extends StreamingCall {
+  /** The heap memory of a materialized stream, rounded up. */
+  static final int STATE_BYTES = 8 * 1024;
+
+  /** A stream fails with the status of its call. The mapper logs what is unexpected. */
+  private static final Attributes NO_LOG =
+      Attributes.createLogLevels(
+          Attributes.logLevelOff(), Attributes.logLevelOff(), Attributes.logLevelOff());
+
+  private final HandledMethod method;
+  private final Materializer materializer;
+  private final MessageDispatcher dispatcher;
+  private final ResponseStream out;
+  private volatile int requestBytes;
+
+  /**
+   * @param dispatcher materializes and runs the stream, so that a burst of calls does not delay
+   *     other connections
+   */
+  ServerStreamCall(
+      HandledMethod method,
+      Materializer materializer,
+      MessageDispatcher dispatcher,
+      RequestContext context,
+      ResponseStream out) {
+    super(context);
+    this.method = method;
+    this.materializer = materializer;
+    this.dispatcher = dispatcher;
+    this.out = out;
+  }
+
+  @Override
+  public void onMessage(byte[] message) {
+    requestBytes = message.length;
+    Runnable release = out.holdState(STATE_BYTES);
+    Runnable onStopped =
+        () -> {
+          release.run();
+          onCancel();
+        };
+    method
+        .handle(this, message, 0, message.length)
+        .thenAcceptAsync(response -> send(response, onStopped), dispatcher)
+        .exceptionally(
+            failure -> {
+              out.close(failure);
+              onStopped.run();
+              return null;
+            });
+  }
+
+  private void send(HttpResponse response, Runnable onStopped) {
+    if (response.entity() instanceof HttpEntity.Chunked chunks) {
+      chunks
+          .getChunks()
+          .to(new ResponseSink(out, over(), onStopped))
+          .addAttributes(ActorAttributes.dispatcher(dispatcher.id()).and(NO_LOG))
+          .run(materializer);
+    } else {
+      GrpcStatus status = Statuses.of(response.getHeaders());
+      out.close(status.code(), status.text());
+      onStopped.run();
+    }
+  }
+
+  @Override
+  public void onHalfClose() {}
+
+  @Override
+  public int requestBytes() {
+    return requestBytes;
+  }
+}
