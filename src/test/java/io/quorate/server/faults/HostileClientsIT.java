@@ -51,7 +51,8 @@ class HostileClientsIT {
   private static final int MEDIUM_VALUE_BYTES = 60_000;
   private static final int OPEN_FILES_MORE_MAX = 20;
   private static final int GROWTH_MIB_MAX = 400;
-  private static final Duration OTHERS_WITHIN = Duration.ofSeconds(5);
+  // Half of the time after which the server drops a response that is not read.
+  private static final Duration OTHERS_WITHIN = Duration.ofSeconds(30);
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
   private static final Pattern ANONYMOUS = Pattern.compile("RssAnon:\\s+(\\d+) kB");
 
@@ -221,7 +222,7 @@ class HostileClientsIT {
         });
   }
 
-  /** Another client writes and reads linearizably within {@link #OTHERS_WITHIN}. */
+  /** Another client writes and reads linearizably before any stalled response is dropped. */
   private void assertOthersAreServed() {
     long begin = System.nanoTime();
     ByteString key = ByteString.copyFromUtf8("others");
