@@ -74,7 +74,11 @@ final class ExternalClusterUnderTest implements ClusterUnderTest {
   public void prepare() throws IOException {
     for (Map.Entry<String, String> each : endpoints.entrySet()) {
       try (Client client =
-          Client.at(each.getValue()).withoutMemberSync().callTimeout(ANSWER_WITHIN).open()) {
+          Client.at(each.getValue())
+              .withoutMemberSync()
+              .withoutConnectionLog()
+              .callTimeout(ANSWER_WITHIN)
+              .open()) {
         Maintenance.Status unused = client.maintenance().status().toCompletableFuture().join();
         long revision = client.range(Range.of("nothing")).toCompletableFuture().join().revision();
         if (revision != 1) {

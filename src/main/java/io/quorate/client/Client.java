@@ -151,11 +151,16 @@ public final class Client implements AutoCloseable {
   /**
    * Watches keys. Each change is delivered once and in order, even if members or connections fail,
    * until the subscriber cancels. The watch terminates on its own only if a member rejects it, if
-   * the next change is compacted and the watch did not begin with a list, or when the client is
-   * closed. Each subscriber has its own watch.
+   * the next change is compacted or the store is replaced and the watch did not begin with a list,
+   * or when the client is closed. Each subscriber has its own watch.
    */
   public Publisher<WatchSignal> watch(Watch watch) {
-    return subscriber -> new WatchSubscription(subscriber, channel, watch).start();
+    return monitoredWatch(watch, Watch.Monitor.NONE);
+  }
+
+  /** As {@link #watch(Watch)}, and tells {@code monitor} whether the watch is up to date. */
+  public Publisher<WatchSignal> monitoredWatch(Watch watch, Watch.Monitor monitor) {
+    return subscriber -> new WatchSubscription(subscriber, channel, watch, monitor).start();
   }
 
   /**
@@ -185,6 +190,19 @@ public final class Client implements AutoCloseable {
   /** Users, roles and permissions. */
   public Auth auth() {
     return auth;
+  }
+
+  /** Whether the client can reach its cluster at this moment. Never blocks. */
+  public ConnectionState connectionState() {
+    return channel.states().current();
+  }
+
+  /**
+   * Publishes the current state, and then each change of its status, until the client is closed. A
+   * slow subscriber gets only the latest state.
+   */
+  public Publisher<ConnectionState> connectionStates() {
+    return channel.states()::subscribe;
   }
 
   /**

@@ -3,11 +3,13 @@ package io.quorate.client;
 import io.quorate.client.wire.ChannelSettings;
 import io.quorate.client.wire.ChannelSettings.Credentials;
 import io.quorate.client.wire.ChannelSettings.Timeouts;
+import io.quorate.client.wire.ConnectionLog;
 import io.quorate.client.wire.Endpoint;
 import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.TlsSettings;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -25,10 +27,15 @@ public final class ClientBuilder {
 
   private final ChannelSettings settings;
   private final String token;
+  private final Reporting reporting;
 
-  private ClientBuilder(ChannelSettings settings, String token) {
+  /** Who learns what a client does. */
+  private record Reporting(List<CallListener> listeners, boolean logs) {}
+
+  private ClientBuilder(ChannelSettings settings, String token, Reporting reporting) {
     this.settings = settings;
     this.token = token;
+    this.reporting = reporting;
   }
 
   static ClientBuilder at(List<String> endpoints) {
@@ -39,7 +46,8 @@ public final class ClientBuilder {
     return new ClientBuilder(
         new ChannelSettings(
             parsed, TlsSettings.DEFAULT, Optional.empty(), Timeouts.DEFAULT, true, 1),
-        "");
+        "",
+        new Reporting(List.of(), true));
   }
 
   /** Trusts the CA certificates in {@code pem} for {@code https} endpoints. */
@@ -105,19 +113,19 @@ public final class ClientBuilder {
   }
 
   private ClientBuilder withTls(TlsSettings tls) {
-    return new ClientBuilder(settings.with(tls), token);
+    return new ClientBuilder(settings.with(tls), token, reporting);
   }
 
   /** Authenticates as a user. The auth token is renewed whenever a member rejects it. */
   public ClientBuilder user(String name, String password) {
-    return new ClientBuilder(settings.with(new Credentials(name, password)), token);
+    return new ClientBuilder(settings.with(new Credentials(name, password)), token, reporting);
   }
 
   /**
    * Authenticates with an externally issued token, such as a JSON Web Token. It is never renewed.
    */
   public ClientBuilder token(String issued) {
-    return new ClientBuilder(settings, issued);
+    return new ClientBuilder(settings, issued, reporting);
   }
 
   /**
@@ -145,12 +153,12 @@ public final class ClientBuilder {
   }
 
   private ClientBuilder withTimeouts(Timeouts timing) {
-    return new ClientBuilder(settings.with(timing), token);
+    return new ClientBuilder(settings.with(timing), token, reporting);
   }
 
   /** Uses only the configured endpoints, and ignores those in the cluster's member list. */
   public ClientBuilder withoutMemberSync() {
-    return new ClientBuilder(settings.withoutMemberSync(), token);
+    return new ClientBuilder(settings.withoutMemberSync(), token, reporting);
   }
 
   /** Sets the number of I/O threads, at most {@link #IO_THREADS_MAX}; 1 by default. */
@@ -158,7 +166,19 @@ public final class ClientBuilder {
     if (count < 1 || count > IO_THREADS_MAX) {
       throw new IllegalArgumentException("1 to " + IO_THREADS_MAX + " threads, not " + count);
     }
-    return new ClientBuilder(settings.withThreads(count), token);
+    return new ClientBuilder(settings.withThreads(count), token, reporting);
+  }
+
+  /** Adds a listener for the calls of the client. */
+  public ClientBuilder listener(CallListener listener) {
+    List<CallListener> all = new ArrayList<>(reporting.listeners());
+    all.add(listener);
+    return new ClientBuilder(settings, token, new Reporting(List.copyOf(all), reporting.logs()));
+  }
+
+  /** Omits the log lines about the connection, for programs that report its state themselves. */
+  public ClientBuilder withoutConnectionLog() {
+    return new ClientBuilder(settings, token, new Reporting(reporting.listeners(), false));
   }
 
   /**
@@ -171,6 +191,10 @@ public final class ClientBuilder {
     GrpcChannel channel = GrpcChannel.open(settings);
     if (!token.isEmpty()) {
       channel.useToken(token);
+    }
+    channel.useListeners(reporting.listeners());
+    if (reporting.logs()) {
+      ConnectionLog.follow(channel);
     }
     return new Client(channel);
   }

@@ -2,16 +2,21 @@ package io.quorate.client;
 
 import io.quorate.base.EtcdError;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 
 /**
  * Why a call or a stream of the client failed. The subclass tells the caller how to proceed; the
  * message is for humans.
  *
- * <p>A stage fails with one of these directly, never wrapped. {@code join()} wraps it in a {@link
- * java.util.concurrent.CompletionException}, as for any future.
+ * <p>The stage of a call fails with one of these directly. Dependent stages and {@code join()} wrap
+ * it in a {@link CompletionException}, as for any future; see {@link #unwrap}.
  */
 public abstract class ClientException extends RuntimeException {
   private static final long serialVersionUID = 1;
+
+  /** Causes can form a cycle. */
+  private static final int WRAPPERS_MAX = 100;
 
   ClientException(String message) {
     super(message);
@@ -19,6 +24,23 @@ public abstract class ClientException extends RuntimeException {
 
   ClientException(String message, Throwable cause) {
     super(message, cause);
+  }
+
+  /**
+   * Returns the cause of {@code failure} if it is a {@link CompletionException} or an {@link
+   * ExecutionException}, in which futures wrap their failures; otherwise {@code failure} itself.
+   */
+  public static Throwable unwrap(Throwable failure) {
+    Throwable inner = failure;
+    for (int depth = 0; depth < WRAPPERS_MAX; depth++) {
+      Throwable cause = inner.getCause();
+      if (cause == null
+          || !(inner instanceof CompletionException || inner instanceof ExecutionException)) {
+        break;
+      }
+      inner = cause;
+    }
+    return inner;
   }
 
   /** A member refused the request. It had no effect, and a retry would be refused, too. */
@@ -52,7 +74,7 @@ public abstract class ClientException extends RuntimeException {
   }
 
   /** The revision to read or to watch from is compacted. */
-  public static final class Compacted extends Refused {
+  public static sealed class Compacted extends Refused {
     private static final long serialVersionUID = 1;
 
     private final long revision;
@@ -66,6 +88,25 @@ public abstract class ClientException extends RuntimeException {
     /** The oldest revision that can be read; 0 if the member did not report it. */
     public long revision() {
       return revision;
+    }
+  }
+
+  /**
+   * The store was restored or wiped, so the revisions of a watch or a streamed range belong to
+   * another history. As after a compaction, read the keys again; but expect lower revisions.
+   */
+  public static final class StoreReplaced extends Compacted {
+    private static final long serialVersionUID = 1;
+
+    /** Creates an exception; {@code why} says how the client noticed. */
+    public StoreReplaced(String why) {
+      super(EtcdError.COMPACTED.code(), "the store was replaced: " + why, 0);
+    }
+
+    /** Always {@link EtcdError#COMPACTED}. */
+    @Override
+    public Optional<EtcdError> error() {
+      return Optional.of(EtcdError.COMPACTED);
     }
   }
 

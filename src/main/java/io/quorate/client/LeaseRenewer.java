@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * no responses, the next one goes to another member. {@link LeaseSchedule} decides when each lease
  * is renewed. Its state changes on the first I/O thread of the client.
  */
-final class LeaseRenewer implements GrpcChannel.CloseListener {
+final class LeaseRenewer implements GrpcChannel.Listener {
   /** The longest and the shortest interval between ticks, while there are leases. */
   private static final long TICK_MILLIS_MAX = 100;
 
@@ -50,23 +51,24 @@ final class LeaseRenewer implements GrpcChannel.CloseListener {
 
   LeaseRenewer(GrpcChannel channel) {
     this.channel = channel;
-    channel.addCloseListener(this);
+    channel.addListener(this);
   }
 
   /** Grants a lease and keeps it alive. */
   CompletionStage<Lease> grant(Duration ttl) {
     LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(Leases.seconds(ttl)).build();
-    long requestedAt = System.nanoTime();
+    AtomicLong sentAt = new AtomicLong();
     // A retry may grant a second lease. Nobody renews it, so it soon expires.
     return channel.call(
         RpcMethods.LEASE_GRANT.with(Idempotency.IDEMPOTENT),
         request,
-        response -> register(response.getID(), Duration.ofSeconds(response.getTTL()), requestedAt));
+        response -> register(response.getID(), Duration.ofSeconds(response.getTTL()), sentAt.get()),
+        () -> sentAt.set(System.nanoTime()));
   }
 
   /** Keeps an existing lease alive. */
   CompletionStage<Lease> keep(long id) {
-    long requestedAt = System.nanoTime();
+    AtomicLong sentAt = new AtomicLong();
     return channel.call(
         RpcMethods.LEASE_TIME_TO_LIVE,
         LeaseTimeToLiveRequest.newBuilder().setID(id).build(),
@@ -77,10 +79,12 @@ final class LeaseRenewer implements GrpcChannel.CloseListener {
           }
           // A lease that is about to expire is renewed at once.
           Duration left = Duration.ofSeconds(Math.max(1, response.getTTL()));
-          return register(id, left, requestedAt);
-        });
+          return register(id, left, sentAt.get());
+        },
+        () -> sentAt.set(System.nanoTime()));
   }
 
+  /** The time to live counts from the attempt that got the response, not from the call. */
   private Lease register(long id, Duration ttl, long requestedAt) {
     Lease lease = new Lease(id, ttl, requestedAt + ttl.toNanos(), this);
     channel.execute(
@@ -88,7 +92,7 @@ final class LeaseRenewer implements GrpcChannel.CloseListener {
           leases.put(id, lease);
           lease.renewed(ttl, schedule.granted(id, ttl.toNanos(), requestedAt));
           if (channel.isClosed()) {
-            loseAll();
+            loseAll(closed());
           } else if (!isTicking) {
             isTicking = true;
             tick();
@@ -252,17 +256,21 @@ final class LeaseRenewer implements GrpcChannel.CloseListener {
 
   @Override
   public void onChannelClosed() {
-    channel.execute(this::loseAll);
+    channel.execute(() -> loseAll(closed()));
+  }
+
+  @Override
+  public void onStoreReplaced(String why) {
+    loseAll(new LeaseState.Lost(LeaseState.Reason.GONE, "the store was replaced: " + why));
   }
 
   private static LeaseState.Lost closed() {
     return new LeaseState.Lost(LeaseState.Reason.CLOSED, "the client was closed");
   }
 
-  private void loseAll() {
+  private void loseAll(LeaseState.Lost how) {
     for (Lease lease : List.copyOf(leases.values())) {
-      lease.lose(closed());
+      release(lease, how);
     }
-    leases.clear();
   }
 }

@@ -22,7 +22,7 @@ public sealed interface LeaseState {
 
   /** Why a lease is lost. */
   enum Reason {
-    /** A member reported that the lease does not exist: it expired or was revoked. */
+    /** The lease does not exist: it expired or was revoked, or the store was replaced. */
     GONE,
     /** No member renewed it in time, so it may expire at any moment. */
     UNRENEWED,

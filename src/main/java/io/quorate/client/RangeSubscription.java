@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * thread of the client.
  */
 final class RangeSubscription extends BufferedSubscription<KeyValue>
-    implements GrpcChannel.CloseListener {
+    implements GrpcChannel.Listener {
   /** The subscription fails after this many attempts without a key. */
   private static final int EMPTY_ATTEMPTS_MAX = 20;
 
@@ -58,7 +58,7 @@ final class RangeSubscription extends BufferedSubscription<KeyValue>
 
   void start() {
     // Before the subscription starts, since it may end before signalSubscribe returns.
-    channel.addCloseListener(this);
+    channel.addListener(this);
     signalSubscribe();
   }
 
@@ -82,6 +82,9 @@ final class RangeSubscription extends BufferedSubscription<KeyValue>
   }
 
   private void onPage(Pager.@Nullable Page page, @Nullable Throwable failure) {
+    if (!isActive()) {
+      return;
+    }
     if (page == null) {
       isRequested = false;
       if (failure instanceof ClientException.Refused refused
@@ -221,7 +224,7 @@ final class RangeSubscription extends BufferedSubscription<KeyValue>
 
   @Override
   protected void onTerminated() {
-    channel.removeCloseListener(this);
+    channel.removeListener(this);
     channel.execute(
         () -> {
           GrpcStream<RangeRequest, RangeStreamResponse> dropped = stream;
@@ -230,6 +233,14 @@ final class RangeSubscription extends BufferedSubscription<KeyValue>
             dropped.cancel("the subscriber has cancelled");
           }
         });
+  }
+
+  /** Until the first page has arrived, nothing ties the range to a store. */
+  @Override
+  public void onStoreReplaced(String why) {
+    if (source != Source.FIRST_PAGE) {
+      fail(new ClientException.StoreReplaced(why));
+    }
   }
 
   @Override

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * changes on the first I/O thread of the client.
  */
 final class SnapshotSubscription extends BufferedSubscription<Bytes>
-    implements GrpcChannel.CloseListener {
+    implements GrpcChannel.Listener {
   /** The subscription fails after this many attempts without a part. */
   private static final int ATTEMPTS_MAX = 20;
 
@@ -56,7 +56,7 @@ final class SnapshotSubscription extends BufferedSubscription<Bytes>
 
   void start() {
     // Before the subscription starts, since it may end before signalSubscribe returns.
-    channel.addCloseListener(this);
+    channel.addListener(this);
     signalSubscribe();
   }
 
@@ -206,7 +206,7 @@ final class SnapshotSubscription extends BufferedSubscription<Bytes>
 
   @Override
   protected void onTerminated() {
-    channel.removeCloseListener(this);
+    channel.removeListener(this);
     channel.execute(
         () -> {
           nextCheck.ifPresent(check -> check.cancel(false));

@@ -43,6 +43,22 @@ public record Watch(
     record At(long revision) implements Begin {}
   }
 
+  /**
+   * Learns whether a watch is up to date, which its signals do not show. A watch counts as up to
+   * date when it starts, and the two calls alternate. They run on an I/O thread of the client and
+   * must not block.
+   */
+  public interface Monitor {
+    /** Ignores both events. */
+    Monitor NONE = new Monitor() {};
+
+    /** The watch has lost its member, so that changes may be late. */
+    default void onInterrupted() {}
+
+    /** The watch has resumed, and has signalled everything that happened in the meantime. */
+    default void onCaughtUp() {}
+  }
+
   /** Checks the limits. */
   public Watch {
     if (quiet.compareTo(QUIET_MIN) < 0) {

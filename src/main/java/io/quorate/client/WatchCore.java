@@ -12,13 +12,19 @@ import java.util.Optional;
  * independent of connections: {@link #request()} tells each new stream where to resume.
  *
  * <p>{@code next} is the first revision that was not delivered; everything below it was. It only
- * grows. If the events of a revision arrive in fragments, they are held back until the revision is
- * complete. So a connection that breaks in between leaves no revision half delivered.
+ * grows, until another list begins. If the events of a revision arrive in fragments, they are held
+ * back until the revision is complete. So a connection that breaks in between leaves no revision
+ * half delivered.
  */
 final class WatchCore {
   private final Watch watch;
   private long next;
   private boolean isCreated;
+
+  /** The member's revision when it created the watch, and in its latest response. */
+  private long createdRevision;
+
+  private long memberRevision;
   private List<Change> fragments = new ArrayList<>();
 
   /** Starts where {@code watch} begins. A watch with a list starts with {@link #listed}. */
@@ -35,6 +41,16 @@ final class WatchCore {
   /** The first revision that was not delivered; 0 until the member has reported the present one. */
   long next() {
     return next;
+  }
+
+  /** Whether the member of the present stream has not reached what was delivered already. */
+  boolean isMemberBehind() {
+    return isCreated && memberRevision < next - 1;
+  }
+
+  /** Whether everything is delivered that the member had when the present stream began. */
+  boolean isCaughtUp() {
+    return isCreated && createdRevision < next && !isMemberBehind();
   }
 
   /** The request for a new stream. Drops the fragments of the previous one. */
@@ -60,8 +76,10 @@ final class WatchCore {
   /** Maps {@code response}, which does not cancel the watch, to a signal for the subscriber. */
   Optional<WatchSignal> accept(WatchResponse response) {
     long revision = response.getHeader().getRevision();
+    memberRevision = revision;
     if (response.getCreated()) {
       isCreated = true;
+      createdRevision = revision;
       if (next == 0) {
         next = revision + 1;
         return Optional.of(new WatchSignal.Bookmark(revision));

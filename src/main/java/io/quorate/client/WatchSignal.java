@@ -37,13 +37,13 @@ public sealed interface WatchSignal {
   record Bookmark(long revision) implements WatchSignal {}
 
   /**
-   * The next changes are compacted and cannot be delivered. A new list with the current keys
-   * follows. Only a watch that began with a list gets this signal; any other fails with {@link
-   * ClientException.Compacted}.
+   * The next changes cannot be delivered, because they are compacted or the store was replaced. A
+   * new list with the current keys follows; that of another store may have a lower revision. Only a
+   * watch that began with a list gets this signal; any other fails with {@link
+   * ClientException.Compacted} or {@link ClientException.StoreReplaced}.
    *
    * @param revision the revision up to which everything has been delivered
-   * @param compactedRevision the oldest revision that can be read; 0 if the member did not report
-   *     it
+   * @param compactedRevision the oldest revision that can be read; 0 if the store was replaced
    */
   record Resync(long revision, long compactedRevision) implements WatchSignal {}
 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * state changes on the first I/O thread of the client.
  */
 final class WatchSubscription extends BufferedSubscription<WatchSignal>
-    implements GrpcChannel.CloseListener {
+    implements GrpcChannel.Listener {
   /** The most auth tokens that members may reject one after the other; then the watch fails. */
   private static final int REJECTED_TOKENS_MAX = 5;
 
@@ -40,7 +40,9 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
 
   private final GrpcChannel channel;
   private final Watch watch;
-  private final WatchCore core;
+  private final Watch.Monitor monitor;
+  private WatchCore core;
+  private boolean isInterrupted;
   private @Nullable Pager pager;
   private boolean isFirstPage;
   private boolean isPageRequested;
@@ -51,8 +53,13 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
   private long lastMessageNanos;
   private Optional<ScheduledFuture<?>> nextCheck = Optional.empty();
 
-  WatchSubscription(Subscriber<? super WatchSignal> subscriber, GrpcChannel channel, Watch watch) {
+  WatchSubscription(
+      Subscriber<? super WatchSignal> subscriber,
+      GrpcChannel channel,
+      Watch watch,
+      Watch.Monitor monitor) {
     super(subscriber);
+    this.monitor = monitor;
     this.channel = channel;
     this.watch = watch;
     this.core = new WatchCore(watch);
@@ -61,7 +68,7 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
   /** Starts the watch, even if there is no demand yet. */
   void start() {
     // Before the subscription starts, since it may end before signalSubscribe returns.
-    channel.addCloseListener(this);
+    channel.addListener(this);
     signalSubscribe();
     channel.execute(
         () -> {
@@ -98,6 +105,7 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
   private void startListing() {
     pager = new Pager(channel, Range.of(watch.keys()));
     isFirstPage = true;
+    isPageRequested = false;
     requestNext();
   }
 
@@ -105,16 +113,17 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
     Pager from = pager;
     if (from != null && !isPageRequested) {
       isPageRequested = true;
-      from.next().whenComplete((page, failure) -> channel.execute(() -> onPage(page, failure)));
+      from.next()
+          .whenComplete((page, failure) -> channel.execute(() -> onPage(from, page, failure)));
     }
   }
 
-  private void onPage(Pager.@Nullable Page page, @Nullable Throwable failure) {
-    isPageRequested = false;
-    if (!isActive()) {
+  private void onPage(Pager from, Pager.@Nullable Page page, @Nullable Throwable failure) {
+    if (!isActive() || from != pager) {
       return;
     }
     if (page != null) {
+      isPageRequested = false;
       failures = 0;
       if (page.isLast()) {
         pager = null;
@@ -124,6 +133,9 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
       boolean isFirst = isFirstPage;
       isFirstPage = false;
       offer(new WatchSignal.Listing(page.revision(), page.kvs(), isFirst, page.isLast()));
+      if (page.isLast()) {
+        setInterrupted(false);
+      }
     } else if (failure instanceof ClientException.Compacted
         || failure instanceof ClientException.Unavailable) {
       // The revision of the first page is compacted, or no member responds: list again.
@@ -145,10 +157,11 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
   }
 
   private void retryLater(Runnable work) {
+    WatchCore retried = core;
     channel.schedule(
         REOPEN_BACKOFF.delayMillis(++failures, ThreadLocalRandom.current()),
         () -> {
-          if (isActive()) {
+          if (isActive() && core == retried) {
             work.run();
           }
         });
@@ -200,6 +213,12 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
     failures = 0;
     rejectedTokens = 0;
     core.accept(message).ifPresent(this::offer);
+    if (message.getCreated() && core.isMemberBehind()) {
+      from.verifyStore();
+    }
+    if (isInterrupted && core.isCaughtUp()) {
+      setInterrupted(false);
+    }
     if (hasDemand()) {
       requestMessage();
     }
@@ -230,6 +249,36 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
     }
   }
 
+  @Override
+  public void onStoreReplaced(String why) {
+    long delivered = core.next();
+    if (!isActive() || (delivered == 0 && pager == null)) {
+      return;
+    }
+    closeStream("the store was replaced");
+    if (watch.begin() instanceof Watch.Begin.List) {
+      // A new core also voids the retries that are scheduled.
+      core = new WatchCore(watch);
+      if (delivered > 0) {
+        offer(new WatchSignal.Resync(delivered - 1, 0));
+      }
+      startListing();
+    } else {
+      fail(new ClientException.StoreReplaced(why));
+    }
+  }
+
+  private void setInterrupted(boolean isNow) {
+    if (isInterrupted != isNow && isActive()) {
+      isInterrupted = isNow;
+      if (isNow) {
+        monitor.onInterrupted();
+      } else {
+        monitor.onCaughtUp();
+      }
+    }
+  }
+
   private void onStreamEnd(GrpcStream<WatchRequest, WatchResponse> from, Code code, String text) {
     if (!isActive()) {
       return;
@@ -244,6 +293,7 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
       fail(new ClientException.Refused(code, text));
     } else {
       retryLater(this::openStream);
+      setInterrupted(true);
     }
   }
 
@@ -268,6 +318,9 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
       active.send(PROGRESS_REQUEST);
       active.probe();
     }
+    if (active != null && !active.isOpen()) {
+      setInterrupted(true);
+    }
   }
 
   private void closeStream(String why) {
@@ -286,7 +339,7 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
 
   @Override
   protected void onTerminated() {
-    channel.removeCloseListener(this);
+    channel.removeListener(this);
     channel.execute(
         () -> {
           nextCheck.ifPresent(check -> check.cancel(false));

@@ -19,7 +19,7 @@ public record MemberEndpoint(String name, String endpoint) {
 
   /** Returns the builder of a client of this member alone, which logs in if there is a user. */
   public ClientBuilder client(Optional<ChannelSettings.Credentials> login) {
-    ClientBuilder client = Client.at(endpoint).withoutMemberSync();
+    ClientBuilder client = Client.at(endpoint).withoutMemberSync().withoutConnectionLog();
     return login.map(user -> client.user(user.user(), user.password())).orElse(client);
   }
 }

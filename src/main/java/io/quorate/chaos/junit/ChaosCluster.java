@@ -68,6 +68,7 @@ final class ChaosCluster implements Chaos, AutoCloseable {
     this.client =
         Client.at(endpoints)
             .withoutMemberSync()
+            .withoutConnectionLog()
             .callTimeout(CALL_TIMEOUT)
             .attemptTimeout(ATTEMPT_TIMEOUT)
             .open();

@@ -67,7 +67,11 @@ public final class GrammarClients implements Clients {
   /** Returns when every member has applied the change. */
   private static void enableLogins(List<String> endpoints) throws IOException {
     try (Client client =
-        Client.at(endpoints).withoutMemberSync().callTimeout(SETUP_TIMEOUT).open()) {
+        Client.at(endpoints)
+            .withoutMemberSync()
+            .withoutConnectionLog()
+            .callTimeout(SETUP_TIMEOUT)
+            .open()) {
       client.auth().addUser(ROOT.user(), ROOT.password()).toCompletableFuture().join();
       client.auth().grantRole(ROOT.user(), "root").toCompletableFuture().join();
       client.auth().enable().toCompletableFuture().join();
@@ -75,6 +79,7 @@ public final class GrammarClients implements Clients {
         try (Client root =
             Client.at(endpoint)
                 .withoutMemberSync()
+                .withoutConnectionLog()
                 .callTimeout(SETUP_TIMEOUT)
                 .user(ROOT.user(), ROOT.password())
                 .open()) {

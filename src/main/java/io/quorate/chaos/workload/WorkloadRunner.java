@@ -69,6 +69,7 @@ public final class WorkloadRunner implements Clients {
   static ClientBuilder clientBuilder(List<String> endpoints) {
     return Client.at(endpoints)
         .withoutMemberSync()
+        .withoutConnectionLog()
         .callTimeout(CALL_TIMEOUT)
         .attemptTimeout(ATTEMPT_TIMEOUT);
   }

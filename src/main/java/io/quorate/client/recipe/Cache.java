@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * <p>So a read may be stale. To see a write whose revision you know, your own or another program's,
  * call {@link #awaitRevision} first.
  *
- * <p>While no member can be reached, the copy stays as it is, and later continues without a gap. If
- * the missed changes are compacted, the cache is {@link Standing#RESYNCING}: it lists all keys
- * again, serves the old ones until then, and switches atomically.
+ * <p>While its watch has no member, the cache is {@link Standing#RESYNCING}: the copy stays as it
+ * is, and later continues without a gap. If the missed changes are compacted or the store was
+ * replaced, it lists all keys again, serves the old ones until then, and switches atomically.
  */
 public final class Cache implements AutoCloseable {
   /** The maximum number of pending {@link #awaitRevision} calls. */
@@ -61,9 +61,9 @@ public final class Cache implements AutoCloseable {
 
   /** The state of the cache. */
   public enum Standing {
-    /** It follows the store, or will as soon as a member can be reached. */
+    /** It receives the changes of the store. */
     FOLLOWING,
-    /** Missed changes are compacted: the copy is stale until all keys have been listed again. */
+    /** The copy may be stale: it has lost its member, is catching up, or lists all keys again. */
     RESYNCING,
     /** It was closed, or a member refused the watch: the copy no longer changes. */
     ENDED
@@ -94,7 +94,9 @@ public final class Cache implements AutoCloseable {
   /** Opens a cache of {@code keys}; see {@link #open(Client, String)}. */
   public static CompletionStage<Cache> open(Client client, Interval keys) {
     Cache cache = new Cache();
-    client.watch(Watch.of(keys).withList().quiet(BOOKMARK_AFTER)).subscribe(cache.feed);
+    client
+        .monitoredWatch(Watch.of(keys).withList().quiet(BOOKMARK_AFTER), cache.feed)
+        .subscribe(cache.feed);
     return cache.opened;
   }
 
@@ -117,6 +119,13 @@ public final class Cache implements AutoCloseable {
     }
   }
 
+  /** The state of the cache. */
+  public Standing standing() {
+    synchronized (core) {
+      return core.standing();
+    }
+  }
+
   /** Returns all keys. This copies nothing, but the next change copies the map. */
   public Snapshot snapshot() {
     synchronized (core) {
@@ -136,7 +145,7 @@ public final class Cache implements AutoCloseable {
     RevisionWaiter waiter;
     synchronized (core) {
       waiter = new RevisionWaiter(revision, nextWaiterNumber++);
-      if (core.revision() >= revision) {
+      if (core.hasReached(revision)) {
         waiter.future.complete(core.revision());
         return waiter.future;
       }
@@ -234,7 +243,7 @@ public final class Cache implements AutoCloseable {
       if (isChanged) {
         version++;
       }
-      while (!waiters.isEmpty() && waiters.first().revision <= revision) {
+      while (!waiters.isEmpty() && core.hasReached(waiters.first().revision)) {
         due.add(waiters.pollFirst());
       }
     }
@@ -245,6 +254,16 @@ public final class Cache implements AutoCloseable {
     if (isChanged) {
       subscribers.forEach(PullSubscription::drain);
     }
+  }
+
+  private void setInterrupted(boolean isNow) {
+    synchronized (core) {
+      if (!core.setInterrupted(isNow)) {
+        return;
+      }
+      version++;
+    }
+    subscribers.forEach(PullSubscription::drain);
   }
 
   /** A call of {@link #awaitRevision}. The number distinguishes calls for the same revision. */
@@ -266,7 +285,17 @@ public final class Cache implements AutoCloseable {
   }
 
   /** Receives the signals of the watch. */
-  private final class Feed extends WatchSubscriber {
+  private final class Feed extends WatchSubscriber implements Watch.Monitor {
+    @Override
+    public void onInterrupted() {
+      setInterrupted(true);
+    }
+
+    @Override
+    public void onCaughtUp() {
+      setInterrupted(false);
+    }
+
     @Override
     public void onNext(WatchSignal signal) {
       accept(signal);

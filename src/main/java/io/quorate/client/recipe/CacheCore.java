@@ -22,7 +22,10 @@ final class CacheCore {
   private @Nullable TreeMap<Bytes, KeyValue> pendingList;
   private long revision;
   private boolean isShared;
-  private Standing standing = Standing.RESYNCING;
+  private boolean isListing = true;
+  private boolean isInterrupted;
+  private boolean isOfFormerStore;
+  private boolean isEnded;
 
   /** Whether a complete list has arrived. */
   boolean isListed() {
@@ -33,13 +36,32 @@ final class CacheCore {
     return revision;
   }
 
+  /** Whether the keys include all changes up to {@code wanted}, a revision of the present store. */
+  boolean hasReached(long wanted) {
+    return !isOfFormerStore && revision >= wanted;
+  }
+
+  Standing standing() {
+    if (isEnded) {
+      return Standing.ENDED;
+    }
+    return isListing || isInterrupted ? Standing.RESYNCING : Standing.FOLLOWING;
+  }
+
+  /** Records whether the watch has lost its member; returns whether the state changed. */
+  boolean setInterrupted(boolean isNow) {
+    Standing before = standing();
+    isInterrupted = isNow;
+    return standing() != before;
+  }
+
   Optional<KeyValue> get(Bytes key) {
     return Optional.ofNullable(keys.get(key));
   }
 
   Snapshot snapshot() {
     isShared = true;
-    return new Snapshot(revision, Collections.unmodifiableSortedMap(keys), standing);
+    return new Snapshot(revision, Collections.unmodifiableSortedMap(keys), standing());
   }
 
   /** Applies a signal; returns whether the keys or the state changed. */
@@ -47,8 +69,9 @@ final class CacheCore {
     if (signal instanceof WatchSignal.Listing listing) {
       return list(listing);
     }
-    if (signal instanceof WatchSignal.Resync) {
-      standing = Standing.RESYNCING;
+    if (signal instanceof WatchSignal.Resync resync) {
+      isListing = true;
+      isOfFormerStore |= resync.compactedRevision() == 0;
       return true;
     }
     if (signal instanceof WatchSignal.Changes changes) {
@@ -86,13 +109,15 @@ final class CacheCore {
     pendingList = null;
     isShared = false;
     revision = listing.revision();
-    standing = Standing.FOLLOWING;
+    isListing = false;
+    isInterrupted = false;
+    isOfFormerStore = false;
     return true;
   }
 
   /** The watch has ended. */
   void end() {
     pendingList = null;
-    standing = Standing.ENDED;
+    isEnded = true;
   }
 }

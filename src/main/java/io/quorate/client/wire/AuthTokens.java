@@ -41,6 +41,7 @@ final class AuthTokens {
   /** Uses a token that somebody else has issued. */
   void use(String issued) {
     token = issued;
+    channel.balancer().onLogin();
   }
 
   /** The token that new calls carry; null without credentials or while there is none. */

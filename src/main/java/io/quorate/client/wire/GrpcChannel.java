@@ -1,9 +1,13 @@
 package io.quorate.client.wire;
 
 import com.google.protobuf.MessageLite;
+import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdError.Code;
+import io.quorate.client.CallListener;
 import io.quorate.client.ClientException;
+import io.quorate.client.ConnectionState;
 import io.quorate.client.wire.RpcMethod.Idempotency;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +18,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A gRPC channel to a cluster: unary calls with retries, and streams, over the connections to its
@@ -30,13 +35,20 @@ public final class GrpcChannel implements AutoCloseable {
   private final LoadBalancer balancer;
   private final long attemptNanos;
   private final long callNanos;
-  private final Set<CloseListener> closeListeners = ConcurrentHashMap.newKeySet();
+  private final Set<Listener> listeners = ConcurrentHashMap.newKeySet();
+  private volatile List<CallListener> callListeners = List.of();
   private volatile boolean isClosed;
 
-  /** Something that must end with the client. */
-  public interface CloseListener {
+  /** Something that depends on the client and on its store. */
+  public interface Listener {
     /** No more calls are possible. Called once or twice, on any thread. */
     void onChannelClosed();
+
+    /**
+     * The store is another one, in which revisions and leases of the old one mean nothing. Called
+     * on the first I/O thread, before the new store gets any call.
+     */
+    default void onStoreReplaced(String why) {}
   }
 
   private GrpcChannel(ChannelSettings settings, IoThreads threads, boolean ownsThreads) {
@@ -48,7 +60,12 @@ public final class GrpcChannel implements AutoCloseable {
     this.callNanos = settings.timeouts().call().toNanos();
     Dialer dialer = new Dialer(threads, settings.tls(), tokens::token);
     this.balancer =
-        new LoadBalancer(threads, dialer, settings.endpoints(), settings.syncsMembers());
+        new LoadBalancer(
+            threads,
+            dialer,
+            settings,
+            tokens,
+            why -> List.copyOf(listeners).forEach(listener -> listener.onStoreReplaced(why)));
   }
 
   /**
@@ -83,12 +100,18 @@ public final class GrpcChannel implements AutoCloseable {
    */
   public <Q extends MessageLite, A extends MessageLite, R> ClientFuture<R> call(
       RpcMethod<Q, A> method, Q request, Function<A, R> decode) {
+    return call(method, request, decode, () -> {});
+  }
+
+  /** As {@link #call}, and runs {@code beforeAttempt} before each attempt is sent. */
+  public <Q extends MessageLite, A extends MessageLite, R> ClientFuture<R> call(
+      RpcMethod<Q, A> method, Q request, Function<A, R> decode, Runnable beforeAttempt) {
     if (isClosed) {
       ClientFuture<R> refused = new ClientFuture<>();
       refused.completeExceptionally(new ClientException.Closed());
       return refused;
     }
-    return new RetryingCall<>(this, method, request, decode, callNanos).begin();
+    return new RetryingCall<>(this, method, request, decode, callNanos, beforeAttempt).begin();
   }
 
   /** Creates a stream; {@link #open} opens it. */
@@ -140,6 +163,9 @@ public final class GrpcChannel implements AutoCloseable {
    * another stream may try a new auth token, or {@code REFUSED}.
    */
   public RetryDecision.Action actionAfter(GrpcStream<?, ?> ended, Code code, String text) {
+    if (text.equals(EtcdError.NO_LEADER.text())) {
+      ended.suspect(text);
+    }
     return switch (RetryDecision.of(code, text, true, Idempotency.IDEMPOTENT).action()) {
       case RETRY -> RetryDecision.Action.RETRY;
       case AUTHENTICATE ->
@@ -158,17 +184,17 @@ public final class GrpcChannel implements AutoCloseable {
     balancer.execute(work);
   }
 
-  /** Adds a listener for the close; calls it at once if the client is closed. */
-  public void addCloseListener(CloseListener listener) {
-    closeListeners.add(listener);
+  /** Adds a listener; tells it at once if the client is closed. */
+  public void addListener(Listener listener) {
+    listeners.add(listener);
     if (isClosed) {
       listener.onChannelClosed();
     }
   }
 
   /** Removes a listener that has ended before the client. */
-  public void removeCloseListener(CloseListener listener) {
-    closeListeners.remove(listener);
+  public void removeListener(Listener listener) {
+    listeners.remove(listener);
   }
 
   /** The time-out of a call, with all its attempts. */
@@ -194,6 +220,22 @@ public final class GrpcChannel implements AutoCloseable {
   /** Authenticates with a token that somebody else has issued. It is never renewed. */
   public void useToken(String issued) {
     tokens.use(issued);
+  }
+
+  /** Reports all later calls to {@code all}. */
+  public void useListeners(List<CallListener> all) {
+    callListeners = all;
+  }
+
+  /** Reports the start of a call; null if nobody listens. */
+  @Nullable ObservedCall observe(RpcMethod<?, ?> method) {
+    List<CallListener> all = callListeners;
+    return all.isEmpty() ? null : new ObservedCall(all, method.name());
+  }
+
+  /** Whether the channel can reach its cluster. */
+  public ConnectionStates states() {
+    return balancer.states();
   }
 
   AuthTokens tokens() {
@@ -223,13 +265,14 @@ public final class GrpcChannel implements AutoCloseable {
    */
   @Override
   public void close() {
-    synchronized (closeListeners) {
+    synchronized (listeners) {
       if (isClosed) {
         return;
       }
       isClosed = true;
     }
-    closeListeners.forEach(CloseListener::onChannelClosed);
+    listeners.forEach(Listener::onChannelClosed);
+    states().update(ConnectionState.Status.CLOSED, "the client is closed");
     deadlines.close();
     CompletableFuture<Void> ended = new CompletableFuture<>();
     balancer.execute(

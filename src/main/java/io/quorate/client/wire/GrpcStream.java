@@ -65,6 +65,7 @@ public final class GrpcStream<Q extends MessageLite, A extends MessageLite>
 
     @Override
     void onMessage(A message) {
+      subchannel.store().observe(message);
       balancer.execute(() -> receiver.onMessage(GrpcStream.this, message));
     }
 
@@ -168,6 +169,14 @@ public final class GrpcStream<Q extends MessageLite, A extends MessageLite>
     OpenExchange current = exchange;
     if (current != null) {
       current.subchannel.suspect(why);
+    }
+  }
+
+  /** Reports that the member is behind a revision that the client has seen. */
+  public void verifyStore() {
+    OpenExchange current = exchange;
+    if (current != null) {
+      current.subchannel.verifyStore();
     }
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.client.wire;
 
 import io.quorate.base.EtcdError.Code;
+import io.quorate.client.ConnectionState.Status;
 import io.quorate.client.wire.RpcMethod.Idempotency;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,12 +17,17 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Picks a ready subchannel for each call, round-robin. While none is ready, calls are queued, at
  * most {@value #PENDING_CALLS_MAX} of them, each until its own deadline.
+ *
+ * <p>When the store turns out to be another one, it starts over at the configured endpoints.
  *
  * <p>{@link #pick} is thread-safe and reads one array. Everything else runs on the first I/O thread
  * of the client.
@@ -29,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 final class LoadBalancer {
   /** The largest number of calls that wait for a ready subchannel. */
   static final int PENDING_CALLS_MAX = 20_000;
+
+  /** Long enough for a member that is alive to be redialled and to respond to a probe. */
+  private static final long SILENCE_MILLIS_MAX = 4_000;
 
   private static final Subchannel[] NONE = {};
 
@@ -42,10 +51,18 @@ final class LoadBalancer {
   private volatile Subchannel[] ready = NONE;
   private volatile Subchannel[] members = NONE;
   private volatile Subchannel[] connected = NONE;
+  private volatile Subchannel[] awaitingLogin = NONE;
   private volatile boolean isClosed;
   private volatile String lastFailures = "no endpoint was dialled yet";
   private final List<Endpoint> configuredEndpoints;
-  private long clusterId;
+  private final AuthTokens tokens;
+  private final Consumer<String> onStoreReplaced;
+  private final ConnectionStates states = new ConnectionStates();
+  private KnownStore store = new KnownStore(0);
+  private Succession succession = new Succession();
+
+  /** The cluster to join if the client's cluster stays silent. Compared by identity. */
+  private Succession.@Nullable Successor presumed;
 
   /** A call or stream that waits for a subchannel. */
   interface PendingCall {
@@ -65,14 +82,20 @@ final class LoadBalancer {
   /**
    * Creates a load balancer without connections.
    *
-   * @param endpoints the configured endpoints
-   * @param syncsMembers whether the endpoints follow the cluster's member list
+   * @param onStoreReplaced gets the reason, before the new store gets any call
    */
-  LoadBalancer(IoThreads threads, Dialer dialer, List<Endpoint> endpoints, boolean syncsMembers) {
-    this.configuredEndpoints = endpoints;
+  LoadBalancer(
+      IoThreads threads,
+      Dialer dialer,
+      ChannelSettings settings,
+      AuthTokens tokens,
+      Consumer<String> onStoreReplaced) {
+    this.configuredEndpoints = settings.endpoints();
+    this.tokens = tokens;
+    this.onStoreReplaced = onStoreReplaced;
     this.threads = threads;
     this.dialer = dialer;
-    this.syncsMembers = syncsMembers;
+    this.syncsMembers = settings.syncsMembers();
   }
 
   /** Starts to connect. */
@@ -82,7 +105,7 @@ final class LoadBalancer {
 
   private void connect(Endpoint endpoint) {
     if (!isClosed && !subchannels.containsKey(endpoint)) {
-      Subchannel subchannel = new Subchannel(endpoint, dialer, this);
+      Subchannel subchannel = new Subchannel(endpoint, dialer, this, store);
       subchannels.put(endpoint, subchannel);
       subchannel.dial();
       onStateChanged();
@@ -107,6 +130,9 @@ final class LoadBalancer {
   /** The ready subchannels. If there are none, those that suffice for {@code idempotency}. */
   private Subchannel[] candidates(Idempotency idempotency) {
     Subchannel[] best = ready;
+    if (best.length == 0 && idempotency == Idempotency.LOGIN) {
+      return awaitingLogin;
+    }
     if (best.length == 0
         && (idempotency == Idempotency.SERIALIZABLE || idempotency == Idempotency.ANY_ENDPOINT)) {
       best = members;
@@ -156,14 +182,95 @@ final class LoadBalancer {
 
   /** The state of a subchannel has changed. */
   void onStateChanged() {
-    ready = subchannels.values().stream().filter(Subchannel::isReady).toArray(Subchannel[]::new);
-    members = subchannels.values().stream().filter(Subchannel::isMember).toArray(Subchannel[]::new);
-    connected =
-        subchannels.values().stream().filter(Subchannel::isConnected).toArray(Subchannel[]::new);
-    if (ready.length == 0) {
+    ready = select(Subchannel::isReady);
+    members = select(Subchannel::isMember);
+    connected = select(Subchannel::isConnected);
+    awaitingLogin = select(Subchannel::awaitsLogin);
+    if (ready.length > 0) {
+      List<String> names = Stream.of(ready).map(each -> each.endpoint().toString()).toList();
+      states.update(Status.READY, String.join(", ", names));
+    } else if (!subchannels.isEmpty()) {
       lastFailures = describe();
+      boolean hasFailed = select(Subchannel::hasFailed).length == subchannels.size();
+      states.update(hasFailed ? Status.UNAVAILABLE : Status.CONNECTING, lastFailures);
     }
+    lookForSuccessor();
     startPending();
+  }
+
+  private Subchannel[] select(Predicate<Subchannel> which) {
+    return subchannels.values().stream().filter(which).toArray(Subchannel[]::new);
+  }
+
+  ConnectionStates states() {
+    return states;
+  }
+
+  AuthTokens tokens() {
+    return tokens;
+  }
+
+  /** Whether any subchannel is connected to a voter of the cluster. */
+  boolean hasMembers() {
+    return members.length > 0;
+  }
+
+  private void lookForSuccessor() {
+    List<Succession.Stranger> strangers = new ArrayList<>();
+    boolean isOwnAbsent = true;
+    for (Subchannel subchannel : subchannels.values()) {
+      Optional<Succession.Stranger> stranger = subchannel.stranger();
+      isOwnAbsent &= stranger.isPresent();
+      if (stranger.isPresent() && configuredEndpoints.contains(subchannel.endpoint())) {
+        strangers.add(stranger.get());
+      }
+    }
+    Succession.Successor next =
+        strangers.isEmpty()
+            ? null
+            : succession
+                .decide(
+                    new Succession.View(
+                        strangers, configuredEndpoints.size(), ready.length > 0, isOwnAbsent))
+                .orElse(null);
+    if (next == null) {
+      presumed = null;
+    } else if (next.isCertain()) {
+      join(next);
+    } else if (!next.equals(presumed)) {
+      presumed = next;
+      schedule(SILENCE_MILLIS_MAX, () -> joinIfStillPresumed(next));
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // An equal one was presumed later, and has its own timer.
+  private void joinIfStillPresumed(Succession.Successor successor) {
+    if (presumed == successor) {
+      join(successor);
+    }
+  }
+
+  private void join(Succession.Successor successor) {
+    replaceStore(
+        successor.clusterId(),
+        "the endpoints belong to cluster "
+            + Long.toHexString(successor.clusterId())
+            + " instead of "
+            + Long.toHexString(store.clusterId()));
+  }
+
+  /**
+   * Forgets the store and its members, and joins cluster {@code id} at the configured endpoints.
+   */
+  void replaceStore(long id, String why) {
+    List<Subchannel> former = List.copyOf(subchannels.values());
+    subchannels.clear();
+    store = new KnownStore(id);
+    succession = new Succession();
+    onStateChanged();
+    onStoreReplaced.accept(why);
+    former.forEach(Subchannel::close);
+    open();
   }
 
   private String describe() {
@@ -203,21 +310,11 @@ final class LoadBalancer {
     execute(() -> List.copyOf(subchannels.values()).forEach(Subchannel::onLogin));
   }
 
-  /** Whether {@code id} is the client's cluster: the first one that a member named. */
-  boolean isOwnCluster(long id) {
-    return clusterId == 0 || clusterId == id;
-  }
-
-  long clusterId() {
-    return clusterId;
-  }
-
   /**
-   * Updates the endpoints from the member list of cluster {@code id}. A client whose configured
-   * endpoints all use TLS takes no others, since it would send its password and data in clear.
+   * Updates the endpoints from the member list of the cluster. A client whose configured endpoints
+   * all use TLS takes no others, since it would send its password and data in clear.
    */
-  void updateMembers(long id, List<String> clientUrls) {
-    clusterId = id;
+  void updateMembers(List<String> clientUrls) {
     if (!syncsMembers || clientUrls.isEmpty()) {
       return;
     }
@@ -277,7 +374,9 @@ final class LoadBalancer {
     ready = NONE;
     members = NONE;
     connected = NONE;
+    presumed = null;
     List<Subchannel> all = List.copyOf(subchannels.values());
+    subchannels.clear();
     all.forEach(Subchannel::close);
     for (PendingCall call = pending.poll(); call != null; call = pending.poll()) {
       call.reject(Code.CANCELLED, "the client is closed");

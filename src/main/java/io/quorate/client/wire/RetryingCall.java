@@ -5,6 +5,7 @@ import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.client.ClientException;
 import io.quorate.client.wire.RpcMethod.Idempotency;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,8 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
   private final RpcMethod<Q, A> method;
   private final Q request;
   private final Function<A, R> decode;
+  private final Runnable beforeAttempt;
+  private final @Nullable ObservedCall observed;
   private final long deadlineNanos;
   private volatile long dueNanos;
   private volatile @Nullable Attempt attempt;
@@ -49,6 +52,7 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
     @Override
     void onResponse(A response) {
       attempt = null;
+      subchannel.store().observe(response);
       if (!isDone()) {
         succeed(response);
       }
@@ -74,7 +78,10 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
       RpcMethod<Q, A> method,
       Q request,
       Function<A, R> decode,
-      long nanosMax) {
+      long nanosMax,
+      Runnable beforeAttempt) {
+    this.beforeAttempt = beforeAttempt;
+    this.observed = channel.observe(method);
     this.channel = channel;
     this.method = method;
     this.request = request;
@@ -89,7 +96,7 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
     if (channel.isClosed()) {
       onClientClosed();
     }
-    if (channel.tokens().isMissing() && !method.name().equals(RpcMethods.AUTHENTICATE.name())) {
+    if (channel.tokens().isMissing() && method.idempotency() != Idempotency.LOGIN) {
       startAttemptAfter(channel.tokens().renew(null));
     } else {
       startAttempt(null);
@@ -140,6 +147,7 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
       attempt = null;
       return;
     }
+    beforeAttempt.run();
     connection.start(next);
   }
 
@@ -159,16 +167,25 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
   /** Completing the future in any way cancels the call. */
   @Override
   public boolean cancel(boolean mayInterruptIfRunning) {
+    if (observed != null) {
+      observed.onEnd(new CancellationException());
+    }
     return abortAttemptIf(super.cancel(mayInterruptIfRunning));
   }
 
   @Override
   public boolean completeExceptionally(Throwable why) {
+    if (observed != null) {
+      observed.onEnd(why);
+    }
     return abortAttemptIf(super.completeExceptionally(why));
   }
 
   @Override
   public boolean complete(R value) {
+    if (observed != null) {
+      observed.onEnd(null);
+    }
     return abortAttemptIf(super.complete(value));
   }
 
@@ -255,7 +272,7 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
       }
       case AMBIGUOUS -> fail(new ClientException.Ambiguous(lastFailure));
       case AUTHENTICATE -> renewToken(failed, code, text);
-      case RETRY -> retry(failed.subchannel);
+      case RETRY -> retry(failed.subchannel, text);
     }
   }
 
@@ -279,10 +296,17 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
       fail(refusal(code, text));
       return;
     }
+    reportRetry(failed.subchannel, text);
     startAttemptAfter(channel.tokens().renew(failed.token()));
   }
 
-  private void retry(Subchannel avoided) {
+  private void reportRetry(Subchannel failed, String why) {
+    if (observed != null) {
+      observed.onRetry(failed.endpoint().toString(), why);
+    }
+  }
+
+  private void retry(Subchannel avoided, String why) {
     long left = deadlineNanos - System.nanoTime();
     if (attempts >= ATTEMPTS_MAX || left <= 0) {
       fail(
@@ -290,6 +314,7 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
               "no response after " + attempts + " attempts: " + describeFailure()));
       return;
     }
+    reportRetry(avoided, why);
     // The first retry goes to another member at once. If that fails too, one member is not the
     // cause, and back-off applies.
     Subchannel other = channel.balancer().pick(method.idempotency(), avoided);

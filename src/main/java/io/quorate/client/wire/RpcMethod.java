@@ -30,6 +30,11 @@ public record RpcMethod<Q extends MessageLite, A extends MessageLite>(
      * identified yet may serve it, too.
      */
     ANY_ENDPOINT,
+    /**
+     * No further effect: it logs in. A member that identifies itself only after a login may serve
+     * it, too.
+     */
+    LOGIN,
     /** Possibly a second effect. */
     NOT_IDEMPOTENT
   }

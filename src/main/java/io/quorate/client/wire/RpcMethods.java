@@ -134,7 +134,9 @@ public final class RpcMethods {
   public static final RpcMethod<DowngradeRequest, DowngradeResponse> DOWNGRADE =
       write("Maintenance/Downgrade", DowngradeResponse.parser());
   public static final RpcMethod<AuthenticateRequest, AuthenticateResponse> AUTHENTICATE =
-      read("Auth/Authenticate", AuthenticateResponse.parser());
+      RpcMethods.<AuthenticateRequest, AuthenticateResponse>read(
+              "Auth/Authenticate", AuthenticateResponse.parser())
+          .with(Idempotency.LOGIN);
   public static final RpcMethod<AuthEnableRequest, AuthEnableResponse> AUTH_ENABLE =
       write("Auth/AuthEnable", AuthEnableResponse.parser());
   public static final RpcMethod<AuthDisableRequest, AuthDisableResponse> AUTH_DISABLE =

@@ -1,18 +1,23 @@
 package io.quorate.client.wire;
 
+import com.google.protobuf.MessageLite;
 import io.quorate.base.EtcdError.Code;
+import io.quorate.client.ClientException;
 import io.quorate.client.wire.RpcMethod.Idempotency;
 import io.quorate.proto.etcd.Member;
 import io.quorate.proto.etcd.MemberListRequest;
 import io.quorate.proto.etcd.MemberListResponse;
+import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.proto.health.HealthCheckRequest;
 import io.quorate.proto.health.HealthCheckResponse;
 import io.quorate.proto.health.HealthCheckResponse.ServingStatus;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  * cluster. It is no longer ready when its health service reports NOT_SERVING, or when it is
  * suspected because a call got no good response. Then it is probed with growing back-off, and is
  * ready again when it responds; a suspected member must also show that it reaches a leader.
+ *
+ * <p>On each connection the member must also show that its store has the highest revision that the
+ * client has seen. One that is behind is suspected, since it may only lag. If it is still behind
+ * after a linearizable read, the revision of the whole cluster went back: the store is another one.
  */
 final class Subchannel implements Http2ClientConnection.Listener {
   /** How long a probe may take. */
@@ -50,14 +59,22 @@ final class Subchannel implements Http2ClientConnection.Listener {
   private final Endpoint endpoint;
   private final Dialer dialer;
   private final LoadBalancer balancer;
+  private final KnownStore store;
   private final Set<GrpcStream<?, ?>> streams = new HashSet<>();
   private State state = State.CONNECTING;
   private String lastFailure = "not connected yet";
   private boolean isServing = true;
   private boolean wasSuspected;
 
-  /** Whether it counts as ready with an unknown member id, since the probe needed a token. */
-  private boolean isAnonymous;
+  /** Whether an attempt to reach the member has failed since it was last ready. */
+  private boolean hasFailed;
+
+  /** What has happened on the present connection. */
+  private boolean isIdentified;
+
+  private boolean hasKnownRevision;
+  private boolean hasLoggedIn;
+  private Succession.@Nullable Stranger stranger;
 
   private int failedProbes;
 
@@ -80,6 +97,8 @@ final class Subchannel implements Http2ClientConnection.Listener {
     CONNECTING,
     /** Connected, and the member has not identified itself. */
     UNIDENTIFIED,
+    /** The member identifies itself only after a login, which is the only call that it gets. */
+    AWAITING_LOGIN,
     /** The member responded to a probe and is a voter of the cluster. */
     READY,
     /** The member was ready, and a call got no good response since. */
@@ -91,7 +110,8 @@ final class Subchannel implements Http2ClientConnection.Listener {
     CLOSED
   }
 
-  Subchannel(Endpoint endpoint, Dialer dialer, LoadBalancer balancer) {
+  Subchannel(Endpoint endpoint, Dialer dialer, LoadBalancer balancer, KnownStore store) {
+    this.store = store;
     this.endpoint = endpoint;
     this.dialer = dialer;
     this.balancer = balancer;
@@ -99,6 +119,11 @@ final class Subchannel implements Http2ClientConnection.Listener {
 
   Endpoint endpoint() {
     return endpoint;
+  }
+
+  /** The store that the member must have. Thread-safe. */
+  KnownStore store() {
+    return store;
   }
 
   /** The present connection; null while there is none. Thread-safe. */
@@ -118,7 +143,21 @@ final class Subchannel implements Http2ClientConnection.Listener {
 
   /** Whether it is connected to a member that is not known to be of another cluster. */
   boolean isConnected() {
-    return isMember() || state == State.UNIDENTIFIED || state == State.LEARNER;
+    return isMember() || awaitsLogin() || state == State.UNIDENTIFIED || state == State.LEARNER;
+  }
+
+  boolean awaitsLogin() {
+    return state == State.AWAITING_LOGIN;
+  }
+
+  /** Whether the member is not ready, and not merely about to be. */
+  boolean hasFailed() {
+    return hasFailed || !isServing;
+  }
+
+  /** The member, if it belongs to another cluster. */
+  Optional<Succession.Stranger> stranger() {
+    return state == State.OTHER_CLUSTER ? Optional.ofNullable(stranger) : Optional.empty();
   }
 
   /** Why the member is not ready. */
@@ -219,6 +258,9 @@ final class Subchannel implements Http2ClientConnection.Listener {
   private void onConnected() {
     if (state == State.CONNECTING) {
       wasSuspected = false;
+      isIdentified = false;
+      hasKnownRevision = false;
+      hasLoggedIn = false;
       setState(State.UNIDENTIFIED, "connected, but the member has not responded yet");
       sendProbe();
     }
@@ -228,6 +270,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
     if (state != State.CLOSED) {
       lastProbe++;
       health = null;
+      hasFailed |= !isReady();
       isServing = true;
       setState(State.CONNECTING, why);
     }
@@ -269,25 +312,54 @@ final class Subchannel implements Http2ClientConnection.Listener {
         });
   }
 
+  /**
+   * Checks the revision of the member again. Behind a proxy, the store can be replaced while the
+   * connection stays. Thread-safe.
+   */
+  void verifyStore() {
+    balancer.execute(
+        () -> {
+          if (state == State.READY && hasKnownRevision) {
+            hasKnownRevision = false;
+            sendProbe();
+          }
+        });
+  }
+
   /** Asks the member who it is. */
   private void sendProbe() {
+    // Read first: a linearizable request reflects only what was committed before it was sent.
+    long known = store.revision();
+    boolean isLinearizable = wasSuspected;
+    ask(
+        RpcMethods.MEMBER_LIST,
+        MemberListRequest.newBuilder().setLinearizable(isLinearizable).build(),
+        response -> identify(response, known, isLinearizable));
+  }
+
+  /** Sends a probe, whose result counts only if no later one was sent or scheduled. */
+  private <Q extends MessageLite, A extends MessageLite> void ask(
+      RpcMethod<Q, A> method, Q request, Consumer<A> onResponse) {
     int number = ++lastProbe;
-    MemberListRequest request =
-        MemberListRequest.newBuilder().setLinearizable(wasSuspected).build();
     Http2ClientConnection probed = connection;
     if (probed == null) {
       return;
     }
-    MemberProbe<MemberListRequest, MemberListResponse> probe =
+    String token = balancer.tokens().token();
+    MemberProbe<Q, A> probe =
         new MemberProbe<>(
-            RpcMethods.MEMBER_LIST,
+            method,
             request,
             (response, code, text) ->
                 balancer.execute(
                     () -> {
                       if (lastProbe == number && state != State.CLOSED) {
                         answeredProbe = number;
-                        onProbeResult(response, code, text);
+                        if (response != null) {
+                          onResponse.accept(response);
+                        } else {
+                          onProbeFailed(code, text, token);
+                        }
                       }
                     }));
     probed.start(probe);
@@ -312,51 +384,123 @@ final class Subchannel implements Http2ClientConnection.Listener {
         });
   }
 
-  private void onProbeResult(@Nullable MemberListResponse response, Code code, String text) {
-    if (response != null) {
-      isAnonymous = false;
-      identify(response);
-    } else if (RetryDecision.isEtcdError(text)
-        && RetryDecision.of(code, text, true, Idempotency.IDEMPOTENT).action()
-            != RetryDecision.Action.RETRY) {
-      // It must get calls, since the first one logs in.
-      isAnonymous = true;
+  private void onProbeFailed(Code code, String text, @Nullable String token) {
+    RetryDecision.Action action =
+        RetryDecision.of(code, text, true, Idempotency.IDEMPOTENT).action();
+    boolean isRefused = RetryDecision.isEtcdError(text) && action != RetryDecision.Action.RETRY;
+    // etcd holds a request until it has applied the entry that issued the token. For a token of a
+    // replaced store, that may be never.
+    boolean mayBeHeld = code == Code.CANCELLED && token != null && !balancer.hasMembers();
+    if (!isIdentified
+        && balancer.tokens().hasCredentials()
+        && (action == RetryDecision.Action.AUTHENTICATE || mayBeHeld)) {
+      logIn(token, text);
+    } else if (isRefused) {
+      // It gets calls, so that they learn why they are refused.
       markReady();
     } else {
       // A member that has not caught up says nothing of the cluster, but may be sending a snapshot.
       if (!RetryDecision.isEtcdError(text) && state != State.UNIDENTIFIED) {
         cancelStreams(text);
       }
+      hasFailed = true;
+      wasSuspected = isMember();
       setState(state == State.READY ? State.SUSPECTED : state, text);
-      wasSuspected = state == State.SUSPECTED;
       probeLater();
     }
   }
 
+  /** Replaces the token {@code rejected}, and probes again. */
+  private void logIn(@Nullable String rejected, String why) {
+    boolean isRepeated = hasLoggedIn;
+    hasLoggedIn = true;
+    hasFailed |= isRepeated;
+    setState(State.AWAITING_LOGIN, why);
+    if (isRepeated && balancer.hasMembers()) {
+      // A member of another cluster would reject every token of this one.
+      probeLater();
+      return;
+    }
+    int number = ++lastProbe;
+    balancer
+        .tokens()
+        .renew(rejected)
+        .whenComplete(
+            (token, failure) ->
+                balancer.execute(
+                    () -> {
+                      if (lastProbe != number || state == State.CLOSED) {
+                        return;
+                      }
+                      answeredProbe = number;
+                      if (failure instanceof ClientException.Refused) {
+                        markReady();
+                      } else if (isRepeated) {
+                        probeLater();
+                      } else {
+                        sendProbe();
+                      }
+                    }));
+  }
+
   /** The client has a new auth token, so the member may say now who it is. */
   void onLogin() {
-    if (isAnonymous && state == State.READY) {
+    if (state == State.READY && !(isIdentified && hasKnownRevision)) {
       sendProbe();
     }
   }
 
-  private void identify(MemberListResponse response) {
+  /**
+   * Classifies the member.
+   *
+   * @param known the highest revision that the client had seen before it asked
+   * @param isLinearizable whether the member has caught up with its leader to respond
+   */
+  private void identify(MemberListResponse response, long known, boolean isLinearizable) {
     long cluster = response.getHeader().getClusterId();
     long self = response.getHeader().getMemberId();
-    if (!balancer.isOwnCluster(cluster)) {
+    if (!store.accepts(cluster)) {
+      stranger = new Succession.Stranger(cluster, self);
       exclude(
           State.OTHER_CLUSTER,
           "it belongs to cluster "
               + Long.toHexString(cluster)
               + ", not to "
-              + Long.toHexString(balancer.clusterId()));
+              + Long.toHexString(store.clusterId()));
     } else if (response.getMembersList().stream()
         .anyMatch(member -> member.getID() == self && member.getIsLearner())) {
       exclude(State.LEARNER, "it is a learner");
+    } else if (hasKnownRevision || known == 0) {
+      accept(response);
     } else {
-      balancer.updateMembers(cluster, clientUrls(response));
-      markReady();
+      // An empty transaction reports the member's own revision, and needs no permission.
+      ask(
+          RpcMethods.TXN,
+          TxnRequest.getDefaultInstance(),
+          txn -> onRevision(response, txn.getHeader().getRevision(), known, isLinearizable));
     }
+  }
+
+  private void onRevision(
+      MemberListResponse members, long revision, long known, boolean isLinearizable) {
+    if (revision >= known) {
+      accept(members);
+    } else if (isLinearizable) {
+      balancer.replaceStore(
+          store.clusterId(), "the revision went back from " + known + " to " + revision);
+    } else {
+      isIdentified = true;
+      wasSuspected = true;
+      setState(State.SUSPECTED, "it is at revision " + revision + ", behind " + known);
+      sendProbe();
+    }
+  }
+
+  private void accept(MemberListResponse members) {
+    isIdentified = true;
+    hasKnownRevision = true;
+    balancer.updateMembers(clientUrls(members));
+    markReady();
   }
 
   private static List<String> clientUrls(MemberListResponse response) {
@@ -370,6 +514,8 @@ final class Subchannel implements Http2ClientConnection.Listener {
   }
 
   private void exclude(State next, String why) {
+    isIdentified = false;
+    hasFailed = true;
     cancelStreams(why);
     setState(next, why);
     probeLater();
@@ -377,6 +523,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
 
   private void markReady() {
     failedProbes = 0;
+    hasFailed = false;
     wasSuspected = false;
     setState(State.READY, "");
     Http2ClientConnection now = connection;

@@ -103,6 +103,7 @@ public final class RegistryBootstrap {
       ClientBuilder builder =
           Client.at(settings.endpoints())
               .withoutMemberSync()
+              .withoutConnectionLog()
               .callTimeout(settings.requestTimeout())
               .attemptTimeout(settings.requestTimeout());
       RegistrySettings.Security security = settings.security();

@@ -95,6 +95,7 @@ public final class Connection implements AutoCloseable {
     ClientBuilder builder =
         Client.at(settings.endpoints().stream().map(Endpoint::toString).toList())
             .withoutMemberSync()
+            .withoutConnectionLog()
             .callTimeout(settings.timeouts().call())
             .attemptTimeout(settings.timeouts().attempt())
             .token(token);

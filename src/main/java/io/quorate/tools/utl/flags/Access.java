@@ -43,7 +43,8 @@ public record Access(
                 endpoints.stream()
                     .map(url -> isTls && !url.contains("://") ? "https://" + url : url)
                     .toList())
-            .withoutMemberSync();
+            .withoutMemberSync()
+            .withoutConnectionLog();
     if (!authorities.isEmpty()) {
       builder = builder.trusting(Path.of(authorities));
     }

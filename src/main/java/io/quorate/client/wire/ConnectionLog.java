@@ -1,0 +1,54 @@
+package io.quorate.client.wire;
+
+import io.quorate.client.ConnectionState;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.Flow;
+
+/** Logs one line when a client cannot connect, one when it can again, and one for a new store. */
+public final class ConnectionLog implements Flow.Subscriber<ConnectionState>, GrpcChannel.Listener {
+  private boolean isDown;
+
+  private ConnectionLog() {}
+
+  /** Logs the events of {@code channel} until it is closed. */
+  public static void follow(GrpcChannel channel) {
+    ConnectionLog log = new ConnectionLog();
+    channel.addListener(log);
+    channel.states().subscribe(log);
+  }
+
+  @Override
+  public void onSubscribe(Flow.Subscription subscription) {
+    subscription.request(Long.MAX_VALUE);
+  }
+
+  @Override
+  public void onNext(ConnectionState state) {
+    if (state.status() == ConnectionState.Status.UNAVAILABLE && !isDown) {
+      isDown = true;
+      log(Level.WARNING, "cannot connect to the cluster, and keeps trying: ", state.detail());
+    } else if (state.status() == ConnectionState.Status.READY && isDown) {
+      isDown = false;
+      log(Level.INFO, "connected to the cluster: ", state.detail());
+    }
+  }
+
+  @Override
+  public void onStoreReplaced(String why) {
+    log(Level.WARNING, "the store was replaced; leases are lost, and watches start over: ", why);
+  }
+
+  /** The detail may contain text of a server, which must not forge a line. */
+  private static void log(Level level, String message, String detail) {
+    System.getLogger("io.quorate.client").log(level, message + detail.replaceAll("\\p{Cc}", " "));
+  }
+
+  @Override
+  public void onChannelClosed() {}
+
+  @Override
+  public void onError(Throwable failure) {}
+
+  @Override
+  public void onComplete() {}
+}

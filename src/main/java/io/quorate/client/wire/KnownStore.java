@@ -1,0 +1,71 @@
+package io.quorate.client.wire;
+
+import com.google.protobuf.MessageLite;
+import io.quorate.proto.etcd.DeleteRangeResponse;
+import io.quorate.proto.etcd.LeaseGrantResponse;
+import io.quorate.proto.etcd.LeaseKeepAliveResponse;
+import io.quorate.proto.etcd.PutResponse;
+import io.quorate.proto.etcd.RangeResponse;
+import io.quorate.proto.etcd.TxnResponse;
+import io.quorate.proto.etcd.WatchResponse;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * What a client knows about its store: the cluster ID, and the highest revision in any response. A
+ * restore or a wipe may keep the cluster ID, but then it usually lowers the revision. Thread-safe.
+ */
+final class KnownStore {
+  private final AtomicLong revision = new AtomicLong();
+  private volatile long clusterId;
+
+  /**
+   * With a {@code clusterId} of 0, the store is that of the first member that identifies itself.
+   */
+  KnownStore(long clusterId) {
+    this.clusterId = clusterId;
+  }
+
+  long clusterId() {
+    return clusterId;
+  }
+
+  /** Whether {@code id} is the cluster of the store. Called on the first I/O thread. */
+  boolean accepts(long id) {
+    if (clusterId == 0) {
+      clusterId = id;
+    }
+    return clusterId == id;
+  }
+
+  /** The store has reached at least this revision; 0 before the first response. */
+  long revision() {
+    return revision.get();
+  }
+
+  /** Records the revision of a response that a program may rely on. */
+  void observe(MessageLite response) {
+    long seen = revisionOf(response);
+    if (seen > revision.get()) {
+      revision.accumulateAndGet(seen, Math::max);
+    }
+  }
+
+  private static long revisionOf(MessageLite response) {
+    if (response instanceof RangeResponse range) {
+      return range.getHeader().getRevision();
+    } else if (response instanceof PutResponse put) {
+      return put.getHeader().getRevision();
+    } else if (response instanceof TxnResponse txn) {
+      return txn.getHeader().getRevision();
+    } else if (response instanceof WatchResponse watch) {
+      return watch.getHeader().getRevision();
+    } else if (response instanceof DeleteRangeResponse delete) {
+      return delete.getHeader().getRevision();
+    } else if (response instanceof LeaseKeepAliveResponse keepAlive) {
+      return keepAlive.getHeader().getRevision();
+    } else if (response instanceof LeaseGrantResponse grant) {
+      return grant.getHeader().getRevision();
+    }
+    return 0;
+  }
+}
