@@ -1,19 +1,178 @@
 package io.quorate.client.recipe;
 
 import io.quorate.base.Bytes;
+import io.quorate.client.Change;
+import io.quorate.client.Client;
+import io.quorate.client.ClientException;
 import io.quorate.client.Compare;
+import io.quorate.client.KeyValue;
 import io.quorate.client.Lease;
+import io.quorate.client.LeaseState;
+import io.quorate.client.LeaseState.Reason;
+import io.quorate.client.Watch;
+import io.quorate.client.WatchSignal;
+import io.quorate.client.wire.ClientFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The place of a contender in a {@link ContenderQueue}.
- *
- * @param key the contender's key
- * @param fence the create revision of the key, which is a fencing token
- * @param lease the lease of the key; no other key uses it
+ * A key that this program has written with a lease of its own, until the lease is lost or the key
+ * is gone. The claim watches its key, because a deletion leaves the lease alive.
  */
-record Claim(Bytes key, long fence, Lease lease) {
-  /** True in a transaction as long as the claim is valid. */
+final class Claim {
+  private final Client client;
+  private final Bytes key;
+  private final long fence;
+  private final Lease lease;
+  private final Predicate<KeyValue> isOwn;
+  private final ClientFuture<LeaseState.Lost> lost = new ClientFuture<>();
+  private volatile @Nullable KeyWatch keyWatch;
+  private volatile @Nullable Throwable refusal;
+
+  private Claim(Client client, Bytes key, long fence, Lease lease, Predicate<KeyValue> isOwn) {
+    this.client = client;
+    this.key = key;
+    this.fence = fence;
+    this.lease = lease;
+    this.isOwn = isOwn;
+  }
+
+  /**
+   * Claims a key that existed at {@code revision}.
+   *
+   * @param fence the create revision of the key
+   * @param lease the lease of the key; no other key uses it
+   * @param isOwn whether the claim goes on after the key was written again
+   */
+  static Claim watch(
+      Client client, Bytes key, long fence, Lease lease, long revision, Predicate<KeyValue> isOwn) {
+    Claim claim = new Claim(client, key, fence, lease, isOwn);
+    lease.lost().thenAccept(claim::lose);
+    claim.follow(Watch.of(key).at(revision + 1), 0);
+    return claim;
+  }
+
+  Bytes key() {
+    return key;
+  }
+
+  /** The create revision of the key, which is a fencing token. */
+  long fence() {
+    return fence;
+  }
+
+  Lease lease() {
+    return lease;
+  }
+
+  /** True in a transaction as long as the key exists. */
   Compare guard() {
     return Compare.number(key, Compare.Field.CREATE_REVISION, Compare.Is.EQUAL, fence);
+  }
+
+  boolean isHeld() {
+    return !lost.isDone() && lease.isHeld();
+  }
+
+  /** Completes when the claim ends. Never fails. */
+  CompletionStage<LeaseState.Lost> lost() {
+    return lost.copy();
+  }
+
+  /** Why a claim that is not held has ended. */
+  LeaseState.Lost loss() {
+    // The clock may end the lease before the client has reported it.
+    return lost.getNow(
+        new LeaseState.Lost(Reason.UNRENEWED, "no member renewed the lease in time"));
+  }
+
+  /** As {@link #loss}, as the failure of an operation that needs the claim. */
+  Throwable failure() {
+    Throwable refused = refusal;
+    return refused == null ? new RecipeException.Lost(loss()) : refused;
+  }
+
+  /** Deletes the key. If no member can be reached, the lease expires without keep-alives. */
+  CompletionStage<Void> release() {
+    return lease.revoke();
+  }
+
+  /** Ends the claim because its key is gone. */
+  void onGone() {
+    if (lose(new LeaseState.Lost(Reason.GONE, "key " + key + " was deleted or replaced"))) {
+      release();
+    }
+  }
+
+  private boolean lose(LeaseState.Lost how) {
+    boolean isFirst = lost.complete(how);
+    KeyWatch watch = keyWatch;
+    if (watch != null) {
+      watch.cancel();
+    }
+    return isFirst;
+  }
+
+  private void follow(Watch from, int failures) {
+    if (lost.isDone()) {
+      return;
+    }
+    KeyWatch watch = new KeyWatch(failures);
+    keyWatch = watch;
+    client.watch(from).subscribe(watch);
+    if (lost.isDone()) {
+      watch.cancel();
+    }
+  }
+
+  private boolean isSame(KeyValue kv) {
+    return kv.createRevision() == fence && isOwn.test(kv);
+  }
+
+  private final class KeyWatch extends WatchSubscriber {
+    private int failures;
+
+    KeyWatch(int failures) {
+      this.failures = failures;
+    }
+
+    @Override
+    public void onNext(WatchSignal signal) {
+      failures = 0;
+      boolean isThere = true;
+      if (signal instanceof WatchSignal.Listing listing) {
+        isThere = listing.kvs().stream().anyMatch(Claim.this::isSame);
+      } else if (signal instanceof WatchSignal.Changes changes) {
+        // The create revision of a deletion is 0.
+        isThere = changes.changes().stream().map(Change::kv).allMatch(Claim.this::isSame);
+      }
+      if (!isThere) {
+        onGone();
+      }
+    }
+
+    @Override
+    public void onError(Throwable why) {
+      if (why instanceof ClientException.Closed) {
+        lose(new LeaseState.Lost(Reason.CLOSED, "the client was closed"));
+      } else if (Retries.isCurable(why)) {
+        // The deletion may be among the compacted changes, so the next watch begins with a list.
+        int next = failures + 1;
+        Retries.schedule(next, () -> follow(Watch.of(key).withList(), next));
+      } else if (!lost.isDone()) {
+        // A holder that cannot see its key must not rely on it. The expiry gives it time to stop.
+        refusal = why;
+        lose(
+            new LeaseState.Lost(
+                Reason.UNRENEWED, "cannot watch key " + key + ": " + why.getMessage()));
+        lease.abandon();
+      }
+    }
+
+    @Override
+    public void onComplete() {
+      onError(new ClientException.Unavailable("the watch ended"));
+    }
   }
 }

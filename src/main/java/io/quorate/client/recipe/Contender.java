@@ -3,27 +3,26 @@ package io.quorate.client.recipe;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.client.ClientException;
-import io.quorate.client.Compare;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Lease;
 import io.quorate.client.LeaseState;
 import io.quorate.client.Put;
 import io.quorate.client.Range;
-import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 import io.quorate.client.Watch;
-import io.quorate.client.WatchSignal;
-import io.quorate.client.wire.Backoff;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to reach the head of a {@link ContenderQueue}. It acquires a lease, creates the key,
- * and then waits for the deletion of the key before its own, until there is none. One step runs at
- * a time, and each first checks whether the attempt has ended: cancelled, timed out, or the lease
- * lost.
+ * One attempt to be admitted by a {@link ContenderQueue}. It creates its key, and then waits for
+ * the deletion of the keys before its own, until few enough are left. One step runs at a time, and
+ * each first checks whether the attempt has ended: cancelled, timed out, or the claim lost.
  *
  * <p>A step whose outcome is unknown is repeated while the lease is held, which limits the number
  * of repetitions. Creating the key again has no effect: only this contender uses that key, and it
@@ -32,20 +31,17 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the result
  */
 final class Contender<T> {
-  private static final Backoff RETRY_BACKOFF = new Backoff(20, 1_000);
-
   private final ContenderQueue queue;
   private final Bytes value;
   private final boolean isBlocking;
   private final Function<Optional<Claim>, T> mapper;
-  private final RecipeFuture<T> result = new RecipeFuture<>(this::withdraw);
-  private volatile @Nullable Lease lease;
-  private volatile @Nullable PredecessorWatch predecessorWatch;
+  private final RecipeFuture<T> result = new RecipeFuture<>(() -> {});
+  private volatile @Nullable T handedOver;
+  private volatile @Nullable CompletableFuture<Void> deletion;
+  private volatile boolean isLeaving;
   private int failures;
 
-  /**
-   * A blocking contender waits for its turn; any other creates its key only if the queue is empty.
-   */
+  /** A blocking contender waits for its turn; any other leaves if it would have to wait. */
   Contender(
       ContenderQueue queue, Bytes value, boolean isBlocking, Function<Optional<Claim>, T> mapper) {
     this.queue = queue;
@@ -54,28 +50,31 @@ final class Contender<T> {
     this.mapper = mapper;
   }
 
-  RecipeFuture<T> start() {
-    queue
-        .client()
-        .lease(queue.ttl())
-        .whenComplete(
-            (granted, failure) -> {
-              if (failure != null) {
-                fail(failure);
-              } else {
-                onGranted(granted);
-              }
-            });
+  /** Starts when {@code lease} is granted, and revokes it unless the result holds the claim. */
+  RecipeFuture<T> start(CompletionStage<Lease> lease) {
+    lease.whenComplete(
+        (granted, failure) -> {
+          if (failure != null) {
+            fail(failure);
+          } else {
+            onGranted(granted);
+          }
+        });
     return result;
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void onGranted(Lease granted) {
-    lease = granted;
-    if (result.isDone()) {
-      // Cancelled before the lease was granted, so it must be revoked now.
-      withdraw();
-      return;
-    }
+    // The caller may end the future in any way, for example with orTimeout or completeOnTimeout.
+    var unused =
+        result.whenComplete(
+            (done, failure) -> {
+              stopWaiting();
+              if (done == null || done != handedOver) {
+                // If no member can be reached, the lease expires without keep-alives.
+                granted.revoke();
+              }
+            });
     granted.lost().thenAccept(how -> fail(new RecipeException.Lost(how)));
     createKey(granted);
   }
@@ -88,7 +87,8 @@ final class Contender<T> {
     queue
         .client()
         .txn(
-            Txn.when(isBlocking ? Compare.absent(key) : queue.isEmpty())
+            queue
+                .whenMayJoin(key, isBlocking)
                 .then(Put.of(key, value).withLease(granted.id()), queue.readFirst())
                 .otherwise(Range.of(key), queue.readFirst()))
         .whenComplete(
@@ -96,39 +96,44 @@ final class Contender<T> {
               if (failure != null) {
                 retry(failure, () -> createKey(granted));
               } else if (response.succeeded()) {
-                onQueued(new Claim(key, response.revision(), granted), response);
+                onQueued(key, response.revision(), granted, response);
               } else {
-                onKeyExists(response, granted);
+                onNotCreated(granted, response);
               }
             });
   }
 
-  /** The key was not created: an earlier attempt has created it, or the queue was not empty. */
-  private void onKeyExists(TxnResult response, Lease granted) {
+  /** An earlier attempt has created the key, or a contender that does not wait has rivals. */
+  private void onNotCreated(Lease granted, TxnResult response) {
     Optional<KeyValue> existing = response.range(0).first();
     if (existing.isPresent()) {
-      onQueued(new Claim(existing.get().key(), existing.get().createRevision(), granted), response);
+      onQueued(existing.get().key(), existing.get().createRevision(), granted, response);
     } else if (isBlocking) {
       fail(keyLost("the key was deleted"));
     } else {
       result.complete(mapper.apply(Optional.empty()));
-      withdraw();
     }
   }
 
-  /** The key exists; {@code response} contains the head of the queue. */
-  private void onQueued(Claim claim, TxnResult response) {
-    if (response.range(1).first().filter(kv -> kv.createRevision() != claim.fence()).isEmpty()) {
+  /** The key exists; {@code response} contains the first of its rivals. */
+  private void onQueued(Bytes key, long fence, Lease granted, TxnResult response) {
+    Claim claim = Claim.watch(queue.client(), key, fence, granted, response.revision(), kv -> true);
+    claim.lost().thenRun(() -> fail(claim.failure()));
+    if (response.range(1).first().filter(kv -> kv.createRevision() < fence).isEmpty()) {
       acquire(claim);
     } else {
-      findPredecessor(claim);
+      findPredecessors(claim);
     }
   }
 
   private void acquire(Claim claim) {
-    if (!result.complete(mapper.apply(Optional.of(claim)))) {
-      withdraw();
+    if (!claim.isHeld()) {
+      fail(claim.failure());
+      return;
     }
+    T held = mapper.apply(Optional.of(claim));
+    handedOver = held;
+    result.complete(held);
   }
 
   static RecipeException.Lost keyLost(String message) {
@@ -136,47 +141,81 @@ final class Contender<T> {
   }
 
   /**
-   * Reads the key before the own one. The same transaction checks that the own key still exists.
+   * Reads the keys before the own one. The same transaction checks that the own key still exists.
    */
-  private void findPredecessor(Claim claim) {
+  private void findPredecessors(Claim claim) {
     if (result.isDone()) {
       return;
     }
     queue
         .client()
-        .txn(Txn.when(claim.guard()).then(queue.readPredecessor(claim.fence())))
+        .txn(queue.readPredecessors(claim))
         .whenComplete(
             (response, failure) -> {
               if (failure != null) {
-                retry(failure, () -> findPredecessor(claim));
+                retry(failure, () -> findPredecessors(claim));
               } else if (!response.succeeded()) {
-                fail(keyLost("key " + claim.key() + " no longer exists"));
-              } else if (response.range(0).first().isPresent()) {
-                failures = 0;
-                awaitDeletion(response.range(0).kvs().get(0).key(), response.revision(), claim);
+                claim.onGone();
               } else {
-                acquire(claim);
+                onPredecessors(claim, response);
               }
             });
   }
 
-  private void awaitDeletion(Bytes predecessor, long revision, Claim claim) {
-    PredecessorWatch watch = new PredecessorWatch(claim);
-    predecessorWatch = watch;
-    queue
-        .client()
-        .watch(Watch.of(predecessor).at(revision + 1).without(Watch.Filter.PUTS))
-        .subscribe(watch);
+  private void onPredecessors(Claim claim, TxnResult response) {
+    Optional<RecipeException> mismatch = queue.mismatch(response);
+    List<KeyValue> blockers = queue.blockers(response);
+    if (mismatch.isPresent()) {
+      leave(claim, () -> result.completeExceptionally(mismatch.get()));
+    } else if (blockers.isEmpty()) {
+      acquire(claim);
+    } else if (isBlocking) {
+      awaitDeletion(blockers, response.revision(), claim);
+    } else {
+      leave(claim, () -> result.complete(mapper.apply(Optional.empty())));
+    }
+  }
+
+  /** Deletes the key before the result is known, or the caller's next request might find it. */
+  private void leave(Claim claim, Runnable report) {
+    isLeaving = true;
+    claim.release().whenComplete((released, ignored) -> report.run());
+  }
+
+  private void awaitDeletion(List<KeyValue> blockers, long revision, Claim claim) {
+    Set<Bytes> keys = blockers.stream().map(KeyValue::key).collect(Collectors.toSet());
+    Watch watch = keys.size() == 1 ? Watch.of(blockers.get(0).key()) : Watch.of(queue.keys());
+    CompletableFuture<Void> deleted =
+        ChangeWatch.await(
+            queue.client(),
+            watch.at(revision + 1).without(Watch.Filter.PUTS),
+            change -> keys.contains(change.key()));
+    deletion = deleted;
+    var unused =
+        deleted.whenComplete(
+            (done, failure) -> {
+              if (failure != null) {
+                retry(failure, () -> findPredecessors(claim));
+              } else {
+                failures = 0;
+                findPredecessors(claim);
+              }
+            });
     if (result.isDone()) {
-      watch.cancel();
+      stopWaiting();
+    }
+  }
+
+  private void stopWaiting() {
+    CompletableFuture<Void> deleted = deletion;
+    if (deleted != null) {
+      deleted.cancel(false);
     }
   }
 
   private void retry(Throwable failure, Runnable step) {
-    if (failure instanceof ClientException.Ambiguous
-        || failure instanceof ClientException.Unavailable) {
-      RecipeFuture.schedule(
-          RETRY_BACKOFF.delayMillis(++failures, ThreadLocalRandom.current()), step);
+    if (Retries.isUnanswered(failure)) {
+      Retries.schedule(++failures, step);
     } else if (failure instanceof ClientException.Refused refused
         && refused.error().filter(EtcdError.LEASE_NOT_FOUND::equals).isPresent()) {
       fail(keyLost(EtcdError.LEASE_NOT_FOUND.text()));
@@ -186,55 +225,8 @@ final class Contender<T> {
   }
 
   private void fail(Throwable why) {
-    if (result.completeExceptionally(why)) {
-      withdraw();
-    }
-  }
-
-  /** Removes everything that the contender has stored. */
-  private void withdraw() {
-    PredecessorWatch watch = predecessorWatch;
-    if (watch != null) {
-      watch.cancel();
-    }
-    Lease granted = lease;
-    if (granted != null) {
-      // If no member can be reached, the lease expires without keep-alives.
-      granted.revoke();
-    }
-  }
-
-  /** Waits for the deletion of the previous key. */
-  private final class PredecessorWatch extends WatchSubscriber {
-    private final Claim claim;
-
-    PredecessorWatch(Claim claim) {
-      this.claim = claim;
-    }
-
-    @Override
-    public void onNext(WatchSignal signal) {
-      if (signal instanceof WatchSignal.Changes && !isCancelled()) {
-        cancel();
-        findPredecessor(claim);
-      }
-    }
-
-    @Override
-    public void onError(Throwable why) {
-      if (!isCancelled()) {
-        cancel();
-        if (why instanceof ClientException.Compacted) {
-          findPredecessor(claim);
-        } else {
-          retry(why, () -> findPredecessor(claim));
-        }
-      }
-    }
-
-    @Override
-    public void onComplete() {
-      onError(new ClientException.Unavailable("the watch ended"));
+    if (!isLeaving) {
+      result.completeExceptionally(why);
     }
   }
 }

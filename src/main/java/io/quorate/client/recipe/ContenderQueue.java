@@ -4,9 +4,15 @@ import io.quorate.base.Bytes;
 import io.quorate.client.Client;
 import io.quorate.client.Compare;
 import io.quorate.client.Interval;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Lease;
 import io.quorate.client.Range;
+import io.quorate.client.Txn;
+import io.quorate.client.TxnResult;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
@@ -16,24 +22,59 @@ import java.util.function.Function;
  * in lower-case hexadecimal, and each contender waits for the deletion of the key right before its
  * own.
  *
+ * <p>Shared locks differ in their {@link Rule}. No key can be created before an existing one, so a
+ * contender that was admitted stays so.
+ *
  * <p>Each contender has its own lease, so it can withdraw at any moment: revoking the lease deletes
  * the key, and makes the members refuse a write of the key that is still in flight.
  */
 final class ContenderQueue {
+  /** Begins the last part of a reader's key. It sorts after the hexadecimal keys of writers. */
+  private static final String READER = "read-";
+
+  /** For whom a contender waits. */
+  sealed interface Rule {
+    /** For all earlier contenders. */
+    record Exclusive() implements Rule {}
+
+    /** For earlier contenders that are not readers. */
+    record Reader() implements Rule {}
+
+    /**
+     * Until fewer than {@code permits} contenders are before it, and all of them have stored the
+     * same number as their value.
+     */
+    record Counted(int permits) implements Rule {
+      Bytes value() {
+        return Bytes.utf8(Integer.toString(permits));
+      }
+    }
+  }
+
   private final Client client;
   private final String name;
   private final Duration ttl;
+  private final Rule rule;
 
   ContenderQueue(Client client, String name, Duration ttl) {
+    this(client, name, ttl, new Rule.Exclusive());
+  }
+
+  ContenderQueue(Client client, String name, Duration ttl, Rule rule) {
     if (name.isEmpty()) {
       throw new IllegalArgumentException("the name must not be empty");
     }
+    this.client = client;
+    this.name = name;
+    this.ttl = checkTtl(ttl);
+    this.rule = rule;
+  }
+
+  static Duration checkTtl(Duration ttl) {
     if (ttl.isNegative() || ttl.isZero()) {
       throw new IllegalArgumentException("the TTL of a lease must be positive, not " + ttl);
     }
-    this.client = client;
-    this.name = name;
-    this.ttl = ttl;
+    return ttl;
   }
 
   Client client() {
@@ -44,46 +85,88 @@ final class ContenderQueue {
     return name;
   }
 
-  Duration ttl() {
-    return ttl;
-  }
-
-  /** All keys of the queue. */
+  /** The keys for which a contender may have to wait: its rivals. */
   Interval keys() {
-    return Interval.prefix(name + "/");
+    return rule instanceof Rule.Reader
+        ? Interval.between(Bytes.utf8(name + "/"), Bytes.utf8(name + "/" + READER))
+        : Interval.prefix(name + "/");
   }
 
   /** The key of the contender with this lease. */
   Bytes key(long lease) {
-    return Bytes.utf8(name + "/" + Long.toHexString(lease));
+    String kind = rule instanceof Rule.Reader ? READER : "";
+    return Bytes.utf8(name + "/" + kind + Long.toHexString(lease));
   }
 
-  /** Reads the head of the queue. */
+  /** The value of a contender for a lock. */
+  Bytes lockValue() {
+    return rule instanceof Rule.Counted counted ? counted.value() : Bytes.EMPTY;
+  }
+
+  /** The conditions for creating {@code key}. A comparison cannot count the keys of a semaphore. */
+  Txn whenMayJoin(Bytes key, boolean isBlocking) {
+    return isBlocking || rule instanceof Rule.Counted
+        ? Txn.when(Compare.absent(key))
+        : Txn.when(
+            Compare.absent(key),
+            new Compare.OfNumber(keys(), Compare.Field.CREATE_REVISION, Compare.Is.EQUAL, 0));
+  }
+
+  /** Reads the first rival. */
   Range readFirst() {
     return Range.of(keys()).sorted(Range.SortBy.CREATE_REVISION, false).limit(1);
   }
 
-  /** Reads the last key that was created before {@code fence}. */
-  Range readPredecessor(long fence) {
-    return Range.of(keys())
-        .sorted(Range.SortBy.CREATE_REVISION, true)
-        .limit(1)
-        .only(Range.Parts.KEYS)
-        .within(new Range.Bounds(0, 0, 0, fence - 1));
+  /** Reads what {@link #blockers} and {@link #mismatch} need, if the claim is valid. */
+  Txn readPredecessors(Claim claim) {
+    Range before =
+        Range.of(keys())
+            .sorted(Range.SortBy.CREATE_REVISION, true)
+            .within(new Range.Bounds(0, 0, 0, claim.fence() - 1));
+    return rule instanceof Rule.Counted counted
+        ? Txn.when(claim.guard()).then(before.limit(counted.permits()), readFirst())
+        : Txn.when(claim.guard()).then(before.limit(1).only(Range.Parts.KEYS));
   }
 
-  /** True if the queue is empty. */
-  Compare isEmpty() {
-    return new Compare.OfNumber(keys(), Compare.Field.CREATE_REVISION, Compare.Is.EQUAL, 0);
+  /** The keys of which one must be deleted before the contender is admitted; empty if it is. */
+  List<KeyValue> blockers(TxnResult predecessors) {
+    List<KeyValue> before = predecessors.range(0).kvs();
+    boolean isAdmitted =
+        rule instanceof Rule.Counted counted
+            && before.size() < counted.permits()
+            && before.stream().map(KeyValue::value).allMatch(counted.value()::equals);
+    return isAdmitted ? List.of() : before;
   }
 
-  /** Joins the queue with {@code value}, and waits until the contender is first. */
+  /**
+   * The first contender decides the number of permits. A later one that disagrees is about to
+   * leave, so it only delays those behind it.
+   */
+  Optional<RecipeException> mismatch(TxnResult predecessors) {
+    if (!(rule instanceof Rule.Counted counted)) {
+      return Optional.empty();
+    }
+    return predecessors
+        .range(1)
+        .first()
+        .filter(first -> !first.value().equals(counted.value()))
+        .map(first -> new RecipeException.PermitMismatch(name, counted.permits(), first));
+  }
+
+  /** Joins the queue with {@code value}, and waits until the contender is admitted. */
   <T> RecipeFuture<T> join(Bytes value, Function<Claim, T> mapper) {
-    return new Contender<T>(this, value, true, claim -> mapper.apply(claim.orElseThrow())).start();
+    return join(client.lease(ttl), value, mapper);
   }
 
-  /** Becomes first if the queue is empty; otherwise leaves no key. */
+  /** As {@link #join(Bytes, Function)}, with a lease that nothing else uses. */
+  <T> RecipeFuture<T> join(CompletionStage<Lease> lease, Bytes value, Function<Claim, T> mapper) {
+    return new Contender<T>(this, value, true, claim -> mapper.apply(claim.orElseThrow()))
+        .start(lease);
+  }
+
+  /** Joins the queue if the contender is admitted at once; otherwise it withdraws. */
   <T> RecipeFuture<Optional<T>> tryJoin(Bytes value, Function<Claim, T> mapper) {
-    return new Contender<Optional<T>>(this, value, false, claim -> claim.map(mapper)).start();
+    return new Contender<Optional<T>>(this, value, false, claim -> claim.map(mapper))
+        .start(client.lease(ttl));
   }
 }

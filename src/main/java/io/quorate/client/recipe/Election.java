@@ -20,7 +20,8 @@ import java.util.concurrent.Flow.Publisher;
  * the name, a slash and its lease id in hexadecimal, and the oldest key leads.
  *
  * <p>As with a {@link Mutex}, a former leader may still believe that it leads. Protect actions that
- * only one leader may take with {@link Leadership#guard()} or {@link Leadership#fence()}.
+ * only one leader may take with {@link Leadership#guard()} or {@link Leadership#fence()}. A {@link
+ * LeaderLatch} is a candidate that campaigns again after each loss.
  */
 public final class Election {
   private final ContenderQueue queue;
@@ -132,12 +133,12 @@ public final class Election {
 
     /** As {@link Mutex.Held#isHeld()}. */
     public boolean isHeld() {
-      return claim.lease().isHeld();
+      return claim.isHeld();
     }
 
     /** As {@link Mutex.Held#lost()}. */
     public CompletionStage<LeaseState.Lost> lost() {
-      return claim.lease().lost();
+      return claim.lost();
     }
 
     /**
@@ -166,7 +167,7 @@ public final class Election {
 
     /** Resigns; as {@link Mutex.Held#release()}. */
     public CompletionStage<Void> resign() {
-      return claim.lease().revoke();
+      return claim.release();
     }
   }
 }

@@ -17,16 +17,10 @@ import java.util.concurrent.CompletionStage;
  * the lock. Protect a write to the store with a {@link io.quorate.client.Txn} and {@link
  * Held#guard()}. For any other resource, pass {@link Held#fence()} as a fencing token: the resource
  * must reject a token that is smaller than the greatest it has seen.
- *
- * <p>Each acquisition has its own lease, which the client keeps alive. Failed requests are retried
- * as long as that lease is held. The lock is not reentrant: two acquisitions by one program also
- * exclude each other.
  */
-public final class Mutex {
-  private final ContenderQueue queue;
-
+public final class Mutex extends DistributedLock {
   private Mutex(ContenderQueue queue) {
-    this.queue = queue;
+    super(queue);
   }
 
   /**
@@ -39,37 +33,7 @@ public final class Mutex {
     return new Mutex(new ContenderQueue(client, name, ttl));
   }
 
-  /**
-   * Acquires the lock, and waits for it without a time limit. Cancel the stage to leave the queue.
-   * After a cancellation or failure the key is deleted; if no member can be reached, it expires
-   * after the time to live.
-   *
-   * @return fails with {@link RecipeException.Lost} if the lease is lost or the key is deleted
-   *     meanwhile, and with {@link io.quorate.client.ClientException} if a member refuses
-   */
-  public CompletionStage<Held> acquire() {
-    return queue.join(Bytes.EMPTY, Held::new);
-  }
-
-  /**
-   * As {@link #acquire()}, but fails with {@link RecipeException.TimedOut} after {@code within}.
-   */
-  public CompletionStage<Held> acquire(Duration within) {
-    return queue
-        .join(Bytes.EMPTY, Held::new)
-        .failAfter(
-            within, () -> new RecipeException.TimedOut("acquiring lock " + queue.name(), within));
-  }
-
-  /**
-   * Acquires the lock if nobody holds it or waits for it. Does not wait for others, and fails as
-   * {@link #acquire()}.
-   */
-  public CompletionStage<Optional<Held>> tryAcquire() {
-    return queue.tryJoin(Bytes.EMPTY, Held::new);
-  }
-
-  /** An acquired lock, until it is released or lost. */
+  /** An acquired lock or permit, until it is released or lost. */
   public static final class Held {
     private final Claim claim;
 
@@ -83,7 +47,8 @@ public final class Mutex {
     }
 
     /**
-     * The create revision of the key, a fencing token: greater than that of all earlier holders.
+     * The create revision of the key, a fencing token: greater than that of all earlier holders
+     * that this one excludes.
      */
     public long fence() {
       return claim.fence();
@@ -95,20 +60,26 @@ public final class Mutex {
     }
 
     /**
-     * Whether the lock is certainly held: by the clock of this program, no member can have granted
-     * it to another holder yet. Never blocks.
+     * Whether the lock is held: by the clock of this program its lease cannot have expired, and no
+     * member has reported that its key is gone. Never blocks. If somebody deletes the key or
+     * revokes the lease, the next holder may learn of it first; only {@link #guard()} is exact.
      */
     public boolean isHeld() {
-      return claim.lease().isHeld();
+      return claim.isHeld();
     }
 
     /**
      * Completes when the lock is lost, with the reason, which is {@link LeaseState.Reason#RELEASED}
-     * after a release. Never fails. It does not detect a manual deletion of the key; {@link
-     * #guard()} does.
+     * after a release, and {@link LeaseState.Reason#GONE} as soon as a watch shows that the key was
+     * deleted. A holder whose watch is refused loses the lock, too. Never fails.
      */
     public CompletionStage<LeaseState.Lost> lost() {
-      return claim.lease().lost();
+      return claim.lost();
+    }
+
+    /** Why the lock is no longer held; empty while it is. */
+    Optional<LeaseState.Lost> loss() {
+      return claim.isHeld() ? Optional.empty() : Optional.of(claim.loss());
     }
 
     /**
@@ -117,7 +88,7 @@ public final class Mutex {
      * @return completes when the lock is free; if it fails, the lock is free after the time to live
      */
     public CompletionStage<Void> release() {
-      return claim.lease().revoke();
+      return claim.release();
     }
   }
 }

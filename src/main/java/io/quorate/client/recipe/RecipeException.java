@@ -1,5 +1,6 @@
 package io.quorate.client.recipe;
 
+import io.quorate.client.KeyValue;
 import io.quorate.client.LeaseState;
 import java.time.Duration;
 
@@ -16,7 +17,8 @@ public abstract class RecipeException extends RuntimeException {
 
   /**
    * The lease was lost or the key was deleted, so the lock or leadership belongs to another
-   * program. The requested operation had no effect.
+   * program. The requested operation had no effect, unless it is a function that {@link
+   * DistributedLock#withLock(java.util.function.Function)} had called before the loss.
    */
   public static final class Lost extends RecipeException {
     private static final long serialVersionUID = 1;
@@ -63,6 +65,27 @@ public abstract class RecipeException extends RuntimeException {
     /** The number of attempts. */
     public int attempts() {
       return attempts;
+    }
+  }
+
+  /**
+   * The oldest contender for a {@link DistributedSemaphore} has another number of permits, or uses
+   * the name for another kind of lock. No permit was acquired.
+   */
+  public static final class PermitMismatch extends RecipeException {
+    private static final long serialVersionUID = 1;
+
+    PermitMismatch(String name, int permits, KeyValue oldest) {
+      super(
+          "semaphore "
+              + name
+              + " was requested with "
+              + permits
+              + " permits, but its oldest contender "
+              + oldest.key()
+              + (oldest.valueText().matches("[0-9]{1,9}")
+                  ? " has " + oldest.valueText()
+                  : " is no semaphore"));
     }
   }
 

@@ -1,15 +1,16 @@
 /**
- * Recipes on top of keys, leases and watches: locks, elections, barriers, transactions with
- * retries, and a local cache of a prefix.
+ * Recipes on top of keys, leases and watches: locks, semaphores, elections, registrations,
+ * barriers, transactions with retries, and a local cache of a prefix.
  *
  * <p>Locks and elections use the same keys as etcd's {@code concurrency} package, {@code etcdctl
  * lock} and {@code etcdctl elect}, so programs with different clients exclude each other.
  *
- * <p>No method blocks. Stages complete and subscribers are called on an I/O thread of the client,
- * which must not be blocked; only timeouts complete on the common pool of the JVM. All classes are
- * thread-safe. Failures are {@link io.quorate.client.ClientException}s or {@link
- * io.quorate.client.recipe.RecipeException}s, never wrapped. Cancelling a stage ({@code
- * toCompletableFuture().cancel}) ends its operation; cancelling a dependent stage does not.
+ * <p>No method blocks, except {@code close()} of a registration or a leader latch. Stages complete
+ * and subscribers are called on an I/O thread of the client, which must not be blocked; only
+ * timeouts complete on the common pool of the JVM. All classes are thread-safe. Failures are {@link
+ * io.quorate.client.ClientException}s or {@link io.quorate.client.recipe.RecipeException}s, never
+ * wrapped. Cancelling a stage ({@code toCompletableFuture().cancel}) ends its operation; cancelling
+ * a dependent stage does not.
  */
 @NullMarked
 package io.quorate.client.recipe;

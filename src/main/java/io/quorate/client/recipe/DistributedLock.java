@@ -1,0 +1,137 @@
+package io.quorate.client.recipe;
+
+import io.quorate.client.LeaseState;
+import io.quorate.client.recipe.Mutex.Held;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A lock that is shared by all programs that use the same name, and granted in the order of their
+ * requests: a {@link Mutex}, a {@link DistributedSemaphore}, or one side of a {@link
+ * DistributedReadWriteLock}.
+ *
+ * <p>Each acquisition has its own key and lease, which the client watches and keeps alive. Failed
+ * requests are retried as long as that lease is held. No lock is reentrant: two acquisitions by one
+ * program count as those of two programs.
+ */
+public class DistributedLock {
+  private final ContenderQueue queue;
+
+  DistributedLock(ContenderQueue queue) {
+    this.queue = queue;
+  }
+
+  /**
+   * Acquires the lock, and waits for it without a time limit. Cancel the stage to leave the queue.
+   * After a cancellation or failure the key is deleted; if no member can be reached, it expires
+   * after the time to live.
+   *
+   * <p>Cancelling a dependent stage does not cancel this one, and leaves a lock that nobody
+   * releases. {@link #withLock(Function)} has no such gap.
+   *
+   * @return fails with {@link RecipeException.Lost} if the lease is lost or the key is deleted
+   *     meanwhile, and with {@link io.quorate.client.ClientException} if a member refuses
+   */
+  public final CompletionStage<Held> acquire() {
+    return queue.join(queue.lockValue(), Held::new);
+  }
+
+  /**
+   * As {@link #acquire()}, but fails with {@link RecipeException.TimedOut} after {@code within}.
+   */
+  public final CompletionStage<Held> acquire(Duration within) {
+    Objects.requireNonNull(within, "within");
+    return queue
+        .join(queue.lockValue(), Held::new)
+        .failAfter(
+            within, () -> new RecipeException.TimedOut("acquiring lock " + queue.name(), within));
+  }
+
+  /**
+   * Acquires the lock if that needs no waiting for its holders or for earlier requests. Fails as
+   * {@link #acquire()}.
+   */
+  public final CompletionStage<Optional<Held>> tryAcquire() {
+    return queue.tryJoin(queue.lockValue(), Held::new);
+  }
+
+  /**
+   * Acquires the lock, calls {@code work}, and releases the lock when the stage of {@code work} has
+   * ended, however it ends.
+   *
+   * <p>Cancelling the returned stage leaves the queue. If {@code work} has begun, it is not
+   * cancelled and keeps the lock until its stage ends, because a cancelled future does not stop
+   * what it stands for. Long work should stop by itself at {@link Held#lost()}.
+   *
+   * @param work called at most once, on an I/O thread of the client, which it must not block
+   * @return completes after the release, with the result or the failure of {@code work}. If the
+   *     lock was lost before {@code work} succeeded, it fails with {@link RecipeException.Lost}.
+   *     Otherwise it fails as {@link #acquire()}. A failed release is no failure, since the lock is
+   *     free after the time to live
+   */
+  public final <T> CompletionStage<T> withLock(
+      Function<? super Held, ? extends CompletionStage<T>> work) {
+    Objects.requireNonNull(work, "work");
+    return whileHeld(acquire(), work);
+  }
+
+  /**
+   * As {@link #withLock(Function)}, but fails with {@link RecipeException.TimedOut} unless the lock
+   * is acquired {@code within} that time. The limit does not apply to {@code work}.
+   */
+  public final <T> CompletionStage<T> withLock(
+      Duration within, Function<? super Held, ? extends CompletionStage<T>> work) {
+    Objects.requireNonNull(work, "work");
+    return whileHeld(acquire(within), work);
+  }
+
+  private static <T> CompletionStage<T> whileHeld(
+      CompletionStage<Held> acquisition,
+      Function<? super Held, ? extends CompletionStage<T>> work) {
+    RecipeFuture<T> result = new RecipeFuture<>(() -> {});
+    var unused =
+        result.whenComplete((done, failure) -> acquisition.toCompletableFuture().cancel(false));
+    acquisition.whenComplete(
+        (held, failure) -> {
+          if (failure != null) {
+            result.completeExceptionally(failure);
+          } else if (result.isDone()) {
+            held.release();
+          } else {
+            begin(work, held).whenComplete((value, why) -> finish(held, value, why, result));
+          }
+        });
+    return result;
+  }
+
+  private static <T> CompletionStage<T> begin(
+      Function<? super Held, ? extends CompletionStage<T>> work, Held held) {
+    try {
+      return Objects.requireNonNull(work.apply(held), "the function returned no stage");
+    } catch (Throwable e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private static <T> void finish(
+      Held held, T value, @Nullable Throwable failure, RecipeFuture<T> result) {
+    Optional<LeaseState.Lost> loss =
+        held.loss().filter(how -> how.reason() != LeaseState.Reason.RELEASED);
+    held.release()
+        .whenComplete(
+            (released, ignored) -> {
+              if (failure != null) {
+                result.completeExceptionally(RecipeFuture.unwrap(failure));
+              } else if (loss.isPresent()) {
+                result.completeExceptionally(new RecipeException.Lost(loss.get()));
+              } else {
+                result.complete(value);
+              }
+            });
+  }
+}

@@ -1,0 +1,161 @@
+package io.quorate.client.recipe;
+
+import io.quorate.base.Bytes;
+import io.quorate.client.Client;
+import io.quorate.client.Lease;
+import io.quorate.client.LeaseState;
+import io.quorate.client.recipe.Election.Leadership;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * A candidacy in an {@link Election} that comes back by itself, like Curator's {@code LeaderLatch}.
+ * After a lost lease, a deletion of its key or {@link Leadership#resign()}, it joins the end of the
+ * queue again. It outlasts an outage of any length and a restore of the store, and ends only as
+ * {@link #ended()} describes.
+ *
+ * <p>A former leader may still believe that it leads. Protect actions that only one leader may take
+ * with {@link Leadership#guard()} or {@link Leadership#fence()}.
+ */
+public final class LeaderLatch implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger("io.quorate.client");
+
+  /**
+   * Learns of each gain and loss of the leadership. The calls alternate, begin with a gain, and
+   * never overlap. They run on an I/O thread of the client, or on a thread that uses the latch, and
+   * must not block. An exception is logged.
+   */
+  public interface Listener {
+    /** This candidate leads, and {@code leadership} was held just before the call. */
+    void gained(Leadership leadership);
+
+    /**
+     * This candidate no longer leads. When the latch is closed, this call comes before its key is
+     * deleted.
+     */
+    void lost(LeaseState.Lost how);
+  }
+
+  private static final Listener NOBODY =
+      new Listener() {
+        @Override
+        public void gained(Leadership leadership) {}
+
+        @Override
+        public void lost(LeaseState.Lost how) {}
+      };
+
+  private final Client client;
+  private final ClaimLoop loop;
+
+  private LeaderLatch(Client client, ClaimLoop loop) {
+    this.client = client;
+    this.loop = loop;
+  }
+
+  /**
+   * Becomes a candidate. Returns at once, even if no member can be reached.
+   *
+   * @param name the name of the election, not empty, in UTF-8
+   * @param value the value to publish at the beginning of each leadership
+   * @param ttl how long a dead leader or candidate keeps its place; rounded up to seconds
+   */
+  public static LeaderLatch start(
+      Client client, String name, Bytes value, Duration ttl, Listener listener) {
+    Candidate candidate =
+        new Candidate(
+            new ContenderQueue(client, name, ttl),
+            Objects.requireNonNull(value, "value"),
+            Objects.requireNonNull(listener, "listener"));
+    ClaimLoop loop = new ClaimLoop(client, "the candidacy in election " + name, ttl, candidate);
+    loop.start();
+    return new LeaderLatch(client, loop);
+  }
+
+  /** As {@link #start(Client, String, Bytes, Duration, Listener)}, with a value in UTF-8. */
+  public static LeaderLatch start(
+      Client client, String name, String value, Duration ttl, Listener listener) {
+    return start(client, name, Bytes.utf8(value), ttl, listener);
+  }
+
+  /** As {@link #start(Client, String, String, Duration, Listener)}, without a listener. */
+  public static LeaderLatch start(Client client, String name, String value, Duration ttl) {
+    return start(client, name, value, ttl, NOBODY);
+  }
+
+  /** Whether this candidate leads, as {@link Leadership#isHeld()}. Never blocks. */
+  public boolean isLeader() {
+    return loop.held().isPresent();
+  }
+
+  /** The leadership, if this candidate leads. Never blocks. */
+  public Optional<Leadership> leadership() {
+    return loop.held().map(claim -> new Leadership(client, claim));
+  }
+
+  /**
+   * Completes when this candidate leads. Cancelling the stage ends the wait, not the candidacy.
+   *
+   * @return fails with {@link RecipeException.Closed} or the failure of {@link #ended()} if the
+   *     latch ends first, and with {@link RecipeException.Crowded} if 1,024 stages wait already
+   */
+  public CompletionStage<Leadership> awaitLeadership() {
+    return loop.await(this::leadership);
+  }
+
+  /**
+   * Completes when the latch was closed. Fails with {@link io.quorate.client.ClientException} if
+   * the client was closed, or if a member refused what no retry can cure, such as a wrong password
+   * or a missing permission; a refusal is also logged.
+   */
+  public CompletionStage<Void> ended() {
+    return loop.ended();
+  }
+
+  /**
+   * Resigns or withdraws for good.
+   *
+   * @return completes when the key is deleted; if it fails, the key expires after the time to live
+   */
+  public CompletionStage<Void> closeAsync() {
+    return loop.closeAsync();
+  }
+
+  /**
+   * As {@link #closeAsync()}, but waits up to five seconds for the deletion, so that the client can
+   * be closed next. It does not wait in a listener or on an I/O thread of the client.
+   */
+  @Override
+  public void close() {
+    loop.close();
+  }
+
+  private record Candidate(ContenderQueue queue, Bytes value, Listener listener)
+      implements ClaimLoop.Owner {
+    @Override
+    public CompletionStage<Claim> claim(Lease lease) {
+      return queue.join(CompletableFuture.completedFuture(lease), value, claim -> claim);
+    }
+
+    @Override
+    public void onGained(Claim claim) {
+      tell(() -> listener.gained(new Leadership(queue.client(), claim)));
+    }
+
+    @Override
+    public void onLost(LeaseState.Lost how) {
+      tell(() -> listener.lost(how));
+    }
+
+    private static void tell(Runnable call) {
+      try {
+        call.run();
+      } catch (Throwable e) {
+        LOG.log(System.Logger.Level.WARNING, "listener of a leader latch threw an exception", e);
+      }
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package io.quorate.client.recipe;
+
+import io.quorate.base.EtcdError;
+import io.quorate.client.ClientException;
+import io.quorate.client.wire.Backoff;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Whether and when a recipe repeats a step. */
+final class Retries {
+  private static final Backoff BACKOFF = new Backoff(20, 1_000);
+
+  /** Refusals that describe the state of the cluster, and not the request or its sender. */
+  private static final Set<EtcdError> TEMPORARY =
+      EnumSet.of(
+          EtcdError.NO_SPACE,
+          EtcdError.CORRUPT,
+          EtcdError.REQUEST_TOO_MANY_REQUESTS,
+          EtcdError.LEASE_NOT_FOUND,
+          EtcdError.FUTURE_REV,
+          EtcdError.NOT_LEADER,
+          EtcdError.AUTH_OLD_REVISION);
+
+  private Retries() {}
+
+  /** Whether no member has responded. */
+  static boolean isUnanswered(Throwable failure) {
+    return failure instanceof ClientException.Ambiguous
+        || failure instanceof ClientException.Unavailable;
+  }
+
+  /** Whether the same program may succeed later, with a new lease if necessary. */
+  static boolean isCurable(Throwable failure) {
+    return isUnanswered(failure)
+        || failure instanceof RecipeException.Lost
+        || failure instanceof ClientException.Compacted
+        || (failure instanceof ClientException.Refused refused
+            && refused.error().filter(TEMPORARY::contains).isPresent());
+  }
+
+  /** Runs {@code step} after the back-off for that many {@code failures} in a row. */
+  static void schedule(int failures, Runnable step) {
+    RecipeFuture.schedule(BACKOFF.delayMillis(failures, ThreadLocalRandom.current()), step);
+  }
+}
