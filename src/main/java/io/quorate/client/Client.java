@@ -1,6 +1,9 @@
 package io.quorate.client;
 
 import io.quorate.base.Bytes;
+import io.quorate.client.blocking.BlockingClient;
+import io.quorate.client.codec.Codec;
+import io.quorate.client.codec.TypedClient;
 import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.RpcMethod.Idempotency;
 import io.quorate.client.wire.RpcMethods;
@@ -10,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow.Publisher;
+import java.util.function.Consumer;
 
 /**
  * A client of a Quorate or etcd cluster. It is thread-safe and uses one connection to each member,
@@ -27,15 +31,21 @@ import java.util.concurrent.Flow.Publisher;
 public final class Client implements AutoCloseable {
   private final GrpcChannel channel;
   private final LeaseRenewer leaseRenewer;
+  private final Namespace namespace;
   private final Leases leases;
   private final Cluster cluster;
   private final Maintenance maintenance;
   private final Auth auth;
 
   Client(GrpcChannel channel) {
+    this(channel, new LeaseRenewer(channel), Namespace.NONE);
+  }
+
+  private Client(GrpcChannel channel, LeaseRenewer leaseRenewer, Namespace namespace) {
     this.channel = channel;
-    this.leaseRenewer = new LeaseRenewer(channel);
-    this.leases = new Leases(channel, leaseRenewer);
+    this.leaseRenewer = leaseRenewer;
+    this.namespace = namespace;
+    this.leases = new Leases(channel, leaseRenewer, namespace);
     this.cluster = new Cluster(channel);
     this.maintenance = new Maintenance(channel);
     this.auth = new Auth(channel);
@@ -56,17 +66,48 @@ public final class Client implements AutoCloseable {
     return ClientBuilder.at(endpoints);
   }
 
+  // Views.
+
+  /** A view of this client whose methods wait for their results. */
+  public BlockingClient blocking() {
+    return BlockingClient.of(this);
+  }
+
+  /** A view of this client whose values are converted by {@code codec}. */
+  public <T> TypedClient<T> typed(Codec<T> codec) {
+    return TypedClient.of(this, codec);
+  }
+
+  /**
+   * A view of this client that sees only the keys that begin with {@code prefix}, and sees them
+   * without it. An interval without an end, such as {@link Interval#all}, ends with the namespace.
+   * Namespaces nest, and recipes work within them.
+   *
+   * <p>Only keys are translated. Revisions, {@link #compact}, the ids of leases, {@link #cluster},
+   * {@link #maintenance} and {@link #auth} are those of the whole store, so a permission names its
+   * keys with the prefix. The view shares the connections of this client: {@link #close} on either
+   * closes both, and a view that is no longer needed can simply be dropped.
+   */
+  public Client namespace(Bytes prefix) {
+    return new Client(channel, leaseRenewer, namespace.nested(prefix));
+  }
+
+  /** As {@link #namespace(Bytes)}, with a prefix in UTF-8. No separator is added. */
+  public Client namespace(String prefix) {
+    return namespace(Bytes.utf8(prefix));
+  }
+
   // Keys.
 
   /** Reads a key; empty if it does not exist. */
   public CompletionStage<Optional<KeyValue>> get(Bytes key) {
     return channel.call(
         RpcMethods.RANGE,
-        EtcdRequests.range(Range.of(key)),
+        EtcdRequests.range(namespace.add(Range.of(key))),
         response ->
             response.getKvsCount() == 0
                 ? Optional.empty()
-                : Optional.of(EtcdResponses.keyValue(response.getKvs(0))));
+                : Optional.of(namespace.remove(EtcdResponses.keyValue(response.getKvs(0)))));
   }
 
   /** Reads a key, in UTF-8; empty if it does not exist. */
@@ -76,7 +117,10 @@ public final class Client implements AutoCloseable {
 
   /** Reads a range in one response; meant for small ranges. */
   public CompletionStage<RangeResult> range(Range range) {
-    return channel.call(Pager.method(range), EtcdRequests.range(range), EtcdResponses::range);
+    return channel.call(
+        Pager.method(range),
+        EtcdRequests.range(namespace.add(range)),
+        namespace.removing(EtcdResponses::range));
   }
 
   /**
@@ -85,14 +129,16 @@ public final class Client implements AutoCloseable {
    * fails with {@link ClientException.Compacted}. Each subscriber starts its own read.
    */
   public Publisher<KeyValue> stream(Range range) {
-    return subscriber -> new RangeSubscription(subscriber, channel, range).start();
+    Range stored = namespace.add(range);
+    return namespace.removeFromKeys(
+        subscriber -> new RangeSubscription(subscriber, channel, stored).start());
   }
 
   /** Counts the existing keys in {@code keys}. */
   public CompletionStage<Long> count(Interval keys) {
     return channel.call(
         RpcMethods.RANGE,
-        EtcdRequests.range(Range.of(keys).only(Range.Parts.COUNT)),
+        EtcdRequests.range(namespace.add(Range.of(keys).only(Range.Parts.COUNT))),
         response -> response.getCount());
   }
 
@@ -108,7 +154,10 @@ public final class Client implements AutoCloseable {
 
   /** Writes one key. */
   public CompletionStage<PutResult> put(Put put) {
-    return channel.call(RpcMethods.PUT, EtcdRequests.put(put), EtcdResponses::put);
+    return channel.call(
+        RpcMethods.PUT,
+        EtcdRequests.put(namespace.add(put)),
+        namespace.removing(EtcdResponses::put));
   }
 
   /** Deletes one key, if it exists. */
@@ -123,15 +172,18 @@ public final class Client implements AutoCloseable {
 
   /** Deletes keys. */
   public CompletionStage<DeleteResult> delete(Delete delete) {
-    return channel.call(RpcMethods.DELETE, EtcdRequests.delete(delete), EtcdResponses::delete);
+    return channel.call(
+        RpcMethods.DELETE,
+        EtcdRequests.delete(namespace.add(delete)),
+        namespace.removing(EtcdResponses::delete));
   }
 
   /** Executes a transaction: all its operations take effect atomically, in one revision. */
   public CompletionStage<TxnResult> txn(Txn txn) {
     return channel.call(
         txn.isRead() ? RpcMethods.TXN.with(Idempotency.IDEMPOTENT) : RpcMethods.TXN,
-        EtcdRequests.txn(txn),
-        EtcdResponses::txn);
+        EtcdRequests.txn(namespace.add(txn)),
+        namespace.removing(EtcdResponses::txn));
   }
 
   /**
@@ -158,9 +210,24 @@ public final class Client implements AutoCloseable {
     return monitoredWatch(watch, Watch.Monitor.NONE);
   }
 
+  /**
+   * Watches keys as {@link #watch(Watch)} does, until the watcher is closed. A watch from now on
+   * begins with its first signal, a {@link WatchSignal.Bookmark}, and not when this method returns.
+   *
+   * @param listener gets each signal on an I/O thread of the client, and must not block
+   * @param onFailure gets the reason if the watch ends on its own, or what {@code listener} threw,
+   *     which ends it too
+   */
+  public Watcher watch(
+      Watch watch, Consumer<? super WatchSignal> listener, Consumer<? super Throwable> onFailure) {
+    return Watcher.of(watch(watch), listener, onFailure);
+  }
+
   /** As {@link #watch(Watch)}, and tells {@code monitor} whether the watch is up to date. */
   public Publisher<WatchSignal> monitoredWatch(Watch watch, Watch.Monitor monitor) {
-    return subscriber -> new WatchSubscription(subscriber, channel, watch, monitor).start();
+    Watch stored = namespace.add(watch);
+    return namespace.removeFromSignals(
+        subscriber -> new WatchSubscription(subscriber, channel, stored, monitor).start());
   }
 
   /**
@@ -202,13 +269,14 @@ public final class Client implements AutoCloseable {
    * slow subscriber gets only the latest state.
    */
   public Publisher<ConnectionState> connectionStates() {
-    return channel.states()::subscribe;
+    return channel.states();
   }
 
   /**
    * Terminates every call, watch and lease in flight with {@link ClientException.Closed} or {@link
    * LeaseState.Reason#CLOSED}. Blocks for at most a few seconds, until the connections of the
-   * client are closed and its threads have stopped. Leases are not revoked; they expire.
+   * client are closed and its threads have stopped. Leases are not revoked; they expire. A client
+   * and all its {@linkplain #namespace(Bytes) namespaces} close together.
    */
   @Override
   public void close() {

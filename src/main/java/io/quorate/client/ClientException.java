@@ -12,7 +12,7 @@ import java.util.concurrent.ExecutionException;
  * <p>The stage of a call fails with one of these directly. Dependent stages and {@code join()} wrap
  * it in a {@link CompletionException}, as for any future; see {@link #unwrap}.
  */
-public abstract class ClientException extends RuntimeException {
+public abstract class ClientException extends RuntimeException implements Cloneable {
   private static final long serialVersionUID = 1;
 
   /** Causes can form a cycle. */
@@ -41,6 +41,18 @@ public abstract class ClientException extends RuntimeException {
       inner = cause;
     }
     return inner;
+  }
+
+  /**
+   * A copy with the stack of the current thread, for a thread that has waited for the call. The
+   * original stays as it is, since several calls may fail with the same exception.
+   */
+  public final ClientException withCurrentStack() {
+    try {
+      return (ClientException) ((ClientException) clone()).fillInStackTrace();
+    } catch (CloneNotSupportedException e) {
+      throw new AssertionError(e);
+    }
   }
 
   /** A member refused the request. It had no effect, and a retry would be refused, too. */
@@ -112,7 +124,8 @@ public abstract class ClientException extends RuntimeException {
 
   /**
    * A write was sent, and its outcome is unknown: it may have taken effect, may still do so, or
-   * never will. The client does not retry it; read the key before you do.
+   * never will. The client does not retry it. A read cannot rule out a later effect; repeat the
+   * write under a comparison that only one copy can pass.
    */
   public static final class Ambiguous extends ClientException {
     private static final long serialVersionUID = 1;
@@ -133,6 +146,19 @@ public abstract class ClientException extends RuntimeException {
     /** Creates an exception; {@code message} names the attempts and the last failure. */
     public Unavailable(String message) {
       super(message);
+    }
+  }
+
+  /**
+   * The thread of a blocking call was interrupted, and still is. A write may have taken effect, or
+   * may still do so.
+   */
+  public static final class Interrupted extends ClientException {
+    private static final long serialVersionUID = 1;
+
+    /** Creates an exception with a fixed message. */
+    public Interrupted() {
+      super("the waiting thread was interrupted; a write may have been applied");
     }
   }
 

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionStage;
 public final class Leases {
   private final GrpcChannel channel;
   private final LeaseRenewer renewer;
+  private final Namespace namespace;
 
   /**
    * The state of a lease on the server.
@@ -26,7 +27,7 @@ public final class Leases {
    * @param id the lease id
    * @param remaining the time until it expires; negative if it does not exist
    * @param granted the time to live after each keep-alive
-   * @param keys the attached keys, if they were requested
+   * @param keys the attached keys, if they were requested; in a namespace, only its own
    */
   public record Info(long id, Duration remaining, Duration granted, List<Bytes> keys) {
     /** Whether the lease exists. */
@@ -35,9 +36,10 @@ public final class Leases {
     }
   }
 
-  Leases(GrpcChannel channel, LeaseRenewer renewer) {
+  Leases(GrpcChannel channel, LeaseRenewer renewer, Namespace namespace) {
     this.channel = channel;
     this.renewer = renewer;
+    this.namespace = namespace;
   }
 
   /** Rounds up to whole seconds, the unit of the API. */
@@ -87,7 +89,8 @@ public final class Leases {
                 response.getID(),
                 Duration.ofSeconds(response.getTTL()),
                 Duration.ofSeconds(response.getGrantedTTL()),
-                response.getKeysList().stream().map(EtcdResponses::bytes).toList()));
+                namespace.select(
+                    response.getKeysList().stream().map(EtcdResponses::bytes).toList())));
   }
 
   /** Lists the ids of all leases. */

@@ -10,6 +10,11 @@ public sealed interface WatchSignal {
   /** The revision up to which everything has been delivered. */
   long revision();
 
+  /** The changes of a {@link Changes}; empty for any other signal. */
+  default List<Change> changes() {
+    return List.of();
+  }
+
   /**
    * The keys at {@code revision}, before any change.
    *

@@ -1,0 +1,180 @@
+package io.quorate.client;
+
+import io.quorate.base.Bytes;
+import io.quorate.client.flow.Publishers;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Flow.Publisher;
+import java.util.function.Function;
+
+/**
+ * Adds a prefix to the keys of requests and removes it from the keys of results. Without a prefix,
+ * the methods that {@link Client} calls return their arguments. Source: etcd's {@code
+ * client/v3/namespace}.
+ *
+ * <p>The prefix alone is not a key of the namespace, since it would be the empty key there. A
+ * request for the empty key is sent without the prefix, so that the member refuses it as usual.
+ */
+record Namespace(Bytes prefix) {
+  /** The whole store. */
+  static final Namespace NONE = new Namespace(Bytes.EMPTY);
+
+  /** The namespace {@code inner} within this one. */
+  Namespace nested(Bytes inner) {
+    return new Namespace(prefix.concat(inner));
+  }
+
+  // Requests.
+
+  Range add(Range range) {
+    return prefix.isEmpty() ? range : range.over(add(range.keys()));
+  }
+
+  Put add(Put put) {
+    if (prefix.isEmpty() || put.key().isEmpty()) {
+      return put;
+    }
+    return new Put(
+        prefix.concat(put.key()),
+        put.value(),
+        put.lease(),
+        put.returnsPrevious(),
+        put.keepsValue(),
+        put.keepsLease());
+  }
+
+  Delete add(Delete delete) {
+    return prefix.isEmpty() ? delete : new Delete(add(delete.keys()), delete.returnsPrevious());
+  }
+
+  Txn add(Txn txn) {
+    if (prefix.isEmpty()) {
+      return txn;
+    }
+    return new Txn(
+        txn.compares().stream().map(this::add).toList(),
+        txn.then().stream().map(this::addToOp).toList(),
+        txn.otherwise().stream().map(this::addToOp).toList());
+  }
+
+  Watch add(Watch watch) {
+    if (prefix.isEmpty()) {
+      return watch;
+    }
+    // A member does not refuse a watch of the empty key, but takes the smallest key in its place.
+    Interval keys = watch.keys();
+    Interval fromKey = new Interval(Interval.from(keys.key()).key(), keys.end());
+    return new Watch(
+        add(fromKey), watch.begin(), watch.filter(), watch.returnsPrevious(), watch.quiet());
+  }
+
+  private Interval add(Interval keys) {
+    if (keys.key().isEmpty()) {
+      return Interval.of(Bytes.EMPTY);
+    }
+    Bytes first = prefix.concat(keys.key());
+    if (keys.isSingle()) {
+      return Interval.of(first);
+    }
+    boolean isOpen = keys.end().equals(Interval.all().end());
+    return new Interval(first, isOpen ? Interval.prefix(prefix).end() : prefix.concat(keys.end()));
+  }
+
+  private Compare add(Compare compare) {
+    Interval keys = add(compare.keys());
+    return compare instanceof Compare.OfNumber of
+        ? new Compare.OfNumber(keys, of.field(), of.is(), of.number())
+        : new Compare.OfValue(keys, compare.is(), ((Compare.OfValue) compare).value());
+  }
+
+  private Op addToOp(Op op) {
+    if (op instanceof Range range) {
+      return add(range);
+    } else if (op instanceof Put put) {
+      return add(put);
+    } else if (op instanceof Delete delete) {
+      return add(delete);
+    }
+    return add((Txn) op);
+  }
+
+  // Results.
+
+  /** Returns {@code decode}, followed by the removal of the prefix. */
+  @SuppressWarnings("unchecked") // A result keeps its class.
+  <A, R extends OpResult> Function<A, R> removing(Function<A, R> decode) {
+    return prefix.isEmpty() ? decode : response -> (R) remove(decode.apply(response));
+  }
+
+  Publisher<KeyValue> removeFromKeys(Publisher<KeyValue> kvs) {
+    return prefix.isEmpty() ? kvs : Publishers.map(kvs, this::remove);
+  }
+
+  Publisher<WatchSignal> removeFromSignals(Publisher<WatchSignal> signals) {
+    return prefix.isEmpty() ? signals : Publishers.map(signals, this::remove);
+  }
+
+  /** Those of {@code keys} that are in the namespace, without the prefix. */
+  List<Bytes> select(List<Bytes> keys) {
+    if (prefix.isEmpty()) {
+      return keys;
+    }
+    return keys.stream()
+        .filter(key -> key.size() > prefix.size() && key.startsWith(prefix))
+        .map(this::remove)
+        .toList();
+  }
+
+  KeyValue remove(KeyValue kv) {
+    if (prefix.isEmpty()) {
+      return kv;
+    }
+    return new KeyValue(
+        remove(kv.key()),
+        kv.value(),
+        kv.createRevision(),
+        kv.modRevision(),
+        kv.version(),
+        kv.lease());
+  }
+
+  private Bytes remove(Bytes key) {
+    return key.slice(prefix.size(), key.size());
+  }
+
+  private List<KeyValue> remove(List<KeyValue> kvs) {
+    return kvs.stream().map(this::remove).toList();
+  }
+
+  private Optional<KeyValue> remove(Optional<KeyValue> kv) {
+    return kv.map(this::remove);
+  }
+
+  private OpResult remove(OpResult result) {
+    if (result instanceof RangeResult range) {
+      return new RangeResult(range.revision(), remove(range.kvs()), range.count(), range.more());
+    } else if (result instanceof PutResult put) {
+      return new PutResult(put.revision(), remove(put.previous()));
+    } else if (result instanceof DeleteResult delete) {
+      return new DeleteResult(delete.revision(), delete.deleted(), remove(delete.previous()));
+    }
+    TxnResult txn = (TxnResult) result;
+    return new TxnResult(
+        txn.revision(), txn.succeeded(), txn.results().stream().map(this::remove).toList());
+  }
+
+  private WatchSignal remove(WatchSignal signal) {
+    if (signal instanceof WatchSignal.Listing part) {
+      return new WatchSignal.Listing(
+          part.revision(), remove(part.kvs()), part.isFirst(), part.isLast());
+    } else if (signal instanceof WatchSignal.Changes changes) {
+      return new WatchSignal.Changes(
+          changes.revision(), changes.changes().stream().map(this::remove).toList());
+    }
+    return signal;
+  }
+
+  private Change remove(Change change) {
+    return new Change(change.kind(), remove(change.kv()), remove(change.previous()));
+  }
+}

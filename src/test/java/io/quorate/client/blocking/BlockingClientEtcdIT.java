@@ -1,0 +1,12 @@
+package io.quorate.client.blocking;
+
+import org.junit.jupiter.api.Tag;
+
+/** {@link BlockingClientTest} on etcd. */
+@Tag("clusters")
+class BlockingClientEtcdIT extends BlockingClientTest {
+  @Override
+  protected boolean usesEtcd() {
+    return true;
+  }
+}

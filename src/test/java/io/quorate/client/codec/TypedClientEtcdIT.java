@@ -1,0 +1,12 @@
+package io.quorate.client.codec;
+
+import org.junit.jupiter.api.Tag;
+
+/** {@link TypedClientTest} on etcd. */
+@Tag("clusters")
+class TypedClientEtcdIT extends TypedClientTest {
+  @Override
+  protected boolean usesEtcd() {
+    return true;
+  }
+}
