@@ -89,7 +89,12 @@ class CancelledCallTest {
                     1))) {
       RetryingCall<PutRequest, PutResponse, PutResponse> call =
           new RetryingCall<>(
-              client, RpcMethods.PUT, PutRequest.getDefaultInstance(), r -> r, 1_000_000_000L);
+              client,
+              RpcMethods.PUT,
+              PutRequest.getDefaultInstance(),
+              r -> r,
+              1_000_000_000L,
+              () -> {});
       call.cancel(false);
       call.startOn(null, connection);
       assertThat(sendsRequests()).isFalse();
