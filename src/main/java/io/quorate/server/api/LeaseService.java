@@ -91,7 +91,6 @@ final class LeaseService implements Lease, Renewal {
             LeaseHandlerFactory::partial,
             call -> new LeaseService(shared, heap, call))
         .answeringEach(
-            "LeaseKeepAlive",
             new GrpcService<Renewal>(
                 Renewal.description,
                 RenewalHandlerFactory::partial,

@@ -6,7 +6,6 @@ import io.quorate.net.grpc.GrpcLimits;
 import io.quorate.net.grpc.GrpcStatus;
 import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.ResponseStream;
-import io.quorate.net.grpc.StreamHandler;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -22,19 +21,15 @@ final class BidiStreamCall extends StreamingCall {
 
   private static final GrpcStatus OK = new GrpcStatus(EtcdError.Code.OK, "");
 
-  private final HandledMethod method;
-  private final ResponseStream out;
   private final Feed<byte[]> requests = new Feed<>(message -> message.length);
   private final AtomicBoolean paused = new AtomicBoolean();
 
   private BidiStreamCall(HandledMethod method, RequestContext context, ResponseStream out) {
-    super(context);
-    this.method = method;
-    this.out = out;
+    super(method, context, out);
   }
 
   /** Opens a call whose requests {@code method} answers. */
-  static StreamHandler open(HandledMethod method, RequestContext context, ResponseStream out) {
+  static BidiStreamCall open(HandledMethod method, RequestContext context, ResponseStream out) {
     BidiStreamCall call = new BidiStreamCall(method, context, out);
     call.serve();
     return call;
@@ -56,8 +51,7 @@ final class BidiStreamCall extends StreamingCall {
   }
 
   private CompletionStage<Void> answer(byte[] request) {
-    return method
-        .handle(this, request, 0, request.length)
+    return handle(request)
         .thenCompose(
             response -> {
               FramedMessage message = HandledMethod.message(response);
@@ -72,14 +66,6 @@ final class BidiStreamCall extends StreamingCall {
     CompletableFuture<Void> writable = new CompletableFuture<>();
     out.onWritable(() -> writable.complete(null));
     return writable.thenCompose(done -> send(response));
-  }
-
-  /** The status of a cancelled call is that of whoever cancelled it. */
-  private CompletionStage<Void> close(GrpcStatus status) {
-    if (over().complete(null)) {
-      out.close(status.code(), status.text());
-    }
-    return over();
   }
 
   @Override

@@ -4,7 +4,6 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.quorate.net.grpc.MethodTable;
 import io.quorate.net.grpc.StreamMethod;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -19,6 +18,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.japi.Function;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A Pekko gRPC service: its description, its generated handler and its implementation. Each call
@@ -50,7 +50,7 @@ public final class GrpcService<S> {
   private final HandlerFactory<S> factory;
   private final Implementation<S> implementation;
   private Set<String> waiting = Set.of();
-  private Map<String, GrpcService<?>> exchanges = Map.of();
+  private @Nullable GrpcService<?> exchange;
   private String dispatcher = Dispatchers.DefaultDispatcherId();
 
   /** The service that {@code description} describes. */
@@ -74,11 +74,11 @@ public final class GrpcService<S> {
   }
 
   /**
-   * Answers each request of a bidirectional method with the only method of {@code unary}, see
-   * {@link BidiStreamCall}. Every bidirectional method needs this.
+   * Answers each request of the bidirectional method with the only method of {@code unary}, see
+   * {@link BidiStreamCall}. A service with such a method needs this.
    */
-  public GrpcService<S> answeringEach(String method, GrpcService<?> unary) {
-    exchanges = Map.of(method, unary);
+  public GrpcService<S> answeringEach(GrpcService<?> unary) {
+    exchange = unary;
     return this;
   }
 
@@ -89,7 +89,7 @@ public final class GrpcService<S> {
       String name = each.getName();
       var mapper = Statuses.mapper("/" + service + "/" + name, !each.isServerStreaming());
       if (each.isClientStreaming()) {
-        GrpcService<?> unary = Objects.requireNonNull(exchanges.get(name), name);
+        GrpcService<?> unary = Objects.requireNonNull(exchange, name);
         HandledMethod method = unary.handled(unary.methods().get(0), mapper, system);
         table.bidiStream(
             service, name, (context, out) -> BidiStreamCall.open(method, context, out));

@@ -3,6 +3,9 @@ package io.quorate.net.grpc.pekko;
 import grpc.reflection.v1alpha.reflection.ServerReflection;
 import grpc.reflection.v1alpha.reflection.ServerReflectionHandler;
 import io.quorate.net.grpc.MethodTable;
+import io.quorate.net.grpc.RequestContext;
+import io.quorate.net.grpc.ResponseStream;
+import io.quorate.net.grpc.StreamHandler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -13,6 +16,7 @@ import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
+import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.jspecify.annotations.Nullable;
 import scala.jdk.javaapi.CollectionConverters;
@@ -45,18 +49,39 @@ public final class Reflection {
       HandledMethod method =
           new HandledMethod(
               "/" + name + "/" + METHOD, call -> request -> answer(name, (HttpRequest) request));
-      table.bidiStream(name, METHOD, (context, out) -> BidiStreamCall.open(method, context, out));
+      table.bidiStream(name, METHOD, (context, out) -> open(method, context, out));
     }
   }
 
-  /** Streams one request through the handler, and returns the response as that of a unary call. */
+  /** The requests of a call are answered one at a time, so it has at most one stream. */
+  private static StreamHandler open(
+      HandledMethod method, RequestContext context, ResponseStream out) {
+    Runnable release = out.holdState(ServerStreamCall.STATE_BYTES);
+    StreamingCall call = BidiStreamCall.open(method, context, out);
+    call.onDone(release);
+    return call;
+  }
+
+  /**
+   * Streams one request through the handler, and returns the response as that of a unary call. That
+   * happens on the dispatcher, so that a burst of requests does not delay other connections.
+   */
   private CompletionStage<HttpResponse> answer(String name, HttpRequest request) {
-    return handle(name, request)
-        .thenCompose(
-            response ->
-                response.entity() instanceof HttpEntity.Chunked chunks
-                    ? chunks.getChunks().runWith(Sink.head(), system).thenApply(Reflection::unary)
-                    : CompletableFuture.completedFuture(response));
+    return CompletableFuture.completedFuture(request)
+        .thenComposeAsync(each -> handle(name, each), system.classicSystem().dispatcher())
+        .thenCompose(this::firstMessage);
+  }
+
+  private CompletionStage<HttpResponse> firstMessage(HttpResponse response) {
+    if (!(response.entity() instanceof HttpEntity.Chunked chunks)) {
+      return CompletableFuture.completedFuture(response);
+    }
+    return chunks
+        .getChunks()
+        .toMat(Sink.head(), Keep.right())
+        .addAttributes(ServerStreamCall.NO_LOG)
+        .run(system)
+        .thenApply(Reflection::unary);
   }
 
   private static HttpResponse unary(HttpEntity.ChunkStreamPart first) {

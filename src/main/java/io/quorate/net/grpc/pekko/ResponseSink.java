@@ -4,7 +4,6 @@ import io.quorate.base.EtcdError;
 import io.quorate.net.grpc.FramedMessage;
 import io.quorate.net.grpc.GrpcStatus;
 import io.quorate.net.grpc.ResponseStream;
-import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.http.javadsl.model.HttpEntity.ChunkStreamPart;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.Inlet;
@@ -23,16 +22,16 @@ final class ResponseSink extends GraphStage<SinkShape<ChunkStreamPart>> {
   private final Inlet<ChunkStreamPart> in = Inlet.create("ResponseSink.in");
   private final SinkShape<ChunkStreamPart> shape = SinkShape.of(in);
   private final ResponseStream out;
-  private final CompletableFuture<?> over;
+  private final StreamingCall call;
   private final Runnable onStopped;
 
   /**
-   * @param over cancels the stream when it completes
+   * @param call cancels the stream when it is over
    * @param onStopped runs when the stream has stopped, for whatever reason
    */
-  ResponseSink(ResponseStream out, CompletableFuture<?> over, Runnable onStopped) {
-    this.out = out;
-    this.over = over;
+  ResponseSink(StreamingCall call, Runnable onStopped) {
+    this.out = call.out;
+    this.call = call;
     this.onStopped = onStopped;
   }
 
@@ -61,7 +60,7 @@ final class ResponseSink extends GraphStage<SinkShape<ChunkStreamPart>> {
 
             @Override
             public void onUpstreamFailure(Throwable failure) {
-              close(GrpcStatus.of(failure, false));
+              call.close(GrpcStatus.of(failure, false));
               completeStage();
             }
           });
@@ -69,7 +68,7 @@ final class ResponseSink extends GraphStage<SinkShape<ChunkStreamPart>> {
 
     @Override
     public void preStart() {
-      var unused = over.thenRun(() -> inStage.invoke(this::completeStage));
+      call.onDone(() -> inStage.invoke(this::completeStage));
       if (out.isClosed()) {
         completeStage();
       } else {
@@ -79,7 +78,7 @@ final class ResponseSink extends GraphStage<SinkShape<ChunkStreamPart>> {
 
     private void send(ChunkStreamPart chunk) {
       if (chunk.isLastChunk()) {
-        close(Statuses.of(chunk.getTrailerHeaders()));
+        call.close(Statuses.of(chunk.getTrailerHeaders()));
         completeStage();
       } else if (out.offer(FramedMessage.raw(chunk.data().toArrayUnsafe()))) {
         out.onWritable(0, () -> inStage.invoke(() -> tryPull(in)));
@@ -89,16 +88,9 @@ final class ResponseSink extends GraphStage<SinkShape<ChunkStreamPart>> {
       }
     }
 
-    /** The status of a cancelled call is that of whoever cancelled it. */
-    private void close(GrpcStatus status) {
-      if (!over.isDone()) {
-        out.close(status.code(), status.text());
-      }
-    }
-
     @Override
     public void postStop() {
-      close(new GrpcStatus(EtcdError.STOPPED.code(), EtcdError.STOPPED.text()));
+      call.close(new GrpcStatus(EtcdError.STOPPED.code(), EtcdError.STOPPED.text()));
       onStopped.run();
     }
   }

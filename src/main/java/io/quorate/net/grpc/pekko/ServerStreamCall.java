@@ -1,6 +1,5 @@
 package io.quorate.net.grpc.pekko;
 
-import io.quorate.net.grpc.GrpcStatus;
 import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.ResponseStream;
 import org.apache.pekko.dispatch.MessageDispatcher;
@@ -16,14 +15,12 @@ final class ServerStreamCall extends StreamingCall {
   static final int STATE_BYTES = 8 * 1024;
 
   /** A stream fails with the status of its call. The mapper logs what is unexpected. */
-  private static final Attributes NO_LOG =
+  static final Attributes NO_LOG =
       Attributes.createLogLevels(
           Attributes.logLevelOff(), Attributes.logLevelOff(), Attributes.logLevelOff());
 
-  private final HandledMethod method;
   private final Materializer materializer;
   private final MessageDispatcher dispatcher;
-  private final ResponseStream out;
   private volatile int requestBytes;
 
   /**
@@ -36,11 +33,9 @@ final class ServerStreamCall extends StreamingCall {
       MessageDispatcher dispatcher,
       RequestContext context,
       ResponseStream out) {
-    super(context);
-    this.method = method;
+    super(method, context, out);
     this.materializer = materializer;
     this.dispatcher = dispatcher;
-    this.out = out;
   }
 
   @Override
@@ -52,8 +47,7 @@ final class ServerStreamCall extends StreamingCall {
           release.run();
           onCancel();
         };
-    method
-        .handle(this, message, 0, message.length)
+    handle(message)
         .thenAcceptAsync(response -> send(response, onStopped), dispatcher)
         .exceptionally(
             failure -> {
@@ -67,12 +61,11 @@ final class ServerStreamCall extends StreamingCall {
     if (response.entity() instanceof HttpEntity.Chunked chunks) {
       chunks
           .getChunks()
-          .to(new ResponseSink(out, over(), onStopped))
+          .to(new ResponseSink(this, onStopped))
           .addAttributes(ActorAttributes.dispatcher(dispatcher.id()).and(NO_LOG))
           .run(materializer);
     } else {
-      GrpcStatus status = Statuses.of(response.getHeaders());
-      out.close(status.code(), status.text());
+      close(Statuses.of(response.getHeaders()));
       onStopped.run();
     }
   }

@@ -1,22 +1,38 @@
 package io.quorate.net.grpc.pekko;
 
+import io.quorate.net.grpc.GrpcStatus;
 import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.ResponseStream;
 import io.quorate.net.grpc.StreamHandler;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** What the calls with a stream of responses share: the context and the end. */
+/** What the calls with a stream of responses share: the request handler and the end. */
 abstract sealed class StreamingCall implements Call, StreamHandler
     permits BidiStreamCall, ServerStreamCall {
+  final ResponseStream out;
+  private final HandledMethod method;
   private final RequestContext context;
   private final CompletableFuture<Void> over = new CompletableFuture<>();
 
-  StreamingCall(RequestContext context) {
+  StreamingCall(HandledMethod method, RequestContext context, ResponseStream out) {
+    this.method = method;
     this.context = context;
+    this.out = out;
   }
 
-  /** Completes when the call is over. */
-  final CompletableFuture<Void> over() {
+  /** Passes one request to the handler. */
+  final CompletionStage<HttpResponse> handle(byte[] request) {
+    return method.handle(this, request, 0, request.length);
+  }
+
+  /** Ends the call. The status of a cancelled call is that of whoever cancelled it. */
+  final CompletionStage<Void> close(GrpcStatus status) {
+    if (!over.isDone()) {
+      out.close(status.code(), status.text());
+      over.complete(null);
+    }
     return over;
   }
 

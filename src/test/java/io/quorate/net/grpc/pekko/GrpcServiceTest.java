@@ -162,7 +162,6 @@ class GrpcServiceTest {
     MethodTable.Builder table = MethodTable.builder();
     new GrpcService<Lease>(Lease.description, LeaseHandlerFactory::partial, Service::new)
         .answeringEach(
-            "LeaseKeepAlive",
             new GrpcService<Renewal>(
                 Renewal.description, RenewalHandlerFactory::partial, Service::new))
         .addTo(table, KIT.system());
