@@ -270,7 +270,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
     if (state != State.CLOSED) {
       lastProbe++;
       health = null;
-      hasFailed |= !isReady();
+      hasFailed |= !isMember();
       isServing = true;
       setState(State.CONNECTING, why);
     }
@@ -403,7 +403,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
       if (!RetryDecision.isEtcdError(text) && state != State.UNIDENTIFIED) {
         cancelStreams(text);
       }
-      hasFailed = true;
+      hasFailed |= state != State.READY;
       wasSuspected = isMember();
       setState(state == State.READY ? State.SUSPECTED : state, text);
       probeLater();

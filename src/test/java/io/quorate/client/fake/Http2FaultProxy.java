@@ -27,7 +27,7 @@ public final class Http2FaultProxy implements AutoCloseable {
   private static final int CANCEL = 8;
   private static final int PREFACE_BYTES = 24;
 
-  private final int target;
+  private volatile int target;
   private final ServerSocket server;
   private final List<ProxyConnection> connections = new CopyOnWriteArrayList<>();
   private final List<Rule> rules = new CopyOnWriteArrayList<>();
@@ -83,6 +83,12 @@ public final class Http2FaultProxy implements AutoCloseable {
       throw new AssertionError(e);
     }
     start(this::accept);
+  }
+
+  /** Cuts all connections, and leads later ones to {@code member}. */
+  public void redirect(FakeGrpcMember member) {
+    target = member.port();
+    cut();
   }
 
   private static void start(Runnable work) {

@@ -1,0 +1,189 @@
+package io.quorate.client.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.base.EtcdError;
+import io.quorate.base.WaitLimit;
+import io.quorate.client.Client;
+import io.quorate.client.ClientException;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Lease;
+import io.quorate.client.LeaseState;
+import io.quorate.client.Range;
+import io.quorate.client.SignalRecorder;
+import io.quorate.client.Watch;
+import io.quorate.client.WatchSignal;
+import io.quorate.client.fake.FakeGrpcMember;
+import io.quorate.client.fake.FakeStore;
+import io.quorate.client.fake.Http2FaultProxy;
+import io.quorate.client.recipe.Cache;
+import io.quorate.client.recipe.Cache.Standing;
+import io.quorate.proto.etcd.MemberListRequest;
+import io.quorate.testkit.Stages;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The member at the client's endpoint changes, with or without its store. */
+class ReplacedStoreTest {
+  private final FakeStore oldStore = new FakeStore();
+  private final FakeStore newStore = new FakeStore();
+  private final FakeGrpcMember former = new FakeGrpcMember(oldStore);
+  private final FakeGrpcMember successor = new FakeGrpcMember(newStore);
+  private final Http2FaultProxy endpoint = new Http2FaultProxy(former);
+  private final Client client = open(endpoint.endpoint());
+
+  private static Client open(String... endpoints) {
+    return Client.at(endpoints).withoutMemberSync().callTimeout(WaitLimit.MAX).open();
+  }
+
+  @AfterEach
+  void close() {
+    client.close();
+    endpoint.close();
+    former.close();
+    successor.close();
+  }
+
+  private void write(FakeStore store, String value, int keys) {
+    for (int i = 0; i < keys; i++) {
+      store.put("k/" + (1000 + i), value);
+    }
+  }
+
+  private static String value(Client from) {
+    return Stages.get(from.get("k/1000")).orElseThrow().valueText();
+  }
+
+  @Test
+  void listOfAWatchStartsOverInsteadOfMixingTwoStores() {
+    write(oldStore, "old", 100);
+    write(newStore, "new", 200);
+    successor.cluster = 0xbad;
+    SignalRecorder<WatchSignal> signals = new SignalRecorder<>(1);
+    client.watch(Watch.prefix("k/").withList()).subscribe(signals);
+    await().until(() -> signals.items().size() == 1);
+    endpoint.redirect(successor);
+    await().until(() -> value(client).equals("new"));
+    signals.request(1);
+    await().until(() -> signals.items().size() == 2);
+    WatchSignal.Listing second = (WatchSignal.Listing) signals.items().get(1);
+    assertThat(second.isFirst()).isTrue();
+    assertThat(second.revision()).isEqualTo(newStore.revision());
+  }
+
+  @Test
+  void streamedRangeFailsInsteadOfMixingTwoStores() {
+    write(oldStore, "old", 100);
+    write(newStore, "new", 200);
+    successor.cluster = 0xbad;
+    SignalRecorder<KeyValue> keys = new SignalRecorder<>(1);
+    client.stream(Range.prefix("k/")).subscribe(keys);
+    await().until(() -> keys.items().size() == 1);
+    endpoint.redirect(successor);
+    await().until(() -> value(client).equals("new"));
+    keys.request(Long.MAX_VALUE);
+    await().until(keys::isOver);
+    assertThat(keys.failure()).isInstanceOf(ClientException.StoreReplaced.class);
+    assertThat(keys.items()).allMatch(kv -> kv.valueText().equals("old"));
+  }
+
+  @Test
+  void aMemberThatOnlyLagsIsNotAnotherStore() {
+    write(oldStore, "old", 10);
+    Lease lease = Stages.get(client.lease(Duration.ofMinutes(5)));
+    former.knownRevision = 3;
+    former.on(
+        RpcMethods.MEMBER_LIST,
+        call -> {
+          if (((MemberListRequest) call.request).getLinearizable()) {
+            former.knownRevision = Long.MAX_VALUE;
+          }
+          call.answer();
+        });
+    endpoint.cut();
+    await().until(() -> former.count(RpcMethods.TXN) >= 2);
+    assertThat(value(client)).isEqualTo("old");
+    assertThat(lease.isHeld()).isTrue();
+  }
+
+  @Test
+  void noticesALowerRevisionBehindAConnectionThatStays() {
+    write(oldStore, "old", 10);
+    SignalRecorder<WatchSignal> signals = new SignalRecorder<>(Long.MAX_VALUE);
+    client.watch(Watch.prefix("k/")).subscribe(signals);
+    await().until(() -> signals.items().size() == 1);
+    former.knownRevision = 3;
+    former.watches().get(0).end(FakeStore.status(EtcdError.STOPPED));
+    await().until(signals::isOver);
+    assertThat(signals.failure()).hasMessageContaining("the revision went back from 11 to 3");
+  }
+
+  @Test
+  void joinsOneRestoredMemberOfThreeAfterTheOthersStaySilent() {
+    write(oldStore, "old", 1);
+    write(newStore, "new", 5);
+    successor.cluster = 0xbad;
+    try (Http2FaultProxy second = new Http2FaultProxy(former);
+        Http2FaultProxy third = new Http2FaultProxy(former);
+        Client three = open(endpoint.endpoint(), second.endpoint(), third.endpoint())) {
+      Lease lease = Stages.get(three.lease(Duration.ofMinutes(5)));
+      second.setMode(Http2FaultProxy.Mode.REFUSE);
+      third.setMode(Http2FaultProxy.Mode.REFUSE);
+      former.close();
+      endpoint.redirect(successor);
+      assertThat(Stages.get(lease.lost()).reason()).isEqualTo(LeaseState.Reason.GONE);
+      assertThat(value(three)).isEqualTo("new");
+    }
+  }
+
+  @Test
+  void cacheDoesNotClaimToFollowUntilItHasCaughtUp() {
+    write(oldStore, "old", 1);
+    Cache cache = Stages.get(Cache.open(client, "k/"));
+    assertThat(cache.standing()).isEqualTo(Standing.FOLLOWING);
+    endpoint.setMode(Http2FaultProxy.Mode.REFUSE);
+    endpoint.cut();
+    await().until(() -> cache.standing() == Standing.RESYNCING);
+    write(oldStore, "missed", 1);
+    SignalRecorder<Cache.Snapshot> states = new SignalRecorder<>(Long.MAX_VALUE);
+    cache.snapshots().subscribe(states);
+    endpoint.setMode(Http2FaultProxy.Mode.PASS);
+    await().until(() -> states.items().stream().anyMatch(ReplacedStoreTest::follows));
+    assertThat(states.items())
+        .filteredOn(ReplacedStoreTest::follows)
+        .allMatch(state -> state.revision() == oldStore.revision());
+  }
+
+  private static boolean follows(Cache.Snapshot state) {
+    return state.standing() == Standing.FOLLOWING;
+  }
+
+  @Test
+  void cacheDoesNotTakeAFormerRevisionForOneOfTheNewStore() {
+    write(oldStore, "old", 10);
+    write(newStore, "new", 1);
+    Cache cache = Stages.get(Cache.open(client, "k/"));
+    successor.on(RpcMethods.RANGE, call -> {});
+    endpoint.redirect(successor);
+    await().until(() -> successor.count(RpcMethods.RANGE) > 0);
+    CompletionStage<Long> reached = cache.awaitRevision(2, WaitLimit.MAX);
+    assertThat(reached).isNotDone();
+    successor.resume(RpcMethods.RANGE);
+    assertThat(Stages.get(reached)).isEqualTo(2);
+    assertThat(cache.snapshot().keys()).hasSize(1);
+  }
+
+  @Test
+  void leaseThatWaitedForAConnectionIsHeld() {
+    endpoint.setMode(Http2FaultProxy.Mode.REFUSE);
+    try (Client late = open(endpoint.endpoint())) {
+      CompletionStage<Boolean> isHeld = late.lease(Duration.ofSeconds(3)).thenApply(Lease::isHeld);
+      await().pollDelay(Duration.ofSeconds(3)).until(() -> true);
+      endpoint.setMode(Http2FaultProxy.Mode.PASS);
+      assertThat(Stages.get(isHeld)).isTrue();
+    }
+  }
+}
