@@ -238,6 +238,10 @@ final class Layers {
           Map.entry("platform.process", Set.of("base")),
           Map.entry("platform.html", Set.of("base")),
           Map.entry("client", Set.of("base", "proto", "net.x509")),
+          // Adapters for libraries that the application may lack, so the client imports none.
+          Map.entry("client.micrometer", Set.of("client")),
+          Map.entry("client.opentelemetry", Set.of("base", "client")),
+          Map.entry("client.spring", Set.of("client", "client.micrometer", "client.opentelemetry")),
           // The tools share tools.cli. None of them imports the server.
           Map.entry("tools.cli", Set.of("base", "platform.files")),
           Map.entry(
@@ -450,8 +454,17 @@ final class Layers {
             .resideInAnyPackage("java..", "javax..", "org.jspecify..", root + "..", "")
             .as("x509 needs no library, since the client's artifact has it"));
     rules.put("handlers", servedByGeneratedHandlers());
-    rules.put("lmdbjava", importedOnlyBy("storage.lmdb", "org.lmdbjava.."));
-    rules.put("opentelemetry", importedOnlyBy("server.ops.tracing", "io.opentelemetry.."));
+    rules.put("lmdbjava", importedOnlyBy("org.lmdbjava..", "storage.lmdb"));
+    rules.put(
+        "opentelemetry",
+        importedOnlyBy(
+            "io.opentelemetry..", "server.ops.tracing", "client.opentelemetry", "client.spring"));
+    rules.put(
+        "spring",
+        importedOnlyBy(
+            "org.springframework.[beans|boot|context|core|test]..", "client.spring", "junit"));
+    rules.put(
+        "micrometer", importedOnlyBy("io.micrometer..", "client.micrometer", "client.spring"));
     rules.put(
         "jupiter",
         noClasses()
@@ -494,13 +507,14 @@ final class Layers {
             && call.getName().equals("bidiStream"));
   }
 
-  private ArchRule importedOnlyBy(String owner, String library) {
+  private ArchRule importedOnlyBy(String library, String... packages) {
+    List<String> owners = List.of(packages);
     return noClasses()
-        .that(new PackagePredicate("outside of " + owner, name -> !name.equals(owner)))
+        .that(new PackagePredicate("outside of " + owners, name -> !owners.contains(name)))
         .should()
         .dependOnClassesThat()
         .resideInAPackage(library)
-        .as("only " + owner + " imports " + library);
+        .as("only " + owners + " import " + library);
   }
 
   private DescribedPredicate<JavaClass> inPurePackages() {

@@ -67,6 +67,8 @@ class LayersTest {
     "handlers,server.BypassesHandler",
     "lmdbjava,node.OpensTable",
     "opentelemetry,server.MakesSpan",
+    "micrometer,client.NeedsOptionalLibraries",
+    "spring,client.NeedsOptionalLibraries",
     "node,node.store.StoreImportsRaft",
     "jupiter,chaos.ChaosImportsJUnit"
   })

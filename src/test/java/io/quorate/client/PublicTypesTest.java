@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 class PublicTypesTest {
   private static final List<String> SEEN =
       List.of("java.", "io.quorate.client.", "io.quorate.base.");
-  private static final List<String> INNER = List.of("wire", "pekko");
+  private static final List<String> INNER =
+      List.of("wire", "pekko", "micrometer", "opentelemetry", "spring");
 
   private static List<Class<?>> publicTypes() throws IOException, URISyntaxException {
     Path root = Path.of(Client.class.getProtectionDomain().getCodeSource().getLocation().toURI());
