@@ -1,0 +1,101 @@
+package io.quorate.client.micrometer;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter.MeterProvider;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+import io.quorate.client.CallListener;
+import io.quorate.client.Client;
+import io.quorate.client.ClientException;
+import io.quorate.client.ConnectionState.Status;
+import java.util.Locale;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records the timer {@code quorate.client.calls} by {@code method} and {@code outcome}, the counter
+ * {@code quorate.client.retries} by {@code method}, and the gauge {@code quorate.client.connection}
+ * by {@code state}. No tag depends on keys, endpoints or error texts. Thread-safe.
+ */
+public final class ClientMetrics implements CallListener {
+  private final MeterRegistry registry;
+  private final Tags tags;
+  private final MeterProvider<Timer> calls;
+  private final MeterProvider<Counter> retries;
+  private final AtomicReference<@Nullable Client> monitored = new AtomicReference<>();
+
+  /** Creates a listener for the only client of an application. */
+  public ClientMetrics(MeterRegistry registry) {
+    this(registry, Tags.empty());
+  }
+
+  /** Creates a listener that adds {@code tags} to its meters, to tell several clients apart. */
+  public ClientMetrics(MeterRegistry registry, Iterable<Tag> tags) {
+    this.registry = registry;
+    this.tags = Tags.of(tags);
+    this.calls =
+        Timer.builder("quorate.client.calls")
+            .description("Duration of calls, including retries and the wait for a connection")
+            .tags(this.tags)
+            .withRegistry(registry);
+    this.retries =
+        Counter.builder("quorate.client.retries")
+            .description("Attempts that failed and were retried")
+            .tags(this.tags)
+            .withRegistry(registry);
+  }
+
+  /** Reports the connection state of {@code client}, instead of any client before it. */
+  public void monitor(Client client) {
+    if (monitored.getAndSet(client) != null) {
+      return;
+    }
+    for (Status status : Status.values()) {
+      Gauge.builder("quorate.client.connection", () -> isIn(status) ? 1 : 0)
+          .description("1 for the current state of the connection, 0 for the others")
+          .tags(tags)
+          .tag("state", status.name().toLowerCase(Locale.ROOT))
+          .register(registry);
+    }
+  }
+
+  private boolean isIn(Status status) {
+    Client client = monitored.get();
+    return client != null && client.connectionState().status() == status;
+  }
+
+  @Override
+  public Call onStart(String method) {
+    Timer.Sample sample = Timer.start(registry);
+    return new Call() {
+      @Override
+      public void onRetry(String endpoint, String reason) {
+        retries.withTag("method", method).increment();
+      }
+
+      @Override
+      public void onEnd(@Nullable Throwable failure) {
+        sample.stop(calls.withTags("method", method, "outcome", outcome(failure)));
+      }
+    };
+  }
+
+  private static String outcome(@Nullable Throwable failure) {
+    if (failure == null) {
+      return "ok";
+    } else if (failure instanceof ClientException.Refused) {
+      return "refused";
+    } else if (failure instanceof ClientException.Ambiguous) {
+      return "ambiguous";
+    } else if (failure instanceof ClientException.Unavailable) {
+      return "unavailable";
+    } else if (failure instanceof ClientException.Closed) {
+      return "closed";
+    }
+    return failure instanceof CancellationException ? "cancelled" : "other";
+  }
+}
