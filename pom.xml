@@ -54,6 +54,7 @@
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <blockhound.version>1.0.16.RELEASE</blockhound.version>
     <lincheck.version>3.7</lincheck.version>
     <archunit.version>1.5.0</archunit.version>
     <reactive.streams.version>1.0.4</reactive.streams.version>
@@ -437,6 +438,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.projectreactor.tools</groupId>
+      <artifactId>blockhound</artifactId>
+      <version>${blockhound.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.jetbrains.lincheck</groupId>
       <artifactId>lincheck</artifactId>
       <version>${lincheck.version}</version>
@@ -588,6 +595,18 @@
               </target>
             </configuration>
           </execution>
+          <execution>
+            <id>contents</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <ant antfile="src/packages/artifacts.xml" target="contents" inheritRefs="true"/>
+              </target>
+            </configuration>
+          </execution>
           <!-- Tests use LMDB as members do. -->
           <execution>
             <id>test-flags</id>
@@ -618,6 +637,33 @@
               <target>
                 <delete dir="${dist}"/>
                 <copy file="${project.build.outputDirectory}/io/quorate/version.txt" todir="${dist}"/>
+              </target>
+            </configuration>
+          </execution>
+          <!-- Sources and Javadoc take a while, so only an installation makes them. -->
+          <execution>
+            <id>client</id>
+            <phase>install</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <ant antfile="src/packages/artifacts.xml" target="client" inheritRefs="true"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <id>server</id>
+            <phase>install</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <ant antfile="src/packages/artifacts.xml" target="server" inheritRefs="true"/>
+                <attachartifact file="${build.folder}/quorate-sources.jar" classifier="sources"/>
+                <attachartifact file="${build.folder}/quorate-javadoc.jar" classifier="javadoc"/>
               </target>
             </configuration>
           </execution>
@@ -674,10 +720,10 @@
               <outputDirectory>${project.build.directory}/client</outputDirectory>
               <resources>
                 <resource>
-                  <directory>src/packages</directory>
+                  <directory>src/packages/client</directory>
                   <filtering>true</filtering>
                   <includes>
-                    <include>quorate-client.pom</include>
+                    <include>quorate-client*</include>
                   </includes>
                 </resource>
               </resources>
@@ -694,6 +740,7 @@
           <finalName>quorate</finalName>
           <archive>
             <manifestEntries>
+              <Automatic-Module-Name>io.quorate</Automatic-Module-Name>
               <Implementation-Version>${project.version}</Implementation-Version>
             </manifestEntries>
           </archive>
@@ -780,7 +827,12 @@
                     <include>io/quorate/base/**</include>
                     <include>io/quorate/client/**</include>
                     <include>io/quorate/proto/**</include>
+                    <include>io/quorate/net/dns/**</include>
                     <include>io/quorate/net/x509/**</include>
+                    <include>META-INF/LICENSE</include>
+                    <include>META-INF/proto/**</include>
+                    <include>META-INF/spring/**</include>
+                    <include>META-INF/spring-configuration-metadata.json</include>
                   </includes>
                   <!-- The services of Pekko gRPC belong to the server. -->
                   <excludes>
@@ -791,14 +843,26 @@
                 <filter>
                   <artifact>*:*</artifact>
                   <excludes>
-                    <exclude>META-INF/maven/**</exclude>
+                    <exclude>META-INF/maven/**/pom.xml</exclude>
                     <exclude>META-INF/*.MF</exclude>
                     <exclude>META-INF/INDEX.LIST</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude>
                     <exclude>META-INF/native-image/**</exclude>
                     <exclude>**/module-info.class</exclude>
                     <exclude>google/**</exclude>
+                    <exclude>com/google/protobuf/UnsafeUtil$1.class</exclude>
+                    <!-- Codecs that the client does not use, and that have further licenses. -->
+                    <exclude>io/netty/handler/codec/compression/Bzip2*</exclude>
+                    <exclude>io/netty/handler/codec/compression/FastLz*</exclude>
+                    <exclude>io/netty/handler/codec/http/websocketx/**</exclude>
+                    <exclude>io/netty/handler/codec/protobuf/**</exclude>
                   </excludes>
+                </filter>
+                <filter>
+                  <artifact>io.netty:*:*:linux-aarch_64</artifact>
+                  <includes>
+                    <include>META-INF/native/**</include>
+                  </includes>
                 </filter>
               </filters>
               <relocations>
@@ -810,6 +874,12 @@
                 <relocation>
                   <pattern>META-INF/native/libnetty</pattern>
                   <shadedPattern>META-INF/native/libio_quorate_client_shaded_netty</shadedPattern>
+                </relocation>
+                <!-- ShadedLibraries says why. -->
+                <relocation>
+                  <pattern>com/google/protobuf/UnsafeUtil[$]1</pattern>
+                  <shadedPattern>io/quorate/client/wire/ShadedLibraries\$ProtobufUnsafe</shadedPattern>
+                  <rawString>true</rawString>
                 </relocation>
                 <relocation>
                   <pattern>com.google.protobuf</pattern>
@@ -829,7 +899,39 @@
                     <Implementation-Version>${project.version}</Implementation-Version>
                   </manifestEntries>
                 </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/NOTICE</resource>
+                  <file>src/packages/client/NOTICE</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/LICENSE-protobuf</resource>
+                  <file>${project.build.directory}/client/LICENSE-protobuf</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>reference.conf</resource>
+                  <file>src/packages/client/reference.conf</file>
+                </transformer>
               </transformers>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- The software bill of materials of quorate. The client's is in src/packages/client. -->
+      <plugin>
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
+        <version>2.9.3</version>
+        <executions>
+          <execution>
+            <id>server</id>
+            <phase>install</phase>
+            <goals>
+              <goal>makeBom</goal>
+            </goals>
+            <configuration>
+              <outputFormat>json</outputFormat>
+              <includeProvidedScope>false</includeProvidedScope>
             </configuration>
           </execution>
         </executions>
@@ -839,6 +941,18 @@
         <artifactId>maven-install-plugin</artifactId>
         <version>3.1.4</version>
         <executions>
+          <!-- The default execution would run first in its phase, before the files are attached. -->
+          <execution>
+            <id>default-install</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>server</id>
+            <phase>install</phase>
+            <goals>
+              <goal>install</goal>
+            </goals>
+          </execution>
           <execution>
             <id>client</id>
             <phase>install</phase>
@@ -848,6 +962,21 @@
             <configuration>
               <file>${project.build.directory}/client/quorate-client.jar</file>
               <pomFile>${project.build.directory}/client/quorate-client.pom</pomFile>
+              <sources>${project.build.directory}/client/quorate-client-sources.jar</sources>
+              <javadoc>${project.build.directory}/client/quorate-client-javadoc.jar</javadoc>
+            </configuration>
+          </execution>
+          <execution>
+            <id>client-sbom</id>
+            <phase>install</phase>
+            <goals>
+              <goal>install-file</goal>
+            </goals>
+            <configuration>
+              <file>${project.build.directory}/client/quorate-client-cyclonedx.json</file>
+              <pomFile>${project.build.directory}/client/quorate-client.pom</pomFile>
+              <classifier>cyclonedx</classifier>
+              <packaging>json</packaging>
             </configuration>
           </execution>
         </executions>
@@ -933,21 +1062,12 @@
             <removeUnusedImports/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- Warnings, Error Prone and NullAway; .mvn/jvm.config opens the compiler to them. -->
+    <!-- Warnings, Error Prone, NullAway and the format; .mvn/jvm.config opens the compiler to them. -->
     <profile>
       <id>checked</id>
       <activation>
@@ -997,6 +1117,19 @@
               </execution>
             </executions>
           </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
         </plugins>
       </build>
     </profile>
@@ -1012,8 +1145,41 @@
       </activation>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
+    </profile>
+    <!-- mvn -DskipTests -Pclient, which bin/quorate install-client runs: compiles and installs only
+         the client. The jar of quorate is then incomplete, so it is built aside and never installed. -->
+    <profile>
+      <id>client</id>
+      <properties>
+        <build.folder>${project.basedir}/target/client-alone</build.folder>
+        <maven.install.skip>true</maven.install.skip>
+      </properties>
+      <build>
+        <defaultGoal>
+          process-classes jar:jar resources:copy-resources@client shade:shade@client antrun:run@client
+          install:install-file@client install:install-file@client-sbom
+        </defaultGoal>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <includes>
+                    <include>io/quorate/base/**</include>
+                    <include>io/quorate/client/**</include>
+                    <include>io/quorate/net/dns/**</include>
+                    <include>io/quorate/net/x509/**</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- Clusters under faults, members as processes, etcd's own command line. -->
     <profile>

@@ -1,6 +1,7 @@
 # shellcheck shell=sh disable=SC2154
-# Compiles a checkout, and trains the CDS archives of any installation. bin/quorate sources this
-# file, which uses its variables and its functions say, die, add, find_java and prepare.
+# Compiles a checkout or installs its client, and trains the CDS archives of any installation.
+# bin/quorate sources this file, which uses its variables and its functions say, die, add, find_java
+# and prepare.
 
 lock_wait_seconds=900
 downloads_per_message=100
@@ -87,29 +88,33 @@ report_progress() {
         line=${line#*Compiling }
         say "  compiling ${line%% files *} files"
         ;;
-      *'] Building jar: '*) say "  packaging" ;;
+      *'[INFO] Building jar: '*) say "  packaging" ;;
     esac
   done
 }
 
-# Builds in a directory of its own, so that a failure leaves target/dist as it was.
-compile() {
-  find_java
+# Runs Maven with the arguments $@. It builds in a directory of its own, so that a failure leaves
+# target/dist as it was.
+run_maven() {
   [ -x "$jdk/bin/javac" ] || jdk=${JAVA_HOME:-}
   maven=$(command -v mvn) || maven=$home/mvnw
   part=$home/target/.build.$$ log=$home/target/build.log downloads=0
-  say "building $home/target/dist; this takes a minute or two"
   : > "$log"
   # The C2 compiler would take more time than it saves in so short a run.
   JAVA_HOME=$jdk MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" "$maven" -B \
-    -f "$home/pom.xml" -DskipTests -Dclient.skip -Dbuild.folder="$part" package \
-    < /dev/null >> "$log" 2>&1 &
+    -f "$home/pom.xml" -DskipTests "$@" -Dbuild.folder="$part" < /dev/null >> "$log" 2>&1 &
   child=$!
   while kill -0 "$child" 2> /dev/null; do
     sleep 1
     report_progress
   done < "$log"
   wait_for_child || die "the build failed, see $log"
+}
+
+compile() {
+  find_java
+  say "building $home/target/dist; this takes a minute or two"
+  run_maven -Dclient.skip package
   [ ! -e "$home/target/dist" ] || mv "$home/target/dist" "$part/old"
   mv "$part/dist" "$home/target/dist" || die "cannot write to $home/target/dist"
 }
@@ -171,6 +176,17 @@ build() {
   compile
   clean_up
   train_both || :
+}
+
+install_client() {
+  [ -f "$home/pom.xml" ] || die "there are no sources to build in $home"
+  clean_up_at_exit
+  take_lock
+  find_java
+  say "building the client; this takes about a minute"
+  run_maven -Pclient
+  version=$(print_version)
+  say "installed io.quorate:quorate-client:${version##* } in the local Maven repository"
 }
 
 # Builds a checkout for the command $1 if it lacks the jar of its version. A member does not wait

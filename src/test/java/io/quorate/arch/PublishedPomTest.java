@@ -26,11 +26,19 @@ class PublishedPomTest {
 
   @BeforeAll
   static void read() throws Exception {
-    pom = DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(new File("pom.xml"));
+    pom = parse("pom.xml");
+  }
+
+  private static Document parse(String file) throws Exception {
+    return DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(new File(file));
   }
 
   private static List<String> texts(String path) throws XPathExpressionException {
-    NodeList found = (NodeList) XPATH.evaluate(path, pom, XPathConstants.NODESET);
+    return texts(pom, path);
+  }
+
+  private static List<String> texts(Document of, String path) throws XPathExpressionException {
+    NodeList found = (NodeList) XPATH.evaluate(path, of, XPathConstants.NODESET);
     return IntStream.range(0, found.getLength())
         .mapToObj(i -> found.item(i).getTextContent())
         .toList();
@@ -48,6 +56,30 @@ class PublishedPomTest {
             "pekko-actor_${scala.binary}",
             "pekko-pki_${scala.binary}",
             "pekko-http-spray-json_${scala.binary}");
+  }
+
+  /** The client's POM is written by hand, so it could name a library that is never tested. */
+  @Test
+  void clientDependsOnlyOptionallyAndOnVersionsOfThisPom() throws Exception {
+    Document client = parse("src/packages/client/quorate-client.pom");
+    assertThat(texts(client, "//dependency[not(optional='true')]")).isEmpty();
+    assertThat(texts(client, "//dependency/version"))
+        .isNotEmpty()
+        .allSatisfy(
+            version -> {
+              assertThat(version).startsWith("${");
+              String property = version.substring(2, version.length() - 1);
+              assertThat(texts("/project/properties/" + property)).hasSize(1);
+            });
+    assertThat(texts(client, "//license/name")).isEqualTo(texts("//license/name"));
+  }
+
+  /** Maven downloads a plugin that has an execution, even if that is then skipped. */
+  @Test
+  void onlyACheckedBuildNeedsTheFormatter() throws XPathExpressionException {
+    String executions = "/build/plugins/plugin[artifactId='spotless-maven-plugin']//execution";
+    assertThat(texts("/project" + executions)).isEmpty();
+    assertThat(texts("//profile[id='checked']" + executions + "/phase")).containsExactly("verify");
   }
 
   /** Gradle replaces no properties in them. */

@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,7 +46,56 @@ class InstallIT {
     List<String> serve =
         List.of("env", "QUORATE_DIST=" + build.resolve("dist"), tree + "/bin/quorate", "serve");
     if (install(tree, "-Dbuild.folder=" + build)) {
+      assertIsComplete(folder.resolve("repository"), "quorate-client");
+      assertIsComplete(folder.resolve("repository"), "quorate");
+      assertThat(entries(installed(folder.resolve("repository"), "quorate", "-javadoc.jar")))
+          .contains("io/quorate/embedded/Quorate.html", "io/quorate/junit/QuorateTest.html");
+      assertThat(build.resolve("dist/archive")).doesNotExist();
       test(serve, SERVER_FIRST, CLIENT_FIRST);
+    }
+  }
+
+  @Test
+  void oneCommandInstallsTheClientAlone() throws Exception {
+    Path repository = folder.resolve("client-repository");
+    String options = "MAVEN_OPTS=-Dmaven.repo.local=" + repository;
+    Path tree = Path.of("").toAbsolutePath();
+    run(INSTALL_WITHIN, folder, List.of("env", options, tree + "/bin/quorate", "install-client"));
+    assertIsComplete(repository, "quorate-client");
+    assertThat(entries(installed(repository, "quorate-client", "-javadoc.jar")))
+        .noneMatch(name -> name.startsWith("io/quorate/embedded"));
+    assertThat(entries(installed(repository, "quorate-client", ".jar")))
+        .containsExactlyInAnyOrderElementsOf(entries(Path.of("target/client/quorate-client.jar")));
+    assertThat(repository.resolve("io/quorate/quorate")).doesNotExist();
+    assertThat(repository.resolve("com/diffplug")).doesNotExist();
+  }
+
+  /** Checks the files that Maven Central asks for. */
+  private static void assertIsComplete(Path repository, String artifact) throws IOException {
+    assertThat(installed(repository, artifact, ".pom"))
+        .content()
+        .contains("<artifactId>" + artifact + "</artifactId>", "<licenses>");
+    assertThat(entries(installed(repository, artifact, ".jar")))
+        .contains("META-INF/LICENSE", "META-INF/NOTICE", "META-INF/proto/kv.proto");
+    assertThat(entries(installed(repository, artifact, "-sources.jar")))
+        .contains("io/quorate/client/Client.java");
+    assertThat(entries(installed(repository, artifact, "-javadoc.jar")))
+        .contains("io/quorate/client/Client.html", "io/quorate/base/Bytes.html")
+        .noneMatch(name -> name.matches("io/quorate/(server|client/(wire|flow|shaded))/.*"));
+    assertThat(installed(repository, artifact, "-cyclonedx.json"))
+        .content()
+        .contains("pkg:maven/io.quorate/" + artifact + "@", "pkg:maven/io.netty/netty-codec-http2@")
+        .doesNotContain("pkg:maven/org.assertj");
+  }
+
+  private static Path installed(Path repository, String artifact, String ending) {
+    String file = artifact + "-" + Version.QUORATE + ending;
+    return repository.resolve(Path.of("io", "quorate", artifact, Version.QUORATE, file));
+  }
+
+  private static List<String> entries(Path jar) throws IOException {
+    try (ZipFile zip = new ZipFile(jar.toFile())) {
+      return zip.stream().map(ZipEntry::getName).toList();
     }
   }
 

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -111,6 +112,34 @@ class LauncherBuildTest extends LauncherTree {
     assertThat(run(env, launcher.toString(), "build").exitCode()).isZero();
     assertThat(files("target")).containsExactly("build.log", "dist");
     assertThat(files("target/dist/archive")).hasSize(2);
+  }
+
+  @Test
+  void installsTheClientWithoutADistributionOrArchives() throws Exception {
+    script(tools.resolve("mvn"), FAKE_MAVEN + "echo \"$MAVEN_OPTS\"\n");
+    Map<String, String> user = new HashMap<>(env);
+    user.put("MAVEN_OPTS", "-Dmaven.repo.local=elsewhere");
+    Run run = run(user, launcher.toString(), "install-client");
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    assertThat(run.err()).contains("installed io.quorate:quorate-client:" + Version.QUORATE + " ");
+    assertThat(Files.readAllLines(tools.resolve("calls")))
+        .singleElement()
+        .asString()
+        .contains("-DskipTests -Pclient");
+    assertThat(home.resolve("target/build.log")).content().contains("maven.repo.local=elsewhere");
+    assertThat(files("target")).containsExactly("build.log");
+  }
+
+  @Test
+  void failedInstallationOfTheClientSaysWhy() throws Exception {
+    script(tools.resolve("mvn"), "#!/bin/sh\nexit 1\n");
+    Run failed = run(env, launcher.toString(), "install-client");
+    assertThat(failed.exitCode()).isEqualTo(1);
+    assertThat(failed.err()).endsWith("/target/build.log\n").doesNotContain("installed");
+    Files.delete(home.resolve("pom.xml"));
+    Run withoutSources = run(env, launcher.toString(), "install-client");
+    assertThat(withoutSources.exitCode()).isEqualTo(1);
+    assertThat(withoutSources.err()).contains("there are no sources to build");
   }
 
   @Test

@@ -25,6 +25,10 @@ final class IoThreads {
 
   private static final int SCRATCH_BYTES = 8 * 1024;
 
+  static {
+    ShadedLibraries.configureNetty();
+  }
+
   private final Factory factory = new Factory();
   private final EventLoopGroup group;
   private final EventLoop firstLoop;

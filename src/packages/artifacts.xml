@@ -1,0 +1,75 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- What accompanies the classes of both artifacts. pom.xml calls these targets. -->
+<project name="artifacts">
+  <property name="classes" location="${project.build.outputDirectory}"/>
+  <property name="client" location="${project.build.directory}/client"/>
+
+  <patternset id="client.sources"
+              includes="io/quorate/base/** io/quorate/client/** io/quorate/net/dns/** io/quorate/net/x509/**"/>
+
+  <!-- The packages that programs use, and the types of base in their signatures. -->
+  <patternset id="client.api"
+              includes="io/quorate/client/** io/quorate/base/Bytes.java io/quorate/base/EtcdError.java"
+              excludes="io/quorate/client/flow/** io/quorate/client/wire/**"/>
+  <patternset id="server.api" includes="io/quorate/chaos/junit/* io/quorate/embedded/* io/quorate/junit/*">
+    <patternset refid="client.api"/>
+  </patternset>
+
+  <macrodef name="documentation">
+    <attribute name="api"/>
+    <attribute name="title"/>
+    <attribute name="jar"/>
+    <sequential>
+      <delete dir="${project.build.directory}/javadoc"/>
+      <javadoc destdir="${project.build.directory}/javadoc" windowtitle="@{title} ${project.version}"
+               classpathref="maven.compile.classpath" encoding="UTF-8" useexternalfile="true" failonerror="true">
+        <fileset dir="src/main/java">
+          <patternset refid="@{api}"/>
+        </fileset>
+        <arg line="-quiet -notimestamp -Xdoclint:none -J-XX:TieredStopAtLevel=1"/>
+      </javadoc>
+      <jar destfile="@{jar}" basedir="${project.build.directory}/javadoc"
+           modificationtime="${project.build.outputTimestamp}"/>
+    </sequential>
+  </macrodef>
+
+  <target name="contents" description="What both jars contain, and the licenses in the client's">
+    <copy todir="${classes}/META-INF">
+      <fileset file="LICENSE"/>
+      <fileset file="src/packages/NOTICE"/>
+      <fileset dir="src/main" includes="proto/*.proto"/>
+    </copy>
+    <!-- protobuf-java has its license only at the top of its proto files. -->
+    <concat destfile="${client}/LICENSE-protobuf">
+      <zipentry zipfile="${com.google.protobuf:protobuf-java:jar}" name="google/protobuf/empty.proto"/>
+      <filterchain>
+        <tokenfilter>
+          <filetokenizer/>
+          <replaceregex pattern="\nsyntax = .*" replace="" flags="s"/>
+          <replaceregex pattern="^// ?" replace="" flags="gm"/>
+        </tokenfilter>
+      </filterchain>
+    </concat>
+  </target>
+
+  <target name="client" description="Sources and Javadoc of quorate-client">
+    <delete file="${client}/quorate-client-sources.jar"/>
+    <jar destfile="${client}/quorate-client-sources.jar" modificationtime="${project.build.outputTimestamp}">
+      <fileset dir="src/main/java">
+        <patternset refid="client.sources"/>
+      </fileset>
+      <fileset dir="${classes}" includes="META-INF/LICENSE META-INF/proto/*"/>
+    </jar>
+    <documentation api="client.api" title="Quorate client" jar="${client}/quorate-client-javadoc.jar"/>
+  </target>
+
+  <target name="server" description="Sources and Javadoc of quorate">
+    <delete file="${project.build.directory}/quorate-sources.jar"/>
+    <jar destfile="${project.build.directory}/quorate-sources.jar" modificationtime="${project.build.outputTimestamp}">
+      <fileset dir="src/main/java"/>
+      <fileset dir="${generated.messages}"/>
+      <fileset dir="${classes}" includes="META-INF/LICENSE META-INF/NOTICE META-INF/proto/*"/>
+    </jar>
+    <documentation api="server.api" title="Quorate" jar="${project.build.directory}/quorate-javadoc.jar"/>
+  </target>
+</project>
