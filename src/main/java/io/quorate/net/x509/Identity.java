@@ -9,6 +9,7 @@ import java.security.SignatureException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What one side shows in a handshake.
@@ -21,16 +22,27 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
   public static ReloadingFiles<Identity> open(
       Path certificate, Path key, ReloadingFiles.Listener listener) throws IOException {
     return ReloadingFiles.open(
-        List.of(certificate, key), pem -> parse(pem.get(0), pem.get(1)), listener);
+        List.of(certificate, key),
+        pem -> parse(pem.get(0), pem.get(1), Optional.empty()),
+        listener);
   }
 
-  private static Identity parse(String certificates, String key) throws GeneralSecurityException {
+  /**
+   * Parses a chain and its key in PEM, and checks that they belong together.
+   *
+   * @param password is needed if the key is encrypted
+   */
+  public static Identity parse(String certificates, String key, Optional<char[]> password)
+      throws GeneralSecurityException {
     List<X509Certificate> chain = Pem.chain(certificates);
-    Identity identity = new Identity(Pem.key(key), chain);
-    if (!isPair(identity.key(), chain.get(0))) {
+    return of(Pem.key(key, password), chain);
+  }
+
+  static Identity of(PrivateKey key, List<X509Certificate> chain) throws GeneralSecurityException {
+    if (!isPair(key, chain.get(0))) {
       throw new GeneralSecurityException("tls: private key does not match public key");
     }
-    return identity;
+    return new Identity(key, chain);
   }
 
   private static boolean isPair(PrivateKey key, X509Certificate certificate)

@@ -1,6 +1,7 @@
 package io.quorate.net.x509;
 
 import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
@@ -10,6 +11,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -28,6 +30,8 @@ public final class Pem {
   /** The header of an encrypted key in an older format (RFC 1421, section 4.6.1.1). */
   private static final String ENCRYPTED = "Proc-Type: 4,ENCRYPTED";
 
+  private static final String DEK_INFO = "DEK-Info:";
+
   /** A block: its label, and the lines between its first and its last. */
   private record Block(String label, List<String> lines) {
     byte[] content() throws GeneralSecurityException {
@@ -42,6 +46,21 @@ public final class Pem {
   }
 
   private Pem() {}
+
+  /**
+   * PEM as Go would read it, from PEM as editors and shells save it: in UTF-16, with byte order
+   * marks, or indented.
+   *
+   * @param content one character for each byte
+   */
+  public static String normalized(String content) {
+    boolean isUtf16 = content.startsWith("\u00ff\u00fe") || content.startsWith("\u00fe\u00ff");
+    String text =
+        new String(
+            content.getBytes(StandardCharsets.ISO_8859_1),
+            isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+    return String.join("\n", text.replace("\ufeff", "").lines().map(String::strip).toList());
+  }
 
   /** The complete blocks in {@code text}, in order. Ignores other content. */
   private static List<Block> blocks(String text) {
@@ -112,12 +131,17 @@ public final class Pem {
     throw new GeneralSecurityException("failed to find a public key in PEM");
   }
 
-  /** The first private key in {@code text}. */
+  /** The first private key in {@code text}, which must not be encrypted. */
   public static PrivateKey key(String text) throws GeneralSecurityException {
+    return key(text, Optional.empty());
+  }
+
+  /** The first private key in {@code text}; {@code password} is needed if it is encrypted. */
+  static PrivateKey key(String text, Optional<char[]> password) throws GeneralSecurityException {
     List<Block> blocks = blocks(text);
     for (Block block : blocks) {
       if (block.label().endsWith(PRIVATE_KEY)) {
-        return key(block);
+        return key(block, password);
       }
     }
     if (blocks.isEmpty()) {
@@ -133,11 +157,22 @@ public final class Pem {
             + labels(blocks));
   }
 
-  private static PrivateKey key(Block block) throws GeneralSecurityException {
-    if (block.label().equals("ENCRYPTED " + PRIVATE_KEY) || block.lines().contains(ENCRYPTED)) {
+  private static PrivateKey key(Block block, Optional<char[]> password)
+      throws GeneralSecurityException {
+    boolean isPkcs8 = block.label().equals("ENCRYPTED " + PRIVATE_KEY);
+    if (!isPkcs8 && !block.lines().contains(ENCRYPTED)) {
+      return KeyFormats.privateKey(block.content());
+    }
+    if (password.isEmpty()) {
       throw new GeneralSecurityException("tls: the private key is encrypted");
     }
-    return KeyFormats.privateKey(block.content());
+    if (isPkcs8) {
+      return EncryptedKeys.pkcs8(block.content(), password.get());
+    }
+    String header =
+        block.lines().stream().filter(line -> line.startsWith(DEK_INFO)).findAny().orElse(DEK_INFO);
+    return EncryptedKeys.openSsl(
+        header.substring(DEK_INFO.length()), block.content(), password.get());
   }
 
   /** Encodes {@code der} as a block with {@code label}. */

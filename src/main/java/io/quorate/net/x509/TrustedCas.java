@@ -42,11 +42,17 @@ public record TrustedCas(List<X509Certificate> all, List<X509Certificate> named)
     return ReloadingFiles.open(List.of(file.get()), pem -> parse(pem.get(0)), listener)::get;
   }
 
-  static TrustedCas parse(String pem) throws GeneralSecurityException {
-    List<X509Certificate> all = List.copyOf(Pem.certificates(pem));
+  /** The certificates in {@code pem}; at least one. */
+  public static TrustedCas parse(String pem) throws GeneralSecurityException {
+    List<X509Certificate> all = Pem.certificates(pem);
     if (all.isEmpty()) {
       throw new GeneralSecurityException("tls: failed to find a CA certificate");
     }
+    return of(all);
+  }
+
+  static TrustedCas of(List<X509Certificate> certificates) {
+    List<X509Certificate> all = List.copyOf(certificates);
     int bytes =
         all.stream()
             .mapToInt(ca -> LENGTH_BYTES + ca.getSubjectX500Principal().getEncoded().length)
@@ -54,7 +60,8 @@ public record TrustedCas(List<X509Certificate> all, List<X509Certificate> named)
     return new TrustedCas(all, bytes <= NAMES_BYTES_MAX ? all : List.of());
   }
 
-  private static TrustedCas ofJdk() {
+  /** The CAs of the JDK, which loads them at the first use. Blocks. */
+  public static TrustedCas ofJdk() {
     try {
       TrustManagerFactory factory =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
