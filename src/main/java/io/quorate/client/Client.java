@@ -8,12 +8,15 @@ import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.RpcMethod.Idempotency;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.CompactionRequest;
+import java.net.URI;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow.Publisher;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * A client of a Quorate or etcd cluster. It is thread-safe and uses one connection to each member,
@@ -53,17 +56,50 @@ public final class Client implements AutoCloseable {
 
   /**
    * Configures a client for the members at {@code endpoints}: {@code http://host:port}, {@code
-   * https://host:port} or {@code host:port}. One reachable endpoint is enough.
+   * https://host:port}, {@code host:port}, {@code unix://path} or {@code unixs://path}. Each string
+   * may be a list with commas or spaces. One reachable endpoint is enough.
    *
    * @throws IllegalArgumentException if one of them is not an endpoint; the message names it
    */
   public static ClientBuilder at(String... endpoints) {
-    return ClientBuilder.at(endpoints);
+    return ClientBuilder.at(List.of(endpoints));
   }
 
   /** As {@link #at(String...)}. */
   public static ClientBuilder at(List<String> endpoints) {
     return ClientBuilder.at(endpoints);
+  }
+
+  /** As {@link #at(String...)}, for a collection of {@link URI}s or of strings. */
+  // With Collection<URI>, at(List.of()) and at(new ArrayList<>()) would be ambiguous.
+  public static ClientBuilder at(Collection<?> endpoints) {
+    return ClientBuilder.at(endpoints);
+  }
+
+  /** As {@link #at(String...)}. */
+  public static ClientBuilder at(URI endpoint, URI... more) {
+    return ClientBuilder.at(Stream.concat(Stream.of(endpoint), Stream.of(more)).toList());
+  }
+
+  /**
+   * Configures a client for the members in the DNS SRV records {@code _etcd-client-ssl._tcp} of
+   * {@code domain}. If there are none, a client without TLS settings takes those of {@code
+   * _etcd-client._tcp}. Certificates must be valid for {@code domain}, unless {@link
+   * ClientBuilder#serverName} is set. The records are looked up in the background, and again while
+   * no member is ready.
+   *
+   * @throws IllegalArgumentException if {@code domain} is not a DNS name
+   */
+  public static ClientBuilder discover(String domain) {
+    return discover(domain, "");
+  }
+
+  /**
+   * As {@link #discover(String)}, for one of several clusters in a domain: the records are {@code
+   * _etcd-client-ssl-<service>._tcp} and {@code _etcd-client-<service>._tcp}.
+   */
+  public static ClientBuilder discover(String domain, String service) {
+    return ClientBuilder.discover(domain, service);
   }
 
   // Views.

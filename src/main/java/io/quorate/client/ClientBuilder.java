@@ -1,18 +1,32 @@
 package io.quorate.client;
 
+import io.quorate.base.Url;
 import io.quorate.client.wire.ChannelSettings;
 import io.quorate.client.wire.ChannelSettings.Credentials;
+import io.quorate.client.wire.ChannelSettings.SrvQuery;
 import io.quorate.client.wire.ChannelSettings.Timeouts;
 import io.quorate.client.wire.ConnectionLog;
 import io.quorate.client.wire.Endpoint;
 import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.TlsSettings;
+import io.quorate.client.wire.TlsSource;
+import io.quorate.client.wire.TlsSource.KeyAccess;
+import io.quorate.net.dns.DnsSettings;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of a client. Immutable: each method returns a copy, so several clients can
@@ -25,52 +39,219 @@ public final class ClientBuilder {
   /** The maximum timeout. */
   public static final Duration TIMEOUT_MAX = Duration.ofDays(1);
 
+  private static final int DOMAIN_CHARS_MAX = 254;
+
+  /** Pairs of methods of which a client could obey only one. */
+  private static final List<List<String>> CONTRADICTIONS =
+      List.of(
+          List.of("user", "token"),
+          List.of("caCertificate", "trustStore"),
+          List.of("caCertificate", "insecureSkipTlsVerify"),
+          List.of("trustStore", "insecureSkipTlsVerify"),
+          List.of("clientCertificate", "keyStore"),
+          List.of("sslContext", "caCertificate"),
+          List.of("sslContext", "trustStore"),
+          List.of("sslContext", "clientCertificate"),
+          List.of("sslContext", "keyStore"),
+          List.of("sslContext", "insecureSkipTlsVerify"));
+
+  /** The methods that make a client use TLS. */
+  private static final List<String> TLS_METHODS =
+      List.of(
+          "caCertificate",
+          "trustStore",
+          "clientCertificate",
+          "keyStore",
+          "sslContext",
+          "serverName",
+          "insecureSkipTlsVerify");
+
   private final ChannelSettings settings;
+  private final Target target;
   private final String token;
   private final Reporting reporting;
+
+  /** The methods that were called, of those that {@link #open} checks. */
+  private final List<String> called;
+
+  /** Where the cluster is. What that means depends on the TLS settings, which come later. */
+  private sealed interface Target {}
+
+  private record Listed(List<String> endpoints) implements Target {}
+
+  private record InDns(String domain, String service, DnsSettings dns) implements Target {}
 
   /** Who learns what a client does. */
   private record Reporting(List<CallListener> listeners, boolean logs) {}
 
-  private ClientBuilder(ChannelSettings settings, String token, Reporting reporting) {
+  private ClientBuilder(Target target) {
+    this(
+        new ChannelSettings(
+            List.of(), TlsSettings.DEFAULT, Optional.empty(), Timeouts.DEFAULT, true, 1),
+        target,
+        "",
+        new Reporting(List.of(), true),
+        List.of());
+  }
+
+  private ClientBuilder(
+      ChannelSettings settings,
+      Target target,
+      String token,
+      Reporting reporting,
+      List<String> called) {
     this.settings = settings;
+    this.target = target;
     this.token = token;
     this.reporting = reporting;
+    this.called = called;
   }
 
-  static ClientBuilder at(List<String> endpoints) {
-    if (endpoints.isEmpty()) {
+  static ClientBuilder at(Collection<?> endpoints) {
+    List<String> texts = new ArrayList<>();
+    for (Object each : endpoints) {
+      if (each instanceof String list) {
+        texts.addAll(Endpoint.split(list));
+      } else if (each instanceof URI uri) {
+        boolean isSocket = uri.getScheme() != null && uri.getScheme().startsWith("unix");
+        texts.add(isSocket ? uri.getScheme() + ":" + uri.getSchemeSpecificPart() : uri.toString());
+      } else {
+        throw new IllegalArgumentException(
+            "cannot use endpoint " + each + ": it is neither a string nor a URI");
+      }
+    }
+    if (texts.isEmpty()) {
       throw new IllegalArgumentException("a client needs at least one endpoint");
     }
-    List<Endpoint> parsed = endpoints.stream().map(Endpoint::parse).distinct().toList();
-    return new ClientBuilder(
-        new ChannelSettings(
-            parsed, TlsSettings.DEFAULT, Optional.empty(), Timeouts.DEFAULT, true, 1),
-        "",
-        new Reporting(List.of(), true));
+    for (String text : texts) {
+      var unused = Endpoint.parse(text);
+    }
+    return new ClientBuilder(new Listed(List.copyOf(texts)));
   }
 
-  /** Trusts the CA certificates in {@code pem} for {@code https} endpoints. */
-  public ClientBuilder caCertificate(Path pem) {
-    TlsSettings tls = settings.tls();
-    return withTls(
-        new TlsSettings(Optional.of(pem), tls.identity(), tls.serverName(), tls.verifies()));
+  static ClientBuilder discover(String domain, String service) {
+    if (domain.length() > DOMAIN_CHARS_MAX || !domain.matches("([\\w-]{1,63}(\\.|$))+")) {
+      throw new IllegalArgumentException("cannot use domain " + domain + ": it is not a DNS name");
+    }
+    if (!service.matches("[\\w-]*")) {
+      throw new IllegalArgumentException(
+          "cannot use service name " + service + ": it is not part of a DNS label");
+    }
+    return new ClientBuilder(new InDns(domain, service, DnsSettings.SYSTEM));
   }
 
   /**
-   * Presents a client certificate to members that request one.
+   * Asks {@code server} for the SRV records of {@link Client#discover}, instead of the DNS servers
+   * of the system. The JVM still resolves the host names in the records.
+   */
+  public ClientBuilder dnsServer(InetSocketAddress server) {
+    String authority = Url.authority(server.getHostString(), server.getPort());
+    DnsSettings dns = new DnsSettings(authority, DnsSettings.SYSTEM.resolvConf());
+    Target other = target instanceof InDns in ? new InDns(in.domain(), in.service(), dns) : target;
+    return new ClientBuilder(settings, other, token, reporting, called).noting("dnsServer");
+  }
+
+  /**
+   * Trusts the CA certificates in a PEM file, instead of those of the JVM. Like all files of a
+   * client it is read again for each connection; if it has become invalid, the client logs a
+   * warning and keeps the last valid content.
+   */
+  public ClientBuilder caCertificate(Path pem) {
+    return withTls("caCertificate", settings.tls().withTrusted(TlsSource.cas(pem)));
+  }
+
+  /** As {@link #caCertificate(Path)}, with the content of the file. */
+  public ClientBuilder caCertificate(byte[] pem) {
+    return withTls("caCertificate", settings.tls().withTrusted(TlsSource.cas(pem)));
+  }
+
+  /** As {@link #caCertificate(Path)}, with the text of the file. */
+  public ClientBuilder caCertificatePem(String pem) {
+    return caCertificate(pem.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /**
+   * Trusts the certificates in a PKCS #12 or JKS file, instead of those of the JVM.
+   *
+   * @param password null if the certificates can be read without one
+   */
+  public ClientBuilder trustStore(Path file, char @Nullable [] password) {
+    return withTls("trustStore", settings.tls().withTrusted(TlsSource.trustStore(file, password)));
+  }
+
+  /** Trusts the certificates that {@code store} has when the client is opened. */
+  public ClientBuilder trustStore(KeyStore store) {
+    return withTls("trustStore", settings.tls().withTrusted(TlsSource.trustStore(store)));
+  }
+
+  /**
+   * Presents a client certificate to members that request one. Both may be in the same file.
    *
    * @param certificate the certificate chain, PEM
-   * @param key the private key, PEM in PKCS #8, PKCS #1 or SEC 1, not encrypted
+   * @param key the private key, PEM in PKCS #8, PKCS #1 or SEC 1; see {@link #keyPassword}
    */
   public ClientBuilder clientCertificate(Path certificate, Path key) {
-    TlsSettings tls = settings.tls();
     return withTls(
-        new TlsSettings(
-            tls.trusted(),
-            Optional.of(new TlsSettings.Identity(certificate, key)),
-            tls.serverName(),
-            tls.verifies()));
+        "clientCertificate", settings.tls().withIdentity(TlsSource.identity(certificate, key)));
+  }
+
+  /** As {@link #clientCertificate(Path, Path)}, with the content of the files. */
+  public ClientBuilder clientCertificate(byte[] certificate, byte[] key) {
+    return withTls(
+        "clientCertificate", settings.tls().withIdentity(TlsSource.identity(certificate, key)));
+  }
+
+  /** As {@link #clientCertificate(Path, Path)}, with the text of the files. */
+  public ClientBuilder clientCertificatePem(String certificate, String key) {
+    return clientCertificate(
+        certificate.getBytes(StandardCharsets.UTF_8), key.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /**
+   * Presents the client certificate in a PKCS #12 or JKS file.
+   *
+   * @param password that of the file, and of its key unless {@link #keyPassword} is set
+   */
+  public ClientBuilder keyStore(Path file, char[] password) {
+    return withTls("keyStore", settings.tls().withIdentity(TlsSource.keyStore(file, password)));
+  }
+
+  /**
+   * Presents the client certificate that {@code store} has when the client is opened.
+   *
+   * @param password that of its key
+   */
+  public ClientBuilder keyStore(KeyStore store, char[] password) {
+    return withTls("keyStore", settings.tls().withIdentity(TlsSource.keyStore(store, password)));
+  }
+
+  /** Sets the password of an encrypted PEM key, or of a key that has its own in a key store. */
+  public ClientBuilder keyPassword(char[] password) {
+    KeyAccess key = new KeyAccess(Optional.of(password.clone()), settings.tls().key().alias());
+    return withTls("keyPassword", settings.tls().withKey(key));
+  }
+
+  /** Chooses among the keys of a key store that has several. */
+  public ClientBuilder keyAlias(String alias) {
+    KeyAccess key = new KeyAccess(settings.tls().key().password(), Optional.of(alias));
+    return withTls("keyAlias", settings.tls().withKey(key));
+  }
+
+  /**
+   * Takes the trusted CAs and the client certificate from {@code context}. Its trust manager is
+   * asked to verify the name of each member, too.
+   */
+  public ClientBuilder sslContext(SSLContext context) {
+    Objects.requireNonNull(context, "context");
+    return sslContext(() -> context);
+  }
+
+  /**
+   * As {@link #sslContext(SSLContext)}, for a context that gets replaced. {@code contexts} is asked
+   * for each connection, on threads that may block. If it throws, the client dials again later.
+   */
+  public ClientBuilder sslContext(Supplier<SSLContext> contexts) {
+    return withTls("sslContext", settings.tls().withContext(contexts));
   }
 
   /**
@@ -78,9 +259,10 @@ public final class ClientBuilder {
    * of the endpoint.
    */
   public ClientBuilder serverName(String name) {
-    TlsSettings tls = settings.tls();
-    return withTls(
-        new TlsSettings(tls.trusted(), tls.identity(), Optional.of(name), tls.verifies()));
+    if (name.isBlank()) {
+      throw new IllegalArgumentException("a server name must not be empty");
+    }
+    return withTls("serverName", settings.tls().withServerName(name));
   }
 
   /**
@@ -88,44 +270,75 @@ public final class ClientBuilder {
    * modify all data, so use it for testing only.
    */
   public ClientBuilder insecureSkipTlsVerify() {
-    TlsSettings tls = settings.tls();
-    return withTls(new TlsSettings(tls.trusted(), tls.identity(), tls.serverName(), false));
+    return withTls("insecureSkipTlsVerify", settings.tls().withoutVerification());
   }
 
-  /** The same as {@link #caCertificate}. */
+  /** The same as {@link #caCertificate(Path)}. */
   public ClientBuilder trusting(Path pem) {
     return caCertificate(pem);
   }
 
-  /** The same as {@link #clientCertificate}. */
+  /**
+   * Presents a client certificate.
+   *
+   * @deprecated use {@link #clientCertificate(Path, Path)}
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // the client has no annotations of Error Prone
   public ClientBuilder showing(Path certificate, Path key) {
     return clientCertificate(certificate, key);
   }
 
-  /** The same as {@link #serverName}. */
+  /**
+   * Sets the name to verify.
+   *
+   * @deprecated use {@link #serverName}
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
   public ClientBuilder expecting(String name) {
     return serverName(name);
   }
 
-  /** The same as {@link #insecureSkipTlsVerify}. */
+  /**
+   * Disables the verification of server certificates.
+   *
+   * @deprecated use {@link #insecureSkipTlsVerify}
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
   public ClientBuilder trustingEveryone() {
     return insecureSkipTlsVerify();
   }
 
-  private ClientBuilder withTls(TlsSettings tls) {
-    return new ClientBuilder(settings.with(tls), token, reporting);
+  private ClientBuilder withTls(String method, TlsSettings tls) {
+    return with(settings.with(tls)).noting(method);
+  }
+
+  private ClientBuilder with(ChannelSettings other) {
+    return new ClientBuilder(other, target, token, reporting, called);
+  }
+
+  private ClientBuilder with(Reporting other) {
+    return new ClientBuilder(settings, target, token, other, called);
+  }
+
+  private ClientBuilder noting(String method) {
+    List<String> all = Stream.concat(called.stream(), Stream.of(method)).distinct().toList();
+    return new ClientBuilder(settings, target, token, reporting, all);
   }
 
   /** Authenticates as a user. The auth token is renewed whenever a member rejects it. */
   public ClientBuilder user(String name, String password) {
-    return new ClientBuilder(settings.with(new Credentials(name, password)), token, reporting);
+    return with(settings.with(new Credentials(name, password))).noting("user");
   }
 
   /**
    * Authenticates with an externally issued token, such as a JSON Web Token. It is never renewed.
+   * An empty one means none.
    */
   public ClientBuilder token(String issued) {
-    return new ClientBuilder(settings, issued, reporting);
+    return new ClientBuilder(settings, target, issued, reporting, called);
   }
 
   /**
@@ -153,12 +366,12 @@ public final class ClientBuilder {
   }
 
   private ClientBuilder withTimeouts(Timeouts timing) {
-    return new ClientBuilder(settings.with(timing), token, reporting);
+    return with(settings.with(timing));
   }
 
   /** Uses only the configured endpoints, and ignores those in the cluster's member list. */
   public ClientBuilder withoutMemberSync() {
-    return new ClientBuilder(settings.withoutMemberSync(), token, reporting);
+    return with(settings.withoutMemberSync());
   }
 
   /** Sets the number of I/O threads, at most {@link #IO_THREADS_MAX}; 1 by default. */
@@ -166,29 +379,34 @@ public final class ClientBuilder {
     if (count < 1 || count > IO_THREADS_MAX) {
       throw new IllegalArgumentException("1 to " + IO_THREADS_MAX + " threads, not " + count);
     }
-    return new ClientBuilder(settings.withThreads(count), token, reporting);
+    return with(settings.withThreads(count));
   }
 
   /** Adds a listener for the calls of the client. */
   public ClientBuilder listener(CallListener listener) {
     List<CallListener> all = new ArrayList<>(reporting.listeners());
     all.add(listener);
-    return new ClientBuilder(settings, token, new Reporting(List.copyOf(all), reporting.logs()));
+    return with(new Reporting(List.copyOf(all), reporting.logs()));
   }
 
   /** Omits the log lines about the connection, for programs that report its state themselves. */
   public ClientBuilder withoutConnectionLog() {
-    return new ClientBuilder(settings, token, new Reporting(reporting.listeners(), false));
+    return with(new Reporting(reporting.listeners(), false));
   }
 
   /**
    * Opens a client. Returns immediately; the client connects in the background, and calls wait for
    * the connection.
    *
-   * @throws IllegalArgumentException if the TLS files cannot be used
+   * <p>A client with a TLS setting, or with an {@code https} or {@code unixs} endpoint, uses TLS
+   * for every connection.
+   *
+   * @throws IllegalArgumentException if settings contradict each other, or if certificates or keys
+   *     cannot be used
    */
   public Client open() {
-    GrpcChannel channel = GrpcChannel.open(settings);
+    checkCombination();
+    GrpcChannel channel = GrpcChannel.open(located());
     if (!token.isEmpty()) {
       channel.useToken(token);
     }
@@ -199,7 +417,53 @@ public final class ClientBuilder {
     return new Client(channel);
   }
 
-  static ClientBuilder at(String... endpoints) {
-    return at(Arrays.asList(endpoints));
+  private void checkCombination() {
+    for (List<String> pair : CONTRADICTIONS) {
+      if (isSet(pair.get(0)) && isSet(pair.get(1))) {
+        throw new IllegalArgumentException(
+            "cannot use both " + pair.get(0) + " and " + pair.get(1) + "; remove one of them");
+      }
+    }
+    if (isSet("keyPassword") && settings.tls().identity().isEmpty()) {
+      throw new IllegalArgumentException("keyPassword needs clientCertificate or keyStore");
+    }
+    if (isSet("keyAlias") && !isSet("keyStore")) {
+      throw new IllegalArgumentException("keyAlias needs keyStore");
+    }
+    if (isSet("dnsServer") && target instanceof Listed) {
+      throw new IllegalArgumentException("dnsServer needs Client.discover");
+    }
+  }
+
+  private boolean isSet(String method) {
+    return method.equals("token") ? !token.isEmpty() : called.contains(method);
+  }
+
+  /** The settings with their endpoints, of which all or none use TLS. */
+  private ChannelSettings located() {
+    Optional<String> tlsMethod = TLS_METHODS.stream().filter(this::isSet).findFirst();
+    if (target instanceof InDns in) {
+      // Whoever forges a record chooses its host, so only the domain is worth verifying.
+      String name = settings.tls().serverName().orElse(in.domain().replaceFirst("\\.$", ""));
+      return settings
+          .with(settings.tls().withServerName(name))
+          .with(new SrvQuery(in.domain(), in.service(), in.dns(), tlsMethod.isPresent()));
+    }
+    List<String> texts = ((Listed) target).endpoints();
+    Optional<String> wantsTls =
+        tlsMethod.or(() -> texts.stream().filter(text -> Endpoint.parse(text).isTls()).findFirst());
+    List<Endpoint> endpoints =
+        texts.stream().map(text -> Endpoint.parse(text, wantsTls.isPresent())).distinct().toList();
+    for (Endpoint endpoint : endpoints) {
+      if (wantsTls.isPresent() && !endpoint.isTls()) {
+        throw new IllegalArgumentException(
+            "cannot use endpoint "
+                + endpoint
+                + ": it is in clear text, but "
+                + wantsTls.get()
+                + " asks for TLS");
+      }
+    }
+    return settings.withEndpoints(endpoints);
   }
 }

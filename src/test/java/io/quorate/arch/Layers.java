@@ -121,7 +121,7 @@ final class Layers {
           // Shared with the client, so it uses nothing but the JDK.
           Map.entry("net.x509", Set.of("base")),
           Map.entry("net.tls", Set.of("base", "net.dns", "net.x509")),
-          Map.entry("net.dns", Set.of()),
+          Map.entry("net.dns", Set.of("base")),
           Map.entry("net.urls", Set.of("base")),
           Map.entry("net.sockets", Set.of("base")),
           Map.entry(
@@ -237,7 +237,7 @@ final class Layers {
           // Runs in the build, on the jar of all others, and finds settings as a member does.
           Map.entry("platform.process", Set.of("base")),
           Map.entry("platform.html", Set.of("base")),
-          Map.entry("client", Set.of("base", "proto", "net.x509")),
+          Map.entry("client", Set.of("base", "proto", "net.dns", "net.x509")),
           // Adapters for libraries that the application may lack, so the client imports none.
           Map.entry("client.micrometer", Set.of("client")),
           Map.entry("client.opentelemetry", Set.of("base", "client")),
@@ -252,7 +252,7 @@ final class Layers {
                   "platform.freeports",
                   "proto",
                   "client",
-                  "net.discovery",
+                  "net.dns",
                   "tools.cli")),
           // Its core reads only names; the rest uses the packages that restore a snapshot.
           Map.entry(

@@ -175,7 +175,7 @@ class AuthIT {
       ClientBuilder shown =
           Client.at(server.clientUrl())
               .trusting(trusted)
-              .showing(alice.certificate(), alice.key())
+              .clientCertificate(alice.certificate(), alice.key())
               .callTimeout(WITHIN);
       try (Client certified = shown.open();
           Client root = shown.user("root", "secret").open()) {

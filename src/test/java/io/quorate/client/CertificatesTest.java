@@ -72,7 +72,7 @@ class CertificatesTest {
     try (FakeGrpcMember member =
             new FakeGrpcMember(
                 store, new TestAuthority("other").issue(dir.resolve("m"), "m", "etcd.example"));
-        Client client = at(member).callTimeout(WaitLimit.MAX).trustingEveryone().open()) {
+        Client client = at(member).callTimeout(WaitLimit.MAX).insecureSkipTlsVerify().open()) {
       Await.result(client.put("k", "v"));
     }
   }
@@ -86,12 +86,12 @@ class CertificatesTest {
           at(member)
               .callTimeout(WaitLimit.MAX)
               .trusting(trusted)
-              .expecting("etcd.example")
+              .serverName("etcd.example")
               .open()) {
         Await.result(client.put("k", "v"));
       }
       assertUnavailable(
-          at(member).trusting(trusted).expecting("other.example"), "TLS handshake failed");
+          at(member).trusting(trusted).serverName("other.example"), "TLS handshake failed");
     }
   }
 
@@ -124,7 +124,8 @@ class CertificatesTest {
       assertThatThrownBy(() -> Client.at("https://127.0.0.1:1").trusting(file).open().close())
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining(file.toString());
-      assertThatThrownBy(() -> Client.at("https://127.0.0.1:1").showing(file, file).open().close())
+      assertThatThrownBy(
+              () -> Client.at("https://127.0.0.1:1").clientCertificate(file, file).open().close())
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining(file.toString());
     }
@@ -143,8 +144,7 @@ class CertificatesTest {
         assertThat(plain.count(RpcMethods.RANGE)).isZero();
       }
       try (FakeGrpcMember known = new FakeGrpcMember(store);
-          Client client =
-              Client.at("https://" + one.endpoint(), known.endpoint()).trusting(trusted).open()) {
+          Client client = Client.at(known.endpoint()).open()) {
         awaitReadAt(plain, client);
       }
     }

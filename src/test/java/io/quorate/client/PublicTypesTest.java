@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Public signatures of the client contain only types of the JDK, the client and {@code base}. */
 class PublicTypesTest {
   private static final List<String> SEEN =
-      List.of("java.", "io.quorate.client.", "io.quorate.base.");
+      List.of("java.", "javax.net.ssl.", "io.quorate.client.", "io.quorate.base.");
   private static final List<String> INNER =
       List.of("wire", "pekko", "micrometer", "opentelemetry", "spring");
 

@@ -127,7 +127,7 @@ class ExamplesTest {
   @Test
   void missingFilesAreNamed() {
     Path missing = Path.of("no-such-file.pem");
-    assertThatThrownBy(() -> Secured.open(missing, missing, missing))
+    assertThatThrownBy(() -> Secured.open("127.0.0.1:1", missing, missing, missing))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("no-such-file.pem");
   }

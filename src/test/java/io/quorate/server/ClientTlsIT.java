@@ -80,7 +80,7 @@ class ClientTlsIT {
   }
 
   private ClientBuilder client(ServerProcess to, TlsContext.KeyFiles shown) {
-    return client(to).showing(shown.certificate(), shown.key());
+    return client(to).clientCertificate(shown.certificate(), shown.key());
   }
 
   private static <T> T get(CompletionStage<T> stage) throws Exception {

@@ -65,7 +65,7 @@ class DiscoverySecurityTest {
         Client.at("https://127.0.0.1:" + port)
             .withoutMemberSync()
             .trusting(trusted)
-            .showing(shown.certificate(), shown.key())
+            .clientCertificate(shown.certificate(), shown.key())
             .open()) {
       get(client.put("/_etcd/registry/t/_config/size", "1"));
       get(client.auth().addUser("root", "secret"));

@@ -1,5 +1,6 @@
 package io.quorate.client.wire;
 
+import io.quorate.net.dns.DnsSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -7,8 +8,9 @@ import java.util.Optional;
 /**
  * The settings of a {@link GrpcChannel}.
  *
- * @param endpoints the configured endpoints, at least one
- * @param tls the settings for endpoints with {@code https}
+ * @param endpoints the configured endpoints; at least one, unless they are discovered
+ * @param discovery the DNS records that name the endpoints
+ * @param tls the settings for endpoints with TLS
  * @param credentials the user to authenticate as, if auth is used
  * @param timeouts the time-outs of calls
  * @param syncsMembers whether the endpoints follow the cluster's member list
@@ -16,35 +18,72 @@ import java.util.Optional;
  */
 public record ChannelSettings(
     List<Endpoint> endpoints,
+    Optional<SrvQuery> discovery,
     TlsSettings tls,
     Optional<Credentials> credentials,
     Timeouts timeouts,
     boolean syncsMembers,
     int ioThreads) {
+  /** The settings for a list of endpoints. */
+  public ChannelSettings(
+      List<Endpoint> endpoints,
+      TlsSettings tls,
+      Optional<Credentials> credentials,
+      Timeouts timeouts,
+      boolean syncsMembers,
+      int ioThreads) {
+    this(endpoints, Optional.empty(), tls, credentials, timeouts, syncsMembers, ioThreads);
+  }
+
+  /** Returns a copy with other endpoints. */
+  public ChannelSettings withEndpoints(List<Endpoint> other) {
+    return new ChannelSettings(other, tls, credentials, timeouts, syncsMembers, ioThreads);
+  }
+
+  /** Returns a copy that finds its endpoints in DNS. */
+  public ChannelSettings with(SrvQuery query) {
+    return new ChannelSettings(
+        List.of(), Optional.of(query), tls, credentials, timeouts, syncsMembers, ioThreads);
+  }
+
   /** Returns a copy with other TLS settings. */
   public ChannelSettings with(TlsSettings other) {
-    return new ChannelSettings(endpoints, other, credentials, timeouts, syncsMembers, ioThreads);
+    return new ChannelSettings(
+        endpoints, discovery, other, credentials, timeouts, syncsMembers, ioThreads);
   }
 
   /** Returns a copy that authenticates as a user. */
   public ChannelSettings with(Credentials who) {
-    return new ChannelSettings(endpoints, tls, Optional.of(who), timeouts, syncsMembers, ioThreads);
+    return new ChannelSettings(
+        endpoints, discovery, tls, Optional.of(who), timeouts, syncsMembers, ioThreads);
   }
 
   /** Returns a copy with other time-outs. */
   public ChannelSettings with(Timeouts other) {
-    return new ChannelSettings(endpoints, tls, credentials, other, syncsMembers, ioThreads);
+    return new ChannelSettings(
+        endpoints, discovery, tls, credentials, other, syncsMembers, ioThreads);
   }
 
   /** Returns a copy that uses only the configured endpoints. */
   public ChannelSettings withoutMemberSync() {
-    return new ChannelSettings(endpoints, tls, credentials, timeouts, false, ioThreads);
+    return new ChannelSettings(endpoints, discovery, tls, credentials, timeouts, false, ioThreads);
   }
 
   /** Returns a copy with {@code count} I/O threads. */
   public ChannelSettings withThreads(int count) {
-    return new ChannelSettings(endpoints, tls, credentials, timeouts, syncsMembers, count);
+    return new ChannelSettings(
+        endpoints, discovery, tls, credentials, timeouts, syncsMembers, count);
   }
+
+  /**
+   * The DNS SRV records of a cluster.
+   *
+   * @param domain their domain
+   * @param service the suffix of their service name; may be empty
+   * @param dns whom to ask
+   * @param requiresTls whether the records of members without TLS are ignored
+   */
+  public record SrvQuery(String domain, String service, DnsSettings dns, boolean requiresTls) {}
 
   /** The name and password of a user. */
   public record Credentials(String user, String password) {

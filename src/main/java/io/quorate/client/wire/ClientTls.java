@@ -3,11 +3,11 @@ package io.quorate.client.wire;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.quorate.net.x509.HandshakeSignatures;
 import io.quorate.net.x509.Identity;
-import io.quorate.net.x509.ReloadingFiles;
 import io.quorate.net.x509.TrustedCas;
 import io.quorate.net.x509.Verifier;
-import java.io.IOException;
+import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -15,19 +15,25 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 
 /**
- * The TLS of a client. Each connection gets a context of its own from the current files, so that it
- * shows a renewed certificate, and resumes no session. Thread-safe.
+ * The TLS of a client. Unless the application supplies the contexts, each connection gets one of
+ * its own from the current files, so that it shows a renewed certificate, and resumes no session.
+ * Thread-safe; all methods block.
  */
 public final class ClientTls {
   /** The ALPN protocol of HTTP/2. */
   static final String HTTP2 = "h2";
 
-  /** The client has no log; if a file becomes invalid, its last valid content stays in use. */
-  private static final ReloadingFiles.Listener SILENT = (files, failure) -> {};
-
   private final TlsSettings settings;
   private final Supplier<TrustedCas> cas;
-  private final Optional<ReloadingFiles<Identity>> identity;
+  private final Optional<Supplier<Identity>> identity;
+
+  /**
+   * The TLS of one connection.
+   *
+   * @param engine its engine
+   * @param offered the client certificate; empty if there is none, or a supplied context chooses it
+   */
+  record Handshake(SSLEngine engine, Optional<X509Certificate> offered) {}
 
   /**
    * Reads the files.
@@ -36,37 +42,44 @@ public final class ClientTls {
    */
   public ClientTls(TlsSettings settings) {
     this.settings = settings;
-    try {
-      this.cas = TrustedCas.open(settings.trusted(), SILENT);
-      Optional<TlsSettings.Identity> own = settings.identity();
-      this.identity =
-          own.isEmpty()
-              ? Optional.empty()
-              : Optional.of(Identity.open(own.get().certificate(), own.get().key(), SILENT));
-    } catch (IOException e) {
-      throw new IllegalArgumentException(
-          "cannot use the files of " + settings + ": " + e.getMessage(), e);
-    }
+    this.cas =
+        settings.trusted().isEmpty()
+            ? TrustedCas::ofJdk
+            : settings.trusted().get().open(settings.key());
+    this.identity = settings.identity().map(source -> source.open(settings.key()));
   }
 
   /** A JDK context for one connection to {@code host}. */
   public SSLContext context(String host) {
-    Optional<TrustedCas> trusted = settings.verifies() ? Optional.of(cas.get()) : Optional.empty();
-    return new Verifier(trusted, Verifier.Revocations.NONE, List.of(), List.of())
-        .context(identity.map(ReloadingFiles::get), settings.serverName().orElse(host));
+    return context(identity.map(Supplier::get), settings.serverName().orElse(host));
   }
 
-  /** An engine for HTTP/2 with {@code host}. */
-  SSLEngine engine(String host, int port) {
-    SSLEngine engine = context(host).createSSLEngine(settings.serverName().orElse(host), port);
+  private SSLContext context(Optional<Identity> own, String serverName) {
+    if (settings.context().isPresent()) {
+      return Objects.requireNonNull(settings.context().get().get(), "the SSLContext is null");
+    }
+    Optional<TrustedCas> trusted = settings.verifies() ? Optional.of(cas.get()) : Optional.empty();
+    return new Verifier(trusted, Verifier.Revocations.NONE, List.of(), List.of())
+        .context(own, serverName);
+  }
+
+  /** Prepares a connection with HTTP/2 to {@code endpoint}. */
+  Handshake handshake(Endpoint endpoint) {
+    String name = settings.serverName().orElse(endpoint.serverName());
+    Optional<Identity> own = identity.map(Supplier::get);
+    SSLEngine engine = context(own, name).createSSLEngine(name, endpoint.port());
     engine.setUseClientMode(true);
     SSLParameters parameters = engine.getSSLParameters();
-    List<String> supported = List.of(engine.getSupportedCipherSuites());
+    List<String> enabled = List.of(engine.getEnabledCipherSuites());
     parameters.setCipherSuites(
-        Http2SecurityUtil.CIPHERS.stream().filter(supported::contains).toArray(String[]::new));
+        Http2SecurityUtil.CIPHERS.stream().filter(enabled::contains).toArray(String[]::new));
     parameters.setAlgorithmConstraints(new HandshakeSignatures());
     parameters.setApplicationProtocols(new String[] {HTTP2});
+    if (settings.context().isPresent()) {
+      // Otherwise the trust managers of the JDK accept a certificate for any name.
+      parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    }
     engine.setSSLParameters(parameters);
-    return engine;
+    return new Handshake(engine, own.map(shown -> shown.chain().get(0)));
   }
 }

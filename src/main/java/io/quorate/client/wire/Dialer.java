@@ -1,43 +1,72 @@
 package io.quorate.client.wire;
 
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.NetUtil;
 import io.quorate.base.Dialling;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Opens connections: TCP, TLS for {@code https} endpoints, then HTTP/2. */
+/** Opens connections: TCP or a Unix domain socket, TLS if the endpoint has it, then HTTP/2. */
 final class Dialer {
   /** The longest time from dialling to the SETTINGS frame of the server. */
   static final int DIAL_MILLIS_MAX = 2_000;
+
+  /** The most threads of one client that wait for DNS, for files or for an SSLContext. */
+  private static final int LOOKUPS_MAX = 64;
 
   private final IoThreads threads;
   private final ClientTls tls;
   private final Supplier<@Nullable String> token;
 
   /**
+   * Each thread ends with its task, so there is nothing to close. The common pool would not do: the
+   * application may fill it with tasks that wait for this client.
+   */
+  private final Executor lookups =
+      new ThreadPoolExecutor(
+          0, LOOKUPS_MAX, 0, TimeUnit.SECONDS, new SynchronousQueue<>(), Dialer::lookupThread);
+
+  /**
    * Creates a dialer.
    *
    * @param token supplies the auth token of new calls; null if they carry none
-   * @throws IllegalArgumentException if the files of {@code tls} cannot be used
    */
-  Dialer(IoThreads threads, TlsSettings tls, Supplier<@Nullable String> token) {
+  Dialer(IoThreads threads, ClientTls tls, Supplier<@Nullable String> token) {
     this.threads = threads;
-    this.tls = new ClientTls(tls);
+    this.tls = tls;
     this.token = token;
+  }
+
+  private static Thread lookupThread(Runnable work) {
+    Thread thread = new Thread(work, "quorate-lookup");
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  /** Runs {@code work}, which may block, on a thread of its own; false if there are too many. */
+  boolean startLookup(Runnable work) {
+    try {
+      lookups.execute(work);
+      return true;
+    } catch (RejectedExecutionException e) {
+      return false;
+    }
   }
 
   /**
@@ -45,91 +74,87 @@ final class Dialer {
    */
   Http2ClientConnection dial(Endpoint endpoint, Http2ClientConnection.Listener listener) {
     EventLoop loop = threads.nextLoop();
-    Http2ClientConnection connection =
-        new Http2ClientConnection(listener, new RequestHeaders(endpoint), token, loop);
-    // DNS lookups block, so they run on the common pool.
-    CompletableFuture<List<InetSocketAddress>> resolved =
-        NetUtil.isValidIpV4Address(endpoint.host())
-            ? CompletableFuture.completedFuture(resolve(endpoint))
-            : CompletableFuture.supplyAsync(() -> resolve(endpoint));
-    TcpDial tcp =
-        new TcpDial(
+    Dial dial =
+        new Dial(
+            endpoint,
             loop,
-            threads.channelType(),
-            channel -> install(channel, endpoint, connection),
-            why -> fail(endpoint, connection, why));
-    var unused =
-        resolved.whenComplete(
-            (addresses, failure) ->
-                IoThreads.execute(
-                    loop,
-                    () -> {
-                      if (failure == null) {
-                        tcp.start(addresses);
-                      } else {
-                        String why = "its host name cannot be resolved: " + failure.getMessage();
-                        fail(endpoint, connection, why);
-                      }
-                    }));
-    return connection;
-  }
-
-  private static List<InetSocketAddress> resolve(Endpoint endpoint) {
-    try {
-      List<InetAddress> all = List.of(InetAddress.getAllByName(endpoint.host()));
-      List<InetSocketAddress> addresses = new ArrayList<>();
-      for (InetAddress address : Dialling.order(all, Inet6Address.class::isInstance)) {
-        addresses.add(new InetSocketAddress(address, endpoint.port()));
-      }
-      return addresses;
-    } catch (UnknownHostException e) {
-      throw new CompletionException(e);
+            new Http2ClientConnection(listener, new RequestHeaders(endpoint), token, loop));
+    if (!endpoint.isTls() && NetUtil.isValidIpV4Address(endpoint.host())) {
+      dial.prepare();
+    } else if (!startLookup(dial::prepare)) {
+      dial.fail(LOOKUPS_MAX + " lookups of names or of TLS settings have not returned");
     }
+    return dial.connection;
   }
 
-  /** Calls that find no member report {@code why}, too. */
-  private static void fail(Endpoint endpoint, Http2ClientConnection connection, String why) {
-    connection.close(why);
-    System.getLogger("io.quorate.client")
-        .log(System.Logger.Level.DEBUG, "cannot connect to {0}: {1}", endpoint, why);
-  }
-
-  private void install(Channel channel, Endpoint endpoint, Http2ClientConnection connection) {
-    if (connection.isClosed()) {
-      var unused = channel.close();
-      return;
+  private static List<SocketAddress> resolve(Endpoint endpoint) throws UnknownHostException {
+    if (endpoint.isUnix()) {
+      return List.of(UnixDomainSocketAddress.of(endpoint.host()));
     }
-    if (endpoint.isTls()) {
-      channel.pipeline().addLast(tls(endpoint), new HandshakeHandler(connection));
+    List<InetAddress> all = List.of(InetAddress.getAllByName(endpoint.host()));
+    List<SocketAddress> addresses = new ArrayList<>();
+    for (InetAddress address : Dialling.order(all, Inet6Address.class::isInstance)) {
+      addresses.add(new InetSocketAddress(address, endpoint.port()));
     }
-    connection.install(channel);
+    return addresses;
   }
 
-  private SslHandler tls(Endpoint endpoint) {
-    SslHandler handler = new SslHandler(tls.engine(endpoint.host(), endpoint.port()));
-    handler.setHandshakeTimeoutMillis(DIAL_MILLIS_MAX);
-    return handler;
-  }
-
-  /** Reports why a TLS handshake failed; closing the connection alone gives no reason. */
-  private static final class HandshakeHandler extends ChannelInboundHandlerAdapter {
+  /** One attempt to connect. */
+  private final class Dial {
+    private final Endpoint endpoint;
+    private final EventLoop loop;
     private final Http2ClientConnection connection;
 
-    HandshakeHandler(Http2ClientConnection connection) {
+    Dial(Endpoint endpoint, EventLoop loop, Http2ClientConnection connection) {
+      this.endpoint = endpoint;
+      this.loop = loop;
       this.connection = connection;
     }
 
-    @Override
-    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-      if (event instanceof SslHandshakeCompletionEvent end) {
-        SslHandler handler = ctx.pipeline().get(SslHandler.class);
-        if (!end.isSuccess()) {
-          connection.close("the TLS handshake failed: " + end.cause().getMessage());
-        } else if (!ClientTls.HTTP2.equals(handler.engine().getApplicationProtocol())) {
-          connection.close("the server does not speak HTTP/2");
-        }
+    /** Does all that may block, and continues on the event loop. */
+    void prepare() {
+      try {
+        List<SocketAddress> addresses = resolve(endpoint);
+        Optional<ClientTls.Handshake> handshake =
+            endpoint.isTls() ? Optional.of(tls.handshake(endpoint)) : Optional.empty();
+        IoThreads.execute(loop, () -> connect(addresses, handshake));
+      } catch (UnknownHostException e) {
+        fail("its host name cannot be resolved: " + e.getMessage());
+      } catch (RuntimeException e) {
+        fail("the connection cannot be set up: " + e);
       }
-      ctx.fireUserEventTriggered(event);
+    }
+
+    private void connect(List<SocketAddress> addresses, Optional<ClientTls.Handshake> handshake) {
+      if (!connection.isClosed()) {
+        new TcpDial(loop, threads.channelType(), channel -> install(channel, handshake), this::fail)
+            .start(addresses);
+      }
+    }
+
+    private void install(Channel channel, Optional<ClientTls.Handshake> handshake) {
+      if (connection.isClosed()) {
+        var unused = channel.close();
+        return;
+      }
+      if (handshake.isPresent()) {
+        SslHandler handler = new SslHandler(handshake.get().engine());
+        handler.setHandshakeTimeoutMillis(DIAL_MILLIS_MAX);
+        channel.pipeline().addLast(handler);
+      }
+      channel.pipeline().addLast(new DialDiagnosis(endpoint, handshake, connection::close));
+      connection.install(channel);
+    }
+
+    /** Calls that find no member report {@code why}, too. Thread-safe. */
+    void fail(String why) {
+      IoThreads.execute(
+          loop,
+          () -> {
+            connection.close(why);
+            System.getLogger("io.quorate.client")
+                .log(System.Logger.Level.DEBUG, "cannot connect to {0}: {1}", endpoint, why);
+          });
     }
   }
 }

@@ -51,14 +51,15 @@ public final class GrpcChannel implements AutoCloseable {
     default void onStoreReplaced(String why) {}
   }
 
-  private GrpcChannel(ChannelSettings settings, IoThreads threads, boolean ownsThreads) {
+  private GrpcChannel(
+      ChannelSettings settings, ClientTls tls, IoThreads threads, boolean ownsThreads) {
     this.threads = threads;
     this.ownsThreads = ownsThreads;
     this.deadlines = new Deadlines(threads.firstLoop());
     this.tokens = new AuthTokens(settings.credentials(), this);
     this.attemptNanos = settings.timeouts().attempt().toNanos();
     this.callNanos = settings.timeouts().call().toNanos();
-    Dialer dialer = new Dialer(threads, settings.tls(), tokens::token);
+    Dialer dialer = new Dialer(threads, tls, tokens::token);
     this.balancer =
         new LoadBalancer(
             threads,
@@ -74,7 +75,9 @@ public final class GrpcChannel implements AutoCloseable {
    * @throws IllegalArgumentException if the TLS files cannot be used
    */
   public static GrpcChannel open(ChannelSettings settings) {
-    return open(settings, new IoThreads(settings.ioThreads()), true);
+    // First, so that a refusal leaves nothing to close.
+    ClientTls tls = new ClientTls(settings.tls());
+    return open(settings, tls, new IoThreads(settings.ioThreads()), true);
   }
 
   /**
@@ -82,13 +85,14 @@ public final class GrpcChannel implements AutoCloseable {
    * Close this one last.
    */
   public GrpcChannel openSibling(ChannelSettings settings) {
-    return open(settings, threads, false);
+    return open(settings, new ClientTls(settings.tls()), threads, false);
   }
 
   private static GrpcChannel open(
-      ChannelSettings settings, IoThreads threads, boolean ownsThreads) {
-    GrpcChannel channel = new GrpcChannel(settings, threads, ownsThreads);
+      ChannelSettings settings, ClientTls tls, IoThreads threads, boolean ownsThreads) {
+    GrpcChannel channel = new GrpcChannel(settings, tls, threads, ownsThreads);
     channel.balancer.open();
+    settings.discovery().ifPresent(channel.balancer::discover);
     return channel;
   }
 

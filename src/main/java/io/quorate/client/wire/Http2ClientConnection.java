@@ -295,6 +295,11 @@ final class Http2ClientConnection {
       long code = Http2Error.CANCEL.code();
       // The encoder knows whether the stream was queued and the server has not seen it yet.
       var unused = http2.encoder().writeRstStream(ctx, exchange.id(), code, ctx.newPromise());
+      // Netty would close it only after the flush, and log each frame that arrives until then.
+      Http2Stream stream = http2.connection().stream(exchange.id());
+      if (stream != null) {
+        stream.close();
+      }
     }
     closeIfDrained();
   }

@@ -85,10 +85,13 @@ final class Http2ClientHandler extends Http2ConnectionHandler {
 
   @Override
   public void onError(ChannelHandlerContext ctx, boolean outbound, Throwable cause) {
+    DialDiagnosis diagnosis = ctx.pipeline().get(DialDiagnosis.class);
     if (cause instanceof Http2Exception.StreamException of) {
       owner.endExchange(
           of.streamId(), Code.UNAVAILABLE, "the stream failed: " + cause.getMessage(), false);
       super.onError(ctx, outbound, cause);
+    } else if (diagnosis != null) {
+      diagnosis.fail(cause);
     } else {
       owner.close("the connection is broken: " + cause.getMessage());
     }
@@ -156,17 +159,20 @@ final class Http2ClientHandler extends Http2ConnectionHandler {
       if (status != null && isLast) {
         owner.endExchange(id, code(status), text(headers), false);
       } else if (!isGrpc(headers)) {
-        owner.resetExchange(
-            id,
-            Code.UNKNOWN,
-            RetryDecision.NOT_GRPC_PREFIX
-                + " "
-                + headers.status()
-                + ", content type "
-                + headers.get("content-type"));
+        owner.resetExchange(id, Code.UNKNOWN, notGrpc(headers));
       } else if (isLast) {
         owner.endExchange(id, Code.UNAVAILABLE, "the stream ended without a status", false);
       }
+    }
+
+    private static String notGrpc(Http2Headers headers) {
+      String status = String.valueOf(headers.status());
+      return RetryDecision.NOT_GRPC_PREFIX
+          + " "
+          + status
+          + ", content type "
+          + headers.get("content-type")
+          + (status.equals("404") ? ": " + DialDiagnosis.PEER_PORT : "");
     }
 
     private static boolean isGrpc(Http2Headers headers) {

@@ -54,7 +54,7 @@ final class LoadBalancer {
   private volatile Subchannel[] awaitingLogin = NONE;
   private volatile boolean isClosed;
   private volatile String lastFailures = "no endpoint was dialled yet";
-  private final List<Endpoint> configuredEndpoints;
+  private List<Endpoint> configuredEndpoints;
   private final AuthTokens tokens;
   private final Consumer<String> onStoreReplaced;
   private final ConnectionStates states = new ConnectionStates();
@@ -101,6 +101,41 @@ final class LoadBalancer {
   /** Starts to connect. */
   void open() {
     execute(() -> configuredEndpoints.forEach(this::connect));
+  }
+
+  /** Takes the configured endpoints from DNS. */
+  void discover(ChannelSettings.SrvQuery query) {
+    lastFailures = "the SRV records of " + query.domain() + " are being looked up";
+    execute(new SrvResolver(query, dialer, this)::run);
+  }
+
+  /** Replaces the configured endpoints. Advertised ones stay if the new ones allow them. */
+  void reconfigure(List<Endpoint> endpoints) {
+    List<Endpoint> former = configuredEndpoints;
+    configuredEndpoints = endpoints;
+    endpoints.forEach(this::connect);
+    for (Endpoint known : List.copyOf(subchannels.keySet())) {
+      if (!endpoints.contains(known)
+          && (former.contains(known) || usable(known.toString()).isEmpty())) {
+        drop(known);
+      }
+    }
+  }
+
+  /** Reports {@code why} unless there are endpoints from an earlier lookup. */
+  void onDiscoveryFailed(String why) {
+    if (subchannels.isEmpty()) {
+      lastFailures = why;
+      states.update(Status.UNAVAILABLE, why);
+    }
+  }
+
+  boolean hasReadyMembers() {
+    return ready.length > 0;
+  }
+
+  boolean isClosed() {
+    return isClosed;
   }
 
   private void connect(Endpoint endpoint) {
@@ -311,24 +346,32 @@ final class LoadBalancer {
   }
 
   /**
-   * Updates the endpoints from the member list of the cluster. A client whose configured endpoints
-   * all use TLS takes no others, since it would send its password and data in clear.
+   * The endpoint for a URL that a member advertises, if this client may use it. It takes one
+   * without TLS only if it was configured with such a one, since it would send its password and
+   * data in clear. A socket is a file on the member's machine, and a client of sockets alone is not
+   * meant to use the network.
    */
+  private Optional<Endpoint> usable(String url) {
+    Endpoint advertised;
+    try {
+      advertised = Endpoint.parse(url);
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+    boolean isAllowed =
+        !advertised.isUnix()
+            && configuredEndpoints.stream()
+                .anyMatch(own -> !own.isUnix() && (advertised.isTls() || !own.isTls()));
+    return isAllowed ? Optional.of(advertised) : Optional.empty();
+  }
+
+  /** Updates the endpoints from the member list of the cluster. */
   void updateMembers(List<String> clientUrls) {
     if (!syncsMembers || clientUrls.isEmpty()) {
       return;
     }
     Set<Endpoint> advertised = new LinkedHashSet<>();
-    for (String url : clientUrls) {
-      try {
-        advertised.add(Endpoint.parse(url));
-      } catch (IllegalArgumentException e) {
-        // A member that has not started has no URL, and some URLs cannot be used by this client.
-      }
-    }
-    if (configuredEndpoints.stream().allMatch(Endpoint::isTls)) {
-      advertised.removeIf(endpoint -> !endpoint.isTls());
-    }
+    clientUrls.forEach(url -> usable(url).ifPresent(advertised::add));
     advertised.forEach(this::connect);
     // A configured endpoint may be the only route to a member that advertises another URL.
     for (Endpoint known : List.copyOf(subchannels.keySet())) {

@@ -7,10 +7,15 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.socket.nio.NioChannelOption;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.DomainSocketAddress;
 import io.quorate.base.Dialling;
-import java.net.InetSocketAddress;
+import java.io.FileNotFoundException;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,14 +26,14 @@ import jdk.net.ExtendedSocketOptions;
 
 /**
  * Opens one connection over TCP, to the first address of a host that accepts it; see {@link
- * Dialling}. Confined to its event loop.
+ * Dialling}. The address may also be a Unix domain socket. Confined to its event loop.
  */
 final class TcpDial {
   private final EventLoop loop;
   private final Class<? extends Channel> type;
   private final Consumer<Channel> onConnected;
   private final Consumer<String> onFailed;
-  private final Queue<InetSocketAddress> untried = new ArrayDeque<>();
+  private final Queue<SocketAddress> untried = new ArrayDeque<>();
   private final List<Channel> pending = new ArrayList<>();
   private final List<String> reasons = new ArrayList<>();
 
@@ -50,17 +55,20 @@ final class TcpDial {
   }
 
   /** Dials {@code addresses}, at least one, in their order. */
-  void start(List<InetSocketAddress> addresses) {
+  void start(List<? extends SocketAddress> addresses) {
     untried.addAll(addresses);
     tryNext();
   }
 
   private void tryNext() {
-    InetSocketAddress next = untried.poll();
+    SocketAddress next = untried.poll();
     if (next == null) {
       return;
     }
-    ChannelFuture attempt = bootstrap().connect(next);
+    ChannelFuture attempt =
+        next instanceof UnixDomainSocketAddress socket
+            ? connect(socket)
+            : bootstrap().connect(next);
     pending.add(attempt.channel());
     attempt.addListener(done -> onEnd(attempt));
     if (!untried.isEmpty() && !attempt.isDone()) {
@@ -84,12 +92,25 @@ final class TcpDial {
       onConnected.accept(attempt.channel());
       return;
     }
-    reasons.add(String.valueOf(attempt.cause().getMessage()));
+    // Netty's epoll gives no message for a socket that does not exist.
+    reasons.add(
+        attempt.cause() instanceof FileNotFoundException
+            ? "No such file or directory"
+            : String.valueOf(attempt.cause().getMessage()));
     if (pending.isEmpty() && untried.isEmpty()) {
       onFailed.accept(String.join(", ", reasons));
     } else {
       tryNext();
     }
+  }
+
+  private ChannelFuture connect(UnixDomainSocketAddress socket) {
+    Bootstrap bootstrap = new Bootstrap().group(loop).handler(new ChannelInboundHandlerAdapter());
+    return type == NioSocketChannel.class
+        ? bootstrap.channel(NioDomainSocketChannel.class).connect(socket)
+        : bootstrap
+            .channel(EpollDomainSocketChannel.class)
+            .connect(new DomainSocketAddress(socket.getPath().toString()));
   }
 
   private Bootstrap bootstrap() {

@@ -1,6 +1,7 @@
 package io.quorate.net.discovery;
 
 import com.typesafe.config.Config;
+import io.quorate.net.dns.DnsSettings;
 import io.quorate.platform.pekko.ApplicationConf;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,6 +2,8 @@ package io.quorate.net.discovery;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.quorate.net.dns.DnsClient;
+import io.quorate.net.dns.DnsException;
 import io.quorate.platform.pekko.TemporarySystem;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -141,7 +143,7 @@ public final class PekkoDiscovery {
   }
 
   private List<DiscoveredPeer> toPeers(List<Target> targets) throws DiscoveryException {
-    String self = DiscoveredPeer.authority(dns.address(localUrl.host()), localUrl.port());
+    String self = DiscoveredPeer.authority(address(localUrl.host()), localUrl.port());
     TreeSet<String> names = new TreeSet<>(List.of(name));
     boolean isFound = false;
     DiscoveredPeer[] peers = new DiscoveredPeer[targets.size()];
@@ -169,7 +171,15 @@ public final class PekkoDiscovery {
   private String address(Target target) throws DiscoveryException {
     return target.address().isPresent()
         ? target.address().get().getHostAddress()
-        : dns.address(target.host());
+        : address(target.host());
+  }
+
+  private String address(String host) throws DiscoveryException {
+    try {
+      return dns.address(host);
+    } catch (DnsException e) {
+      throw new DiscoveryException(String.valueOf(e.getMessage()));
+    }
   }
 
   private static String label(String host) {

@@ -1,5 +1,7 @@
 package io.quorate.net.discovery;
 
+import io.quorate.net.dns.DnsClient;
+import io.quorate.net.dns.DnsException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -72,18 +74,18 @@ public final class SrvDiscovery {
     Map<String, LocalPeerUrl> own;
     try {
       own = own();
-    } catch (DiscoveryException e) {
+    } catch (DnsException e) {
       failures.add(String.valueOf(e.getMessage()));
       return;
     }
     try {
       peers.addAll(find(scheme, service, dns.srvRecords("_" + service + "._tcp." + domain), own));
-    } catch (DiscoveryException e) {
+    } catch (DnsException e) {
       failures.add("error querying DNS SRV records for _" + service + " " + e.getMessage());
     }
   }
 
-  private Map<String, LocalPeerUrl> own() throws DiscoveryException {
+  private Map<String, LocalPeerUrl> own() throws DnsException {
     Map<String, LocalPeerUrl> own = new LinkedHashMap<>();
     for (LocalPeerUrl url : advertised) {
       own.put(DiscoveredPeer.authority(dns.address(url.host()), url.port()), url);
@@ -96,9 +98,9 @@ public final class SrvDiscovery {
       String service,
       List<DnsClient.SrvRecord> services,
       Map<String, LocalPeerUrl> own)
-      throws DiscoveryException {
+      throws DnsException {
     List<DiscoveredPeer> peers = new ArrayList<>();
-    DiscoveryException last = null;
+    DnsException last = null;
     int unnamed = 0;
     for (DnsClient.SrvRecord each : services) {
       String host = DnsClient.withoutDot(each.target());
@@ -109,7 +111,7 @@ public final class SrvDiscovery {
           throw mismatch(url, service, self);
         }
         peers.add(new DiscoveredPeer(self != null ? name : Integer.toString(unnamed++), url));
-      } catch (DiscoveryException e) {
+      } catch (DnsException e) {
         // A host that cannot be resolved is skipped, unless there is no other.
         last = e;
       }
@@ -120,8 +122,8 @@ public final class SrvDiscovery {
     return peers;
   }
 
-  private static DiscoveryException mismatch(String url, String service, LocalPeerUrl self) {
-    return new DiscoveryException(
+  private static DnsException mismatch(String url, String service, LocalPeerUrl self) {
+    return new DnsException(
         "bootstrap at "
             + url
             + " from DNS for "

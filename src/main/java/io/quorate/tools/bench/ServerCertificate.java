@@ -1,5 +1,6 @@
 package io.quorate.tools.bench;
 
+import io.quorate.client.wire.TlsFiles;
 import io.quorate.client.wire.TlsSettings;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -105,10 +106,11 @@ record ServerCertificate(Path certificate, Path key) {
 
   /** Returns the settings of a client. */
   TlsSettings clientSettings() {
-    return new TlsSettings(
-        Optional.of(certificate),
-        Optional.of(new TlsSettings.Identity(certificate, key)),
-        Optional.empty(),
-        true);
+    return new TlsFiles(
+            Optional.of(certificate),
+            Optional.of(new TlsFiles.Identity(certificate, key)),
+            Optional.empty(),
+            true)
+        .settings();
   }
 }

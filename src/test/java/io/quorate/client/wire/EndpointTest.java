@@ -29,6 +29,34 @@ class EndpointTest {
     }
   }
 
+  @Test
+  void parsesSocketsInTheFormsOfEtcd() {
+    Map.of(
+            "unix:///run/a b.sock", "unix:///run/a b.sock",
+            "unix:/run/a.sock", "unix:///run/a.sock",
+            "unix://localhost:2379", "unix://localhost:2379",
+            "unix:a.sock", "unix://a.sock",
+            "UNIXS:a.sock", "unixs://a.sock",
+            "unix:2379", "http://unix:2379")
+        .forEach((text, url) -> assertThat(Endpoint.parse(text)).hasToString(url));
+    assertThat(Endpoint.parse("unixs:///run/localhost:2379").serverName()).isEqualTo("localhost");
+  }
+
+  @Test
+  void onlyEndpointsThatLeaveItOpenFollowThePreferenceForTls() {
+    assertThat(Endpoint.parse("a:1", true)).hasToString("https://a:1");
+    assertThat(Endpoint.parse("unix:a", true)).hasToString("unixs://a");
+    assertThat(Endpoint.parse("http://a:1", true)).hasToString("http://a:1");
+  }
+
+  @Test
+  void splitsListsAtCommasAndSpaces() {
+    assertThat(Endpoint.split(" a:1,b:2 , c:3 d:4\r\n\thttp://e:5,,"))
+        .containsExactly("a:1", "b:2", "c:3", "d:4", "http://e:5");
+    assertThat(Endpoint.split("a:1 unix:///my files/s unix:///t,unix:u v"))
+        .containsExactly("a:1", "unix:///my files/s", "unix:///t", "unix:u v");
+  }
+
   private static void assertRefused(String text, String why) {
     assertThatThrownBy(() -> Endpoint.parse(text))
         .isInstanceOf(IllegalArgumentException.class)
@@ -47,8 +75,9 @@ class EndpointTest {
     assertRefused(":2379", "it needs a host and a port");
     assertRefused("::1:2379", "");
     assertRefused("a b:1", "");
-    assertRefused("ftp://a:1", "its scheme is ftp, not http or https");
-    assertRefused("unix://a:1", "its scheme is unix, not http or https");
+    assertRefused("ftp://a:1", "its scheme is ftp, not http, https, unix or unixs");
+    assertRefused("unix://", "it needs the path of a socket");
+    assertRefused("unix:///" + "a".repeat(107), "the path of a socket has at most 107 bytes");
     assertRefused("http://a:1/path", "it has a path: /path");
     assertRefused("a/b://c:1", "it has no scheme");
     assertRefused("?://a:1", "it has no scheme");

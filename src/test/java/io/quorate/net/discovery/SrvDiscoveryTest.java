@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import io.quorate.net.dns.DnsSettings;
+import io.quorate.net.dns.StubDns;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.WaitLimit;
-import io.quorate.net.discovery.StubDns;
+import io.quorate.net.dns.StubDns;
 import io.quorate.net.x509.CertificateNames;
 import io.quorate.net.x509.TestCertificate;
 import java.io.IOException;

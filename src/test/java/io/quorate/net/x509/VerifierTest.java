@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.wire.ClientTls;
-import io.quorate.client.wire.TlsSettings;
+import io.quorate.client.wire.TlsFiles;
 import io.quorate.net.tls.TestAuthority;
 import io.quorate.net.tls.TestHandshake;
 import io.quorate.net.tls.TlsContext;
@@ -216,11 +216,12 @@ class VerifierTest {
     TlsContext.KeyFiles files = write("client", leaf().by(root));
     ClientTls client =
         new ClientTls(
-            new TlsSettings(
-                Optional.of(trust("client-ca.pem", List.of(root))),
-                Optional.of(new TlsSettings.Identity(files.certificate(), files.key())),
-                Optional.empty(),
-                true));
+            new TlsFiles(
+                    Optional.of(trust("client-ca.pem", List.of(root))),
+                    Optional.of(new TlsFiles.Identity(files.certificate(), files.key())),
+                    Optional.empty(),
+                    true)
+                .settings());
     admitted(client.context(HERE), "TLSv1.3", member);
     TestCertificate renewed = leaf().by(root);
     write("client", renewed);

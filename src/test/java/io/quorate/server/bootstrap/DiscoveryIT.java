@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.StatusRuntimeException;
-import io.quorate.net.discovery.StubDns;
 import io.quorate.net.discovery.StubKubernetes;
+import io.quorate.net.dns.StubDns;
 import io.quorate.testkit.EtcdClient;
 import io.quorate.testkit.GrpcCalls;
 import io.quorate.testkit.ServerProcess;

@@ -2,7 +2,7 @@ package io.quorate.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.net.discovery.StubDns;
+import io.quorate.net.dns.StubDns;
 import io.quorate.net.urls.EtcdUrl;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,6 +4,8 @@ import io.quorate.client.Client;
 import io.quorate.client.ClientBuilder;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Range;
+import io.quorate.client.wire.Endpoint;
+import io.quorate.client.wire.TlsFiles;
 import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
@@ -100,23 +102,20 @@ public final class RegistryBootstrap {
 
   private Client open() throws StartException {
     try {
+      RegistrySettings.Security security = settings.security();
+      TlsFiles tls =
+          new TlsFiles(
+              security.trusted(),
+              security.certificate().map(own -> new TlsFiles.Identity(own.chain(), own.key())),
+              Optional.empty(),
+              security.verifies());
       ClientBuilder builder =
-          Client.at(settings.endpoints())
-              .withoutMemberSync()
-              .withoutConnectionLog()
+          tls.client(
+                  settings.endpoints().stream()
+                      .map(url -> Endpoint.parse(url, !tls.isDefault()))
+                      .toList())
               .callTimeout(settings.requestTimeout())
               .attemptTimeout(settings.requestTimeout());
-      RegistrySettings.Security security = settings.security();
-      if (security.trusted().isPresent()) {
-        builder = builder.caCertificate(security.trusted().get());
-      }
-      if (security.certificate().isPresent()) {
-        RegistrySettings.Certificate own = security.certificate().get();
-        builder = builder.clientCertificate(own.chain(), own.key());
-      }
-      if (!security.verifies()) {
-        builder = builder.insecureSkipTlsVerify();
-      }
       if (settings.login().isPresent()) {
         RegistrySettings.Login login = settings.login().get();
         builder = builder.user(login.user(), login.password());

@@ -2,7 +2,7 @@ package io.quorate.tools.ctl.command;
 
 import io.quorate.client.wire.ClientTls;
 import io.quorate.client.wire.Endpoint;
-import io.quorate.client.wire.TlsSettings;
+import io.quorate.client.wire.TlsFiles;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import java.io.IOException;
@@ -25,9 +25,12 @@ final class MemoryMetric {
    *
    * @throws CommandException if the member does not answer, or has no such metric
    */
-  static double read(TlsSettings tls, String endpoint) {
+  static double read(TlsFiles tls, String endpoint) {
     Endpoint member = Endpoint.parse(endpoint);
     String url = member + "/metrics";
+    if (member.isUnix()) {
+      throw new CommandException(Exit.ERROR, "cannot read metrics from the socket " + member);
+    }
     try {
       // Unlike java.net.http, this takes a host name with an underscore.
       URLConnection connection =
@@ -36,7 +39,8 @@ final class MemoryMetric {
       connection.setConnectTimeout(WITHIN_MILLIS);
       connection.setReadTimeout(WITHIN_MILLIS);
       if (connection instanceof HttpsURLConnection https) {
-        https.setSSLSocketFactory(new ClientTls(tls).context(member.host()).getSocketFactory());
+        https.setSSLSocketFactory(
+            new ClientTls(tls.settings()).context(member.host()).getSocketFactory());
       }
       try (InputStream page = connection.getInputStream()) {
         return new String(page.readNBytes(PAGE_BYTES_MAX), StandardCharsets.UTF_8)

@@ -7,10 +7,9 @@ import io.quorate.client.ClientBuilder;
 import io.quorate.client.ClientException;
 import io.quorate.client.wire.ChannelSettings;
 import io.quorate.client.wire.ChannelSettings.Credentials;
-import io.quorate.client.wire.Endpoint;
 import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.RpcMethod;
-import io.quorate.client.wire.TlsSettings;
+import io.quorate.client.wire.TlsFiles;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import java.time.Duration;
@@ -35,6 +34,7 @@ public final class Connection implements AutoCloseable {
   public static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
 
   private final ChannelSettings settings;
+  private final TlsFiles tls;
   private final GrpcChannel channel;
   private final Limits limits;
   private final Log log;
@@ -50,17 +50,18 @@ public final class Connection implements AutoCloseable {
    */
   record Limits(Duration timeout, long requestBytes, long responseBytes) {}
 
-  private Connection(ChannelSettings settings, Limits limits, Log log) {
+  private Connection(ChannelSettings settings, TlsFiles tls, Limits limits, Log log) {
     this.settings = settings;
+    this.tls = tls;
     this.channel = GrpcChannel.open(settings);
     this.limits = limits;
     this.log = log;
   }
 
-  /** Starts to connect. */
-  static Connection open(ChannelSettings settings, Limits limits, Log log) {
+  /** Starts to connect; {@code tls} is what the settings were made from. */
+  static Connection open(ChannelSettings settings, TlsFiles tls, Limits limits, Log log) {
     try {
-      return new Connection(settings, limits, log);
+      return new Connection(settings, tls, limits, log);
     } catch (IllegalArgumentException e) {
       throw CommandException.badArguments(String.valueOf(e.getMessage()));
     }
@@ -93,26 +94,10 @@ public final class Connection implements AutoCloseable {
   /** Opens a client with the same settings, for watches, locks and elections. */
   public Client client() {
     ClientBuilder builder =
-        Client.at(settings.endpoints().stream().map(Endpoint::toString).toList())
-            .withoutMemberSync()
-            .withoutConnectionLog()
+        tls.client(settings.endpoints())
             .callTimeout(settings.timeouts().call())
             .attemptTimeout(settings.timeouts().attempt())
             .token(token);
-    TlsSettings tls = settings.tls();
-    if (tls.trusted().isPresent()) {
-      builder = builder.trusting(tls.trusted().get());
-    }
-    if (tls.identity().isPresent()) {
-      TlsSettings.Identity own = tls.identity().get();
-      builder = builder.showing(own.certificate(), own.key());
-    }
-    if (tls.serverName().isPresent()) {
-      builder = builder.expecting(tls.serverName().get());
-    }
-    if (!tls.verifies()) {
-      builder = builder.trustingEveryone();
-    }
     if (settings.credentials().isPresent()) {
       Credentials who = settings.credentials().get();
       builder = builder.user(who.user(), who.password());

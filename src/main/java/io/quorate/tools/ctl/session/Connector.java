@@ -5,10 +5,10 @@ import io.quorate.client.ClientBuilder;
 import io.quorate.client.wire.ChannelSettings;
 import io.quorate.client.wire.ChannelSettings.Credentials;
 import io.quorate.client.wire.ChannelSettings.Timeouts;
-import io.quorate.client.wire.TlsSettings;
-import io.quorate.net.discovery.DiscoveryException;
-import io.quorate.net.discovery.DnsSettings;
-import io.quorate.net.discovery.SrvClients;
+import io.quorate.client.wire.TlsFiles;
+import io.quorate.net.dns.DnsException;
+import io.quorate.net.dns.DnsSettings;
+import io.quorate.net.dns.SrvClients;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.flags.Flags;
@@ -52,7 +52,7 @@ public final class Connector {
     List<String> found;
     try {
       found = SrvClients.find(domain, flags.text("discovery-srv-name"), DnsSettings.SYSTEM);
-    } catch (DiscoveryException e) {
+    } catch (DnsException e) {
       throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()));
     }
     if (flags.isSet("insecure-discovery")) {
@@ -85,14 +85,14 @@ public final class Connector {
    * @param timeout the time-out of each request
    */
   public Connection connect(List<String> endpoints, Duration timeout) {
-    TlsSettings tls = tls();
+    TlsFiles tls = tls();
     boolean isTls = !flags.isSet("insecure-transport") || !tls.isDefault();
     String token = flags.text("auth-jwt-token");
     return connect(endpoints, new Access(tls, isTls, credentials(token), token), timeout);
   }
 
   /** The TLS settings that the flags give. */
-  public TlsSettings tls() {
+  public TlsFiles tls() {
     Optional<String> domain =
         Optional.of(flags.text("discovery-srv"))
             .filter(name -> !name.isEmpty() && !flags.isSet("insecure-discovery"));
@@ -110,7 +110,7 @@ public final class Connector {
 
   /** Connects to the cluster of {@code make-mirror}, whose flags begin with {@code dest-}. */
   public Connection connectToDestination(String endpoint) {
-    TlsSettings tls = Endpoints.tls(flags, "dest-", true, Optional.empty());
+    TlsFiles tls = Endpoints.tls(flags, "dest-", true, Optional.empty());
     boolean isTls = !flags.isSet("dest-insecure-transport") || !tls.isDefault();
     Optional<Credentials> user =
         Endpoints.credentials(
@@ -119,7 +119,7 @@ public final class Connector {
   }
 
   /** How to get in: TLS, also for endpoints without a scheme, and a user or a token. */
-  record Access(TlsSettings tls, boolean isTls, Optional<Credentials> user, String token) {}
+  record Access(TlsFiles tls, boolean isTls, Optional<Credentials> user, String token) {}
 
   private Connection connect(List<String> endpoints, Access access, Duration timeout) {
     if (timeout.isNegative() || timeout.isZero()) {
@@ -130,7 +130,7 @@ public final class Connector {
     ChannelSettings settings =
         new ChannelSettings(
             Endpoints.parse(endpoints, access.isTls()),
-            access.tls(),
+            access.tls().settings(),
             access.user(),
             new Timeouts(most, most),
             false,
@@ -140,7 +140,7 @@ public final class Connector {
             most,
             limit("max-request-bytes", REQUEST_BYTES_MAX),
             limit("max-recv-bytes", Integer.MAX_VALUE));
-    Connection connection = Connection.open(settings, limits, new Log(err));
+    Connection connection = Connection.open(settings, access.tls(), limits, new Log(err));
     connections.add(connection);
     connection.authenticate(access.token(), flags.duration("dial-timeout"));
     return connection;

@@ -2,7 +2,7 @@ package io.quorate.tools.ctl.session;
 
 import io.quorate.client.wire.ChannelSettings.Credentials;
 import io.quorate.client.wire.Endpoint;
-import io.quorate.client.wire.TlsSettings;
+import io.quorate.client.wire.TlsFiles;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.ctl.flags.Flags;
 import java.nio.file.Files;
@@ -26,8 +26,7 @@ public final class Endpoints {
     for (String text : texts) {
       if (!text.isBlank()) {
         try {
-          String url = isTls && !text.contains("://") ? "https://" + text : text;
-          endpoints.add(Endpoint.parse(url));
+          endpoints.add(Endpoint.parse(text, isTls));
         } catch (IllegalArgumentException e) {
           throw CommandException.badArguments(String.valueOf(e.getMessage()));
         }
@@ -44,7 +43,7 @@ public final class Endpoints {
    *
    * @param prefix what stands before the names of the flags, such as {@code dest-}
    */
-  static TlsSettings tls(Flags flags, String prefix, boolean verifies, Optional<String> name) {
+  static TlsFiles tls(Flags flags, String prefix, boolean verifies, Optional<String> name) {
     String cert = file(flags, prefix + "cert");
     String key = file(flags, prefix + "key");
     String authorities = file(flags, prefix + "cacert");
@@ -57,11 +56,11 @@ public final class Endpoints {
         throw CommandException.badArguments("open " + file + ": no such file or directory");
       }
     }
-    return new TlsSettings(
+    return new TlsFiles(
         authorities.isEmpty() ? Optional.empty() : Optional.of(Path.of(authorities)),
         cert.isEmpty()
             ? Optional.empty()
-            : Optional.of(new TlsSettings.Identity(Path.of(cert), Path.of(key))),
+            : Optional.of(new TlsFiles.Identity(Path.of(cert), Path.of(key))),
         name,
         verifies);
   }

@@ -1,9 +1,11 @@
 package io.quorate.tools.utl.flags;
 
-import io.quorate.client.Client;
 import io.quorate.client.ClientBuilder;
+import io.quorate.client.wire.Endpoint;
+import io.quorate.client.wire.TlsFiles;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * How a command reaches a cluster, as flags describe it. Empty texts stand for flags that were not
@@ -37,23 +39,20 @@ public record Access(
    * @throws IllegalArgumentException if the flags contradict each other
    */
   public ClientBuilder builder() {
-    boolean isTls = requiresTls || !authorities.isEmpty() || !certificate.isEmpty();
-    ClientBuilder builder =
-        Client.at(
-                endpoints.stream()
-                    .map(url -> isTls && !url.contains("://") ? "https://" + url : url)
-                    .toList())
-            .withoutMemberSync()
-            .withoutConnectionLog();
-    if (!authorities.isEmpty()) {
-      builder = builder.trusting(Path.of(authorities));
-    }
     if (certificate.isEmpty() != key.isEmpty()) {
       throw new IllegalArgumentException("--cert and --key must be set together");
     }
-    if (!certificate.isEmpty()) {
-      builder = builder.showing(Path.of(certificate), Path.of(key));
-    }
+    TlsFiles tls =
+        new TlsFiles(
+            authorities.isEmpty() ? Optional.empty() : Optional.of(Path.of(authorities)),
+            certificate.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new TlsFiles.Identity(Path.of(certificate), Path.of(key))),
+            Optional.empty(),
+            true);
+    boolean isTls = requiresTls || !tls.isDefault();
+    ClientBuilder builder =
+        tls.client(endpoints.stream().map(url -> Endpoint.parse(url, isTls)).toList());
     int colon = user.indexOf(':');
     if (colon >= 0 && password.isEmpty()) {
       builder = builder.user(user.substring(0, colon), user.substring(colon + 1));

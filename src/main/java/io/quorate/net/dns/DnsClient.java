@@ -1,7 +1,6 @@
-package io.quorate.net.discovery;
+package io.quorate.net.dns;
 
 import io.quorate.base.IpAddresses;
-import io.quorate.net.dns.DnsQuery;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -14,7 +13,7 @@ import javax.naming.NamingException;
  * A DNS client that supports SRV records. Error messages are those of Go. Every method blocks, for
  * a few seconds in each search domain.
  */
-final class DnsClient {
+public final class DnsClient {
   private final String server;
   private final SearchList search;
 
@@ -25,15 +24,25 @@ final class DnsClient {
    * @param port the port of the service
    * @param target the host of the service, with a trailing dot
    */
-  record SrvRecord(int priority, int port, String target) {}
+  public record SrvRecord(int priority, int port, String target) {}
 
-  DnsClient(DnsSettings settings) {
+  /** Reads the search domains. */
+  public DnsClient(DnsSettings settings) {
     this.server = settings.server();
     this.search = SearchList.read(settings.resolvConf());
   }
 
   /** The SRV records of {@code name}, by priority; at least one. */
-  List<SrvRecord> srvRecords(String name) throws DiscoveryException {
+  public List<SrvRecord> srvRecords(String name) throws DnsException {
+    List<SrvRecord> services = srvRecordsIfAny(name);
+    if (services.isEmpty()) {
+      throw noSuchHost(name);
+    }
+    return services;
+  }
+
+  /** The SRV records of {@code name}, by priority; none only if DNS says that there are none. */
+  List<SrvRecord> srvRecordsIfAny(String name) throws DnsException {
     List<SrvRecord> services = new ArrayList<>();
     for (String record : records(name, "SRV")) {
       String[] cells = record.split(" ", -1);
@@ -41,9 +50,6 @@ final class DnsClient {
         services.add(
             new SrvRecord(Integer.parseInt(cells[0]), Integer.parseInt(cells[2]), cells[3]));
       }
-    }
-    if (services.isEmpty()) {
-      throw noSuchHost(name);
     }
     services.sort(
         Comparator.comparingInt(SrvRecord::priority)
@@ -53,7 +59,7 @@ final class DnsClient {
   }
 
   /** The first address of {@code host}, IPv4 before IPv6, as text. */
-  String address(String host) throws DiscoveryException {
+  public String address(String host) throws DnsException {
     if (!server.isEmpty() && !isLiteral(host) && !host.equals("localhost")) {
       for (String type : List.of("A", "AAAA")) {
         List<String> found = records(host, type);
@@ -67,16 +73,16 @@ final class DnsClient {
   }
 
   /** Whether {@code host} is an address instead of a name. */
-  static boolean isLiteral(String host) {
+  public static boolean isLiteral(String host) {
     return IpAddresses.canonical(host).isPresent();
   }
 
   /** Removes the trailing dot of a name in a record. */
-  static String withoutDot(String name) {
+  public static String withoutDot(String name) {
     return name.replaceFirst("\\.$", "");
   }
 
-  private String literal(String host) throws DiscoveryException {
+  private String literal(String host) throws DnsException {
     try {
       return InetAddress.getByName(host).getHostAddress();
     } catch (UnknownHostException e) {
@@ -85,7 +91,7 @@ final class DnsClient {
   }
 
   /** The records in the first search domain that has any. A failure in one does not end it. */
-  private List<String> records(String name, String type) throws DiscoveryException {
+  private List<String> records(String name, String type) throws DnsException {
     NamingException failure = null;
     for (String candidate : search.candidates(name)) {
       try {
@@ -106,12 +112,12 @@ final class DnsClient {
     return List.of();
   }
 
-  private DiscoveryException noSuchHost(String name) {
-    return new DiscoveryException("lookup " + name + serverSuffix() + ": no such host");
+  private DnsException noSuchHost(String name) {
+    return new DnsException("lookup " + name + serverSuffix() + ": no such host");
   }
 
-  private DiscoveryException failed(String name, NamingException why) {
-    return new DiscoveryException("lookup " + name + serverSuffix() + ": " + why.getMessage());
+  private DnsException failed(String name, NamingException why) {
+    return new DnsException("lookup " + name + serverSuffix() + ": " + why.getMessage());
   }
 
   private String serverSuffix() {

@@ -1,4 +1,4 @@
-package io.quorate.net.discovery;
+package io.quorate.net.dns;
 
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -23,9 +25,12 @@ public final class StubDns implements AutoCloseable {
   private static final int SRV = 33;
   private static final int FOUND = 0x8580;
   private static final int NAME_ERROR = 0x8583;
+  private static final int SERVER_FAILURE = 0x8582;
   private static final int TTL_SECONDS = 60;
 
   private final Map<String, List<ResourceRecord>> records = new ConcurrentHashMap<>();
+  private final Set<String> failing = ConcurrentHashMap.newKeySet();
+  private final List<String> asked = new CopyOnWriteArrayList<>();
   private final DatagramSocket socket;
 
   private record ResourceRecord(int type, byte[] data) {}
@@ -41,6 +46,26 @@ public final class StubDns implements AutoCloseable {
   /** Host and port of the server. */
   public String server() {
     return "127.0.0.1:" + socket.getLocalPort();
+  }
+
+  /** The address of the server. */
+  public InetSocketAddress address() {
+    return new InetSocketAddress("127.0.0.1", socket.getLocalPort());
+  }
+
+  /** Removes all records of {@code name}. */
+  public void remove(String name) {
+    records.remove(name);
+  }
+
+  /** Answers queries for {@code name} with a failure of the server. */
+  public void fail(String name) {
+    failing.add(name);
+  }
+
+  /** The names of all queries so far. */
+  public List<String> asked() {
+    return List.copyOf(asked);
   }
 
   /** Settings that ask this server, in the domains of {@code resolvConf}, which may be missing. */
@@ -109,12 +134,13 @@ public final class StubDns implements AutoCloseable {
     }
     int type = query.getShort();
     String name = String.join(".", labels).toLowerCase(Locale.ROOT);
+    asked.add(name);
     List<ResourceRecord> known = records.getOrDefault(name, List.of());
     List<ResourceRecord> fitting = known.stream().filter(record -> record.type() == type).toList();
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     DataOutputStream out = new DataOutputStream(bytes);
     out.writeShort(id);
-    out.writeShort(known.isEmpty() ? NAME_ERROR : FOUND);
+    out.writeShort(failing.contains(name) ? SERVER_FAILURE : known.isEmpty() ? NAME_ERROR : FOUND);
     out.writeShort(1);
     out.writeShort(fitting.size());
     out.writeInt(0);

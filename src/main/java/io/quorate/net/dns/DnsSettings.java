@@ -1,4 +1,4 @@
-package io.quorate.net.discovery;
+package io.quorate.net.dns;
 
 import java.nio.file.Path;
 

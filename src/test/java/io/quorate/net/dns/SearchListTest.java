@@ -1,4 +1,4 @@
-package io.quorate.net.discovery;
+package io.quorate.net.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

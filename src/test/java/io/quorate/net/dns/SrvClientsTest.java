@@ -1,4 +1,4 @@
-package io.quorate.net.discovery;
+package io.quorate.net.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,7 +22,7 @@ class SrvClientsTest {
       assertThat(SrvClients.find("a.test", "blue", dns.settings(dir.resolve("none"))))
           .containsExactly("http://h3.a.test:2381");
       assertThatThrownBy(() -> SrvClients.find("b.test", "", dns.settings(dir.resolve("none"))))
-          .isInstanceOf(DiscoveryException.class)
+          .isInstanceOf(DnsException.class)
           .hasMessageContaining("_etcd-client._tcp.b.test");
     }
   }
