@@ -3,10 +3,16 @@ package io.quorate.examples;
 import io.quorate.client.Client;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Range;
-import java.util.concurrent.Flow;
+import io.quorate.client.blocking.Cursor;
+import java.io.IOException;
+import java.io.Writer;
 
 class Export {
-  static Flow.Publisher<KeyValue> all(Client client) {
-    return client.stream(Range.prefix("orders/"));
+  static void orders(Client client, Writer out) throws IOException {
+    try (Cursor<KeyValue> orders = client.blocking().stream(Range.prefix("orders/"))) {
+      for (KeyValue order : orders) {
+        out.write(order.keyText() + "=" + order.valueText() + "\n");
+      }
+    }
   }
 }

@@ -75,7 +75,12 @@ public final class Http2FaultProxy implements AutoCloseable {
 
   /** Starts a proxy for {@code member}. */
   public Http2FaultProxy(FakeGrpcMember member) {
-    this.target = member.port();
+    this(member.port());
+  }
+
+  /** Starts a proxy for the local port {@code target}. */
+  public Http2FaultProxy(int target) {
+    this.target = target;
     try {
       this.server = new ServerSocket();
       server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -201,6 +206,11 @@ public final class Http2FaultProxy implements AutoCloseable {
     /** Resets a stream on both sides. */
     public void reset(int stream, int code) throws IOException {
       write(member.getOutputStream(), encode(stream, CANCEL));
+      resetClient(stream, code);
+    }
+
+    /** Resets a stream for the client, while the member keeps it open. */
+    public void resetClient(int stream, int code) throws IOException {
       write(client.getOutputStream(), encode(stream, code));
     }
 

@@ -31,7 +31,7 @@ final class Tasks {
 
   // begin connect
   static Client connect(List<String> endpoints, Path authority, String user, String password) {
-    return Client.at(endpoints).trusting(authority).user(user, password).open();
+    return Client.at(endpoints).caCertificate(authority).user(user, password).open();
   }
 
   // end
@@ -70,18 +70,16 @@ final class Tasks {
   /** Reports a gap and resumes at the compact revision after a compaction. */
   static void watch(
       Client client, String prefix, long from, Consumer<WatchSignal> sink, Runnable gap) {
-    client
-        .watch(Watch.prefix(prefix).at(from))
-        .subscribe(
-            new Each<>(
-                sink,
-                failure -> {
-                  if (failure instanceof ClientException.Compacted compacted) {
-                    gap.run();
-                    watch(client, prefix, compacted.revision(), sink, gap);
-                  }
-                },
-                () -> {}));
+    client.watch(
+        Watch.prefix(prefix).at(from),
+        sink,
+        failure -> {
+          if (failure instanceof ClientException.Compacted compacted) {
+            gap.run();
+            // The revision is 0 if the store was replaced.
+            watch(client, prefix, Math.max(1, compacted.revision()), sink, gap);
+          }
+        });
   }
 
   // end
@@ -89,9 +87,7 @@ final class Tasks {
   // begin list-then-watch
   /** Lists again automatically if changes were compacted before they were delivered. */
   static void listThenWatch(Client client, String prefix, Consumer<WatchSignal> sink) {
-    client
-        .watch(Watch.prefix(prefix).withList())
-        .subscribe(new Each<>(sink, failure -> {}, () -> {}));
+    client.watch(Watch.prefix(prefix).withList(), sink, failure -> {});
   }
 
   // end
@@ -115,9 +111,7 @@ final class Tasks {
   // begin lock
   static <T> CompletionStage<T> locked(
       Client client, String name, Supplier<CompletionStage<T>> work) {
-    return Mutex.of(client, name, Duration.ofSeconds(10))
-        .acquire()
-        .thenCompose(held -> work.get().whenComplete((done, failure) -> held.release()));
+    return Mutex.of(client, name, Duration.ofSeconds(10)).withLock(held -> work.get());
   }
 
   // end
@@ -126,9 +120,11 @@ final class Tasks {
   /** Campaigns with {@code word}, does the work of the leader, and resigns. */
   static <T> CompletionStage<T> lead(
       Client client, String name, String word, Supplier<CompletionStage<T>> work) {
-    return Election.of(client, name, Duration.ofSeconds(10))
-        .campaign(word)
-        .thenCompose(leads -> work.get().whenComplete((done, failure) -> leads.resign()));
+    var leads = Election.of(client, name, Duration.ofSeconds(10)).campaign(word);
+    CompletionStage<T> done = leads.thenCompose(leadership -> work.get());
+    done.whenComplete((result, failure) -> leads.thenAccept(Election.Leadership::resign));
+    // A copy, so that cancelling it neither resigns during the work nor prevents the resignation.
+    return done.thenApply(result -> result);
   }
 
   // end
@@ -141,7 +137,7 @@ final class Tasks {
 
   // end
 
-  // begin list, watch, list-then-watch
+  // begin list
   record Each<T>(Consumer<T> next, Consumer<Throwable> failed, Runnable done)
       implements Flow.Subscriber<T> {
     @Override

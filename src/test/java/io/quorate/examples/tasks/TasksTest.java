@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.KeyValue;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Tests the tasks of our client. {@code ThirdPartyClientsIT} runs those with jetcd. */
@@ -35,9 +37,10 @@ class TasksTest {
   }
 
   @Test
-  void connectNamesTheMissingFile() {
+  void connectNamesTheMissingFile(Quorate quorate) {
+    String endpoint = "https://" + quorate.endpoints().get(0).getAuthority();
     Path none = Path.of("no-such-authority.pem");
-    assertThatThrownBy(() -> Tasks.connect(List.of("https://127.0.0.1:1"), none, "user", "secret"))
+    assertThatThrownBy(() -> Tasks.connect(List.of(endpoint), none, "user", "secret"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("no-such-authority.pem");
   }
@@ -135,6 +138,22 @@ class TasksTest {
     Election election = Election.of(client, "election", Duration.ofSeconds(10));
     assertThat(get(Tasks.lead(client, "election", "me", election::leader)))
         .hasValueSatisfying(leader -> assertThat(leader.valueText()).isEqualTo("me"));
+  }
+
+  @Test
+  void leaderResignsAfterACancellationAndAFailure(Client client) {
+    Election election = Election.of(client, "resigns", Duration.ofSeconds(10));
+    Election.Leadership first = get(election.campaign("first"));
+    CompletableFuture<Void> begun = new CompletableFuture<>();
+    Supplier<CompletionStage<Void>> work =
+        () -> {
+          begun.complete(null);
+          throw new IllegalStateException();
+        };
+    Tasks.lead(client, "resigns", "second", work).toCompletableFuture().cancel(false);
+    get(first.resign());
+    assertThat(begun).succeedsWithin(WaitLimit.MAX);
+    await().until(() -> get(election.leader()).isEmpty());
   }
 
   @Test

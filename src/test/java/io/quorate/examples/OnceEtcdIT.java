@@ -1,0 +1,12 @@
+package io.quorate.examples;
+
+import org.junit.jupiter.api.Tag;
+
+/** {@link OnceTest} on etcd. */
+@Tag("clusters")
+class OnceEtcdIT extends OnceTest {
+  @Override
+  protected boolean usesEtcd() {
+    return true;
+  }
+}
