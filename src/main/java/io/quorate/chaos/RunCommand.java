@@ -101,7 +101,8 @@ final class RunCommand implements Callable<Integer> {
       paramLabel = "KINDS",
       defaultValue = ALL,
       description = {
-        "comma-separated: register, set, append, kubernetes, lease, lock; default: all;",
+        "comma-separated: register, set, append, kubernetes, lease, lock, semaphore, rwlock,",
+        "latch, registration; default: all;",
         "or grammar alone: generated requests of every kind, with authentication enabled"
       })
   private String workloads = "";

@@ -70,7 +70,15 @@ class ChaosIT {
   void quorateKeepsItsGuarantees() throws IOException {
     int status = run(Servers.underTest(), FAULTS);
     assertThat(status).as(why()).isEqualTo(ChaosMain.HELD);
-    assertThat(Files.readString(file("report.html"))).contains("every guarantee held");
+    assertThat(Files.readString(file("report.html")))
+        .contains("every guarantee held")
+        .contains("no more holders than each of them accepts")
+        .contains("a holder learns that its key is gone")
+        .contains("a lost key comes back")
+        .contains("gains and losses alternate");
+    assertThat(history().of(Fact.LockUpdate.class))
+        .extracting(Fact.LockUpdate::lock)
+        .contains("lock/0", "semaphore/0", "rwlock/0", "latch/0");
     assertThat(history().of(Fact.Fault.class)).isNotEmpty();
     assertThat(ChaosMain.execute("check", file("history.jsonl").toString()))
         .isEqualTo(ChaosMain.HELD);

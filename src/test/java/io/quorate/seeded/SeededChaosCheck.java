@@ -94,6 +94,8 @@ class SeededChaosCheck {
     flags.put("--time", Servers.intProperty("seeded.seconds", SECONDS) + "s");
     flags.put("--seed", Integer.toString(seed));
     flags.put("--faults", FAULTS);
+    // The bugs are in the members, and further recipes would only take a share of the rate.
+    flags.put("--workloads", "register,set,append,kubernetes,lease,lock");
     flags.put("--out", out.toString());
     for (String flag : bug.chaosFlags()) {
       String[] parts = flag.split("=", 2);

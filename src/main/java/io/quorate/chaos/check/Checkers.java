@@ -15,7 +15,8 @@ public final class Checkers {
           new ListAppend("append"),
           new WatchGuarantees(),
           new LeaseRules(),
-          new LockRules("lock"),
+          new LockRules("lock", "semaphore", "rwlock", "latch"),
+          new ComebackRules(),
           new HashAgreement(),
           new FinalStates(),
           new QuarantineRule());

@@ -16,6 +16,9 @@ import java.util.Optional;
   @JsonSubTypes.Type(value = Fact.WatchEnded.class, name = "watch-ended"),
   @JsonSubTypes.Type(value = Fact.LeaseUpdate.class, name = "lease"),
   @JsonSubTypes.Type(value = Fact.LockUpdate.class, name = "lock"),
+  @JsonSubTypes.Type(value = Fact.LockShared.class, name = "lock-shared"),
+  @JsonSubTypes.Type(value = Fact.Eviction.class, name = "eviction"),
+  @JsonSubTypes.Type(value = Fact.Presence.class, name = "presence"),
   @JsonSubTypes.Type(value = Fact.Fault.class, name = "fault"),
   @JsonSubTypes.Type(value = Fact.Leader.class, name = "leader"),
   @JsonSubTypes.Type(value = Fact.Hash.class, name = "hash"),
@@ -183,6 +186,33 @@ public sealed interface Fact {
    * @param isHeld whether the client acquired the lock
    */
   record LockUpdate(long at, String client, String lock, long fence, boolean isHeld)
+      implements Fact {}
+
+  /**
+   * The {@link LockUpdate} with this client, lock and fencing token is not exclusive.
+   *
+   * @param holdersMax the most holders at a time, including this one: the permits of a semaphore,
+   *     or {@link Integer#MAX_VALUE} for a reader
+   */
+  record LockShared(long at, String client, String lock, long fence, int holdersMax)
+      implements Fact {}
+
+  /**
+   * The key of a holder is deleted, or its lease is revoked, without telling its recipe.
+   *
+   * @param isDone false before the request is sent; true when the key is certainly gone
+   */
+  record Eviction(long at, String client, String lock, long fence, boolean isDone)
+      implements Fact {}
+
+  /**
+   * A client wants a registration or a candidacy to exist, or has closed it.
+   *
+   * @param prefix the prefix of its key, which the client lists
+   * @param value the value of the key, which replaces the client's earlier ones
+   * @param isWanted true before the recipe gets the value; false when its close has succeeded
+   */
+  record Presence(long at, String client, String prefix, String value, boolean isWanted)
       implements Fact {}
 
   /**

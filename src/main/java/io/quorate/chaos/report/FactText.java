@@ -38,10 +38,10 @@ final class FactText {
       String compacted = ended.compacted() == 0 ? "" : ", compacted at rev " + ended.compacted();
       return "watch ended: " + truncated(ended.why()) + compacted;
     }
-    return describeOther(fact);
+    return describeRecipe(fact);
   }
 
-  private static String describeOther(Fact fact) {
+  private static String describeRecipe(Fact fact) {
     if (fact instanceof Fact.LeaseUpdate lease) {
       String ttl = lease.ttlNanos() == 0 ? "" : " for " + ReportText.duration(lease.ttlNanos());
       String what = lease.what().name().toLowerCase(Locale.ROOT);
@@ -59,6 +59,27 @@ final class FactText {
           + ", fence "
           + lock.fence();
     }
+    if (fact instanceof Fact.LockShared shared) {
+      int most = shared.holdersMax();
+      String how = most == Integer.MAX_VALUE ? "as a reader" : "with " + most + " permits";
+      return "shares " + truncated(shared.lock()) + " " + how + ", fence " + shared.fence();
+    }
+    if (fact instanceof Fact.Eviction eviction) {
+      return (eviction.isDone() ? "was evicted from " : "is about to be evicted from ")
+          + truncated(eviction.lock())
+          + ", fence "
+          + eviction.fence();
+    }
+    if (fact instanceof Fact.Presence presence) {
+      return (presence.isWanted() ? "keeps " : "has closed ")
+          + truncated(presence.prefix())
+          + "* = "
+          + truncated(presence.value());
+    }
+    return describeOther(fact);
+  }
+
+  private static String describeOther(Fact fact) {
     if (fact instanceof Fact.Fault fault) {
       String proof = fault.isProven() ? "proven: " : "not proven: ";
       return truncated(fault.kind())
@@ -117,6 +138,15 @@ final class FactText {
     }
     if (fact instanceof Fact.LockUpdate lock) {
       return lock.client();
+    }
+    if (fact instanceof Fact.LockShared shared) {
+      return shared.client();
+    }
+    if (fact instanceof Fact.Eviction eviction) {
+      return eviction.client();
+    }
+    if (fact instanceof Fact.Presence presence) {
+      return presence.client();
     }
     if (fact instanceof Fact.Leader leader) {
       return leader.member();

@@ -1,10 +1,12 @@
 package io.quorate.chaos.workload;
 
+import io.quorate.chaos.history.Comparison;
 import io.quorate.chaos.history.Fact.Operation;
 import io.quorate.chaos.history.OperationOutcome;
 import io.quorate.chaos.history.Reply;
 import io.quorate.chaos.history.Request;
 import io.quorate.chaos.history.Span;
+import io.quorate.chaos.history.Step;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.Delete;
@@ -13,6 +15,7 @@ import io.quorate.client.OpResult;
 import io.quorate.client.Put;
 import io.quorate.client.Range;
 import io.quorate.client.Txn;
+import io.quorate.client.recipe.RecipeException;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -64,6 +67,32 @@ public final class RecordingClient {
     } catch (CompletionException e) {
       record(begin, request, outcome(e.getCause()), Optional.empty(), describe(e.getCause()));
       return Optional.empty();
+    }
+  }
+
+  /**
+   * Deletes the key of a comparison that holds, or revokes its lease, as an operator would. Returns
+   * whether the key is certainly gone.
+   */
+  boolean evict(Comparison guard, boolean revokesLease) {
+    Step step = revokesLease ? new Step.Read(guard.key()) : new Step.Delete(guard.key());
+    Optional<Reply> reply = invoke(Request.when(guard, step));
+    if (reply.isEmpty() || !reply.get().succeeded() || !revokesLease) {
+      return reply.isPresent();
+    }
+    long lease = reply.get().results().get(0).rows().get(0).lease();
+    return await(client.leases().revoke(lease).thenApply(revoked -> true)).isPresent();
+  }
+
+  /** Waits for a stage that is not recorded; empty if it fails as calls and recipes may. */
+  static <T> Optional<T> await(CompletionStage<T> stage) {
+    try {
+      return Optional.of(stage.toCompletableFuture().join());
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof ClientException || e.getCause() instanceof RecipeException) {
+        return Optional.empty();
+      }
+      throw e;
     }
   }
 

@@ -13,7 +13,7 @@ public interface Workload extends AutoCloseable {
   /** Executes one step, whatever its result. Ends within some seconds. */
   void step() throws InterruptedException;
 
-  /** Gives up leases and locks without waiting. */
+  /** Gives up leases and locks. Waits only for what the checkers still need to see. */
   @Override
   default void close() {}
 
@@ -37,7 +37,15 @@ public interface Workload extends AutoCloseable {
     /** Keys with leases. */
     LEASE(LeaseWorkload::new),
     /** Locks, and writes guarded by fencing tokens. */
-    LOCK(LockWorkload::new);
+    LOCK(LockWorkload::mutex),
+    /** The same with the permits of a semaphore, about whose number some clients disagree. */
+    SEMAPHORE(LockWorkload::semaphore),
+    /** The same with both sides of a read-write lock. */
+    RWLOCK(LockWorkload::readWrite),
+    /** Candidates that come back by themselves, and writes of their leader. */
+    LATCH(LatchWorkload::new),
+    /** Keys that come back by themselves. */
+    REGISTRATION(RegistrationWorkload::new);
 
     private final Factory factory;
 
