@@ -44,9 +44,21 @@ class SnippetsTest {
     assertThat(isPartOf(tests, "int b;\n}\n")).isFalse();
   }
 
+  @Test
+  void findsAnImportThatTheTestOfASnippetLacks() {
+    List<String> tests = List.of("import a.B;\nclass A {\n  B b;\n}\n", "import c.B;\n");
+    assertThat(isPartOf(tests, "import a.B;\n\nB b;\n")).isTrue();
+    assertThat(isPartOf(tests, "import c.B;\n\nB b;\n")).isFalse();
+  }
+
+  /** One test has each import of the snippet, and all of its other lines in a row. */
   private static boolean isPartOf(List<String> tests, String snippet) {
-    String wanted = plain(snippet);
-    return tests.stream().anyMatch(test -> plain(test).contains(wanted));
+    List<String> wanted = new ArrayList<>();
+    snippet.lines().filter(line -> line.startsWith("import ")).forEach(l -> wanted.add(plain(l)));
+    wanted.add(plain(snippet.replaceAll("(?m)^import .*$", "")));
+    return tests.stream()
+        .map(SnippetsTest::plain)
+        .anyMatch(test -> wanted.stream().allMatch(test::contains));
   }
 
   /** Removes indentation and empty lines, which may differ between document and test. */
