@@ -454,6 +454,11 @@ final class Layers {
             .resideInAnyPackage("java..", "javax..", "org.jspecify..", root + "..", "")
             .as("x509 needs no library, since the client's artifact has it"));
     rules.put("handlers", servedByGeneratedHandlers());
+    addOwnersOfLibraries(rules);
+    return rules;
+  }
+
+  private void addOwnersOfLibraries(Map<String, ArchRule> rules) {
     rules.put("lmdbjava", importedOnlyBy("org.lmdbjava..", "storage.lmdb"));
     rules.put(
         "opentelemetry",
@@ -474,7 +479,6 @@ final class Layers {
             .dependOnClassesThat()
             .resideInAPackage("org.junit..")
             .as("only extensions of JUnit import it, since only tests have it"));
-    return rules;
   }
 
   /**
