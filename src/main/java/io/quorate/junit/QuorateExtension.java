@@ -3,23 +3,33 @@ package io.quorate.junit;
 import io.quorate.client.Client;
 import io.quorate.embedded.Quorate;
 import io.quorate.embedded.QuorateOptions;
+import io.quorate.junit.ClusterHandle.NoClusterException;
 import java.lang.reflect.AnnotatedElement;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ConditionEvaluationResult;
+import org.junit.jupiter.api.extension.ExecutionCondition;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ExtensionContext.Store;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolutionException;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
+import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
  * The extension behind {@link QuorateTest}. For options that the annotation does not have, register
@@ -35,7 +45,11 @@ import org.junit.platform.commons.support.AnnotationSupport;
  * closes the cluster after that class or method. Tests may run in parallel.
  */
 public final class QuorateExtension
-    implements BeforeAllCallback, BeforeEachCallback, ParameterResolver {
+    implements ExecutionCondition,
+        TestInstancePreConstructCallback,
+        BeforeAllCallback,
+        BeforeEachCallback,
+        ParameterResolver {
   /**
    * The supported parameter types, and how a parameter is created from a cluster. It is created
    * once for each cluster; if it is {@link AutoCloseable}, it is closed before the cluster.
@@ -44,6 +58,9 @@ public final class QuorateExtension
       Map.of(Quorate.class, quorate -> quorate, Client.class, QuorateExtension::client);
 
   private static final Namespace NAMESPACE = Namespace.create(QuorateExtension.class);
+
+  private static final String SPRING_EXTENSION =
+      "org.springframework.test.context.junit.jupiter.SpringExtension";
 
   /** Null if the options are in an annotation. */
   private final @Nullable QuorateOptions options;
@@ -102,6 +119,72 @@ public final class QuorateExtension
     }
   }
 
+  /**
+   * Enables every test. A condition is the only callback that precedes those of other extensions in
+   * any order of the annotations, and one of these may load a Spring context.
+   */
+  @Override
+  public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
+    if (isOfClass(context)) {
+      offerCluster(context);
+    }
+    return ConditionEvaluationResult.enabled("a cluster needs no condition");
+  }
+
+  @Override
+  public void preConstructTestInstance(TestInstanceFactoryContext of, ExtensionContext context) {
+    offerCluster(context);
+  }
+
+  /** Points the {@link ClusterHandle} of the class at the cluster of {@code context}. */
+  private void offerCluster(ExtensionContext context) {
+    if (options != null) {
+      return;
+    }
+    ExtensionContext owner = owner(context);
+    Class<?> testClass = context.getRequiredTestClass();
+    ClusterHandle handle =
+        (ClusterHandle)
+            getOrCreate(
+                owner.getStore(NAMESPACE),
+                new DerivedKey(owner.getRequiredTestClass(), ClusterHandle.class),
+                ClusterHandle::new);
+    getOrCreate(context.getStore(NAMESPACE), testClass, () -> handle.register(testClass));
+    handle.setLender(borrower -> lend(context, borrower));
+  }
+
+  private Quorate lend(ExtensionContext context, AutoCloseable borrower) throws NoClusterException {
+    if (scope(context) == QuorateTest.Scope.METHOD) {
+      if (context.getTestMethod().isEmpty()) {
+        throw new NoClusterException(
+            "it is loaded for the whole class, as with Lifecycle.PER_CLASS, but Scope.METHOD has a"
+                + " cluster only for each method");
+      }
+      if (runsInParallel(context)) {
+        throw new NoClusterException(
+            "methods that run in parallel share it, but Scope.METHOD has a cluster for each; add"
+                + " @Execution(SAME_THREAD)");
+      }
+    }
+    ClusterScope clusterScope = clusterScope(context);
+    Quorate quorate = cluster(clusterScope);
+    // JUnit closes the values of a store in reverse order.
+    clusterScope.store().put(borrower, borrower);
+    return quorate;
+  }
+
+  /** Whether other methods of the annotated class may run at the same time. */
+  private static boolean runsInParallel(ExtensionContext method) {
+    String owner = owner(method).getUniqueId();
+    return method
+            .getConfigurationParameter(
+                "junit.jupiter.execution.parallel.enabled", Boolean::parseBoolean)
+            .orElse(false)
+        && outwards(method)
+            .takeWhile(each -> !each.getUniqueId().equals(owner))
+            .anyMatch(each -> each.getExecutionMode() == ExecutionMode.CONCURRENT);
+  }
+
   @Override
   public void beforeAll(ExtensionContext context) {
     if (options != null || scope(context) == QuorateTest.Scope.CLASS) {
@@ -122,7 +205,22 @@ public final class QuorateExtension
 
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-    return PARAMETERS.containsKey(parameter.getParameter().getType());
+    return PARAMETERS.containsKey(parameter.getParameter().getType())
+        && !isResolvedBySpring(parameter, context);
+  }
+
+  /** JUnit refuses a parameter that two extensions support, such as {@code @Autowired Client}. */
+  private static boolean isResolvedBySpring(ParameterContext parameter, ExtensionContext context) {
+    return outwards(context)
+        .flatMap(
+            each ->
+                AnnotationSupport.findRepeatableAnnotations(each.getElement(), ExtendWith.class)
+                    .stream())
+        .flatMap(extensions -> Arrays.stream(extensions.value()))
+        .filter(type -> type.getName().equals(SPRING_EXTENSION))
+        .limit(1)
+        .map(type -> (ParameterResolver) ReflectionSupport.newInstance(type))
+        .anyMatch(spring -> spring.supportsParameter(parameter, context));
   }
 
   @Override
@@ -139,7 +237,9 @@ public final class QuorateExtension
     return type == Quorate.class
         ? quorate
         : getOrCreate(
-            clusterScope, new DerivedKey(clusterScope.key(), type), () -> create(type, quorate));
+            clusterScope.store(),
+            new DerivedKey(clusterScope.key(), type),
+            () -> create(type, quorate));
   }
 
   private static Client client(Quorate quorate) {
@@ -164,7 +264,7 @@ public final class QuorateExtension
     RunningCluster running =
         (RunningCluster)
             getOrCreate(
-                clusterScope,
+                clusterScope.store(),
                 clusterScope.key(),
                 () -> {
                   Quorate started = Quorate.start(clusterScope.options());
@@ -176,10 +276,9 @@ public final class QuorateExtension
 
   // The replacement exists only since Jupiter 6.
   @SuppressWarnings("deprecation")
-  private static Object getOrCreate(ClusterScope clusterScope, Object key, Supplier<Object> maker) {
+  private static Object getOrCreate(Store store, Object key, Supplier<Object> maker) {
     return Objects.requireNonNull(
-        clusterScope.store().getOrComputeIfAbsent(key, unused -> maker.get()),
-        "the created resource");
+        store.getOrComputeIfAbsent(key, unused -> maker.get()), "the created resource");
   }
 
   private ClusterScope clusterScope(ExtensionContext context) {
@@ -190,10 +289,9 @@ public final class QuorateExtension
       return new ClusterScope(context, key, options);
     }
     Optional<ExtensionContext> annotated = annotated(context);
-    ExtensionContext of = annotated.orElseGet(() -> outermost(context));
     boolean method =
         scope(context) == QuorateTest.Scope.METHOD && context.getTestMethod().isPresent();
-    ExtensionContext owner = method ? context : of;
+    ExtensionContext owner = method ? context : owner(context);
     return new ClusterScope(
         owner,
         owner.getUniqueId(),
@@ -217,24 +315,25 @@ public final class QuorateExtension
 
   /** The context of the nearest enclosing class with the annotation. */
   private static Optional<ExtensionContext> annotated(ExtensionContext context) {
-    Optional<ExtensionContext> at = Optional.of(context);
-    while (at.isPresent()) {
-      if (isOfClass(at.get()) && annotation(at.get()).isPresent()) {
-        return at;
-      }
-      at = at.get().getParent();
-    }
-    return at;
+    return outwards(context)
+        .filter(each -> isOfClass(each) && annotation(each).isPresent())
+        .findFirst();
   }
 
-  private static ExtensionContext outermost(ExtensionContext context) {
-    ExtensionContext found = context;
-    Optional<ExtensionContext> at = Optional.of(context);
-    while (at.isPresent()) {
-      found = isOfClass(at.get()) ? at.get() : found;
-      at = at.get().getParent();
-    }
-    return found;
+  /** The context of the annotated class, or of the outermost one if there is no annotation. */
+  private static ExtensionContext owner(ExtensionContext context) {
+    return annotated(context)
+        .orElseGet(
+            () ->
+                outwards(context)
+                    .filter(QuorateExtension::isOfClass)
+                    .reduce(context, (inner, outer) -> outer));
+  }
+
+  /** {@code context} and all that enclose it. */
+  private static Stream<ExtensionContext> outwards(ExtensionContext context) {
+    return Stream.concat(
+        Stream.of(context), context.getParent().stream().flatMap(QuorateExtension::outwards));
   }
 
   private static boolean isOfClass(ExtensionContext context) {

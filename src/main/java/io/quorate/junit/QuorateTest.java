@@ -15,6 +15,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * <p>Nested classes share the cluster of the enclosing class, unless they have the annotation
  * themselves. {@link #scope} says whether methods share a cluster, even if they run in parallel. If
  * the cluster does not start, the class or method fails with the reason.
+ *
+ * <p>If the test has a Spring context, the property {@code quorate.client.endpoints} names the
+ * cluster there, and the context is closed before the cluster.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
