@@ -382,6 +382,14 @@ public final class ClientBuilder {
     return with(settings.withThreads(count));
   }
 
+  /**
+   * Stays with the first store, for programs that must not mix two histories. After a restore or a
+   * wipe, every call fails with {@link ClientException.Unavailable}.
+   */
+  public ClientBuilder withoutRejoin() {
+    return noting("withoutRejoin");
+  }
+
   /** Adds a listener for the calls of the client. */
   public ClientBuilder listener(CallListener listener) {
     List<CallListener> all = new ArrayList<>(reporting.listeners());
@@ -409,6 +417,9 @@ public final class ClientBuilder {
     GrpcChannel channel = GrpcChannel.open(located());
     if (!token.isEmpty()) {
       channel.useToken(token);
+    }
+    if (isSet("withoutRejoin")) {
+      channel.neverRejoin();
     }
     channel.useListeners(reporting.listeners());
     if (reporting.logs()) {

@@ -314,6 +314,12 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
   private void checkProgress() {
     GrpcStream<WatchRequest, WatchResponse> active = stream;
     boolean isQuiet = System.nanoTime() - lastMessageNanos >= watch.quiet().toNanos();
+    if (isQuiet && isInterrupted && active != null && active.isOpen() && core.isMemberBehind()) {
+      // A member reports no progress before the start revision, but a new watch has its revision.
+      closeStream("the member was behind");
+      openStream();
+      return;
+    }
     if (active != null && isMessageRequested && isQuiet && active.isReady()) {
       active.send(PROGRESS_REQUEST);
       active.probe();

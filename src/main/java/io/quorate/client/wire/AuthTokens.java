@@ -53,7 +53,18 @@ final class AuthTokens {
    * Returns a token other than {@code old}. It is the current one if another call has renewed it
    * already, otherwise the result of the renewal in flight or of a new one.
    */
-  synchronized CompletionStage<String> renew(@Nullable String old) {
+  CompletionStage<String> renew(@Nullable String old) {
+    return replace(old, true);
+  }
+
+  /**
+   * As {@link #renew}, but calls keep {@code old} until there is another, since it may be valid.
+   */
+  CompletionStage<String> refresh(@Nullable String old) {
+    return replace(old, false);
+  }
+
+  private synchronized CompletionStage<String> replace(@Nullable String old, boolean isInvalid) {
     // In this order: a renewal sets the token before it is done.
     CompletableFuture<String> running = renewal;
     if (running != null && !running.isDone()) {
@@ -66,7 +77,9 @@ final class AuthTokens {
     Credentials user = credentials.orElseThrow();
     AuthenticateRequest request =
         AuthenticateRequest.newBuilder().setName(user.user()).setPassword(user.password()).build();
-    token = null;
+    if (isInvalid) {
+      token = null;
+    }
     CompletableFuture<String> started = new CompletableFuture<>();
     renewal = started;
     var unused =
@@ -74,14 +87,15 @@ final class AuthTokens {
             .call(RpcMethods.AUTHENTICATE, request, AuthenticateResponse::getToken)
             .whenComplete(
                 (issued, failure) -> {
-                  if (failure == null) {
-                    token = issued;
-                    started.complete(issued);
+                  if (failure == null || isNotNeeded(failure)) {
+                    String next = failure == null ? issued : NONE;
+                    token = next;
+                    started.complete(next);
                     channel.balancer().onLogin();
-                  } else if (isNotNeeded(failure)) {
-                    token = NONE;
-                    started.complete(NONE);
                   } else {
+                    if (failure instanceof ClientException.Refused) {
+                      token = null;
+                    }
                     started.completeExceptionally(failure);
                   }
                 });

@@ -226,6 +226,11 @@ public final class GrpcChannel implements AutoCloseable {
     tokens.use(issued);
   }
 
+  /** Makes all later calls fail if the store is replaced, instead of joining the new one. */
+  public void neverRejoin() {
+    balancer.neverRejoin();
+  }
+
   /** Reports all later calls to {@code all}. */
   public void useListeners(List<CallListener> all) {
     callListeners = all;

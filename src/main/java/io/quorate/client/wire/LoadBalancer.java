@@ -53,6 +53,11 @@ final class LoadBalancer {
   private volatile Subchannel[] connected = NONE;
   private volatile Subchannel[] awaitingLogin = NONE;
   private volatile boolean isClosed;
+  private volatile boolean rejoins = true;
+
+  /** Why calls fail for good; null unless the store was replaced and is not joined. */
+  private @Nullable String refusal;
+
   private volatile String lastFailures = "no endpoint was dialled yet";
   private List<Endpoint> configuredEndpoints;
   private final AuthTokens tokens;
@@ -139,7 +144,7 @@ final class LoadBalancer {
   }
 
   private void connect(Endpoint endpoint) {
-    if (!isClosed && !subchannels.containsKey(endpoint)) {
+    if (!isClosed && refusal == null && !subchannels.containsKey(endpoint)) {
       Subchannel subchannel = new Subchannel(endpoint, dialer, this, store);
       subchannels.put(endpoint, subchannel);
       subchannel.dial();
@@ -181,6 +186,8 @@ final class LoadBalancer {
         () -> {
           if (isClosed) {
             call.reject(Code.CANCELLED, "the client is closed");
+          } else if (refusal != null) {
+            call.reject(Code.FAILED_PRECONDITION, refusal);
           } else if (tryStart(call)) {
             return;
           } else if (hasRoom()) {
@@ -245,29 +252,31 @@ final class LoadBalancer {
     return tokens;
   }
 
-  /** Whether any subchannel is connected to a voter of the cluster. */
-  boolean hasMembers() {
-    return members.length > 0;
+  /** Makes all later calls fail if the store is replaced, instead of joining the new one. */
+  void neverRejoin() {
+    rejoins = false;
+  }
+
+  private Succession.Own own() {
+    if (ready.length > 0) {
+      return Succession.Own.READY;
+    } else if (members.length > 0) {
+      return Succession.Own.CONNECTED;
+    }
+    return subchannels.values().stream().allMatch(each -> each.stranger().isPresent())
+        ? Succession.Own.ABSENT
+        : Succession.Own.SILENT;
   }
 
   private void lookForSuccessor() {
     List<Succession.Stranger> strangers = new ArrayList<>();
-    boolean isOwnAbsent = true;
     for (Subchannel subchannel : subchannels.values()) {
-      Optional<Succession.Stranger> stranger = subchannel.stranger();
-      isOwnAbsent &= stranger.isPresent();
-      if (stranger.isPresent() && configuredEndpoints.contains(subchannel.endpoint())) {
-        strangers.add(stranger.get());
+      if (configuredEndpoints.contains(subchannel.endpoint())) {
+        subchannel.stranger().ifPresent(strangers::add);
       }
     }
-    Succession.Successor next =
-        strangers.isEmpty()
-            ? null
-            : succession
-                .decide(
-                    new Succession.View(
-                        strangers, configuredEndpoints.size(), ready.length > 0, isOwnAbsent))
-                .orElse(null);
+    Succession.View view = new Succession.View(strangers, configuredEndpoints.size(), own());
+    Succession.Successor next = succession.decide(view).orElse(null);
     if (next == null) {
       presumed = null;
     } else if (next.isCertain()) {
@@ -305,7 +314,15 @@ final class LoadBalancer {
     onStateChanged();
     onStoreReplaced.accept(why);
     former.forEach(Subchannel::close);
-    open();
+    if (rejoins) {
+      open();
+      return;
+    }
+    String text = "the store was replaced: " + why;
+    refusal = text;
+    lastFailures = text;
+    states.update(Status.UNAVAILABLE, text);
+    rejectPending(Code.FAILED_PRECONDITION, text);
   }
 
   private String describe() {
@@ -421,8 +438,12 @@ final class LoadBalancer {
     List<Subchannel> all = List.copyOf(subchannels.values());
     subchannels.clear();
     all.forEach(Subchannel::close);
+    rejectPending(Code.CANCELLED, "the client is closed");
+  }
+
+  private void rejectPending(Code code, String why) {
     for (PendingCall call = pending.poll(); call != null; call = pending.poll()) {
-      call.reject(Code.CANCELLED, "the client is closed");
+      call.reject(code, why);
     }
   }
 }

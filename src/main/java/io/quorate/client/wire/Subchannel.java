@@ -7,6 +7,7 @@ import io.quorate.client.wire.RpcMethod.Idempotency;
 import io.quorate.proto.etcd.Member;
 import io.quorate.proto.etcd.MemberListRequest;
 import io.quorate.proto.etcd.MemberListResponse;
+import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.proto.health.HealthCheckRequest;
 import io.quorate.proto.health.HealthCheckResponse;
@@ -16,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * ready again when it responds; a suspected member must also show that it reaches a leader.
  *
  * <p>On each connection the member must also show that its store has the highest revision that the
- * client has seen. One that is behind is suspected, since it may only lag. If it is still behind
- * after a linearizable read, the revision of the whole cluster went back: the store is another one.
+ * client has seen. One that is behind is suspected, since it may only lag. If it is still behind in
+ * a linearizable request, the revision of the whole cluster went back: the store is another one.
  */
 final class Subchannel implements Http2ClientConnection.Listener {
   /** How long a probe may take. */
@@ -53,6 +55,18 @@ final class Subchannel implements Http2ClientConnection.Listener {
   /** A connection that lasted this long counts as stable. */
   private static final long STABLE_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
 
+  /** Reports the member's own revision, and needs no permission. */
+  private static final TxnRequest LOCAL_REVISION = TxnRequest.getDefaultInstance();
+
+  /**
+   * Reports the cluster's revision: the nested transaction makes it linearizable, even where a
+   * proxy answers member lists itself and spreads requests over the members.
+   */
+  private static final TxnRequest CLUSTER_REVISION =
+      TxnRequest.newBuilder()
+          .addSuccess(RequestOp.newBuilder().setRequestTxn(LOCAL_REVISION))
+          .build();
+
   private static final Backoff REDIAL_BACKOFF = new Backoff(50, 1_000);
   private static final Backoff PROBE_BACKOFF = new Backoff(100, 2_000);
 
@@ -68,6 +82,9 @@ final class Subchannel implements Http2ClientConnection.Listener {
 
   /** Whether an attempt to reach the member has failed since it was last ready. */
   private boolean hasFailed;
+
+  /** Whether the endpoint has rejected a new token that a ready member accepts. */
+  private boolean isNeighbour;
 
   /** What has happened on the present connection. */
   private boolean isIdentified;
@@ -390,17 +407,31 @@ final class Subchannel implements Http2ClientConnection.Listener {
     boolean isRefused = RetryDecision.isEtcdError(text) && action != RetryDecision.Action.RETRY;
     // etcd holds a request until it has applied the entry that issued the token. For a token of a
     // replaced store, that may be never.
-    boolean mayBeHeld = code == Code.CANCELLED && token != null && !balancer.hasMembers();
-    if (!isIdentified
-        && balancer.tokens().hasCredentials()
-        && (action == RetryDecision.Action.AUTHENTICATE || mayBeHeld)) {
-      logIn(token, text);
+    boolean mayBeHeld =
+        code == Code.CANCELLED
+            && token != null
+            && !token.equals(AuthTokens.NONE)
+            && !hasLoggedIn
+            && !balancer.hasReadyMembers();
+    boolean mayLogIn = !isIdentified && balancer.tokens().hasCredentials();
+    boolean isTokenRejected = action == RetryDecision.Action.AUTHENTICATE;
+    if (mayLogIn && isTokenRejected && hasLoggedIn && balancer.hasReadyMembers()) {
+      // A member of another cluster would reject every token of this one.
+      isNeighbour = true;
+      hasFailed = true;
+      setState(State.AWAITING_LOGIN, text);
+      probeLater();
+    } else if (mayLogIn && (isTokenRejected || mayBeHeld)) {
+      hasFailed |= hasLoggedIn || awaitsLogin();
+      setState(State.AWAITING_LOGIN, text);
+      AuthTokens tokens = balancer.tokens();
+      probeAfter(isTokenRejected ? tokens.renew(token) : tokens.refresh(token));
     } else if (isRefused) {
       // It gets calls, so that they learn why they are refused.
       markReady();
     } else {
       // A member that has not caught up says nothing of the cluster, but may be sending a snapshot.
-      if (!RetryDecision.isEtcdError(text) && state != State.UNIDENTIFIED) {
+      if (!RetryDecision.isEtcdError(text) && state != State.UNIDENTIFIED && !awaitsLogin()) {
         cancelStreams(text);
       }
       hasFailed |= state != State.READY;
@@ -410,37 +441,28 @@ final class Subchannel implements Http2ClientConnection.Listener {
     }
   }
 
-  /** Replaces the token {@code rejected}, and probes again. */
-  private void logIn(@Nullable String rejected, String why) {
-    boolean isRepeated = hasLoggedIn;
-    hasLoggedIn = true;
-    hasFailed |= isRepeated;
-    setState(State.AWAITING_LOGIN, why);
-    if (isRepeated && balancer.hasMembers()) {
-      // A member of another cluster would reject every token of this one.
-      probeLater();
-      return;
-    }
+  private void probeAfter(CompletionStage<String> login) {
     int number = ++lastProbe;
-    balancer
-        .tokens()
-        .renew(rejected)
-        .whenComplete(
-            (token, failure) ->
-                balancer.execute(
-                    () -> {
-                      if (lastProbe != number || state == State.CLOSED) {
-                        return;
-                      }
-                      answeredProbe = number;
-                      if (failure instanceof ClientException.Refused) {
-                        markReady();
-                      } else if (isRepeated) {
-                        probeLater();
-                      } else {
-                        sendProbe();
-                      }
-                    }));
+    login.whenComplete(
+        (token, failure) ->
+            balancer.execute(
+                () -> {
+                  if (lastProbe == number && state != State.CLOSED) {
+                    answeredProbe = number;
+                    onLoginEnded(failure);
+                  }
+                }));
+  }
+
+  private void onLoginEnded(@Nullable Throwable failure) {
+    if (failure instanceof ClientException.Refused) {
+      markReady();
+    } else if (failure != null || hasLoggedIn) {
+      probeLater();
+    } else {
+      hasLoggedIn = true;
+      sendProbe();
+    }
   }
 
   /** The client has a new auth token, so the member may say now who it is. */
@@ -454,13 +476,13 @@ final class Subchannel implements Http2ClientConnection.Listener {
    * Classifies the member.
    *
    * @param known the highest revision that the client had seen before it asked
-   * @param isLinearizable whether the member has caught up with its leader to respond
+   * @param isLinearizable whether the member must show that it reaches a leader
    */
   private void identify(MemberListResponse response, long known, boolean isLinearizable) {
     long cluster = response.getHeader().getClusterId();
     long self = response.getHeader().getMemberId();
     if (!store.accepts(cluster)) {
-      stranger = new Succession.Stranger(cluster, self);
+      stranger = new Succession.Stranger(cluster, self, isNeighbour);
       exclude(
           State.OTHER_CLUSTER,
           "it belongs to cluster "
@@ -473,10 +495,9 @@ final class Subchannel implements Http2ClientConnection.Listener {
     } else if (hasKnownRevision || known == 0) {
       accept(response);
     } else {
-      // An empty transaction reports the member's own revision, and needs no permission.
       ask(
           RpcMethods.TXN,
-          TxnRequest.getDefaultInstance(),
+          isLinearizable ? CLUSTER_REVISION : LOCAL_REVISION,
           txn -> onRevision(response, txn.getHeader().getRevision(), known, isLinearizable));
     }
   }
@@ -498,6 +519,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
 
   private void accept(MemberListResponse members) {
     isIdentified = true;
+    isNeighbour = false;
     hasKnownRevision = true;
     balancer.updateMembers(clientUrls(members));
     markReady();

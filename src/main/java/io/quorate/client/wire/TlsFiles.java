@@ -57,6 +57,7 @@ public record TlsFiles(
                     .map(Endpoint::toString)
                     .toList())
             .withoutMemberSync()
+            .withoutRejoin()
             .withoutConnectionLog();
     if (!isTls) {
       return builder;

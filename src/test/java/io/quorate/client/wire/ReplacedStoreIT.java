@@ -86,8 +86,15 @@ class ReplacedStoreIT {
       Stages.get(client.put("flags/dark", "saved"));
       run(product.ctl(), "--endpoints", server.clientUrl(), "snapshot", "save", "saved.db");
       Cache cache = Stages.get(Cache.open(client, "flags/"));
-      Held held = Held.by(client);
 
+      Held held = Held.by(client);
+      writeMore(client, cache);
+      wipe(server, cache);
+      server.start();
+      assertFollows(client, cache);
+      held.assertLost();
+
+      held = Held.by(client);
       writeMore(client, cache);
       restore(product, server, cache);
       assertFollows(client, cache, "saved");
@@ -96,12 +103,6 @@ class ReplacedStoreIT {
       writeMore(client, cache);
       restore(product, server, cache, "--bump-revision=1000000000", "--mark-compacted");
       assertFollows(client, cache, "saved");
-
-      held = Held.by(client);
-      wipe(server, cache);
-      server.start();
-      assertFollows(client, cache);
-      held.assertLost();
     }
   }
 
@@ -129,12 +130,15 @@ class ReplacedStoreIT {
         assertThat(held.lease().isHeld()).isTrue();
         assertThat(held.watch().isOver()).isFalse();
 
-        // The token is now of a log entry that the restored member has not reached.
-        writeMore(client, cache);
-        Stages.get(client.auth().authenticate("app", "pw"));
-        restore(product, server, cache);
-        assertFollows(client, cache, "saved");
-        held.assertLost();
+        // The token is of a log entry that the restored member has not reached. The second restore
+        // keeps the cluster ID of the first.
+        for (int i = 0; i < 2; i++) {
+          held = Held.by(client);
+          writeMore(client, cache);
+          restore(product, server, cache);
+          assertFollows(client, cache, "saved");
+          held.assertLost();
+        }
       }
     }
   }

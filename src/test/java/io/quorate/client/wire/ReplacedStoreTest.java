@@ -19,7 +19,7 @@ import io.quorate.client.fake.FakeStore;
 import io.quorate.client.fake.Http2FaultProxy;
 import io.quorate.client.recipe.Cache;
 import io.quorate.client.recipe.Cache.Standing;
-import io.quorate.proto.etcd.MemberListRequest;
+import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.testkit.Stages;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -96,9 +96,9 @@ class ReplacedStoreTest {
     Lease lease = Stages.get(client.lease(Duration.ofMinutes(5)));
     former.knownRevision = 3;
     former.on(
-        RpcMethods.MEMBER_LIST,
+        RpcMethods.TXN,
         call -> {
-          if (((MemberListRequest) call.request).getLinearizable()) {
+          if (((TxnRequest) call.request).getSuccessCount() > 0) {
             former.knownRevision = Long.MAX_VALUE;
           }
           call.answer();
@@ -155,6 +155,40 @@ class ReplacedStoreTest {
     assertThat(states.items())
         .filteredOn(ReplacedStoreTest::follows)
         .allMatch(state -> state.revision() == oldStore.revision());
+  }
+
+  @Test
+  void cacheFollowsAgainOnAMemberThatLaggedWhenTheWatchResumed() {
+    write(oldStore, "old", 5);
+    Cache cache = Stages.get(Cache.open(client, "k/"));
+    await().until(() -> !former.watches().isEmpty());
+    former.on(
+        RpcMethods.TXN,
+        call -> {
+          former.knownRevision = Long.MAX_VALUE;
+          call.answer();
+        });
+    former.isMute = true;
+    former.knownRevision = 3;
+    former.watches().get(0).end(FakeStore.status(EtcdError.STOPPED));
+    await().until(() -> former.count(RpcMethods.TXN) > 0);
+    await().until(() -> cache.standing() == Standing.FOLLOWING);
+  }
+
+  @Test
+  void clientWithoutRejoinFailsItsCalls() {
+    write(oldStore, "old", 1);
+    successor.cluster = 0xbad;
+    try (Client pinned =
+        Client.at(endpoint.endpoint()).withoutMemberSync().withoutRejoin().open()) {
+      assertThat(value(pinned)).isEqualTo("old");
+      endpoint.redirect(successor);
+      await().until(() -> pinned.connectionState().detail().startsWith("the store was replaced"));
+      assertThat(Stages.failure(pinned.put("k", "v")))
+          .isInstanceOf(ClientException.Unavailable.class)
+          .hasMessageContaining("the endpoints belong to cluster bad");
+      assertThat(successor.count(RpcMethods.PUT)).isZero();
+    }
   }
 
   private static boolean follows(Cache.Snapshot state) {
