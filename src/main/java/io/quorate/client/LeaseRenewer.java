@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import com.google.protobuf.MessageLite;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.client.wire.Backoff;
@@ -7,6 +8,7 @@ import io.quorate.client.wire.ClientFuture;
 import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.GrpcStream;
 import io.quorate.client.wire.RetryDecision;
+import io.quorate.client.wire.RpcMethod;
 import io.quorate.client.wire.RpcMethod.Idempotency;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.LeaseGrantRequest;
@@ -19,9 +21,11 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -56,35 +60,59 @@ final class LeaseRenewer implements GrpcChannel.Listener {
 
   /** Grants a lease and keeps it alive. */
   CompletionStage<Lease> grant(Duration ttl) {
-    LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(Leases.seconds(ttl)).build();
-    AtomicLong sentAt = new AtomicLong();
     // A retry may grant a second lease. Nobody renews it, so it soon expires.
-    return channel.call(
+    return obtain(
         RpcMethods.LEASE_GRANT.with(Idempotency.IDEMPOTENT),
-        request,
-        response -> register(response.getID(), Duration.ofSeconds(response.getTTL()), sentAt.get()),
-        () -> sentAt.set(System.nanoTime()));
+        LeaseGrantRequest.newBuilder().setTTL(Leases.seconds(ttl)).build(),
+        (response, sentAt) ->
+            register(response.getID(), Duration.ofSeconds(response.getTTL()), sentAt));
   }
 
   /** Keeps an existing lease alive. */
   CompletionStage<Lease> keep(long id) {
-    AtomicLong sentAt = new AtomicLong();
-    return channel.call(
+    return obtain(
         RpcMethods.LEASE_TIME_TO_LIVE,
         LeaseTimeToLiveRequest.newBuilder().setID(id).build(),
-        response -> {
+        (response, sentAt) -> {
           if (response.getTTL() < 0) {
             throw new ClientException.Refused(
                 EtcdError.LEASE_NOT_FOUND.code(), EtcdError.LEASE_NOT_FOUND.text());
           }
           // A lease that is about to expire is renewed at once.
-          Duration left = Duration.ofSeconds(Math.max(1, response.getTTL()));
-          return register(id, left, sentAt.get());
-        },
-        () -> sentAt.set(System.nanoTime()));
+          return register(id, Duration.ofSeconds(Math.max(1, response.getTTL())), sentAt);
+        });
   }
 
-  /** The time to live counts from the attempt that got the response, not from the call. */
+  /**
+   * Makes a call that results in a lease, which is abandoned if the caller has given up meanwhile.
+   *
+   * @param toLease also gets the time of the attempt that got the response. The time to live counts
+   *     from there, since the call may have waited for a connection
+   */
+  private <Q extends MessageLite, A extends MessageLite> CompletionStage<Lease> obtain(
+      RpcMethod<Q, A> method, Q request, BiFunction<A, Long, Lease> toLease) {
+    AtomicLong sentAt = new AtomicLong();
+    CompletableFuture<Lease> registered = new CompletableFuture<>();
+    ClientFuture<Lease> call =
+        channel.call(
+            method,
+            request,
+            response -> {
+              Lease lease = toLease.apply(response, sentAt.get());
+              registered.complete(lease);
+              return lease;
+            },
+            () -> sentAt.set(System.nanoTime()));
+    var unused =
+        call.whenComplete(
+            (lease, failure) -> {
+              if (lease == null) {
+                var ignored = registered.thenAccept(Lease::abandon);
+              }
+            });
+    return call;
+  }
+
   private Lease register(long id, Duration ttl, long requestedAt) {
     Lease lease = new Lease(id, ttl, requestedAt + ttl.toNanos(), this);
     channel.execute(

@@ -128,7 +128,7 @@ final class ClaimLoop {
                   if (failure == null) {
                     next.accept(value);
                   } else {
-                    onFailure(RecipeFuture.unwrap(failure));
+                    onFailure(ClientException.unwrap(failure));
                   }
                 }));
   }

@@ -1,5 +1,6 @@
 package io.quorate.client.recipe;
 
+import io.quorate.client.ClientException;
 import io.quorate.client.LeaseState;
 import io.quorate.client.recipe.Mutex.Held;
 import java.time.Duration;
@@ -126,7 +127,7 @@ public class DistributedLock {
         .whenComplete(
             (released, ignored) -> {
               if (failure != null) {
-                result.completeExceptionally(RecipeFuture.unwrap(failure));
+                result.completeExceptionally(ClientException.unwrap(failure));
               } else if (loss.isPresent()) {
                 result.completeExceptionally(new RecipeException.Lost(loss.get()));
               } else {

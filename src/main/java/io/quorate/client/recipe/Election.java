@@ -9,6 +9,7 @@ import io.quorate.client.Put;
 import io.quorate.client.Txn;
 import io.quorate.client.Watch;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow.Publisher;
@@ -66,6 +67,7 @@ public final class Election {
    * @return fails as {@link Mutex#acquire()} does
    */
   public CompletionStage<Leadership> campaign(Bytes value) {
+    Objects.requireNonNull(value, "value");
     return queue.join(value, claim -> new Leadership(queue.client(), claim));
   }
 
@@ -79,6 +81,8 @@ public final class Election {
    * within}.
    */
   public CompletionStage<Leadership> campaign(Bytes value, Duration within) {
+    Objects.requireNonNull(value, "value");
+    Objects.requireNonNull(within, "within");
     return queue
         .join(value, claim -> new Leadership(queue.client(), claim))
         .failAfter(

@@ -1,11 +1,12 @@
 package io.quorate.client.recipe;
 
+import io.quorate.client.ClientException;
 import io.quorate.client.wire.ClientFuture;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -30,7 +31,7 @@ final class RecipeFuture<T> extends ClientFuture<T> {
     call.whenComplete(
         (response, failure) -> {
           if (failure != null) {
-            future.completeExceptionally(unwrap(failure));
+            future.completeExceptionally(ClientException.unwrap(failure));
             return;
           }
           try {
@@ -42,10 +43,14 @@ final class RecipeFuture<T> extends ClientFuture<T> {
     return future;
   }
 
-  /** Removes the wrapper that a dependent stage adds to an exception. */
-  static Throwable unwrap(Throwable failure) {
-    Throwable cause = failure.getCause();
-    return failure instanceof CompletionException && cause != null ? cause : failure;
+  /** {@link #orTimeout} ends the work, too. */
+  @Override
+  public boolean completeExceptionally(Throwable why) {
+    boolean isFirst = super.completeExceptionally(why);
+    if (isFirst && why instanceof TimeoutException) {
+      onCancelled.run();
+    }
+    return isFirst;
   }
 
   @Override
@@ -64,7 +69,7 @@ final class RecipeFuture<T> extends ClientFuture<T> {
   RecipeFuture<T> failAfter(Duration within, Supplier<RuntimeException> why) {
     CompletableFuture<Void> timer =
         new CompletableFuture<Void>()
-            .completeOnTimeout(null, within.toNanos(), TimeUnit.NANOSECONDS);
+            .completeOnTimeout(null, TimeUnit.NANOSECONDS.convert(within), TimeUnit.NANOSECONDS);
     var unused =
         timer.thenRunAsync(
             () -> {

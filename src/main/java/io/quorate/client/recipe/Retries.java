@@ -22,6 +22,9 @@ final class Retries {
           EtcdError.NOT_LEADER,
           EtcdError.AUTH_OLD_REVISION);
 
+  /** Part of the text with which Quorate refuses a lease until others have ended. */
+  private static final String LEASE_QUOTA = "too many leases";
+
   private Retries() {}
 
   /** Whether no member has responded. */
@@ -35,8 +38,12 @@ final class Retries {
     return isUnanswered(failure)
         || failure instanceof RecipeException.Lost
         || failure instanceof ClientException.Compacted
-        || (failure instanceof ClientException.Refused refused
-            && refused.error().filter(TEMPORARY::contains).isPresent());
+        || (failure instanceof ClientException.Refused refused && isTemporary(refused));
+  }
+
+  private static boolean isTemporary(ClientException.Refused refusal) {
+    return refusal.error().filter(TEMPORARY::contains).isPresent()
+        || String.valueOf(refusal.getMessage()).contains(LEASE_QUOTA);
   }
 
   /** Runs {@code step} after the back-off for that many {@code failures} in a row. */

@@ -2,6 +2,7 @@ package io.quorate.client.recipe;
 
 import io.quorate.base.Bytes;
 import io.quorate.client.Client;
+import io.quorate.client.ClientException;
 import io.quorate.client.TxnResult;
 import io.quorate.client.wire.Backoff;
 import java.util.Objects;
@@ -151,7 +152,7 @@ public final class Stm {
             } else if (view.isCompacted()) {
               conflict(number, new StmAttempt(client, isolation));
             } else {
-              result.completeExceptionally(RecipeFuture.unwrap(failure));
+              result.completeExceptionally(ClientException.unwrap(failure));
             }
           });
     }

@@ -95,7 +95,7 @@ final class StmAttempt implements Stm.View {
 
   private synchronized void noteCompaction(@Nullable Throwable failure) {
     isCompacted |=
-        failure != null && RecipeFuture.unwrap(failure) instanceof ClientException.Compacted;
+        failure != null && ClientException.unwrap(failure) instanceof ClientException.Compacted;
   }
 
   @Override

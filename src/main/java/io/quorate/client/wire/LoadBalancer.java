@@ -194,7 +194,7 @@ final class LoadBalancer {
             pending.add(call);
           } else {
             call.reject(
-                Code.RESOURCE_EXHAUSTED,
+                Code.UNAVAILABLE,
                 PENDING_CALLS_MAX + " calls are already waiting; " + describeFailures());
           }
         });

@@ -22,6 +22,9 @@ class RetriesTest {
                 Contender.keyLost("deleted"),
                 refusal(EtcdError.NO_SPACE),
                 refusal(EtcdError.CORRUPT),
+                new ClientException.Refused(
+                    EtcdError.Code.RESOURCE_EXHAUSTED,
+                    "etcdserver: too many leases: the heap holds 9"),
                 refusal(EtcdError.LEASE_NOT_FOUND)))
         .allMatch(Retries::isCurable);
   }
