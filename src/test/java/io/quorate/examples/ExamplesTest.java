@@ -159,9 +159,10 @@ class ExamplesTest {
   }
 
   @Test
-  void missingFilesAreNamed() {
+  void missingFilesAreNamed(Quorate quorate) {
+    String endpoint = quorate.endpoints().get(0).getAuthority();
     Path missing = Path.of("no-such-file.pem");
-    assertThatThrownBy(() -> Secured.open("127.0.0.1:1", missing, missing, missing))
+    assertThatThrownBy(() -> Secured.open(endpoint, missing, missing, missing))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("no-such-file.pem");
   }
