@@ -141,6 +141,8 @@ final class Dialer {
         SslHandler handler = new SslHandler(handshake.get().engine());
         handler.setHandshakeTimeoutMillis(DIAL_MILLIS_MAX);
         channel.pipeline().addLast(handler);
+      } else {
+        channel.pipeline().addLast(new WriteBatcher());
       }
       channel.pipeline().addLast(new DialDiagnosis(endpoint, handshake, connection::close));
       connection.install(channel);

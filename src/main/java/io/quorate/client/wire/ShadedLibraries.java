@@ -46,6 +46,8 @@ final class ShadedLibraries {
     }
     // Netty names channels after a network card, and warns on a machine that has none.
     setDefault("io.netty.machineId", "00:00:00:00:00:01");
+    // Sampling buffers for leaks takes about a tenth of a call's time. Unshaded, it stays on.
+    setDefault("io.netty.leakDetection.level", "disabled");
   }
 
   private static void setDefault(String property, String value) {
