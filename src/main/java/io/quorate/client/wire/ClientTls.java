@@ -1,6 +1,7 @@
 package io.quorate.client.wire;
 
 import io.netty.handler.codec.http2.Http2SecurityUtil;
+import io.netty.handler.ssl.SslProvider;
 import io.quorate.net.x509.HandshakeSignatures;
 import io.quorate.net.x509.Identity;
 import io.quorate.net.x509.TrustedCas;
@@ -80,6 +81,8 @@ public final class ClientTls {
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
     }
     engine.setSSLParameters(parameters);
+    // Netty probes the JDK's TLS once, which reads files. Otherwise an I/O thread would do that.
+    var unused = SslProvider.isTlsv13Supported(SslProvider.JDK);
     return new Handshake(engine, own.map(shown -> shown.chain().get(0)));
   }
 }

@@ -114,23 +114,27 @@ final class TcpDial {
   }
 
   private Bootstrap bootstrap() {
-    boolean isNio = type == NioSocketChannel.class;
-    return new Bootstrap()
-        .group(loop)
-        .channel(type)
-        .option(ChannelOption.TCP_NODELAY, true)
-        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Dialer.DIAL_MILLIS_MAX)
-        .option(ChannelOption.SO_KEEPALIVE, true)
-        .option(
-            isNio
-                ? NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE)
-                : EpollChannelOption.TCP_KEEPIDLE,
-            Dialling.KEEP_ALIVE_IDLE_SECONDS)
-        .option(
-            isNio
-                ? NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL)
-                : EpollChannelOption.TCP_KEEPINTVL,
-            Dialling.KEEP_ALIVE_INTERVAL_SECONDS)
-        .handler(new ChannelInboundHandlerAdapter());
+    Bootstrap bootstrap =
+        new Bootstrap()
+            .group(loop)
+            .channel(type)
+            .option(ChannelOption.TCP_NODELAY, true)
+            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Dialer.DIAL_MILLIS_MAX)
+            .option(ChannelOption.SO_KEEPALIVE, true)
+            .handler(new ChannelInboundHandlerAdapter());
+    int idle = Dialling.KEEP_ALIVE_IDLE_SECONDS;
+    int interval = Dialling.KEEP_ALIVE_INTERVAL_SECONDS;
+    if (type != NioSocketChannel.class) {
+      return bootstrap
+          .option(EpollChannelOption.TCP_KEEPIDLE, idle)
+          .option(EpollChannelOption.TCP_KEEPINTVL, interval);
+    }
+    // A modular application may lack this module; the system's intervals then apply.
+    if (ModuleLayer.boot().findModule("jdk.net").isEmpty()) {
+      return bootstrap;
+    }
+    return bootstrap
+        .option(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), idle)
+        .option(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), interval);
   }
 }
