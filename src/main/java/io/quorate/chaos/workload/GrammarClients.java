@@ -4,6 +4,8 @@ import io.quorate.chaos.grammar.Answers;
 import io.quorate.chaos.grammar.CallClient;
 import io.quorate.client.Client;
 import io.quorate.client.wire.ChannelSettings;
+import io.quorate.client.wire.Endpoint;
+import io.quorate.client.wire.TlsFiles;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -67,9 +69,8 @@ public final class GrammarClients implements Clients {
   /** Returns when every member has applied the change. */
   private static void enableLogins(List<String> endpoints) throws IOException {
     try (Client client =
-        Client.at(endpoints)
-            .withoutMemberSync()
-            .withoutConnectionLog()
+        TlsFiles.NONE
+            .client(endpoints.stream().map(Endpoint::parse).toList())
             .callTimeout(SETUP_TIMEOUT)
             .open()) {
       client.auth().addUser(ROOT.user(), ROOT.password()).toCompletableFuture().join();

@@ -3,6 +3,8 @@ package io.quorate.chaos.workload;
 import io.quorate.client.Client;
 import io.quorate.client.ClientBuilder;
 import io.quorate.client.wire.ChannelSettings;
+import io.quorate.client.wire.Endpoint;
+import io.quorate.client.wire.TlsFiles;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,9 +69,8 @@ public final class WorkloadRunner implements Clients {
   }
 
   static ClientBuilder clientBuilder(List<String> endpoints) {
-    return Client.at(endpoints)
-        .withoutMemberSync()
-        .withoutConnectionLog()
+    return TlsFiles.NONE
+        .client(endpoints.stream().map(Endpoint::parse).toList())
         .callTimeout(CALL_TIMEOUT)
         .attemptTimeout(ATTEMPT_TIMEOUT);
   }

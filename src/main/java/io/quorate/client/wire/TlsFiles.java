@@ -20,6 +20,10 @@ public record TlsFiles(
     Optional<Identity> identity,
     Optional<String> serverName,
     boolean verifies) {
+  /** No flag is set. */
+  public static final TlsFiles NONE =
+      new TlsFiles(Optional.empty(), Optional.empty(), Optional.empty(), true);
+
   /**
    * The PEM files of a client certificate.
    *
