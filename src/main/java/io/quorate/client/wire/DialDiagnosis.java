@@ -6,8 +6,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.quorate.base.LogSanitizer;
+import java.io.IOException;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
@@ -101,7 +101,13 @@ final class DialDiagnosis extends ChannelInboundHandlerAdapter {
   /** Closes the connection; {@code cause} is null if the server has closed it. */
   void fail(@Nullable Throwable cause) {
     Throwable own = cause instanceof DecoderException ? cause.getCause() : cause;
-    close.accept(own instanceof SSLException failure ? explain(failure) : explainClose());
+    if (own instanceof SSLException failure) {
+      close.accept(explain(failure));
+    } else if (own == null || own instanceof IOException) {
+      close.accept(explainClose());
+    } else {
+      close.accept("the connection cannot be set up: " + own);
+    }
   }
 
   /** The server has said nothing, so the cause is a guess. */
@@ -123,9 +129,7 @@ final class DialDiagnosis extends ChannelInboundHandlerAdapter {
     String message = String.valueOf(failure.getMessage());
     int at = message.indexOf(ALERT);
     if (at < 0) {
-      return hasShakenHands && !(failure instanceof SslHandshakeTimeoutException)
-          ? explainClose()
-          : "the TLS handshake failed: " + message;
+      return hasShakenHands ? explainClose() : "the TLS handshake failed: " + message;
     }
     String alert = message.substring(at + ALERT.length());
     return "the TLS handshake failed: " + explainAlert(alert) + " (" + alert + ")";
@@ -146,7 +150,7 @@ final class DialDiagnosis extends ChannelInboundHandlerAdapter {
       case "handshake_failure" ->
           hasShakenHands && certificate.isPresent()
               ? foreignKey()
-              : "it requires a client certificate, or has no cipher suite of this client";
+              : refusal() + ", or has no cipher suite of this client";
       case "protocol_version" -> "it has no TLS version of this client";
       case "no_application_protocol" -> "the server does not speak HTTP/2: " + PEER_PORT;
       default -> "the server refused it";

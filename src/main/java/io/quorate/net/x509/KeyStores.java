@@ -33,7 +33,7 @@ public final class KeyStores {
     try {
       store.load(new ByteArrayInputStream(content.getBytes(StandardCharsets.ISO_8859_1)), password);
       return store;
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException e) {
       throw new GeneralSecurityException(
           e.getCause() instanceof UnrecoverableKeyException
               ? "its password is wrong"

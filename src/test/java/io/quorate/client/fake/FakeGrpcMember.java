@@ -56,8 +56,13 @@ public final class FakeGrpcMember implements AutoCloseable {
   private static final Logger NOISE =
       Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler");
 
+  /** Logs a stack trace for each connection with the wrong protocol. */
+  private static final Logger REFUSALS =
+      Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerTransport.connections");
+
   static {
     NOISE.setLevel(Level.SEVERE);
+    REFUSALS.setLevel(Level.SEVERE);
   }
 
   private static final Metadata.Key<String> TOKEN =

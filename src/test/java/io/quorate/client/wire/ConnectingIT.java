@@ -18,13 +18,19 @@ import io.quorate.platform.freeports.FreePorts;
 import io.quorate.testkit.ProgramRunner;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
+import io.quorate.tools.ctl.CtlMain;
+import io.quorate.tools.ctl.output.Output;
+import io.quorate.tools.ctl.session.Session.Standard;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.openssl.PKCS8Generator;
 import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
@@ -210,6 +216,36 @@ class ConnectingIT {
     assertServed(asAlice(Client.at("unixs://" + tlsSocket(member.name()))));
     assertServed(asAlice(Client.at("unix://" + tlsSocket(member.name()))));
     assertUnavailable(Client.at("unix://" + dir.resolve("absent")), "No such file or directory");
+  }
+
+  /** Saving a snapshot needs a client of the builder, which would refuse these settings. */
+  @ParameterizedTest
+  @MethodSource("members")
+  void ctlTakesWhatEtcdctlTakes(Member member) throws Exception {
+    String trust = "--cacert=" + ca;
+    String certificate = "--cert=" + alice.certificate();
+    String key = "--key=" + alice.key();
+    String https = member.process().clientUrl();
+    for (List<String> flags :
+        List.of(
+            List.of("--endpoints=unix://" + socket(member.name())),
+            List.of("--endpoints=unix://" + tlsSocket(member.name()), trust, certificate, key),
+            List.of("--endpoints=" + member.http(), trust),
+            List.of(
+                "--endpoints=" + https, trust, certificate, key, "--insecure-skip-tls-verify"))) {
+      List<String> words = new ArrayList<>(flags);
+      words.addAll(List.of("--dial-timeout=60s", "snapshot", "save", dir.resolve("db").toString()));
+      ByteArrayOutputStream printed = new ByteArrayOutputStream();
+      Output out = new Output(printed);
+      Standard standard = new Standard(InputStream.nullInputStream(), out, out, Map.of());
+      int exit = CtlMain.execute(standard, words.toArray(String[]::new));
+      assertThat(exit).as("%s: %s", flags, printed).isZero();
+      if (Servers.etcd().isPresent()) {
+        words.add(0, Servers.etcdProgram("etcdctl").orElseThrow().toString());
+        var theirs = ProgramRunner.run(words, dir, dir.resolve("output.txt"), "", WaitLimit.MAX);
+        assertThat(theirs.exit()).as("%s: %s", flags, theirs.output()).isZero();
+      }
+    }
   }
 
   /** The JVM of the program resolves names from a file, and has no epoll. */

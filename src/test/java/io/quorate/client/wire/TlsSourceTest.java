@@ -33,6 +33,7 @@ import java.util.logging.Filter;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -159,6 +160,15 @@ class TlsSourceTest {
     assertServed(builder.sslContext(context));
     assertUnavailable(
         builder.sslContext(context).serverName("other.test"), "handshake failed", "other.test");
+  }
+
+  @Test
+  void namesTheFailureOfATrustManager() throws Exception {
+    TrustManagerFactory nobody = TrustManagerFactory.getInstance("PKIX");
+    nobody.init(TestStores.empty("JKS"));
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(null, nobody.getTrustManagers(), null);
+    assertUnavailable(builder.sslContext(context), "trustAnchors");
   }
 
   @Test
