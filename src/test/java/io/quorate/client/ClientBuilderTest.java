@@ -22,7 +22,8 @@ class ClientBuilderTest {
         .hasMessage("a client needs at least one endpoint");
     assertThatThrownBy(() -> Client.at("ftp://127.0.0.1:1"))
         .hasMessage(
-            "cannot use endpoint ftp://127.0.0.1:1: its scheme is ftp, not http, https, unix or unixs");
+            "cannot use endpoint ftp://127.0.0.1:1: its scheme is ftp,"
+                + " not http, https, unix or unixs");
     assertThatThrownBy(() -> builder.callTimeout(Duration.ZERO))
         .hasMessage("a timeout must be positive and at most PT24H, not PT0S");
     assertThatThrownBy(() -> builder.attemptTimeout(Duration.ofDays(2)))
