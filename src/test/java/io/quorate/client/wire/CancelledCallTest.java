@@ -2,19 +2,27 @@ package io.quorate.client.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http2.DefaultHttp2ConnectionDecoder;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.client.wire.ChannelSettings.Timeouts;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.PutResponse;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
-/** Calls that are cancelled just before they are sent. */
+/** Calls that are cancelled just before they are sent, or while their response arrives. */
 class CancelledCallTest {
   private static final Endpoint MEMBER = Endpoint.parse("http://127.0.0.1:1");
 
@@ -56,6 +64,32 @@ class CancelledCallTest {
     connection.onSettings();
     channel.flushOutbound();
     channel.releaseOutbound();
+  }
+
+  /** A peer port answers so, with headers and body in one packet. */
+  @Test
+  void dropsTheBodyOfAnAnswerThatIsNotGrpcWithoutALogLine() {
+    Logger netty = (Logger) LoggerFactory.getLogger(DefaultHttp2ConnectionDecoder.class);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    netty.addAppender(log);
+    netty.setLevel(Level.INFO);
+    try {
+      Put put = new Put();
+      connection.start(put);
+      assertThat(sendsRequests()).isTrue();
+      String settings = "000000040000000000";
+      String notFound = "0000010104%08x8d".formatted(put.id());
+      String body = "0000010001%08x2e".formatted(put.id());
+      channel.writeInbound(
+          Unpooled.wrappedBuffer(HexFormat.of().parseHex(settings + notFound + body)));
+      assertThat(put.end).contains("HTTP status code 404", "it looks like a peer port");
+      assertThat(connection.isClosed()).isFalse();
+      assertThat(log.list).isEmpty();
+    } finally {
+      netty.setLevel(null);
+      netty.detachAppender(log);
+    }
   }
 
   private boolean sendsRequests() {

@@ -10,6 +10,7 @@ import io.quorate.base.WaitLimit;
 import io.quorate.client.Await;
 import io.quorate.client.Client;
 import io.quorate.client.ClientBuilder;
+import io.quorate.client.ConnectionState.Status;
 import io.quorate.client.fake.BrokenServer;
 import io.quorate.net.tls.TestAuthority;
 import io.quorate.net.tls.TlsContext.KeyFiles;
@@ -251,7 +252,7 @@ class ConnectingIT {
   /** The JVM of the program resolves names from a file, and has no epoll. */
   @ParameterizedTest
   @MethodSource("members")
-  void programWithoutEpollConnectsAndLogsNothingOfNetty(Member member) throws Exception {
+  void programWithoutEpollConnectsToSocketsAndNames(Member member) throws Exception {
     Path hosts = Files.writeString(dir.resolve("hosts"), "127.0.0.1 etcd_1\n");
     ProgramRunner.Result run =
         ProgramRunner.run(
@@ -266,8 +267,7 @@ class ConnectingIT {
                 "unix://" + socket(member.name()),
                 "http://etcd_1:" + member.plainPort(),
                 "etcd_2:" + member.plainPort(),
-                "unix://" + dir.resolve("absent"),
-                member.process().peerUrl()),
+                "unix://" + dir.resolve("absent")),
             dir,
             dir.resolve("output.txt"),
             "",
@@ -277,9 +277,7 @@ class ConnectingIT {
             "READY unix://" + socket(member.name()),
             "READY http://etcd_1:",
             "its host name cannot be resolved",
-            "No such file or directory",
-            "it looks like a peer port")
-        .doesNotContain("RST_STREAM");
+            "No such file or directory");
   }
 
   /** Prints what becomes of a client of each endpoint. */
@@ -295,9 +293,7 @@ class ConnectingIT {
                   .pollInterval(Duration.ofMillis(20))
                   .until(
                       client::connectionState,
-                      now ->
-                          !now.status().name().equals("CONNECTING")
-                              && !now.detail().endsWith("time"));
+                      now -> now.status() != Status.CONNECTING && !now.detail().endsWith("time"));
           System.out.println(state.status() + " " + state.detail());
         }
       }
