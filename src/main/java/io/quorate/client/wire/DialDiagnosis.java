@@ -129,10 +129,19 @@ final class DialDiagnosis extends ChannelInboundHandlerAdapter {
     String message = String.valueOf(failure.getMessage());
     int at = message.indexOf(ALERT);
     if (at < 0) {
-      return hasShakenHands ? explainClose() : "the TLS handshake failed: " + message;
+      return hasShakenHands ? explainClose() : "the TLS handshake failed: " + withCause(failure);
     }
     String alert = message.substring(at + ALERT.length());
     return "the TLS handshake failed: " + explainAlert(alert) + " (" + alert + ")";
+  }
+
+  /** Java 25 says only "Unhandled exception" when a trust or key manager throws one. */
+  private static String withCause(SSLException failure) {
+    String message = String.valueOf(failure.getMessage());
+    Throwable cause = failure.getCause();
+    return cause instanceof RuntimeException && !message.contains("" + cause.getMessage())
+        ? message + ": " + cause
+        : message;
   }
 
   /** See RFC 8446, section 6.2. In TLS 1.3 the client is done before the server verifies it. */
