@@ -1,4 +1,8 @@
-/** The client for Pekko Streams; the only client package that exposes Pekko types. */
+/**
+ * The client for Pekko: sources for Streams, a lease for Coordination and a method for Discovery.
+ * Each class needs only the Pekko module that it serves. This is the only client package that
+ * exposes Pekko types.
+ */
 @NullMarked
 package io.quorate.client.pekko;
 
