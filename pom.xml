@@ -143,6 +143,7 @@
     </dependencies>
   </dependencyManagement>
 
+  <!-- Libraries that neither an embedded member nor a chaos test loads are optional. -->
   <dependencies>
     <!-- Modules that others bring in older versions, with which Pekko refuses to start. They are
          dependencies, since dependencyManagement does not reach projects that depend on this one. -->
@@ -158,10 +159,12 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-pki_${scala.binary}</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-http-spray-json_${scala.binary}</artifactId>
+      <optional>true</optional>
     </dependency>
     <!-- Actors, streams, persistence. -->
     <dependency>
@@ -184,16 +187,19 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-cluster-typed_${scala.binary}</artifactId>
+      <optional>true</optional>
     </dependency>
     <!-- Finding members. -->
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-discovery_${scala.binary}</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-discovery-kubernetes-api_${scala.binary}</artifactId>
       <version>${pekko.management.version}</version>
+      <optional>true</optional>
     </dependency>
     <!-- Messages and service interfaces of the API, and what they need. -->
     <dependency>
@@ -214,7 +220,11 @@
           <!-- Spelled out, since Gradle replaces no properties here. -->
           <artifactId>pekko-http-cors_2.13</artifactId>
         </exclusion>
-        <!-- Only its client needs grpc-java and the second Netty in it. -->
+        <!-- Only its client needs discovery, grpc-java and the second Netty in it. -->
+        <exclusion>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>pekko-discovery_2.13</artifactId>
+        </exclusion>
         <exclusion>
           <groupId>io.grpc</groupId>
           <artifactId>*</artifactId>
@@ -266,6 +276,7 @@
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
       <version>${snakeyaml.version}</version>
+      <optional>true</optional>
     </dependency>
     <!-- Traces. -->
     <dependency>
@@ -344,11 +355,13 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
       <version>${picocli.version}</version>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
       <version>${hdrhistogram.version}</version>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -480,6 +493,11 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-actor-testkit-typed_${scala.binary}</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-cluster-sharding_${scala.binary}</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

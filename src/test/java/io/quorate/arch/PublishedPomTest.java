@@ -82,6 +82,14 @@ class PublishedPomTest {
     assertThat(texts("//profile[id='checked']" + executions + "/phase")).containsExactly("verify");
   }
 
+  /** They would have to match the versions of the application's own Pekko modules. */
+  @Test
+  void pekkoModulesThatEmbeddedMembersNeverLoadAreOptional() throws XPathExpressionException {
+    assertThat(texts("/project/dependencies/dependency[not(optional or scope)]/artifactId"))
+        .contains("pekko-persistence_${scala.binary}")
+        .noneMatch(name -> name.matches("pekko-(cluster|discovery|pki|http-spray-json).*"));
+  }
+
   /** Gradle replaces no properties in them. */
   @Test
   void exclusionsAreSpelledOut() throws XPathExpressionException {
