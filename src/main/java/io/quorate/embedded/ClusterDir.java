@@ -2,6 +2,7 @@ package io.quorate.embedded;
 
 import io.quorate.platform.files.FileTrees;
 import io.quorate.platform.files.ProcessLock;
+import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -13,7 +14,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The folder with the data of a cluster: a given one, or one in memory that is deleted with the
@@ -44,7 +44,7 @@ final class ClusterDir implements AutoCloseable {
   /** The maximum number of abandoned folders that one start deletes. */
   private static final int ABANDONED_MAX = 64;
 
-  private static final Logger LOG = LoggerFactory.getLogger(ClusterDir.class);
+  private static final Logger LOG = FieldLogger.of(ClusterDir.class);
 
   private final Path path;
   private final @Nullable ProcessLock lock;

@@ -126,8 +126,18 @@ public final class Node implements MemberFacts {
     this.corruptionChecker =
         new CorruptionChecker(settings.storeDir(), opened, state, threads, requests, cluster);
     this.maintenance = new StoreMaintenance(disk, reader, hashes, metrics, threads, refs::join);
-    threads.start(ActorSystem.create(NodeGuardian.create(this, refs), "quorate", config));
+    threads.start(createSystem(config));
     connect();
+  }
+
+  private ActorSystem<NodeGuardian.Command> createSystem(Config config) {
+    try {
+      return ActorSystem.create(NodeGuardian.create(this, refs), "quorate", config);
+    } catch (RuntimeException e) {
+      // No actor has started, and nothing else closes the store.
+      disk.close();
+      throw e;
+    }
   }
 
   private RaftRequests.InFlight inFlight(ProposalObserver observer) {

@@ -9,6 +9,7 @@ import io.quorate.node.members.MemberChanges;
 import io.quorate.node.request.PendingProposals;
 import io.quorate.node.request.PendingReads;
 import io.quorate.node.store.Checkpointer;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.metrics.Counter;
 import io.quorate.platform.metrics.Histogram;
 import io.quorate.platform.metrics.MetricsSource;
@@ -21,14 +22,13 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The metrics of a member's log, state machine and disk. Names, units and bucket limits are those
  * of etcd, so that its dashboards and alerts work. Any thread.
  */
 public final class NodeMetrics implements MetricsSource, MemberChanges.PromotionListener {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeMetrics.class);
+  private static final Logger LOG = FieldLogger.of(NodeMetrics.class);
 
   private final PendingProposals proposals;
   private final PendingReads reads;

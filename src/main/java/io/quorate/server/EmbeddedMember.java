@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
 import io.quorate.node.datadir.DataDirLayout;
+import io.quorate.platform.pekko.PekkoVersions;
 import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.bootstrap.StartMode;
 import io.quorate.server.config.CommandLine;
@@ -128,9 +129,13 @@ public final class EmbeddedMember {
     }
   }
 
-  /** Ignores system properties and application.conf: they configure the program's own systems. */
+  /**
+   * Ignores system properties and application.conf, which configure the program's own systems,
+   * except for the one property that concerns the shared class path.
+   */
   private static Config overrides(boolean durable) {
     return ConfigFactory.parseMap(Map.of("quorate.journal.sync", durable))
+        .withFallback(PekkoVersions.overrides())
         .withFallback(
             ConfigFactory.parseResources(
                 EmbeddedMember.class.getClassLoader(), "quorate-embedded.conf"));

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.joran.spi.JoranException;
 import ch.qos.logback.core.status.Status;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.pekko.ApplicationConf;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ServerConfig;
@@ -155,6 +156,7 @@ final class Logs {
 
   /** Removes the outputs of the root logger, and sets the levels. */
   private static void reset(LoggerContext context, LogLevel level) {
+    FieldLogger.keepMessages();
     root(context).detachAndStopAllAppenders();
     root(context).setLevel(level(level));
     // Libraries log nothing at level info that concerns operators.

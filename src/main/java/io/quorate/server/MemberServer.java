@@ -9,6 +9,7 @@ import io.quorate.node.Node;
 import io.quorate.node.config.StartException;
 import io.quorate.node.fleet.Fleet;
 import io.quorate.platform.pekko.ApplicationConf;
+import io.quorate.platform.pekko.PekkoVersions;
 import io.quorate.server.api.HealthService;
 import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.bootstrap.RunningMember;
@@ -112,12 +113,16 @@ public final class MemberServer implements RunningMember {
           NodeFlags.raftLogSettings(request.config(), request.overrides()));
     } catch (IOException | RuntimeException e) {
       callContext.tracing().close().toCompletableFuture().join();
-      throw new StartException(
-          e instanceof ConfigException invalid
-              ? ApplicationConf.describe(invalid)
-              : "cannot open the data directory: " + e.getMessage(),
-          e);
+      throw new StartException(describe(e), e);
     }
+  }
+
+  private static String describe(Exception failure) {
+    if (failure instanceof ConfigException invalid) {
+      return ApplicationConf.describe(invalid);
+    }
+    return PekkoVersions.describe(failure)
+        .orElse("cannot open the data directory: " + failure.getMessage());
   }
 
   private void becomeReady() {

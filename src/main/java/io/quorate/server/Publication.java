@@ -6,6 +6,7 @@ import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.request.EtcdExceptions;
+import io.quorate.platform.log.FieldLogger;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +14,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Publishes the name and the client URLs of a member that has started. As in etcd, it retries until
@@ -25,7 +25,7 @@ final class Publication {
   /** The interval between warnings. A short failure, as during an election, is not logged. */
   private static final Duration WARNING_INTERVAL = Duration.ofSeconds(5);
 
-  private static final Logger LOG = LoggerFactory.getLogger(Publication.class);
+  private static final Logger LOG = FieldLogger.of(Publication.class);
 
   private final RaftRequests requests;
   private final MemberState state;

@@ -8,6 +8,7 @@ import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.integrity.QuarantinedException;
 import io.quorate.node.integrity.RebuildException;
 import io.quorate.node.members.MemberGoneException;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.pekko.ApplicationConf;
 import io.quorate.platform.process.PlatformText;
 import io.quorate.server.Signals.Signal;
@@ -48,7 +49,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
@@ -68,7 +68,7 @@ public final class Serve {
 
   private static final long END_MILLIS_MAX = STOP_MILLIS_MAX + LOG_MILLIS_MIN;
 
-  private static final Logger LOG = LoggerFactory.getLogger(Serve.class);
+  private static final Logger LOG = FieldLogger.of(Serve.class);
 
   private final MemberStarter starter;
   private final ProcessContext context;

@@ -1,11 +1,11 @@
 package io.quorate.server;
 
 import io.quorate.platform.files.UnixDatagrams;
+import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The service manager that has started this process, such as systemd for a unit with {@code
@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * {@code NOTIFY_SOCKET}, as described in sd_notify(3). Without that variable nothing happens.
  */
 final class ServiceManager {
-  private static final Logger LOG = LoggerFactory.getLogger(ServiceManager.class);
+  private static final Logger LOG = FieldLogger.of(ServiceManager.class);
 
   private final String socket;
 

@@ -46,6 +46,9 @@ final class Layers {
           "chaos",
           "tools");
 
+  /** Every package that may use SLF4J may import this one. */
+  private static final String LOG = "platform.log";
+
   private static final Set<String> BELOW_NODE =
       Set.of(
           "base",
@@ -116,6 +119,7 @@ final class Layers {
                   "core.auth",
                   "core.statemachine")),
           Map.entry("platform.files", Set.of()),
+          Map.entry(LOG, Set.of()),
           Map.entry("platform.pekko", Set.of()),
           Map.entry("storage.journal", Set.of("base", "platform.files", "core.raft")),
           // Shared with the client, so it uses nothing but the JDK.
@@ -424,6 +428,7 @@ final class Layers {
                 "java.nio.channels..",
                 "java.util.concurrent..",
                 "org.slf4j..",
+                root + "." + LOG,
                 "ch.qos.logback..")
             .as("pure packages import no library, no I/O and no threads"));
     rules.put(
@@ -546,7 +551,7 @@ final class Layers {
         for (Dependency dependency : from.getDirectDependenciesFromSelf()) {
           String target =
               listedPackage(dependency.getTargetClass().getBaseComponentType().getPackageName());
-          if (!target.isEmpty() && !target.equals(own) && !allowed.contains(target)) {
+          if (!List.of("", own, LOG).contains(target) && !allowed.contains(target)) {
             events.add(SimpleConditionEvent.violated(from, dependency.getDescription()));
           }
         }

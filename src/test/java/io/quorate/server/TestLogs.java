@@ -16,6 +16,9 @@ public final class TestLogs extends ContextAwareBase implements Configurator {
 
   @Override
   public ExecutionStatus configure(LoggerContext context) {
+    if (System.getProperty("logback.configurationFile") != null) {
+      return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+    }
     Logs.warnOnStandardError(context);
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.net.dns.DnsClient;
 import io.quorate.net.dns.DnsException;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.pekko.TemporarySystem;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -19,7 +20,6 @@ import org.apache.pekko.discovery.Discovery;
 import org.apache.pekko.discovery.Lookup;
 import org.apache.pekko.discovery.ServiceDiscovery;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds the members of a new cluster by Pekko Discovery, with one actor system for all lookups. All
@@ -34,7 +34,7 @@ public final class PekkoDiscovery {
   /** The time-out of one lookup. */
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(5);
 
-  private static final Logger LOG = LoggerFactory.getLogger(PekkoDiscovery.class);
+  private static final Logger LOG = FieldLogger.of(PekkoDiscovery.class);
 
   private final DiscoverySettings settings;
   private final DnsClient dns;

@@ -2,12 +2,12 @@ package io.quorate.net.discovery;
 
 import io.quorate.net.dns.DnsClient;
 import io.quorate.net.dns.DnsException;
+import io.quorate.platform.log.FieldLogger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds the members of a new cluster by SRV records, as etcd does (client/pkg/srv): {@code
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * is safe since ids do not depend on names.
  */
 public final class SrvDiscovery {
-  private static final Logger LOG = LoggerFactory.getLogger(SrvDiscovery.class);
+  private static final Logger LOG = FieldLogger.of(SrvDiscovery.class);
 
   private final DnsClient dns;
   private final String name;

@@ -10,6 +10,7 @@ import io.quorate.net.http.RequestReader;
 import io.quorate.net.http.Responder;
 import io.quorate.net.http.ResponseBody;
 import io.quorate.net.http.StreamMemory;
+import io.quorate.platform.log.FieldLogger;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -22,11 +23,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The router that dispatches plain HTTP requests to the handlers of {@link HttpRoutes}. */
 final class HttpRouter {
-  private static final Logger LOG = LoggerFactory.getLogger(HttpRouter.class);
+  private static final Logger LOG = FieldLogger.of(HttpRouter.class);
   private static final String TEXT = "text/plain; charset=utf-8";
 
   private static final Map<String, String> NO_SNIFF = Map.of("x-content-type-options", "nosniff");

@@ -1,18 +1,18 @@
 package io.quorate.net.grpc;
 
 import io.quorate.base.EtcdError;
+import io.quorate.platform.log.FieldLogger;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An interceptor that logs unary calls that take longer than a limit, with the text and fields of
  * etcd. It does not log what a request contains, since nobody keeps that until the response.
  */
 public final class SlowCallLog implements MethodTable.Interceptor {
-  private static final Logger LOG = LoggerFactory.getLogger(SlowCallLog.class);
+  private static final Logger LOG = FieldLogger.of(SlowCallLog.class);
 
   /** Passes the response on, and logs the call first if it was slow. */
   private final class TimedReply extends ForwardingReply {

@@ -1,6 +1,7 @@
 package io.quorate.net.http;
 
 import io.quorate.net.tls.TlsContext;
+import io.quorate.platform.log.FieldLogger;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -18,7 +19,6 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The stage of one connection: the client's bytes go in, those of the responses come out. It owns a
@@ -31,7 +31,7 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
    */
   private static final long UNSENT_BYTES_MAX = 16 << 20;
 
-  private static final Logger LOG = LoggerFactory.getLogger(ConnectionStage.class);
+  private static final Logger LOG = FieldLogger.of(ConnectionStage.class);
 
   private enum Timer {
     /** Pings a client that has been silent since the last time. */

@@ -3,6 +3,7 @@ package io.quorate.net.urls;
 import io.quorate.base.GoText;
 import io.quorate.base.IpAddresses;
 import io.quorate.base.Url;
+import io.quorate.platform.log.FieldLogger;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -19,7 +20,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether two lists of peer URLs name the same member. Spellings of an address do not
@@ -35,7 +35,7 @@ public final class UrlComparison {
 
   private static final Duration RESOLVE_EVERY = Duration.ofSeconds(1);
 
-  private static final Logger LOG = LoggerFactory.getLogger(UrlComparison.class);
+  private static final Logger LOG = FieldLogger.of(UrlComparison.class);
 
   /** Finds the addresses of a name. */
   public interface Resolver {

@@ -17,6 +17,7 @@ import io.quorate.node.store.Checkpointer;
 import io.quorate.node.store.EntryApplier;
 import io.quorate.node.store.StoreReader;
 import io.quorate.node.threads.RelayPool;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.StoreImport;
 import java.time.Duration;
@@ -36,7 +37,6 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
@@ -131,7 +131,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
       ActorRef<Checkpointer.Command> checkpointer,
       RaftListener raft) {}
 
-  private static final Logger LOG = LoggerFactory.getLogger(ApplyActor.class);
+  private static final Logger LOG = FieldLogger.of(ApplyActor.class);
 
   /** The age at which the active memtable is written to disk. */
   static final Duration MEMTABLE_AGE_MAX = Duration.ofSeconds(10);

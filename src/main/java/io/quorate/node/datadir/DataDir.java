@@ -5,6 +5,7 @@ import io.quorate.platform.files.DurableFile;
 import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.files.FileTrees;
 import io.quorate.platform.files.ProcessLock;
+import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -24,7 +25,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The directory of one member, locked against other processes from {@link #open} to {@link #close}.
@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * written. Not thread-safe.
  */
 public final class DataDir implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(DataDir.class);
+  private static final Logger LOG = FieldLogger.of(DataDir.class);
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rwx------");
   private static final String LOCK = "lock";

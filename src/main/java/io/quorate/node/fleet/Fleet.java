@@ -2,6 +2,7 @@ package io.quorate.node.fleet;
 
 import com.typesafe.config.Config;
 import io.quorate.net.tls.TlsContext;
+import io.quorate.platform.log.FieldLogger;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,10 +17,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The fleet of one member: an actor system of its own for Pekko Cluster. It starts some time after
@@ -33,7 +32,7 @@ public final class Fleet {
    */
   private static final Duration TERMINATION_LIMIT = Duration.ofSeconds(5);
 
-  private static final Logger LOG = LoggerFactory.getLogger(Fleet.class);
+  private static final Logger LOG = FieldLogger.of(Fleet.class);
 
   /**
    * Where a fleet listens.
@@ -221,10 +220,8 @@ public final class Fleet {
 
   private ActorSystem<Void> create() {
     Config config = FleetConfig.of(facts.memberId(), host(), listen, timing, overrides);
-    FleetEngines engines = new FleetEngines(listen.tls());
     ActorSystemSetup setup =
-        ActorSystemSetup.create(
-            BootstrapSetup.create(config), SSLEngineProviderSetup.create(any -> engines));
+        ActorSystemSetup.create(BootstrapSetup.create(config), FleetEngines.setup(listen.tls()));
     String name = "fleet-" + Long.toHexString(facts.clusterId());
     FleetActor.Owner owner = new FleetActor.Owner(timing, next -> view = next, this::restart);
     Behavior<Void> guardian =

@@ -17,7 +17,9 @@ import javax.net.ssl.SSLEngineResult.Status;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
+import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
+import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 import scala.Option;
 
 /**
@@ -75,6 +77,12 @@ final class FleetEngines implements SSLEngineProvider {
 
   FleetEngines(Optional<TlsContext> tls) {
     this.tls = tls;
+  }
+
+  /** Keeps the types of Pekko Remoting out of {@link Fleet}, which must load without them. */
+  static Setup setup(Optional<TlsContext> tls) {
+    FleetEngines engines = new FleetEngines(tls);
+    return SSLEngineProviderSetup.create(any -> engines);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.quorate.node.fleet;
 
 import io.quorate.net.tls.TlsContext;
+import io.quorate.platform.log.FieldLogger;
 import java.nio.ByteBuffer;
 import java.security.cert.CertificateException;
 import java.time.Duration;
@@ -10,7 +11,6 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs why the fleet has refused a certificate, which Pekko does not tell. Members dial again and
@@ -22,7 +22,7 @@ final class RefusedCertificates {
   /** The most lines in that time. */
   private static final int REASONS_MAX = 16;
 
-  private static final Logger LOG = LoggerFactory.getLogger(RefusedCertificates.class);
+  private static final Logger LOG = FieldLogger.of(RefusedCertificates.class);
 
   /** When each reason was logged, in nanoseconds. */
   private final Map<String, Long> logged = new HashMap<>();

@@ -19,6 +19,7 @@ import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.raft.RaftStatus;
 import io.quorate.node.threads.MemberThreads;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.storage.lmdb.CorruptStoreException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,7 +35,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks whether all members have the same state, and executes each {@link Verdict} on the store of
@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * for the rows on disk. A member in quarantine requests a snapshot.
  */
 public final class CorruptionChecker {
-  private static final Logger LOG = LoggerFactory.getLogger(CorruptionChecker.class);
+  private static final Logger LOG = FieldLogger.of(CorruptionChecker.class);
 
   /** How often digests are compared. */
   private static final Duration COMPARE_EVERY = Duration.ofSeconds(1);

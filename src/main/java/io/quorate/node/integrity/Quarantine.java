@@ -6,13 +6,13 @@ import io.quorate.base.Bytes;
 import io.quorate.base.FormatVersions;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.platform.files.DurableFile;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.storage.lmdb.KeptStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The quarantine of a corrupt store, as recorded on disk. While it lasts, the store is kept but not
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * @param cluster the members known then, which are asked for a snapshot
  */
 public record Quarantine(String reason, ClusterMembers cluster) {
-  private static final Logger LOG = LoggerFactory.getLogger(Quarantine.class);
+  private static final Logger LOG = FieldLogger.of(Quarantine.class);
   private static final String NAME = "quarantine";
 
   /** Whether the store in {@code dir} is in quarantine. */

@@ -3,6 +3,7 @@ package io.quorate.node.integrity;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.store.InitialStore;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.storage.journal.LogFiles;
 import io.quorate.storage.journal.RaftRecovery;
 import io.quorate.storage.lmdb.CorruptStoreException;
@@ -13,7 +14,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A way out of a quarantine that needs no other member, for {@code utl repair} and {@code
@@ -29,7 +29,7 @@ public enum QuarantineExit {
       "lift the quarantine: the quarantined store is damaged, but its other rows are"
           + " readable");
 
-  private static final Logger LOG = LoggerFactory.getLogger(QuarantineExit.class);
+  private static final Logger LOG = FieldLogger.of(QuarantineExit.class);
 
   private final String step;
 

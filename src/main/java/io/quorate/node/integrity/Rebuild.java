@@ -2,6 +2,7 @@ package io.quorate.node.integrity;
 
 import io.quorate.node.store.StoppedStore;
 import io.quorate.platform.files.DurableFile;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.storage.lmdb.CorruptStoreException;
 import io.quorate.storage.lmdb.DerivedTables;
 import io.quorate.storage.lmdb.LmdbStore;
@@ -9,14 +10,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides by two files beside a store whether its derived tables are rebuilt before it is used. So
  * an ordinary start reads no rows, and a rebuild that a crash has interrupted is repeated. Blocks.
  */
 public final class Rebuild {
-  private static final Logger LOG = LoggerFactory.getLogger(Rebuild.class);
+  private static final Logger LOG = FieldLogger.of(Rebuild.class);
 
   /** Exists until the derived tables are rebuilt. */
   private static final String REQUESTED = "rebuild";

@@ -6,6 +6,7 @@ import io.quorate.base.EtcdException;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.node.members.PeerRequest;
 import io.quorate.node.threads.MemberThreads;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.MetaRows;
 import java.time.Duration;
@@ -15,14 +16,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The shell of {@link Scrub}: paces its steps, runs them on the reader pool, and passes questions
  * and answers between members. Any thread.
  */
 final class ScrubRunner {
-  private static final Logger LOG = LoggerFactory.getLogger(ScrubRunner.class);
+  private static final Logger LOG = FieldLogger.of(ScrubRunner.class);
 
   /** The pause between two steps: a million keys take one or two minutes. */
   private static final Duration STEP_EVERY = Duration.ofMillis(50);

@@ -1,6 +1,7 @@
 package io.quorate.node.members;
 
 import io.quorate.base.Bytes;
+import io.quorate.platform.log.FieldLogger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +11,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Asks peers for the members of their cluster until one answers, for a member that cannot start
@@ -21,7 +21,7 @@ public final class JoinInquiry implements AutoCloseable {
   /** The pause before a peer is asked again. */
   private static final Duration PAUSE = Duration.ofMillis(500);
 
-  private static final Logger LOG = LoggerFactory.getLogger(JoinInquiry.class);
+  private static final Logger LOG = FieldLogger.of(JoinInquiry.class);
 
   private final List<String> peerUrls;
   private final MembersClient client;

@@ -16,6 +16,7 @@ import io.quorate.node.snapshot.SnapshotReceiver;
 import io.quorate.node.snapshot.SnapshotSender;
 import io.quorate.node.snapshot.SnapshotStore;
 import io.quorate.node.threads.MemberThreads;
+import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,14 +31,13 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.stream.javadsl.Source;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Routes messages between this member and the others: Raft messages, requests and snapshots. It
  * connects to the members in the replicated state. Any thread.
  */
 final class PeerRouter implements RaftTransport, LinkListener {
-  private static final Logger LOG = LoggerFactory.getLogger(PeerRouter.class);
+  private static final Logger LOG = FieldLogger.of(PeerRouter.class);
 
   /** How often a member asks for the members, see {@link #askPeersForMembers}. */
   private static final Duration POLL_EVERY = Duration.ofSeconds(1);

@@ -9,6 +9,7 @@ import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.threads.MemberThreads;
+import io.quorate.platform.log.FieldLogger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +18,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Proposes a new cluster version when the members support another one, and ends a downgrade that is
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * thread.
  */
 public final class VersionMonitor {
-  private static final Logger LOG = LoggerFactory.getLogger(VersionMonitor.class);
+  private static final Logger LOG = FieldLogger.of(VersionMonitor.class);
 
   /** How often the cluster version is compared with those of the members, as in etcd. */
   private static final Duration COMPARE_EVERY = Duration.ofSeconds(4);

@@ -1,6 +1,7 @@
 package io.quorate.node.raft;
 
 import io.quorate.core.raft.RaftCore;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.storage.journal.LogContent;
 import io.quorate.storage.journal.RaftRecovery;
 import java.util.function.Function;
@@ -9,7 +10,6 @@ import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The {@link RaftActor} until its log is ready. The recovered log may have to be reset first, so
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * their inbox.
  */
 final class RecoveringRaft {
-  private static final Logger LOG = LoggerFactory.getLogger(RecoveringRaft.class);
+  private static final Logger LOG = FieldLogger.of(RecoveringRaft.class);
 
   private final ActorContext<RaftCommand> context;
   private final RaftActor actor;

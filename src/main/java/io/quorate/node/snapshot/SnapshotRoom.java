@@ -1,9 +1,9 @@
 package io.quorate.node.snapshot;
 
+import io.quorate.platform.log.FieldLogger;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a received snapshot from filling the disk. The present store stays until its replacement is
@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * shrink, it also tries again after pauses that double. Thread-safe; may block.
  */
 public final class SnapshotRoom {
-  private static final Logger LOG = LoggerFactory.getLogger(SnapshotRoom.class);
+  private static final Logger LOG = FieldLogger.of(SnapshotRoom.class);
 
   private static final Duration PAUSE_MIN = Duration.ofSeconds(10);
   private static final Duration PAUSE_MAX = Duration.ofMinutes(10);

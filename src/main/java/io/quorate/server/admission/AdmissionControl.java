@@ -5,6 +5,7 @@ import io.quorate.net.grpc.MethodTable;
 import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.StreamMethod;
 import io.quorate.net.grpc.UnaryHandler;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.metrics.Counter;
 import io.quorate.platform.metrics.MetricsSource;
 import io.quorate.platform.metrics.MetricsText;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Admission control for the calls of clients. Each class of calls has a budget of its own, so that
@@ -58,7 +58,7 @@ public final class AdmissionControl implements MetricsSource {
   /** As long as kube-apiserver gives a request. */
   private static final Duration READ_WAIT_MAX = Duration.ofSeconds(60);
 
-  private static final Logger LOG = LoggerFactory.getLogger(AdmissionControl.class);
+  private static final Logger LOG = FieldLogger.of(AdmissionControl.class);
 
   /** A class of calls with its gate. */
   private static final class CostClass {

@@ -8,19 +8,19 @@ import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.node.members.RootRequests;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.request.EtcdExceptions;
+import io.quorate.platform.log.FieldLogger;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The actions of the Downgrade call. Each completes with the cluster version. {@link
  * io.quorate.node.members.VersionMonitor} lowers that version once a downgrade is enabled.
  */
 final class Downgrade {
-  private static final Logger LOG = LoggerFactory.getLogger(Downgrade.class);
+  private static final Logger LOG = FieldLogger.of(Downgrade.class);
 
   private final RaftRequests requests;
   private final RootRequests rootRequests;

@@ -3,6 +3,7 @@ package io.quorate.server.config;
 import io.quorate.base.BadValueException;
 import io.quorate.base.GoText;
 import io.quorate.net.urls.EtcdUrl;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.server.config.ConfigException.Kind;
 import io.quorate.server.config.ServerConfig.CompactionMode;
 import io.quorate.server.config.ServerConfig.LogFormat;
@@ -16,14 +17,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Turns the values of flags into a {@link ServerConfig}: computes defaults that depend on other
  * values, and checks everything in the order and with the messages of etcd.
  */
 public final class ConfigResolver {
-  private static final Logger LOG = LoggerFactory.getLogger(ConfigResolver.class);
+  private static final Logger LOG = FieldLogger.of(ConfigResolver.class);
   private static final String ANY_IPV4 = "0.0.0.0";
 
   /** The minimum election time-out, in heartbeats. */

@@ -2,6 +2,7 @@ package io.quorate.server.config;
 
 import io.quorate.base.BadValueException;
 import io.quorate.base.GoText;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.process.FlagVariables;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -9,11 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The {@code ETCD_*} environment variables, each of which sets a flag. */
 public final class Environment {
-  private static final Logger LOG = LoggerFactory.getLogger(Environment.class);
+  private static final Logger LOG = FieldLogger.of(Environment.class);
   static final FlagVariables VARIABLES = new FlagVariables("ETCD_");
   private static final String VERSION = "ETCD_VERSION";
   private static final String ARCHITECTURE = "ETCD_UNSUPPORTED_ARCH";

@@ -1,6 +1,7 @@
 package io.quorate.server.config;
 
 import io.quorate.base.BadValueException;
+import io.quorate.platform.log.FieldLogger;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * How clients log in.
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * @param bcryptCost the cost of new password hashes, {@value #COST_MIN} to {@value #COST_MAX}
  */
 public record LoginSettings(Tokens tokens, int bcryptCost) {
-  private static final Logger LOG = LoggerFactory.getLogger(LoginSettings.class);
+  private static final Logger LOG = FieldLogger.of(LoginSettings.class);
 
   /** The lowest cost of a hash that bcrypt has. */
   public static final int COST_MIN = 4;

@@ -5,6 +5,7 @@ import io.quorate.net.tls.SelfSignedCertificate;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.datadir.DataDirLayout;
+import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -13,14 +14,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Turns the TLS flags, for peers and for clients, into settings, and opens the files at the start
  * of a member. Checks and messages are those of etcd.
  */
 public final class TlsFlags {
-  private static final Logger LOG = LoggerFactory.getLogger(TlsFlags.class);
+  private static final Logger LOG = FieldLogger.of(TlsFlags.class);
 
   /**
    * The remote side of connections: peers or clients.

@@ -1,6 +1,7 @@
 package io.quorate.storage.journal;
 
 import com.typesafe.config.Config;
+import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -20,7 +21,6 @@ import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.Future;
 import scala.concurrent.package$;
@@ -39,7 +39,7 @@ import scala.util.Try;
  * <p>If the files cannot be opened or are damaged, every operation fails with the reason.
  */
 public final class FileJournal extends AsyncWriteJournal {
-  private static final Logger LOG = LoggerFactory.getLogger(FileJournal.class);
+  private static final Logger LOG = FieldLogger.of(FileJournal.class);
 
   private static final String NO_MANIFEST = "";
 

@@ -1,11 +1,11 @@
 package io.quorate.storage.lmdb;
 
+import io.quorate.platform.log.FieldLogger;
 import java.nio.ByteBuffer;
 import java.util.function.LongFunction;
 import org.lmdbjava.Env;
 import org.lmdbjava.LmdbNativeException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reserves address space for the map of a store. A process may have less than a store asks for:
@@ -27,7 +27,7 @@ final class AddressSpace {
    */
   private static final int SHARE_DIVISOR = 2;
 
-  private static final Logger LOG = LoggerFactory.getLogger(AddressSpace.class);
+  private static final Logger LOG = FieldLogger.of(AddressSpace.class);
 
   private AddressSpace() {}
 

@@ -2,6 +2,7 @@ package io.quorate.server.api.concurrency;
 
 import com.google.protobuf.ByteString;
 import io.quorate.base.EtcdError;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.proto.etcd.Event;
 import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.RangeRequest;
@@ -14,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A client that waits for a lock or for leadership. It puts its key, and then waits for the
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * is deleted. Thread-safe.
  */
 final class Contender {
-  private static final Logger LOG = LoggerFactory.getLogger(Contender.class);
+  private static final Logger LOG = FieldLogger.of(Contender.class);
 
   /**
    * The place of a contender.

@@ -11,6 +11,7 @@ import io.quorate.node.datadir.DataDir;
 import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.members.MembersClient;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.server.bootstrap.BootstrapResult;
 import io.quorate.server.bootstrap.ClusterJoin;
 import io.quorate.server.bootstrap.StartMode;
@@ -27,7 +28,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The bootstrap of a pod with an empty volume. It asks the other pods until one of these cases
@@ -56,7 +56,7 @@ public final class PodBootstrap {
   /** How many pods on each side of the wanted ones the first pod asks before it forms a cluster. */
   private static final int FORMER_PODS_MAX = 6;
 
-  private static final Logger LOG = LoggerFactory.getLogger(PodBootstrap.class);
+  private static final Logger LOG = FieldLogger.of(PodBootstrap.class);
 
   private final StatefulSetPods pods;
   private final String token;

@@ -14,6 +14,7 @@ import io.quorate.node.members.NodeCluster;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.request.EtcdExceptions;
 import io.quorate.node.threads.MemberThreads;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.server.bootstrap.ClusterJoin;
 import io.quorate.server.config.StatefulSetPods;
 import java.time.Duration;
@@ -29,7 +30,6 @@ import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The duties of a member that is a pod of a StatefulSet. On a scale-down it leaves the cluster
@@ -54,7 +54,7 @@ public final class PodLifecycle {
   /** With no replicas the cluster is stopped, and keeps its members. */
   private static final PodOrdinals NOBODY_LEAVES = new PodOrdinals(0, 0);
 
-  private static final Logger LOG = LoggerFactory.getLogger(PodLifecycle.class);
+  private static final Logger LOG = FieldLogger.of(PodLifecycle.class);
 
   private final StatefulSetPods pods;
   private final StatefulSetApi api;

@@ -10,6 +10,7 @@ import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
 import io.quorate.node.datadir.MemberIdentity;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.server.config.RegistrySettings;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +23,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Registers a founder of a cluster, and waits until there are as many as the registry asks for.
@@ -35,7 +35,7 @@ public final class RegistryBootstrap {
   /** The longest pause before a failed request is repeated. Pauses double, from two seconds on. */
   private static final Duration RETRY_MAX = Duration.ofSeconds(16);
 
-  private static final Logger LOG = LoggerFactory.getLogger(RegistryBootstrap.class);
+  private static final Logger LOG = FieldLogger.of(RegistryBootstrap.class);
 
   private final RegistrySettings settings;
   private final RegistryKeys keys;

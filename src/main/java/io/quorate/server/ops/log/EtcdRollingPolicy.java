@@ -7,6 +7,7 @@ import ch.qos.logback.core.rolling.RollingPolicy;
 import ch.qos.logback.core.rolling.RolloverFailure;
 import ch.qos.logback.core.rolling.TriggeringPolicyBase;
 import ch.qos.logback.core.rolling.helper.CompressionMode;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.server.config.LogRotation;
 import java.io.File;
 import java.io.IOException;
@@ -27,7 +28,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Rotates the file of a {@code RollingFileAppender} as etcd does, whose file names Logback's own
@@ -40,7 +40,7 @@ final class EtcdRollingPolicy extends TriggeringPolicyBase<ILoggingEvent> implem
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH-mm-ss.SSS");
 
-  private static final Logger LOG = LoggerFactory.getLogger(EtcdRollingPolicy.class);
+  private static final Logger LOG = FieldLogger.of(EtcdRollingPolicy.class);
 
   private final Path file;
   private final LogRotation rotation;

@@ -1,17 +1,17 @@
 package io.quorate.server.ops.tracing;
 
+import io.quorate.platform.log.FieldLogger;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Passes on what the SDK logs by the logger of the JDK, such as that the collector cannot be
  * reached. The SDK itself limits how often it does.
  */
 final class ExporterLog extends Handler {
-  private static final Logger LOG = LoggerFactory.getLogger(ExporterLog.class);
+  private static final Logger LOG = FieldLogger.of(ExporterLog.class);
 
   /** The JDK drops loggers that nobody refers to, and their handlers. */
   private static final java.util.logging.Logger SDK =

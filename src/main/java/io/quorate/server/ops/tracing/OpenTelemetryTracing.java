@@ -12,12 +12,12 @@ import io.opentelemetry.sdk.trace.samplers.Sampler;
 import io.quorate.net.grpc.MethodTable;
 import io.quorate.node.config.StartException;
 import io.quorate.node.request.ProposalObserver;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.server.config.TracingSettings;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends spans of requests to a collector of OpenTelemetry, by its protocol over gRPC. Names and
@@ -35,7 +35,7 @@ public final class OpenTelemetryTracing implements RequestTracing {
   private static final Duration EXPORT_INTERVAL = Duration.ofSeconds(5);
   private static final Duration EXPORT_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final Logger LOG = LoggerFactory.getLogger(OpenTelemetryTracing.class);
+  private static final Logger LOG = FieldLogger.of(OpenTelemetryTracing.class);
 
   private final SdkTracerProvider provider;
   private final Tracer tracer;

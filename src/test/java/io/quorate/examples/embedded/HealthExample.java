@@ -1,5 +1,6 @@
-package io.quorate.embedded;
+package io.quorate.examples.embedded;
 
+import io.quorate.embedded.Quorate;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

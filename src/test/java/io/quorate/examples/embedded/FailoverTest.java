@@ -1,4 +1,4 @@
-package io.quorate.junit;
+package io.quorate.examples.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.embedded.Keys;
 import io.quorate.embedded.Quorate;
 import io.quorate.embedded.QuorateMember;
+import io.quorate.junit.QuorateTest;
 import org.junit.jupiter.api.Test;
 
 @QuorateTest(members = 3, scope = QuorateTest.Scope.METHOD)

@@ -1,5 +1,7 @@
-package io.quorate.embedded;
+package io.quorate.examples.embedded;
 
+import io.quorate.embedded.Quorate;
+import io.quorate.embedded.QuorateOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 

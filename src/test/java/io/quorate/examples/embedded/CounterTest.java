@@ -1,9 +1,10 @@
-package io.quorate.junit;
+package io.quorate.examples.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.Keys;
 import io.quorate.embedded.Quorate;
+import io.quorate.junit.QuorateTest;
 import org.junit.jupiter.api.Test;
 
 @QuorateTest

@@ -1,7 +1,8 @@
-package io.quorate.embedded;
+package io.quorate.examples.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.embedded.Quorate;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
