@@ -106,13 +106,14 @@ public abstract class ClientException extends RuntimeException implements Clonea
   /**
    * The store was restored or wiped, so the revisions of a watch or a streamed range belong to
    * another history. As after a compaction, read the keys again; but expect lower revisions.
+   * {@link #revision()} is 1, where the history of any store begins.
    */
   public static final class StoreReplaced extends Compacted {
     private static final long serialVersionUID = 1;
 
     /** Creates an exception; {@code why} says how the client noticed. */
     public StoreReplaced(String why) {
-      super(EtcdError.COMPACTED.code(), "the store was replaced: " + why, 0);
+      super(EtcdError.COMPACTED.code(), "the store was replaced: " + why, 1);
     }
 
     /** Always {@link EtcdError#COMPACTED}. */
