@@ -16,7 +16,7 @@ final class Systems implements AutoCloseable {
       pekko.loglevel = OFF
       pekko.stdout-loglevel = OFF
       quorate.client.member-sync = off
-      pekko.coordination.lease.lease-operation-timeout = 30s
+      pekko.coordination.lease { lease-operation-timeout = 30s, heartbeat-timeout = 10m }
       """;
 
   private final List<ActorSystem> started = new ArrayList<>();
