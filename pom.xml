@@ -72,7 +72,7 @@
     <dist>${build.folder}/dist</dist>
     <!-- Tests that are slow by nature have a tag, and a profile of that name runs them alone. -->
     <test.groups/>
-    <test.excluded.groups>clusters | proof</test.excluded.groups>
+    <test.excluded.groups>clusters | proof | examples</test.excluded.groups>
     <!-- One more than the cores that the build is made for, since many tests wait. -->
     <test.forks>3</test.forks>
     <!-- Tests and their members live for seconds, in which C2 costs more time than it saves. -->
@@ -1216,6 +1216,25 @@
         <test.compiler>-XX:TieredStopAtLevel=4</test.compiler>
         <test.excluded.groups/>
       </properties>
+    </profile>
+    <!-- The projects in examples, built against the artifacts and run through faults. -->
+    <profile>
+      <id>examples</id>
+      <properties>
+        <test.groups>examples</test.groups>
+        <test.excluded.groups/>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skipTests>true</skipTests>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- mvn package -DskipTests -Ppackages: what servers install, in target/packages. -->
     <profile>

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LinksTest {
   /** The directories with sources. The files at the root are checked too. */
   private static final List<String> DIRECTORIES =
-      List.of(".ci", "bench", "bin", "compat", "conf", "docs", "k8s", "src");
+      List.of(".ci", "bench", "bin", "compat", "conf", "docs", "examples", "k8s", "src");
 
   private static final Pattern BUILT = Pattern.compile("/(target|node_modules|\\.gradle)/");
   private static final long FILE_BYTES_MAX = 1 << 20;

@@ -144,7 +144,10 @@ class ThirdPartyClientsIT {
 
   /** Copies the folder of a program, so that its build leaves no files in the source tree. */
   static Path copyOf(String name, Path to) throws IOException {
-    Path from = Path.of("compat", name);
+    return copyOf(Path.of("compat", name), to);
+  }
+
+  static Path copyOf(Path from, Path to) throws IOException {
     try (var files = Files.walk(from)) {
       for (Path file : files.toList()) {
         Path inside = from.relativize(file);

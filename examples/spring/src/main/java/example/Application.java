@@ -1,0 +1,32 @@
+package example;
+
+import static io.quorate.client.blocking.BlockingClient.await;
+
+import io.quorate.client.Client;
+import io.quorate.client.recipe.Cache;
+import io.quorate.client.recipe.LeaderLatch;
+import java.time.Duration;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.context.annotation.Bean;
+
+/** The client comes from application.yaml. Spring closes these beans before it. */
+@SpringBootApplication
+public class Application {
+  /** The service starts only when it has the flags. */
+  @Bean
+  Cache flags(Client client) {
+    return await(Cache.open(client, "flags/"));
+  }
+
+  /** Campaigns for as long as the service runs, also after it has lost the leadership. */
+  @Bean
+  LeaderLatch latch(Client client, @Value("${server.address}:${server.port}") String address) {
+    return LeaderLatch.start(client, "service/leader", address, Duration.ofSeconds(10));
+  }
+
+  public static void main(String[] args) {
+    SpringApplication.run(Application.class, args);
+  }
+}

@@ -1,0 +1,262 @@
+package io.quorate.compat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.base.WaitLimit;
+import io.quorate.client.Client;
+import io.quorate.client.ClientException;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Range;
+import io.quorate.platform.freeports.FreePorts;
+import io.quorate.testkit.ProgramRunner;
+import io.quorate.testkit.ServerProcess;
+import io.quorate.testkit.Servers;
+import io.quorate.testkit.Stages;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Builds the projects in {@code examples} outside this tree, with a local repository that has only
+ * the artifacts of this build. They then run as processes against one cluster, and are never
+ * restarted.
+ */
+@Tag("examples")
+class ExamplesIT {
+  /** Includes the download of all libraries and plugins. */
+  private static final Duration BUILD_WITHIN = Duration.ofMinutes(10);
+
+  private static final String INSTALL_FILE =
+      "org.apache.maven.plugins:maven-install-plugin:3.1.4:install-file";
+  private static final String QUORATE = Path.of("bin/quorate").toAbsolutePath().toString();
+  private static final String JAVA = System.getProperty("java.home") + "/bin/java";
+
+  /** How many keys the examples keep alive under each prefix. */
+  private static final Map<String, Integer> CLAIMS =
+      Map.of("workers/", 1, "pekko/services/", 2, "pekko/leases/", 1, "service/leader/", 1);
+
+  @TempDir static Path folder;
+
+  private final HttpClient http = HttpClient.newHttpClient();
+  private final List<Process> processes = new ArrayList<>();
+  private List<ServerProcess> members = List.of();
+  private URI service;
+
+  @BeforeAll
+  static void build() throws Exception {
+    install("target/client/quorate-client.jar", "target/client/quorate-client.pom");
+    install("target/dist/quorate.jar", "pom.xml");
+    for (String example : ExampleProjectsTest.NAMES) {
+      Path copy = ThirdPartyClientsIT.copyOf(Path.of("examples", example), folder.resolve(example));
+      assertThat(maven(copy, "package"))
+          .containsPattern("Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0\\R");
+    }
+  }
+
+  @AfterEach
+  void stop() throws InterruptedException {
+    for (Process process : processes) {
+      process.destroyForcibly().waitFor();
+    }
+    members.forEach(ServerProcess::close);
+  }
+
+  @Test
+  void examplesOutliveTheLeaderAndARestore() throws Exception {
+    members = ServerProcess.cluster(3, Servers.underTest(), folder, List.of());
+    ServerProcess.startAll(members);
+    String endpoints =
+        members.stream().map(ServerProcess::endpoint).collect(Collectors.joining(","));
+    try (Client client = Client.at(endpoints).open()) {
+      startExamples(endpoints);
+      setGreeting("saved");
+      awaitGreeting("saved");
+      Set<Long> savedLeases = awaitClaims(client, Set.of());
+      ServerProcess leader = leader();
+      run(folder, QUORATE, "utl", "snapshot", "save", "saved.db", "--endpoints", leader.endpoint());
+
+      leader.kill();
+      setGreeting("later");
+      awaitGreeting("later");
+      awaitClaims(client, Set.of());
+
+      // The snapshot has the keys of the examples too, but nobody renews their leases any more.
+      restore("saved.db");
+      awaitClaims(client, savedLeases);
+      awaitGreeting("saved");
+      setGreeting("restored");
+      awaitGreeting("restored");
+    }
+    assertThat(processes).allMatch(Process::isAlive);
+  }
+
+  private void startExamples(String endpoints) throws IOException {
+    List<Integer> ports = FreePorts.find(3);
+    start("plain", Map.of(), endpoints, "alice");
+    for (int port : ports.subList(0, 2)) {
+      start("pekko", Map.of("QUORATE_ENDPOINTS", endpoints, "MANAGEMENT_PORT", "" + port));
+    }
+    service = URI.create("http://127.0.0.1:" + ports.get(2));
+    String port = "--server.port=" + service.getPort();
+    start("spring", Map.of(), "--quorate.client.endpoints=" + endpoints, port);
+  }
+
+  /** The processes of one example append to the same log. */
+  private void start(String example, Map<String, String> environment, String... arguments)
+      throws IOException {
+    List<String> command =
+        new ArrayList<>(
+            List.of(JAVA, "-XX:TieredStopAtLevel=1", "-jar", "target/" + example + ".jar"));
+    command.addAll(List.of(arguments));
+    ProcessBuilder builder =
+        new ProcessBuilder(command)
+            .directory(folder.resolve(example).toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile(example).toFile()));
+    builder.environment().putAll(environment);
+    processes.add(builder.start());
+  }
+
+  /** Waits until each example shows the greeting anew, and the service is healthy and leads. */
+  private void awaitGreeting(String greeting) throws IOException {
+    awaitOutput("plain", greeting + " from alice, one of 1");
+    awaitOutput("pekko", "the singleton says " + greeting);
+    awaitService(
+        () -> {
+          assertThat(get("/flags/greeting")).isEqualTo(greeting);
+          assertThat(get("/leader")).isEqualTo("true");
+          assertThat(get("/actuator/health")).contains("\"members\":3").doesNotContain("DOWN");
+        });
+  }
+
+  private static void awaitService(ThrowingRunnable assertion) throws IOException {
+    try {
+      await().ignoreExceptionsInstanceOf(IOException.class).untilAsserted(assertion);
+    } catch (ConditionTimeoutException e) {
+      throw new AssertionError(log("spring"), e);
+    }
+  }
+
+  private static void awaitOutput(String example, String text) throws IOException {
+    String before = log(example);
+    await()
+        .untilAsserted(
+            () -> assertThat(log(example).substring(before.length())).as(before).contains(text));
+  }
+
+  /** Waits until the examples have all their keys, none with a former lease; returns the leases. */
+  private static Set<Long> awaitClaims(Client client, Set<Long> former) {
+    Set<Long> leases = new HashSet<>();
+    CLAIMS.forEach(
+        (prefix, count) ->
+            await("keys under " + prefix)
+                .ignoreExceptionsInstanceOf(ClientException.class)
+                .until(
+                    () -> client.blocking().range(Range.prefix(prefix)).kvs(),
+                    kvs ->
+                        kvs.size() == count
+                            && kvs.stream().map(KeyValue::lease).noneMatch(former::contains))
+                .forEach(kv -> leases.add(kv.lease())));
+    return leases;
+  }
+
+  /** Writes through the service. During an election that may fail, and is safe to repeat. */
+  private void setGreeting(String greeting) throws IOException {
+    HttpRequest put =
+        HttpRequest.newBuilder(service.resolve("/flags/greeting"))
+            .header("Content-Type", "text/plain")
+            .PUT(BodyPublishers.ofString(greeting))
+            .build();
+    awaitService(
+        () -> assertThat(http.send(put, BodyHandlers.discarding()).statusCode()).isEqualTo(200));
+  }
+
+  private ServerProcess leader() {
+    return await()
+        .until(
+            () -> members.stream().filter(ExamplesIT::isLeader).toList(),
+            leaders -> leaders.size() == 1)
+        .get(0);
+  }
+
+  private static boolean isLeader(ServerProcess member) {
+    try (Client client =
+        Client.at(member.clientUrl()).withoutMemberSync().callTimeout(WaitLimit.MAX).open()) {
+      return Stages.get(client.maintenance().status()).isLeader();
+    }
+  }
+
+  private void restore(String snapshot) throws Exception {
+    members.forEach(ServerProcess::close);
+    for (ServerProcess member : members) {
+      Files.move(member.dataDir(), member.dataDir().resolveSibling("former"));
+      run(
+          folder,
+          QUORATE,
+          "utl",
+          "snapshot",
+          "restore",
+          snapshot,
+          "--data-dir=" + member.dataDir(),
+          "--name=" + member.name(),
+          "--initial-cluster=" + member.initialCluster(),
+          "--initial-advertise-peer-urls=" + member.peerUrl());
+    }
+    ServerProcess.startAll(members);
+  }
+
+  private String get(String path) throws IOException, InterruptedException {
+    HttpRequest request = HttpRequest.newBuilder(service.resolve(path)).build();
+    return http.send(request, BodyHandlers.ofString()).body();
+  }
+
+  private static Path logFile(String example) {
+    return folder.resolve(example + ".log");
+  }
+
+  private static String log(String example) throws IOException {
+    return new String(Files.readAllBytes(logFile(example)), UTF_8);
+  }
+
+  private static void install(String jar, String pom) throws Exception {
+    String file = "-Dfile=" + Path.of(jar).toAbsolutePath();
+    maven(folder, INSTALL_FILE, file, "-DpomFile=" + Path.of(pom).toAbsolutePath());
+  }
+
+  private static String maven(Path in, String... arguments) throws Exception {
+    String maven = Servers.onPath("mvn").orElse(Path.of("mvnw").toAbsolutePath()).toString();
+    Stream<String> options =
+        Stream.of(maven, "-B", "-ntp", "-Dmaven.repo.local=" + folder.resolve("repository"));
+    return run(in, Stream.concat(options, Stream.of(arguments)).toArray(String[]::new));
+  }
+
+  /** Returns the output of a command that succeeds. */
+  private static String run(Path in, String... command) throws Exception {
+    ProgramRunner.Result result =
+        ProgramRunner.run(List.of(command), in, folder.resolve("output"), "", BUILD_WITHIN);
+    assertThat(result.exit()).as(result.output()).isZero();
+    return result.output();
+  }
+}
