@@ -18,6 +18,7 @@ import java.net.ServerSocket;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -64,6 +65,12 @@ class CancelledCallTest {
     connection.onSettings();
     channel.flushOutbound();
     channel.releaseOutbound();
+  }
+
+  /** Other tests check that the pool of this JVM has no buffer in use. */
+  @AfterEach
+  void release() {
+    channel.finishAndReleaseAll();
   }
 
   /** A peer port answers so, with headers and body in one packet. */
