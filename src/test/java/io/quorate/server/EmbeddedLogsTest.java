@@ -10,6 +10,8 @@ class EmbeddedLogsTest {
   /** Logback would call a configurator of Quorate in each program that embeds a member. */
   @Test
   void leavesTheLogConfigurationOfAHostProgramAlone() {
-    assertThat(ServiceLoader.load(Configurator.class)).hasOnlyElementsOfType(TestLogs.class);
+    assertThat(ServiceLoader.load(Configurator.class))
+        .filteredOn(each -> each.getClass().getName().startsWith("io.quorate."))
+        .hasOnlyElementsOfType(TestLogs.class);
   }
 }
