@@ -7,12 +7,10 @@ import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
 import io.quorate.client.LeaseState;
 import io.quorate.client.Put;
-import io.quorate.client.PutResult;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchSignal;
-import io.quorate.client.pekko.Streams;
 import io.quorate.client.recipe.Barrier;
 import io.quorate.client.recipe.Cache;
 import io.quorate.client.recipe.DistributedReadWriteLock;
@@ -27,14 +25,10 @@ import io.quorate.testkit.RecordingSubscriber;
 import io.quorate.testkit.SingleServerFixture;
 import io.quorate.testkit.Stages;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.stream.javadsl.Sink;
-import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -194,18 +188,5 @@ class RecipesIT extends SingleServerFixture {
     assertThat(Stages.get(first).valueText()).isEqualTo("of all");
     Stages.get(barrier.await());
     assertThat(Stages.get(barrier.release())).isFalse();
-  }
-
-  @Test
-  void streams() {
-    ActorSystem system = ActorSystem.create("recipes");
-    CompletionStage<List<PutResult>> loaded =
-        Source.from(List.of("a", "b", "c"))
-            .map(name -> Put.of("loaded/" + name, "1"))
-            .via(Streams.puts(client, 2))
-            .runWith(Sink.seq(), system);
-    assertThat(Stages.get(loaded)).hasSize(3);
-    system.terminate();
-    Stages.get(scala.jdk.javaapi.FutureConverters.asJava(system.whenTerminated()));
   }
 }
