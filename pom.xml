@@ -927,6 +927,10 @@
                   <file>${project.build.directory}/client/LICENSE-protobuf</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/LICENSE-slf4j</resource>
+                  <file>${project.build.directory}/client/LICENSE-slf4j</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>reference.conf</resource>
                   <file>src/packages/client/reference.conf</file>
                 </transformer>

@@ -39,6 +39,9 @@
       <fileset file="src/packages/NOTICE"/>
       <fileset dir="src/main" includes="proto/*.proto"/>
     </copy>
+    <concat destfile="${client}/LICENSE-slf4j">
+      <zipentry zipfile="${org.slf4j:slf4j-api:jar}" name="META-INF/LICENSE.txt"/>
+    </concat>
     <!-- protobuf-java has its license only at the top of its proto files. -->
     <concat destfile="${client}/LICENSE-protobuf">
       <zipentry zipfile="${com.google.protobuf:protobuf-java:jar}" name="google/protobuf/empty.proto"/>

@@ -378,6 +378,7 @@ class ClientArtifactIT {
   void jarHasTheLicensesOfWhatItContains() throws IOException {
     assertThat(text("META-INF/LICENSE")).isEqualTo(Files.readString(Path.of("LICENSE")));
     assertThat(text("META-INF/NOTICE")).contains("Netty", "JCTools", "Protocol Buffers");
+    assertThat(text("META-INF/LICENSE-slf4j")).contains("Permission is hereby granted");
     assertThat(text("META-INF/LICENSE-protobuf"))
         .contains("Copyright 2008 Google Inc.", "Redistributions in binary form")
         .endsWith("POSSIBILITY OF SUCH DAMAGE.\n");
