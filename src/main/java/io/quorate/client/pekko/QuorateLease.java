@@ -8,6 +8,7 @@ import io.quorate.base.Bytes;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.Compare;
+import io.quorate.client.ConnectionState;
 import io.quorate.client.Delete;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Lease;
@@ -185,8 +186,13 @@ public final class QuorateLease extends org.apache.pekko.coordination.lease.scal
       }
       promise.tryFailure(
           failure instanceof TimeoutException
-              ? new LeaseTimeoutException(refusal("timed out after " + timeout()))
+              ? new LeaseTimeoutException(refusal("timed out after " + timeout() + outage()))
               : exception(refusal(failure == null ? "" : failure.getMessage()), failure));
+    }
+
+    private String outage() {
+      ConnectionState state = client.connectionState();
+      return state.status() == ConnectionState.Status.READY ? "" : "; " + state.detail();
     }
 
     String refusal(@Nullable String reason) {

@@ -287,7 +287,12 @@ final class Subchannel implements Http2ClientConnection.Listener {
     if (state != State.CLOSED) {
       lastProbe++;
       health = null;
-      hasFailed |= !isMember();
+      // A cold JVM may be too slow for its first dial, which says nothing about the member.
+      boolean isColdStart =
+          dials == 1
+              && System.nanoTime() - dialledNanos
+                  >= TimeUnit.MILLISECONDS.toNanos(Dialer.DIAL_MILLIS_MAX);
+      hasFailed |= !isMember() && !isColdStart;
       isServing = true;
       setState(State.CONNECTING, why);
     }

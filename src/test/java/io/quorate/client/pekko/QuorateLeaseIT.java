@@ -172,7 +172,7 @@ class QuorateLeaseIT extends SingleServerFixture {
     proxy.awaitForwarded();
     assertThat(cause(acquired))
         .isInstanceOf(LeaseTimeoutException.class)
-        .hasMessage("cannot acquire lease " + name + ": timed out after PT2S");
+        .hasMessageStartingWith("cannot acquire lease " + name + ": timed out after PT2S");
     reconnect();
     await().until(() -> owner().isEmpty());
     assertThat(lease.checkLease()).isFalse();

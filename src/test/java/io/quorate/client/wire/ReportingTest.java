@@ -116,6 +116,16 @@ class ReportingTest {
   }
 
   @Test
+  void oneSlowDialAtTheStartIsNotLogged() {
+    endpoint.setMode(Http2FaultProxy.Mode.HOLD);
+    try (Client client = builder.open()) {
+      await().until(() -> endpoint.dials() > 1);
+      assertThat(client.connectionState().status()).isEqualTo(Status.CONNECTING);
+      await().until(() -> lines.size() == 1);
+    }
+  }
+
+  @Test
   void theLogCanBeOmitted() {
     endpoint.setMode(Http2FaultProxy.Mode.REFUSE);
     try (Client client = builder.withoutConnectionLog().open()) {
