@@ -38,11 +38,13 @@ class ReportingTest {
   private final Logger logger = Logger.getLogger("io.quorate.client");
   private final List<String> lines = new CopyOnWriteArrayList<>();
   private final List<String> events = new CopyOnWriteArrayList<>();
+  private volatile int dialsAtLastLine;
   private final Handler handler =
       new Handler() {
         @Override
         public void publish(LogRecord line) {
           if (line.getMessage().contains(endpoint.endpoint())) {
+            dialsAtLastLine = endpoint.dials();
             lines.add(line.getLevel() + " " + line.getMessage());
           }
         }
@@ -119,9 +121,9 @@ class ReportingTest {
   void oneSlowDialAtTheStartIsNotLogged() {
     endpoint.setMode(Http2FaultProxy.Mode.HOLD);
     try (Client client = builder.open()) {
-      await().until(() -> endpoint.dials() > 1);
-      assertThat(client.connectionState().status()).isEqualTo(Status.CONNECTING);
       await().until(() -> lines.size() == 1);
+      assertThat(dialsAtLastLine).isGreaterThan(1);
+      assertThat(client.connectionState().status()).isEqualTo(Status.UNAVAILABLE);
     }
   }
 
