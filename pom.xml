@@ -143,7 +143,7 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- Libraries that neither an embedded member nor a chaos test loads are optional. -->
+  <!-- Libraries that neither an embedded member nor a chaos test needs are optional. -->
   <dependencies>
     <!-- Modules that others bring in older versions, with which Pekko refuses to start. They are
          dependencies, since dependencyManagement does not reach projects that depend on this one. -->

@@ -462,7 +462,13 @@ public final class ClientBuilder {
     }
     List<String> texts = ((Listed) target).endpoints();
     Optional<String> wantsTls =
-        tlsMethod.or(() -> texts.stream().filter(text -> Endpoint.parse(text).isTls()).findFirst());
+        tlsMethod.or(
+            () ->
+                texts.stream()
+                    .map(Endpoint::parse)
+                    .filter(Endpoint::isTls)
+                    .map(Endpoint::toString)
+                    .findFirst());
     List<Endpoint> endpoints =
         texts.stream().map(text -> Endpoint.parse(text, wantsTls.isPresent())).distinct().toList();
     for (Endpoint endpoint : endpoints) {

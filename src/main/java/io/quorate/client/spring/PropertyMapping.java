@@ -7,8 +7,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.core.env.Environment;
 
 /** Turns properties into the configuration of a client. */
 final class PropertyMapping {
@@ -38,6 +45,33 @@ final class PropertyMapping {
       builder = builder.sslContext(latestContext(ssl.getBundle(), bundles));
     }
     return ssl.getServerName().isEmpty() ? builder : builder.serverName(ssl.getServerName());
+  }
+
+  /**
+   * Spring accepts unknown names from variables and system properties, where a misspelled {@code
+   * ssl.bundle} would mean clear text.
+   *
+   * @throws IllegalArgumentException if a name asks for TLS, but no known one does
+   */
+  static void checkSslNames(QuorateClientProperties properties, Environment environment) {
+    QuorateClientProperties.Ssl ssl = properties.getSsl();
+    if (!ssl.getBundle().isEmpty() || !ssl.getServerName().isEmpty()) {
+      return;
+    }
+    for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+      if (source instanceof IterableConfigurationPropertySource names) {
+        for (ConfigurationPropertyName name : names) {
+          if (name.toString().startsWith(QuorateClientProperties.PREFIX + ".ssl")
+              && !Binder.get(environment)
+                  .bind(name, Bindable.of(String.class))
+                  .orElse("")
+                  .isEmpty()) {
+            throw new IllegalArgumentException(
+                name + " is unknown; for TLS, set quorate.client.ssl.bundle");
+          }
+        }
+      }
+    }
   }
 
   private static ClientBuilder cluster(QuorateClientProperties properties) {

@@ -19,6 +19,7 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 
 /**
  * Creates a {@link Client} and its {@link BlockingClient} if {@code quorate.client.endpoints} or
@@ -35,9 +36,11 @@ public final class QuorateClientAutoConfiguration {
   @Bean
   Client quorateClient(
       QuorateClientProperties properties,
+      Environment environment,
       ObjectProvider<SslBundles> bundles,
       ObjectProvider<CallListener> listeners,
       ObjectProvider<ClientBuilderCustomizer> customizers) {
+    PropertyMapping.checkSslNames(properties, environment);
     ClientBuilder builder = PropertyMapping.builder(properties, bundles.getIfAvailable());
     for (CallListener listener : listeners.orderedStream().toList()) {
       builder = builder.listener(listener);

@@ -82,7 +82,7 @@ public record Endpoint(boolean isTls, String host, int port) {
    */
   public static List<String> split(String list) {
     List<String> entries = new ArrayList<>();
-    for (String part : list.split(",|\\s(?=\\w+://)", -1)) {
+    for (String part : list.split(",|\\s(?=\\w+://|unixs?:)", -1)) {
       String rest = part.strip();
       while (!rest.isEmpty()) {
         String entry = isSocket(rest) ? rest : rest.split("\\s", 2)[0];
@@ -117,7 +117,8 @@ public record Endpoint(boolean isTls, String host, int port) {
   }
 
   private static IllegalArgumentException refused(String text, String why) {
-    return new IllegalArgumentException("cannot use endpoint " + text + ": " + why);
+    String withoutPassword = text.replaceFirst("[^/]*@", "");
+    return new IllegalArgumentException("cannot use endpoint " + withoutPassword + ": " + why);
   }
 
   @Override

@@ -49,17 +49,18 @@ public record TlsFiles(
   }
 
   /**
-   * Configures a client of just {@code endpoints}, which logs nothing. As in etcd's client, the
-   * first one decides whether TLS is used, and only those that agree with it are of use.
+   * Those of {@code endpoints} that a tool may use together: if one has TLS, only those with TLS.
    */
+  public static List<Endpoint> usable(List<Endpoint> endpoints) {
+    List<Endpoint> secure = endpoints.stream().filter(Endpoint::isTls).toList();
+    return secure.isEmpty() ? endpoints : secure;
+  }
+
+  /** Configures a client of just the {@link #usable} endpoints, which logs nothing. */
   public ClientBuilder client(List<Endpoint> endpoints) {
-    boolean isTls = !endpoints.isEmpty() && endpoints.get(0).isTls();
+    boolean isTls = endpoints.stream().anyMatch(Endpoint::isTls);
     ClientBuilder builder =
-        Client.at(
-                endpoints.stream()
-                    .filter(endpoint -> endpoint.isTls() == isTls)
-                    .map(Endpoint::toString)
-                    .toList())
+        Client.at(usable(endpoints).stream().map(Endpoint::toString).toList())
             .withoutMemberSync()
             .withoutRejoin()
             .withoutConnectionLog();

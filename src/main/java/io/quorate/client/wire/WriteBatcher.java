@@ -23,7 +23,10 @@ final class WriteBatcher extends ChannelOutboundHandlerAdapter {
 
   @Override
   public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
-    if (!(message instanceof ByteBuf part) || part.readableBytes() > BATCH_BYTES_MAX) {
+    // Behind a full socket, each small flush would keep a whole batch buffer.
+    if (!(message instanceof ByteBuf part)
+        || part.readableBytes() > BATCH_BYTES_MAX
+        || !ctx.channel().isWritable()) {
       passOn(ctx);
       var unused = ctx.write(message, promise);
       return;

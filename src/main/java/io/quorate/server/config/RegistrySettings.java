@@ -90,8 +90,11 @@ public record RegistrySettings(
     return text.isEmpty() ? List.of() : List.of(text.split(",", -1)).stream().distinct().toList();
   }
 
-  /** An endpoint without a scheme uses TLS if a flag asks for it. */
+  /** A socket, or an endpoint without a scheme, uses TLS if a flag asks for it. */
   private static String withScheme(String endpoint, boolean secure) {
+    if (secure && endpoint.startsWith("unix://")) {
+      return endpoint.replaceFirst("unix", "unixs");
+    }
     return endpoint.contains("://") ? endpoint : (secure ? "https://" : "http://") + endpoint;
   }
 

@@ -299,4 +299,15 @@ class AutoConfigurationTest {
             "quorateHealthIndicator", HealthIndicator.class, () -> () -> Health.unknown().build())
         .run(context -> assertThat(health(context).getStatus()).isEqualTo(Status.UNKNOWN));
   }
+
+  @Test
+  void refusesAMisspelledSslNameInASystemProperty() {
+    runner
+        .withSystemProperties("quorate.client.ssl-bundle=etcd")
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasMessageContaining("quorate.client.ssl-bundle is unknown"));
+  }
 }

@@ -133,14 +133,15 @@ class ClearTextTest {
   }
 
   @Test
-  void flagsMayContradictEachOtherAsInEtcd() {
+  void flagsMayContradictEachOtherButAMixedListUsesOnlyTls() {
     TlsFiles flags = new TlsFiles(Optional.of(ca), Optional.empty(), Optional.empty(), false);
     Endpoint clear = Endpoint.parse(http);
     Endpoint tls = Endpoint.parse(secure.endpoint(), true);
-    assertServed(flags.client(List.of(clear, tls)));
+    assertServed(flags.client(List.of(clear)));
     assertThat(secure.count(RpcMethods.PUT)).isZero();
     assertServed(flags.client(List.of(tls, clear)));
-    assertThat(secure.count(RpcMethods.PUT)).isOne();
+    assertServed(flags.client(List.of(clear, tls)));
+    assertThat(secure.count(RpcMethods.PUT)).isEqualTo(2);
   }
 
   @Test

@@ -219,6 +219,20 @@ class ConnectingIT {
     assertUnavailable(Client.at("unix://" + dir.resolve("absent")), "No such file or directory");
   }
 
+  @ParameterizedTest
+  @MethodSource("members")
+  void ctlSendsNothingInClearTextIfOneEndpointHasTls(Member member) throws Exception {
+    String closed = "https://127.0.0.1:" + FreePorts.find(1).get(0);
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    Output out = new Output(printed);
+    Standard standard = new Standard(InputStream.nullInputStream(), out, out, Map.of());
+    String endpoints = "--endpoints=" + member.http() + "," + closed;
+    assertThat(
+            CtlMain.execute(standard, new String[] {endpoints, "--command-timeout=1s", "get", "k"}))
+        .as("%s", printed)
+        .isNotZero();
+  }
+
   /** Saving a snapshot needs a client of the builder, which would refuse these settings. */
   @ParameterizedTest
   @MethodSource("members")

@@ -3,6 +3,7 @@ package io.quorate.client.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.client.Client;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -84,6 +85,20 @@ class EndpointTest {
   }
 
   @Test
+  void refusalsOmitAPassword() {
+    assertThatThrownBy(() -> Endpoint.parse("https://root:secret@a"))
+        .hasMessageStartingWith("cannot use endpoint https://a: ");
+    assertThatThrownBy(() -> Client.at("https://root:secret@a:1", "http://b:1").open())
+        .hasMessageEndingWith("but https://a:1 asks for TLS");
+  }
+
+  @Test
+  void splitsAListOfSockets() {
+    assertThat(Endpoint.split("unix:a b.sock unixs:c.sock"))
+        .containsExactly("unix:a b.sock", "unixs:c.sock");
+  }
+
+  @Test
   void parsesOrRejectsAnyText() {
     Random random = new Random(1);
     String letters = "ahtps0179:/[].@?#%_-\\ \u00e4";
@@ -97,7 +112,9 @@ class EndpointTest {
         Endpoint read = Endpoint.parse(text.toString());
         assertThat(Endpoint.parse(read.toString())).isEqualTo(read);
       } catch (IllegalArgumentException e) {
-        assertThat(e).hasMessageStartingWith("cannot use endpoint " + text + ": ");
+        // What precedes an @ may be a password, and is left out.
+        String shown = text.indexOf("@") < 0 ? text + ": " : "";
+        assertThat(e).hasMessageStartingWith("cannot use endpoint " + shown);
       }
     }
   }

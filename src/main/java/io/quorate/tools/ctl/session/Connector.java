@@ -129,7 +129,7 @@ public final class Connector {
         timeout.compareTo(ClientBuilder.TIMEOUT_MAX) < 0 ? timeout : ClientBuilder.TIMEOUT_MAX;
     ChannelSettings settings =
         new ChannelSettings(
-            Endpoints.parse(endpoints, access.isTls()),
+            TlsFiles.usable(Endpoints.parse(endpoints, access.isTls())),
             access.tls().settings(),
             access.user(),
             new Timeouts(most, most),
