@@ -105,8 +105,8 @@ public abstract class ClientException extends RuntimeException implements Clonea
 
   /**
    * The store was restored or wiped, so the revisions of a watch or a streamed range belong to
-   * another history. As after a compaction, read the keys again; but expect lower revisions.
-   * {@link #revision()} is 1, where the history of any store begins.
+   * another history. As after a compaction, read the keys again; but expect lower revisions. {@link
+   * #revision()} is 1, where the history of any store begins.
    */
   public static final class StoreReplaced extends Compacted {
     private static final long serialVersionUID = 1;
