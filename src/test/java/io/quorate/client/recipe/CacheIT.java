@@ -140,9 +140,9 @@ class CacheIT extends SingleServerFixture {
       between.restore();
       Stages.get(cache.awaitRevision(first, WITHIN));
       assertThat(cache.snapshot().keys()).isEqualTo(stored(direct, "far/", first));
-      assertThat(subscriber.received())
-          .extracting(Snapshot::standing)
-          .containsOnly(Standing.FOLLOWING);
+      await().atMost(WITHIN).until(() -> newest(subscriber).standing() == Standing.FOLLOWING);
+      assertThat(subscriber.received()).extracting(Snapshot::standing).contains(Standing.RESYNCING);
+      int earlier = subscriber.received().size();
 
       between.disconnect();
       other.kill();
@@ -154,14 +154,15 @@ class CacheIT extends SingleServerFixture {
       Stages.get(cache.awaitRevision(last, WITHIN));
       assertThat(cache.snapshot().keys()).isEqualTo(stored(direct, "far/", last));
       await().atMost(WITHIN).until(() -> newest(subscriber).revision() >= last);
+      await().atMost(WITHIN).until(() -> newest(subscriber).standing() == Standing.FOLLOWING);
       assertThat(subscriber.received())
           .filteredOn(snapshot -> snapshot.revision() < last && snapshot.revision() > first)
           .isEmpty();
-      assertThat(subscriber.received())
+      assertThat(subscriber.received().stream().skip(earlier))
           .filteredOn(snapshot -> snapshot.standing() == Standing.RESYNCING)
+          .filteredOn(snapshot -> snapshot.revision() < last)
           .isNotEmpty()
           .allSatisfy(snapshot -> assertThat(snapshot.keys()).isEqualTo(before.keys()));
-      assertThat(newest(subscriber).standing()).isEqualTo(Standing.FOLLOWING);
     }
   }
 
