@@ -86,8 +86,18 @@ import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.proto.health.HealthCheckRequest;
 import io.quorate.proto.health.HealthCheckResponse;
+import io.quorate.proto.own.ChildrenRequest;
+import io.quorate.proto.own.ChildrenResponse;
+import io.quorate.proto.own.HistoryRequest;
+import io.quorate.proto.own.HistoryResponse;
 import io.quorate.proto.own.ProofRequest;
 import io.quorate.proto.own.ProofResponse;
+import io.quorate.proto.own.SearchRequest;
+import io.quorate.proto.own.SearchResponse;
+import io.quorate.proto.own.TopRequest;
+import io.quorate.proto.own.TopResponse;
+import io.quorate.proto.own.UsageRequest;
+import io.quorate.proto.own.UsageResponse;
 
 /** The methods of the API that the client calls. */
 public final class RpcMethods {
@@ -186,6 +196,16 @@ public final class RpcMethods {
           .with(Idempotency.ANY_ENDPOINT);
   public static final RpcMethod<ProofRequest, ProofResponse> PROOF =
       RpcMethod.of("quoratepb.Backup/Proof", Idempotency.IDEMPOTENT, ProofResponse.parser());
+  public static final RpcMethod<ChildrenRequest, ChildrenResponse> CHILDREN =
+      RpcMethod.of("quoratepb.Inspect/Children", Idempotency.IDEMPOTENT, ChildrenResponse.parser());
+  public static final RpcMethod<SearchRequest, SearchResponse> SEARCH =
+      RpcMethod.of("quoratepb.Inspect/Search", Idempotency.IDEMPOTENT, SearchResponse.parser());
+  public static final RpcMethod<HistoryRequest, HistoryResponse> HISTORY =
+      RpcMethod.of("quoratepb.Inspect/History", Idempotency.IDEMPOTENT, HistoryResponse.parser());
+  public static final RpcMethod<UsageRequest, UsageResponse> USAGE =
+      RpcMethod.of("quoratepb.Inspect/Usage", Idempotency.SERIALIZABLE, UsageResponse.parser());
+  public static final RpcMethod<TopRequest, TopResponse> TOP =
+      RpcMethod.of("quoratepb.Inspect/Top", Idempotency.SERIALIZABLE, TopResponse.parser());
   public static final RpcMethod<HealthCheckRequest, HealthCheckResponse> HEALTH =
       RpcMethod.of(
           "grpc.health.v1.Health/Watch", Idempotency.IDEMPOTENT, HealthCheckResponse.parser());
