@@ -14,9 +14,7 @@ public final class GoText {
 
   /** Quotes a text, which may be a {@link RawText}. */
   public static String quote(String text) {
-    StringBuilder to = new StringBuilder(text.length() + 2).append('"');
-    text.codePoints().forEach(c -> append(to, c));
-    return to.append('"').toString();
+    return '"' + escape(text, "") + '"';
   }
 
   /** Quotes bytes. Those that are not UTF-8 become {@code \xff}. */
@@ -24,11 +22,18 @@ public final class GoText {
     return quote(RawText.of(utf8));
   }
 
-  private static void append(StringBuilder to, int c) {
-    int at = c < 0x80 ? PLAIN.indexOf(c) : -1;
+  /** Escapes a text as between quotes, except for the characters of {@code kept}. */
+  public static String escape(String text, String kept) {
+    StringBuilder to = new StringBuilder(text.length());
+    text.codePoints().forEach(c -> append(to, c, kept.indexOf(c) >= 0));
+    return to.toString();
+  }
+
+  private static void append(StringBuilder to, int c, boolean isKept) {
+    int at = c < 0x80 && !isKept ? PLAIN.indexOf(c) : -1;
     if (at >= 0) {
       to.append('\\').append(ESCAPED.charAt(at));
-    } else if (isPrintable(c)) {
+    } else if (isKept || isPrintable(c)) {
       to.appendCodePoint(c);
     } else if (c < 0x80 || RawText.isEscape(c)) {
       appendHex(to.append("\\x"), c & 0xff, 2);
@@ -39,7 +44,8 @@ public final class GoText {
     }
   }
 
-  private static boolean isPrintable(int c) {
+  /** Whether a code point is visible, or the space. */
+  public static boolean isPrintable(int c) {
     if (c < 0x7f) {
       return c >= ' ';
     }

@@ -248,6 +248,7 @@ final class Layers {
           Map.entry("client.spring", Set.of("client", "client.micrometer", "client.opentelemetry")),
           // The tools share tools.cli. None of them imports the server.
           Map.entry("tools.cli", Set.of("base", "platform.files")),
+          Map.entry("tools.values", Set.of("base")),
           Map.entry(
               "tools.ctl",
               Set.of(
@@ -257,6 +258,7 @@ final class Layers {
                   "proto",
                   "client",
                   "net.dns",
+                  "tools.values",
                   "tools.cli")),
           // Its core reads only names; the rest uses the packages that restore a snapshot.
           Map.entry(
@@ -299,7 +301,7 @@ final class Layers {
                   "node.datadir",
                   "node.commands")),
           // The files of stopped members.
-          Map.entry("tools.offline", with(BELOW_NODE, "node", "node.datadir")),
+          Map.entry("tools.offline", with(BELOW_NODE, "node", "node.datadir", "tools.values")),
           // The packages that own the file formats read and write them.
           Map.entry(
               "tools.utl",

@@ -16,11 +16,15 @@ import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.storage.journal.LogEvent;
 import io.quorate.storage.journal.LogFiles;
 import io.quorate.storage.lmdb.SnapshotFile;
+import io.quorate.tools.values.Decoded;
+import io.quorate.tools.values.Values;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Prints what a log or a store holds, one thing a line. The hashes of passwords are left out. Not
@@ -29,11 +33,13 @@ import java.util.Map;
 public final class Dump {
   private final PrintWriter out;
   private final DumpFormat format;
+  private final boolean isDecoded;
 
-  /** A dump that is written to {@code out}. */
-  public Dump(PrintWriter out, DumpFormat format) {
+  /** A dump that is written to {@code out}; if {@code isDecoded}, also with values for people. */
+  public Dump(PrintWriter out, DumpFormat format, boolean isDecoded) {
     this.out = out;
     this.format = format;
+    this.isDecoded = isDecoded;
   }
 
   /** Prints the log in {@code directory}, in the order in which it was written. */
@@ -156,6 +162,20 @@ public final class Dump {
   }
 
   private void print(String type, Map<String, Object> fields) {
-    out.println(format.line(type, fields));
+    List<Decoded> values = isDecoded ? valuesIn(fields).map(Values::decode).toList() : List.of();
+    out.println(values.isEmpty() ? format.line(type, fields) : format.line(type, fields, values));
+  }
+
+  /** The values of keys in a row or a command, in the order in which they are printed. */
+  private static Stream<Bytes> valuesIn(Object node) {
+    if (node instanceof Map<?, ?> fields) {
+      return fields.entrySet().stream()
+          .flatMap(
+              field ->
+                  field.getKey().equals("value") && field.getValue() instanceof Bytes value
+                      ? Stream.of(value)
+                      : valuesIn(field.getValue()));
+    }
+    return node instanceof List<?> all ? all.stream().flatMap(Dump::valuesIn) : Stream.empty();
   }
 }

@@ -1,8 +1,11 @@
 package io.quorate.tools.offline;
 
 import io.quorate.base.Bytes;
+import io.quorate.tools.values.Decoded;
 import java.util.Base64;
 import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -13,6 +16,16 @@ public enum DumpFormat {
     @Override
     String line(String type, Map<String, Object> fields) {
       return type + " " + fieldsOf(fields);
+    }
+
+    @Override
+    String line(String type, Map<String, Object> fields, List<Decoded> values) {
+      StringBuilder lines = new StringBuilder(line(type, fields));
+      for (Decoded value : values) {
+        lines.append("\n  # ").append(value.description());
+        value.text().lines().forEach(line -> lines.append("\n  ").append(line));
+      }
+      return lines.toString();
     }
 
     private String fieldsOf(Map<?, ?> fields) {
@@ -47,6 +60,13 @@ public enum DumpFormat {
     String line(String type, Map<String, Object> fields) {
       String rest = value(fields).substring(1);
       return "{\"type\":" + quote(type) + (fields.isEmpty() ? "" : ",") + rest;
+    }
+
+    @Override
+    String line(String type, Map<String, Object> fields, List<Decoded> values) {
+      Map<String, Object> all = new LinkedHashMap<>(fields);
+      RecordTree.put(all, "decoded", values);
+      return line(type, all);
     }
 
     @Override
@@ -88,6 +108,9 @@ public enum DumpFormat {
 
   /** A line about a thing of {@code type}. */
   abstract String line(String type, Map<String, Object> fields);
+
+  /** The same, followed by the decoded {@code values} of its fields. */
+  abstract String line(String type, Map<String, Object> fields, List<Decoded> values);
 
   abstract String value(Object value);
 }

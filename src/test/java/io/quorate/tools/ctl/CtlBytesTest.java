@@ -74,6 +74,31 @@ class CtlBytesTest {
   }
 
   @Test
+  void decodingEscapesThemAndIndentsJson() {
+    ctl("put e\u00fe\033 {\"a\":[1.0]}");
+    assertThat(ctl("get --prefix e")).isEqualTo("e\u00fe\033\n{\"a\":[1.0]}\n");
+    String json = "{\n  \"a\": [\n    1.0\n  ]\n}\n";
+    assertThat(ctl("get --decode --prefix e")).isEqualTo("e\\xfe\\x1b\n" + json);
+    assertThat(ctl("get --decode --prefix e --print-value-only")).isEqualTo(json);
+  }
+
+  @Test
+  void watchesDecodeToo() {
+    String put = ctl("put f {\"a\":1} -w fields");
+    String revision = put.replaceAll("(?s).*\"Revision\" : (\\d+).*", "$1");
+    // The failure of the program ends the watch.
+    assertThat(ctl("watch --decode f --rev " + revision + " -- false"))
+        .startsWith("PUT\nf\n{\n  \"a\": 1\n}\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"get k --decode --hex", "get k --decode -w json", "watch k --decode -w fields"})
+  void decodingIsOnlyForPeople(String line) {
+    assertThat(assertTimeoutPreemptively(WaitLimit.MAX, () -> ctl(line)))
+        .isEqualTo("Error: --decode is only for `--write-out=simple`, and not for `--hex`\n");
+  }
+
+  @Test
   void permissionsKeepThem() {
     ctl("role add r");
     ctl("role grant-permission r read --prefix d\u00fe");

@@ -194,6 +194,22 @@ class OfflineToolsTest {
   }
 
   @Test
+  void decodesTheValuesOfLogAndStoreOnRequest() throws Exception {
+    String data = unzipped("stopped.zip");
+    for (String what : List.of("log", "store")) {
+      assertThat(run("dump", what, data)).as(err.toString()).isZero();
+      List<String> plain = out.toString().lines().toList();
+      assertThat(run("dump", what, data, "--decode")).as(err.toString()).isZero();
+      assertThat(out.toString()).containsPattern("value=\"value\".*\n  # text\n  value\n");
+      assertThat(out.toString().lines().filter(line -> !line.startsWith("  "))).isEqualTo(plain);
+      assertThat(run("dump", what, data, "--decode", "-w=json")).isZero();
+      assertThat(out.toString())
+          .contains(
+              ",\"decoded\":[{\"format\":\"text\",\"description\":\"text\",\"text\":\"value\"}]}\n");
+    }
+  }
+
+  @Test
   void keepsALogUpToItsDamage() throws Exception {
     try (TestMember member = start("default")) {
       put(member, "a");

@@ -23,6 +23,9 @@ import java.util.Locale;
 
 /** {@code get}. */
 final class GetCommand {
+  static final Flag DECODE =
+      Flag.isSet("decode", "print values for people: JSON indented, Kubernetes objects as YAML");
+
   private GetCommand() {}
 
   static Command command() {
@@ -32,6 +35,7 @@ final class GetCommand {
         GetCommand::run,
         Flag.text("consistency", "l for linearizable, s for serializable").by("l"),
         Flag.isSet("count-only", "get only the number of keys"),
+        DECODE,
         Flag.isSet("from-key", "get this key and all after it"),
         Flag.isSet("keys-only", "get only the keys"),
         Flag.number("limit", "maximum number of keys"),
@@ -50,6 +54,8 @@ final class GetCommand {
   private static void run(Session session, List<String> arguments) {
     Flags flags = session.flags();
     RangeRequest request = request(flags, arguments);
+    boolean isValueOnly = flags.isSet("print-value-only");
+    KeyValueText text = text(session, isValueOnly);
     Connection connection = session.connect();
     RangeResponse response =
         flags.isSet("stream")
@@ -58,11 +64,22 @@ final class GetCommand {
     if (flags.isSet("count-only") && session.format() != Format.FIELDS) {
       throw CommandException.badArguments("--count-only is only for `--write-out=fields`");
     }
-    boolean isValueOnly = flags.isSet("print-value-only");
     if (isValueOnly && session.format() != Format.SIMPLE) {
       throw CommandException.badArguments("print-value-only is only for `--write-out=simple`");
     }
-    session.print(report(response, new KeyValueText(flags.isSet("hex"), isValueOnly)));
+    session.print(report(response, text));
+  }
+
+  /** How a command with {@link #DECODE} prints keys for people. */
+  static KeyValueText text(Session session, boolean isValueOnly) {
+    Format format = session.format();
+    boolean isHex = session.flags().isSet("hex");
+    boolean isDecoded = session.flags().isSet(DECODE.name());
+    if (isDecoded && (isHex || format != Format.SIMPLE)) {
+      throw CommandException.badArguments(
+          "--decode is only for `--write-out=simple`, and not for `--hex`");
+    }
+    return new KeyValueText(isHex, isValueOnly, isDecoded);
   }
 
   /** What a range has found. */

@@ -10,6 +10,7 @@ import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.flags.Flags;
+import io.quorate.tools.ctl.output.KeyValueText;
 import io.quorate.tools.ctl.output.Report;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
@@ -36,11 +37,13 @@ final class WatchCommand {
   private WatchCommand() {}
 
   static Command command() {
+    List<Flag> flags = new ArrayList<>(FLAGS);
+    flags.add(0, GetCommand.DECODE);
     return Command.of(
         "watch [options] [key or prefix] [range_end] [--] [exec-command arg1 arg2 ...]",
         "Prints the changes of a key or a range, or runs a program for each",
         WatchCommand::run,
-        FLAGS.toArray(Flag[]::new));
+        flags.toArray(Flag[]::new));
   }
 
   /**
@@ -57,8 +60,9 @@ final class WatchCommand {
       readWatches(session, keys);
     }
     Target target = target(session.flags(), arguments, keys);
+    KeyValueText text = GetCommand.text(session, false);
     Connection connection = session.connect();
-    print(session, WatchFeed.open(connection.channel(), target.request()), target.program());
+    print(session, text, WatchFeed.open(connection.channel(), target.request()), target.program());
     throw new CommandException(Exit.INTERRUPTED, "watch is canceled by the server");
   }
 
@@ -109,6 +113,7 @@ final class WatchCommand {
 
   /** Reads lines {@code watch <arguments>} and {@code progress} until the input ends. */
   private static void readWatches(Session session, List<String> variables) {
+    KeyValueText text = GetCommand.text(session, false);
     Connection connection = session.connect();
     List<WatchFeed> feeds = new ArrayList<>();
     for (String line = session.in().line(); line != null; line = session.in().line()) {
@@ -128,7 +133,7 @@ final class WatchCommand {
         Target target = target(flags, flags.parse(words.subList(1, words.size())), variables);
         WatchFeed feed = WatchFeed.open(connection.channel(), target.request());
         feeds.add(feed);
-        startPrinting(session, feed, target.program());
+        startPrinting(session, text, feed, target.program());
       }
     }
     throw new CommandException(Exit.INVALID_INPUT, "error reading watch request line: EOF");
@@ -138,12 +143,13 @@ final class WatchCommand {
     session.err().line("Invalid command " + line + " (" + why + ")").flush();
   }
 
-  private static void startPrinting(Session session, WatchFeed feed, List<String> program) {
+  private static void startPrinting(
+      Session session, KeyValueText text, WatchFeed feed, List<String> program) {
     Thread printer =
         new Thread(
             () -> {
               try {
-                print(session, feed, program);
+                print(session, text, feed, program);
               } catch (CommandException e) {
                 session.err().line("Error: " + e.text()).flush();
                 Runtime.getRuntime().halt(e.exit());
@@ -155,7 +161,8 @@ final class WatchCommand {
   }
 
   /** Prints all responses until the watch is canceled. */
-  private static void print(Session session, WatchFeed feed, List<String> program) {
+  private static void print(
+      Session session, KeyValueText text, WatchFeed feed, List<String> program) {
     boolean isCanceled = false;
     while (!isCanceled) {
       WatchResponse response;
@@ -171,7 +178,7 @@ final class WatchCommand {
       } else if (response.getEventsCount() == 0) {
         session.out().line("progress notify: " + response.getHeader().getRevision());
       }
-      session.print(report(session, response));
+      session.print(report(text, response));
       if (!program.isEmpty()) {
         for (Event event : response.getEventsList()) {
           execute(program, event, response.getHeader().getRevision());
@@ -193,7 +200,7 @@ final class WatchCommand {
         : "rpc error: code = FailedPrecondition desc = " + reason;
   }
 
-  private static Report report(Session session, WatchResponse response) {
+  private static Report report(KeyValueText text, WatchResponse response) {
     WatchResponse known =
         WatchResponse.newBuilder()
             .setHeader(response.getHeader())
@@ -204,9 +211,7 @@ final class WatchCommand {
     return new Report()
         .protobuf(known)
         .json(isHex -> json(response))
-        .simple(
-            to ->
-                response.getEventsList().forEach(event -> session.keyValueText().print(event, to)))
+        .simple(to -> response.getEventsList().forEach(event -> text.print(event, to)))
         .fields(
             to -> {
               to.header(response.getHeader());

@@ -1,5 +1,6 @@
 package io.quorate.tools.ctl.output;
 
+import io.quorate.base.Bytes;
 import io.quorate.proto.etcd.DeleteRangeResponse;
 import io.quorate.proto.etcd.Event;
 import io.quorate.proto.etcd.KeyValue;
@@ -7,6 +8,7 @@ import io.quorate.proto.etcd.PutResponse;
 import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.proto.etcd.ResponseOp;
 import io.quorate.proto.etcd.TxnResponse;
+import io.quorate.tools.values.Values;
 import java.util.List;
 
 /**
@@ -14,11 +16,17 @@ import java.util.List;
  *
  * @param isHex whether they are hexadecimal
  * @param isValueOnly whether keys are left out
+ * @param isDecoded whether values are decoded, and nothing is printed that a terminal would obey
  */
-public record KeyValueText(boolean isHex, boolean isValueOnly) {
+public record KeyValueText(boolean isHex, boolean isValueOnly, boolean isDecoded) {
   /** Prints one key. */
   public void print(KeyValue kv, Output to) {
-    if (isHex) {
+    if (isDecoded) {
+      if (!isValueOnly) {
+        to.line(Values.line(Bytes.wrap(kv.getKey().toByteArray())));
+      }
+      to.line(Values.decode(Bytes.wrap(kv.getValue().toByteArray())).text());
+    } else if (isHex) {
       if (!isValueOnly) {
         to.hexLine(kv.getKey());
       }

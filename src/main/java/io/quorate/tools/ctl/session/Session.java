@@ -83,7 +83,7 @@ public final class Session {
 
   /** How keys are printed for people. */
   public KeyValueText keyValueText() {
-    return new KeyValueText(flags().isSet("hex"), false);
+    return new KeyValueText(flags().isSet("hex"), false, false);
   }
 
   /** The output format. Applies the variables at the first call. */

@@ -46,6 +46,11 @@ public final class DumpCommand implements Callable<Integer> {
       description = "simple, or json for one object per line; default ${DEFAULT-VALUE}")
   private String format = "";
 
+  @Option(
+      names = "--decode",
+      description = "also print values for people: JSON indented, Kubernetes objects as YAML")
+  private boolean isDecoded;
+
   @Override
   public Integer call() {
     String what = arguments.isEmpty() ? "" : arguments.get(0);
@@ -54,7 +59,7 @@ public final class DumpCommand implements Callable<Integer> {
     }
     Path path = Arguments.onlyPath(arguments.subList(1, arguments.size()));
     PrintWriter out = spec.commandLine().getOut();
-    Dump dump = new Dump(out, parsedFormat());
+    Dump dump = new Dump(out, parsedFormat(), isDecoded);
     try {
       if (what.equals("store") && !Files.isDirectory(path)) {
         dump.store(path);
