@@ -27,6 +27,8 @@ import io.quorate.node.request.RaftInbox;
 import io.quorate.node.snapshot.SnapshotRoom;
 import io.quorate.node.snapshot.SnapshotStore;
 import io.quorate.node.space.DiskSpace;
+import io.quorate.node.space.NoSpaceReport;
+import io.quorate.node.space.UsageScanner;
 import io.quorate.node.store.Checkpointer;
 import io.quorate.node.store.CompactionHold;
 import io.quorate.node.store.HashCache;
@@ -86,6 +88,8 @@ public final class Node implements MemberFacts {
   private final NodeCluster cluster;
   private final CorruptionChecker corruptionChecker;
   private final StoreMaintenance maintenance;
+  private final UsageScanner usage;
+  private final NoSpaceReport noSpaceReport;
   private final CompletableFuture<NodeGuardian.Refs> refs = new CompletableFuture<>();
 
   private Node(NodeSettings settings, Listeners listeners, Config config) throws IOException {
@@ -126,6 +130,9 @@ public final class Node implements MemberFacts {
     this.corruptionChecker =
         new CorruptionChecker(settings.storeDir(), opened, state, threads, requests, cluster);
     this.maintenance = new StoreMaintenance(disk, reader, hashes, metrics, threads, refs::join);
+    this.usage =
+        new UsageScanner(reader, slice -> threads.readerPool().execute(slice), System::nanoTime);
+    this.noSpaceReport = new NoSpaceReport(usage);
     threads.start(createSystem(config));
     connect();
   }
@@ -239,6 +246,7 @@ public final class Node implements MemberFacts {
 
   void publish(StateSummary next) {
     VersionMonitor.logChange(state.summary().versions(), next.versions());
+    noSpaceReport.update(state.summary(), next);
     state.update(next);
     cluster.updateMembers(state.members());
   }
@@ -280,6 +288,11 @@ public final class Node implements MemberFacts {
   /** Checkpoints, defragmentation, hashes and copies of the store. */
   public StoreMaintenance maintenance() {
     return maintenance;
+  }
+
+  /** Adds up the space that keys take. */
+  public UsageScanner usage() {
+    return usage;
   }
 
   /** The metrics of Raft, state machine and disk. */
@@ -385,6 +398,7 @@ public final class Node implements MemberFacts {
   /** Stops without a leadership transfer: other members see the same as when the process ends. */
   public CompletionStage<Void> kill() {
     inFlight.proposals().stop();
+    usage.stop();
     ActorSystem<?> system = threads.system();
     return cluster
         .unbind()

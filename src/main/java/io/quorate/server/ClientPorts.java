@@ -17,6 +17,7 @@ import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.Node;
 import io.quorate.node.fleet.Fleet;
 import io.quorate.platform.metrics.MetricsSource;
+import io.quorate.proto.own.TopResponse;
 import io.quorate.server.admission.AdmissionControl;
 import io.quorate.server.api.EtcdServices;
 import io.quorate.server.api.HealthService;
@@ -132,7 +133,8 @@ final class ClientPorts {
             config.clients().maxTxnOps(),
             requestBytesMax,
             limits,
-            calls);
+            calls,
+            limit -> TopResponse.newBuilder());
     MethodTable admitted =
         admission
             .map(each -> each.interceptor(EtcdServices.users(node, callContext.logins())))

@@ -37,6 +37,15 @@ public interface DiskView extends AutoCloseable {
   }
 
   /**
+   * The size of the row of {@code revision}; null if there is none. Like {@link #previousOf}, it
+   * may neither read the whole row nor verify its checksum.
+   */
+  default @Nullable RowSize sizeOf(Revision revision) {
+    RevisionRow row = at(revision);
+    return row == null ? null : RowSize.of(row);
+  }
+
+  /**
    * The newest row of each key from {@code from}, inclusive, to {@code to}, exclusive, in key
    * order.
    */
@@ -89,6 +98,18 @@ public interface DiskView extends AutoCloseable {
   interface KeyCursor extends AutoCloseable {
     /** Moves to the next key, at first to the first one; false at the end. */
     boolean next();
+
+    /**
+     * Moves an ascending cursor that is on a key to the first one not below {@code key}, which may
+     * be the same; false at the end.
+     */
+    default boolean skipTo(Bytes key) {
+      boolean found = true;
+      while (found && compareKey(key) < 0) {
+        found = next();
+      }
+      return found;
+    }
 
     /** Compares the key under the cursor with {@code other}. */
     int compareKey(Bytes other);

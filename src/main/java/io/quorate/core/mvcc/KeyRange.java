@@ -45,6 +45,20 @@ public record KeyRange(Bytes from, @Nullable Bytes to) {
     return new KeyRange(key, SINGLE);
   }
 
+  /** The keys that begin with {@code prefix}, in the form in which etcd's clients request them. */
+  public static KeyRange prefix(Bytes prefix) {
+    int size = prefix.size();
+    while (size > 0 && prefix.at(size - 1) == (byte) 0xff) {
+      size--;
+    }
+    if (size == 0) {
+      return new KeyRange(prefix.isEmpty() ? ZERO : prefix, null);
+    }
+    byte[] end = prefix.slice(0, size).toArray();
+    end[size - 1]++;
+    return new KeyRange(prefix, Bytes.wrap(end));
+  }
+
   /** The first key above the range, or null for none. */
   @Override
   public @Nullable Bytes to() {

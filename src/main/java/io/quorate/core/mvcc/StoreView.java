@@ -78,7 +78,7 @@ public final class StoreView {
   }
 
   /** The newest row of the same key not above {@code revision}, perhaps a tombstone. */
-  private @Nullable RevisionRow newestUpTo(RevisionRow newest, long revision) {
+  @Nullable RevisionRow newestUpTo(RevisionRow newest, long revision) {
     RevisionRow row = newest.main() > revision ? skipLaterRows(newest, revision) : newest;
     while (row != null && row.main() > revision) {
       Revision previous = row.previous();
@@ -129,6 +129,19 @@ public final class StoreView {
     return Objects.requireNonNull(at(row.revision()), "a key points to a missing revision").kv();
   }
 
+  /** The size of the row of a revision, or null when it does not exist or was compacted. */
+  @Nullable RowSize sizeOf(Revision revision) {
+    RevisionRow row = memtables.at(revision);
+    return row != null ? RowSize.of(row) : disk.sizeOf(revision);
+  }
+
+  /** The pair of {@code row}, which was read from this view, with the size instead of the value. */
+  SizedPair sized(RevisionRow row) {
+    RowSize size =
+        Objects.requireNonNull(sizeOf(row.revision()), "a key points to a missing revision");
+    return new SizedPair(row.kv().withoutValue(), size.valueBytes());
+  }
+
   /**
    * Passes the rows from {@code from} on to {@code visitor}, in revision order, until it returns
    * false. They may lack their values if {@code withValues} is false.
@@ -170,9 +183,9 @@ public final class StoreView {
     private final long revision;
     private final boolean withValues;
     private final int direction;
-    private final RowMap.Cursor active;
-    private final RowMap.Cursor immutable;
     private final DiskView.KeyCursor keys;
+    private RowMap.Cursor active;
+    private RowMap.Cursor immutable;
     private boolean onDisk;
     private @Nullable RevisionRow row;
 
@@ -210,6 +223,43 @@ public final class StoreView {
           return true;
         }
       }
+    }
+
+    /**
+     * Passes one key, and returns its newest row; null at the end of the range. That row may be a
+     * tombstone or lie above the revision, and may lack its value. For callers that bound their
+     * work, which {@link #next} does not among deleted keys.
+     */
+    @Nullable RevisionRow nextNewest() {
+      passRow();
+      RevisionRow memory = memory();
+      if (memory != null && isFirst(memory)) {
+        pass(memory.key());
+        return memory;
+      }
+      if (!onDisk) {
+        return null;
+      }
+      RevisionRow newest = keys.row(false);
+      onDisk = keys.next();
+      return newest;
+    }
+
+    /**
+     * Continues an ascending scan at {@code key}, which is above all keys that it has passed. Null
+     * ends the scan.
+     */
+    void skipTo(@Nullable Bytes key) {
+      if (key == null) {
+        active = new RowMap.Cursor(null, Bytes.EMPTY);
+        immutable = active;
+        onDisk = false;
+        return;
+      }
+      KeyRange rest = new KeyRange(key, end);
+      active = memtables.active(rest, false);
+      immutable = memtables.immutable(rest, false);
+      onDisk = onDisk && keys.skipTo(key);
     }
 
     /** Counts the live rows from here to the end of the range, without copying any from disk. */
@@ -254,13 +304,17 @@ public final class StoreView {
     }
 
     private @Nullable RevisionRow takeMemory(RevisionRow memory) {
-      Bytes key = memory.key();
+      pass(memory.key());
+      return live(newestUpTo(memory, revision));
+    }
+
+    /** Moves all cursors past {@code key}, which is the first one. */
+    private void pass(Bytes key) {
       if (onDisk && keys.compareKey(key) == 0) {
         onDisk = keys.next();
       }
       skip(active, key);
       skip(immutable, key);
-      return live(newestUpTo(memory, revision));
     }
 
     private static void skip(RowMap.Cursor cursor, Bytes key) {

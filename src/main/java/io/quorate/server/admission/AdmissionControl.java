@@ -30,6 +30,9 @@ public final class AdmissionControl implements MetricsSource {
   static final String PUT = "/etcdserverpb.KV/Put";
   static final String TXN = "/etcdserverpb.KV/Txn";
   static final String WATCH = "/etcdserverpb.Watch/Watch";
+  static final String CHILDREN = "/quoratepb.Inspect/Children";
+  static final String SEARCH = "/quoratepb.Inspect/Search";
+  static final String HISTORY = "/quoratepb.Inspect/History";
 
   /** How often {@link #sweep} is to be called. */
   public static final Duration SWEEP = Duration.ofMillis(500);
@@ -136,6 +139,8 @@ public final class AdmissionControl implements MetricsSource {
                 longRanges,
                 ranges,
                 flows);
+        case CHILDREN, HISTORY -> counted(path, next, shortRanges);
+        case SEARCH -> counted(path, next, longRanges);
         case PUT, TXN ->
             new GatedMethod(path, next, writes, bytes -> bytes + WRITE_OVERHEAD_BYTES, flows);
         default -> next;

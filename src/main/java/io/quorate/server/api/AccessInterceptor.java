@@ -8,6 +8,7 @@ import io.quorate.net.grpc.StreamMethod;
 import io.quorate.net.grpc.UnaryHandler;
 import io.quorate.proto.etcd.AlarmRequest;
 import io.quorate.proto.own.Backup;
+import io.quorate.proto.own.Inspect;
 import io.quorate.server.api.common.Authenticator;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -44,7 +45,9 @@ final class AccessInterceptor implements MethodTable.Interceptor {
           Map.entry("/etcdserverpb.Maintenance/Snapshot", Need.ROOT),
           Map.entry("/etcdserverpb.Maintenance/MoveLeader", Need.ROOT),
           Map.entry("/etcdserverpb.Maintenance/Downgrade", Need.ROOT),
-          Map.entry("/" + Backup.name + "/Proof", Need.ROOT));
+          Map.entry("/" + Backup.name + "/Proof", Need.ROOT),
+          Map.entry("/" + Inspect.name + "/Usage", Need.ROOT),
+          Map.entry("/" + Inspect.name + "/Top", Need.ROOT));
 
   private final Authenticator authenticator;
 

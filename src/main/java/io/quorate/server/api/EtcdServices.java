@@ -21,10 +21,13 @@ import io.quorate.proto.health.Health;
 import io.quorate.proto.health.HealthCheckRequest;
 import io.quorate.proto.health.HealthCheckResponse;
 import io.quorate.proto.own.Backup;
+import io.quorate.proto.own.Inspect;
+import io.quorate.proto.own.TopResponse;
 import io.quorate.server.api.common.Authenticator;
 import io.quorate.server.api.common.QuotaGuard;
 import io.quorate.server.api.concurrency.ElectionService;
 import io.quorate.server.api.concurrency.LockService;
+import io.quorate.server.api.kv.InspectService;
 import io.quorate.server.api.kv.KvService;
 import io.quorate.server.api.watch.WatchService;
 import io.quorate.server.login.PasswordHasher;
@@ -34,6 +37,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.grpc.ServiceDescription;
@@ -55,6 +59,7 @@ public final class EtcdServices {
           Lock.description,
           Election.description,
           Backup.description,
+          Inspect.description,
           Health.description);
 
   /**
@@ -76,6 +81,7 @@ public final class EtcdServices {
    * @param requestBytesMax the largest write, in bytes
    * @param limits the limits of the transport
    * @param metrics counts the calls
+   * @param top reports the recent calls, for a limit that is 0 for the default
    */
   public static MethodTable of(
       Node node,
@@ -85,7 +91,8 @@ public final class EtcdServices {
       long txnOpsMax,
       long requestBytesMax,
       GrpcLimits limits,
-      CallMetrics metrics) {
+      CallMetrics metrics,
+      IntFunction<TopResponse.Builder> top) {
     Authenticator authenticator =
         new Authenticator(node.state()::auth, logins.tokens(), logins.certificates());
     ClassicActorSystemProvider system = node.threads().system();
@@ -105,6 +112,7 @@ public final class EtcdServices {
     // The metrics list the same methods as etcd's, and the others once they are called.
     metrics.initialize();
     BackupService.of(node, authenticator).addTo(table, system);
+    InspectService.of(kv, top).addTo(table, system);
     RequireLeaderInterceptor leader = new RequireLeaderInterceptor(node);
     node.threads().scheduleRepeatedly(LEADER_CHECK, leader::check);
     MethodTable.Interceptor state = new MemberStateInterceptor(node.state(), node::isQuarantined);

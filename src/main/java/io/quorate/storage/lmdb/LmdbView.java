@@ -4,6 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
+import io.quorate.core.mvcc.RowSize;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.StoreMeta;
 import java.nio.ByteBuffer;
@@ -85,6 +86,13 @@ final class LmdbView implements DiskView {
   public @Nullable Revision previousOf(Revision revision) {
     ByteBuffer found = generation.revs().get(txn, keys.ofRevision(revision));
     return found == null ? null : codec.previous(found);
+  }
+
+  @Override
+  public @Nullable RowSize sizeOf(Revision revision) {
+    ByteBuffer lmdbKey = keys.ofRevision(revision);
+    ByteBuffer found = generation.revs().get(txn, lmdbKey);
+    return found == null ? null : codec.size(lmdbKey, found);
   }
 
   /** The row of {@code revs} that {@code key} points to. */
@@ -192,6 +200,11 @@ final class LmdbView implements DiskView {
         ahead.reached(cursor.key(), cursor.val());
       }
       return found && (to == null || compareKey(to) < 0);
+    }
+
+    @Override
+    public boolean skipTo(Bytes key) {
+      return compareKey(key) >= 0 || (seek(key) && (to == null || compareKey(to) < 0));
     }
 
     /** Moves to the first key that is not below {@code bound}; false if there is none. */

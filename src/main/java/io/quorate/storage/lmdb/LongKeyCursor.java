@@ -18,10 +18,10 @@ final class LongKeyCursor implements KeyCursor {
   }
 
   private final Cursor<ByteBuffer> cursor;
-  private final Bytes from;
   private final @Nullable Bytes to;
   private final boolean descending;
   private final RowReader rows;
+  private Bytes from;
   private boolean started;
   private Bytes prefix = Bytes.EMPTY;
   private List<LongKeyEntry> entries = List.of();
@@ -53,6 +53,16 @@ final class LongKeyCursor implements KeyCursor {
       found = step();
     }
     return found && !(descending ? isBelowRange() : isAboveRange());
+  }
+
+  @Override
+  public boolean skipTo(Bytes bound) {
+    if (compareKey(bound) >= 0) {
+      return true;
+    }
+    from = bound;
+    started = false;
+    return next();
   }
 
   private boolean isBelowRange() {

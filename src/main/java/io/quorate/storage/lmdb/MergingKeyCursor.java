@@ -32,6 +32,18 @@ final class MergingKeyCursor implements KeyCursor {
     } else {
       hasSecond = second.next();
     }
+    return choose();
+  }
+
+  @Override
+  public boolean skipTo(Bytes key) {
+    hasFirst = hasFirst && first.skipTo(key);
+    hasSecond = hasSecond && second.skipTo(key);
+    return choose();
+  }
+
+  /** Makes the cursor with the earlier key the current one; false if both are at their end. */
+  private boolean choose() {
     boolean takesSecond =
         hasSecond && (!hasFirst || (first.compareKey(second.key()) > 0) != descending);
     current = takesSecond ? second : first;

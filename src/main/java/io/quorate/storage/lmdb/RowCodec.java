@@ -4,6 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
+import io.quorate.core.mvcc.RowSize;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -114,6 +115,30 @@ final class RowCodec {
         getVarLong(in);
       }
       return RevisionRow.previousOf(getVarLong(in), (int) getVarLong(in));
+    } catch (IndexOutOfBoundsException damaged) {
+      return null;
+    }
+  }
+
+  /**
+   * The size of a row of {@code revs}. The checksum would take a read of the whole value, so it is
+   * verified only if the lengths in the row do not add up.
+   */
+  RowSize size(ByteBuffer lmdbKey, ByteBuffer in) {
+    RowSize size = unverifiedSize(in);
+    return size != null ? size : RowSize.of(decode(lmdbKey, in));
+  }
+
+  private @Nullable RowSize unverifiedSize(ByteBuffer in) {
+    try {
+      Revision previous = previous(in);
+      at += (in.get(in.position()) & HAS_LEASE) != 0 ? Long.BYTES : 0;
+      int keyBytes = (int) getVarLong(in);
+      at += keyBytes;
+      long valueBytes = isTombstone(in) ? 0 : getVarLong(in);
+      return valueBytes >= 0 && at + valueBytes + Integer.BYTES == in.limit()
+          ? new RowSize((int) valueBytes, isTombstone(in), previous)
+          : null;
     } catch (IndexOutOfBoundsException damaged) {
       return null;
     }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -37,6 +38,11 @@ public final class KvStoreHarness {
    * have a checkpoint.
    */
   public Written write(KvOp op) {
+    return write(op, () -> {});
+  }
+
+  /** The same; {@code inPause} sees the store with rows above its revision. */
+  public Written write(KvOp op, Runnable inPause) {
     WriteTxn txn = store.beginTxn(new Index(), new WriteLimits(1, Long.MAX_VALUE), kv -> {});
     WriteExecution write = batch(() -> new WriteExecution(txn, op, PairMeter.UNLIMITED));
     KvOpResult result = batch(write::proceed);
@@ -44,6 +50,7 @@ public final class KvStoreHarness {
       if (++pauses % PAUSES_PER_CHECKPOINT == 0) {
         flush();
       }
+      inPause.run();
       result = batch(write::proceed);
     }
     return new Written(result, txn.end().events());
@@ -57,6 +64,13 @@ public final class KvStoreHarness {
       } finally {
         store.endBatch();
       }
+    }
+  }
+
+  /** Runs {@code read} in a view of its own, as for a reader. */
+  public <T> T inView(Function<StoreView, T> read) {
+    try (DiskView view = disk.openView()) {
+      return read.apply(new StoreView(store.memtables(), view));
     }
   }
 

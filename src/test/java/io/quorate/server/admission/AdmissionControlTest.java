@@ -119,6 +119,24 @@ class AdmissionControlTest {
   }
 
   @Test
+  void inspectionWaitsLikeRangesButUsageAndTopNeverDo() {
+    Map<String, Integer> budgets =
+        Map.of("Search", LONG_RANGES_MAX, "Children", 64, "History", 64, "Usage", 100, "Top", 100);
+    budgets.forEach(
+        (method, budget) -> {
+          begun.clear();
+          List<FakeReply> replies = new ArrayList<>();
+          for (int i = 0; i < 100; i++) {
+            replies.add(
+                hold("/quoratepb.Inspect/" + method, GREEDY, RangeRequest.getDefaultInstance()));
+          }
+          assertThat(begun).as(method).hasSize(budget);
+          replies.forEach(FakeReply::end);
+          assertThat(begun).as(method).hasSize(100);
+        });
+  }
+
+  @Test
   void everyWriteBeginsInTheEnd() {
     List<FakeReply> large = writeLargeValues(20);
     large.forEach(FakeReply::end);

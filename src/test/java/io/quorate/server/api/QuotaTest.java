@@ -3,6 +3,9 @@ package io.quorate.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
@@ -18,6 +21,7 @@ import io.quorate.net.grpc.TestServer;
 import io.quorate.node.Node;
 import io.quorate.node.SingleNode;
 import io.quorate.node.config.NodeSettings;
+import io.quorate.node.space.NoSpaceReport;
 import io.quorate.proto.etcd.AlarmMember;
 import io.quorate.proto.etcd.AlarmRequest;
 import io.quorate.proto.etcd.AlarmResponse;
@@ -31,15 +35,18 @@ import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.Permission;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.StatusResponse;
+import io.quorate.proto.own.TopResponse;
 import io.quorate.server.login.TestLogins;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** A complete member with a small quota, tested through its port. */
 class QuotaTest {
@@ -71,7 +78,8 @@ class QuotaTest {
                 128,
                 1 << 20,
                 GrpcLimits.defaults(),
-                new CallMetrics(false)));
+                new CallMetrics(false),
+                limit -> TopResponse.newBuilder()));
     channel = server.channel();
     await().until(node.state()::isLeader);
   }
@@ -161,6 +169,44 @@ class QuotaTest {
     assertThat(alarm(AlarmRequest.AlarmAction.DEACTIVATE)).containsExactly(NOSPACE);
     assertThat(put("b", 0).isOk()).isTrue();
     assertThat(alarm(AlarmRequest.AlarmAction.DEACTIVATE)).isEmpty();
+  }
+
+  @Test
+  void logsTheLargestPrefixesAfterTheAlarm() throws Exception {
+    Logger logger = (Logger) LoggerFactory.getLogger(NoSpaceReport.class);
+    List<String> lines = new CopyOnWriteArrayList<>();
+    AppenderBase<ILoggingEvent> log =
+        new AppenderBase<>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            lines.add(event.getFormattedMessage() + " " + event.getKeyValuePairs());
+          }
+        };
+    log.start();
+    logger.addAppender(log);
+    try {
+      start();
+      put("/registry/pods/a", 3000 - 16);
+      put("/registry/\n\u001b\u00e9/a", 2000 - 16);
+      put("/registry/jobs/a", 1000 - 16);
+      put("x".repeat(200) + "/a", 500 - 202);
+      put("a", 100 - 1);
+      put("b/a", 1);
+      assertRefused(put("/registry/pods/b", (int) QUOTA_BYTES));
+      await().until(() -> lines.size() >= 2);
+      assertThat(lines.get(0)).startsWith("NOSPACE alarm raised");
+      assertThat(lines.get(1))
+          .contains(
+              "prefixes=\"/registry/ (6000 bytes), "
+                  + "x".repeat(128)
+                  + "... (500 bytes), keys without a prefix (100 bytes)\"",
+              "within-largest=\"/registry/pods/ (3000 bytes), /registry/\\x0a\\x1b\\xc3\\xa9/"
+                  + " (2000 bytes), /registry/jobs/ (1000 bytes)\"");
+      compact(node.revision());
+      assertThat(lines).as("while the alarm lasts").hasSize(2);
+    } finally {
+      logger.detachAppender(log);
+    }
   }
 
   @Test

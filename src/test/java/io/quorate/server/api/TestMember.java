@@ -23,6 +23,7 @@ import io.quorate.proto.etcd.AuthUserAddRequest;
 import io.quorate.proto.etcd.AuthUserGrantRoleRequest;
 import io.quorate.proto.etcd.AuthenticateRequest;
 import io.quorate.proto.etcd.AuthenticateResponse;
+import io.quorate.proto.own.TopResponse;
 import io.quorate.server.api.common.Authenticator;
 import io.quorate.server.login.TestLogins;
 import io.quorate.server.login.TokenProvider;
@@ -65,7 +66,8 @@ public final class TestMember implements AutoCloseable {
                 128,
                 1 << 20,
                 GrpcLimits.defaults(),
-                new CallMetrics(false)));
+                new CallMetrics(false),
+                limit -> TopResponse.newBuilder().setWindowMillis(limit)));
     channel = server.channel();
     await().until(node.state()::isLeader);
   }

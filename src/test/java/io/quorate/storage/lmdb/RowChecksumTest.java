@@ -11,6 +11,7 @@ import io.quorate.core.mvcc.KvStoreHarness;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
+import io.quorate.core.mvcc.RowSize;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -54,6 +55,23 @@ class RowChecksumTest {
     ByteBuffer bytes = copyOf(codec.encode(lmdbKey, deleted, true, false));
     assertThat(codec.decode(lmdbKey, bytes)).isEqualTo(deleted);
     assertThat(RowCodec.isTombstone(bytes)).isTrue();
+  }
+
+  @Test
+  void neverTellsAWrongSizeOfARowInWhichAnyBitHasChanged() {
+    RowCodec codec = new RowCodec();
+    ByteBuffer lmdbKey = new LmdbKeys().ofRevision(new Revision(300, 3));
+    ByteBuffer good = copyOf(codec.encode(lmdbKey, row(9), true, true));
+    assertThat(codec.size(lmdbKey, good)).isEqualTo(RowSize.of(row(9)));
+    for (int i = 0; i < good.remaining() * 8; i++) {
+      ByteBuffer bad = copyOf(good);
+      bad.put(i / 8, (byte) (bad.get(i / 8) ^ 1 << i % 8));
+      try {
+        assertThat(codec.size(lmdbKey, bad).valueBytes()).as("bit %d", i).isEqualTo(5);
+      } catch (CorruptStoreException noticed) {
+        assertThat(noticed).hasMessageContaining("checksum");
+      }
+    }
   }
 
   @Test

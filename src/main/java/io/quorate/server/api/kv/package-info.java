@@ -1,4 +1,7 @@
-/** The KV service, and its senders of responses that are too large to be held in memory. */
+/**
+ * The services that read and write keys, KV and Inspect, and the senders of responses that are too
+ * large to be held in memory.
+ */
 @NullMarked
 package io.quorate.server.api.kv;
 

@@ -1,0 +1,8 @@
+package io.quorate.core.mvcc;
+
+/**
+ * A pair that may lack its value, and the size of that value.
+ *
+ * @param kv the pair, perhaps a tombstone
+ */
+public record SizedPair(MvccKeyValue kv, int valueBytes) {}
