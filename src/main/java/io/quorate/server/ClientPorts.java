@@ -9,7 +9,7 @@ import io.quorate.net.grpc.HttpAccess;
 import io.quorate.net.grpc.HttpRoutes;
 import io.quorate.net.grpc.MethodTable;
 import io.quorate.net.grpc.PlainHttp;
-import io.quorate.net.grpc.SlowCallLog;
+import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.http.ConnectionPolicy;
 import io.quorate.net.http.HttpServer;
 import io.quorate.net.tls.TlsContext;
@@ -17,7 +17,6 @@ import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.Node;
 import io.quorate.node.fleet.Fleet;
 import io.quorate.platform.metrics.MetricsSource;
-import io.quorate.proto.own.TopResponse;
 import io.quorate.server.admission.AdmissionControl;
 import io.quorate.server.api.EtcdServices;
 import io.quorate.server.api.HealthService;
@@ -29,6 +28,7 @@ import io.quorate.server.gateway.JsonGateway;
 import io.quorate.server.gateway.WebGateway;
 import io.quorate.server.ops.http.EtcdHttp;
 import io.quorate.server.ops.http.PeerHttp;
+import io.quorate.server.ops.traffic.Traffic;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -37,6 +37,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
@@ -85,6 +86,7 @@ final class ClientPorts {
     List<MetricsSource> sources =
         new ArrayList<>(List.of(calls, new FeatureMetrics(config.clients().metrics().features())));
     admission.ifPresent(sources::add);
+    callContext.audit().ifPresent(sources::add);
     HttpSettings settings = config.clients().connections().http();
     EtcdHttp http =
         new EtcdHttp(
@@ -124,6 +126,8 @@ final class ClientPorts {
       GrpcLimits limits,
       CallMetrics calls,
       Optional<AdmissionControl> admission) {
+    Function<RequestContext, String> users = EtcdServices.users(node, callContext.logins());
+    Traffic traffic = new Traffic(config.clients().connections().slowRequest(), users);
     MethodTable services =
         EtcdServices.of(
             node,
@@ -134,15 +138,15 @@ final class ClientPorts {
             requestBytesMax,
             limits,
             calls,
-            limit -> TopResponse.newBuilder());
+            traffic::top);
     MethodTable admitted =
-        admission
-            .map(each -> each.interceptor(EtcdServices.users(node, callContext.logins())))
-            .map(services::behind)
-            .orElse(services);
-    return callContext
-        .tracing()
-        .intercept(admitted.behind(new SlowCallLog(config.clients().connections().slowRequest())));
+        admission.map(each -> each.interceptor(users)).map(services::behind).orElse(services);
+    MethodTable audited =
+        callContext
+            .audit()
+            .map(log -> admitted.behind(log.interceptor(users, config.clients().maxTxnOps())))
+            .orElse(admitted);
+    return callContext.tracing().intercept(audited.behind(traffic));
   }
 
   /**

@@ -83,6 +83,7 @@ public final class MemberServer implements RunningMember {
       member.ports.bind(request.config(), clients);
     } catch (IOException | IllegalArgumentException e) {
       node.stop()
+          .thenCompose(stopped -> callContext.closeAudit())
           .thenCompose(stopped -> callContext.tracing().close())
           .toCompletableFuture()
           .join();
@@ -112,6 +113,7 @@ public final class MemberServer implements RunningMember {
           callContext.listeners(request.dataDir()),
           NodeFlags.raftLogSettings(request.config(), request.overrides()));
     } catch (IOException | RuntimeException e) {
+      callContext.closeAudit().toCompletableFuture().join();
       callContext.tracing().close().toCompletableFuture().join();
       throw new StartException(describe(e), e);
     }
@@ -182,6 +184,7 @@ public final class MemberServer implements RunningMember {
     return CompletableFuture.allOf(stops.toArray(CompletableFuture[]::new))
         .handle((done, failure) -> null)
         .thenCompose(done -> node.stop())
+        .thenCompose(done -> callContext.closeAudit())
         .thenCompose(
             done ->
                 callContext
@@ -201,7 +204,10 @@ public final class MemberServer implements RunningMember {
     if (!stopping.compareAndSet(false, true)) {
       return node.threads().system().getWhenTerminated().thenAccept(done -> {});
     }
-    CompletionStage<Void> killed = node.kill().thenRun(callContext.tracing()::close);
+    CompletionStage<Void> killed =
+        node.kill()
+            .thenCompose(done -> callContext.closeAudit())
+            .thenRun(callContext.tracing()::close);
     return fleet.stop().handle((done, failure) -> null).thenCompose(done -> killed);
   }
 

@@ -77,6 +77,8 @@ final class Layers {
           "server.gateway",
           "server.ops.http",
           "server.ops.tracing",
+          "server.ops.traffic",
+          "server.ops.audit",
           "net.discovery",
           "server.config",
           "node.datadir",
@@ -175,6 +177,21 @@ final class Layers {
                   "node",
                   "node.datadir")),
           Map.entry("server.ops.log", Set.of("platform.files", "node", "server.config")),
+          Map.entry("server.ops.traffic", Set.of("base", "proto", "net.grpc")),
+          Map.entry(
+              "server.ops.audit",
+              Set.of(
+                  "base",
+                  "platform.files",
+                  "platform.metrics",
+                  "proto",
+                  "net.grpc",
+                  "net.x509",
+                  "node",
+                  "node.commands",
+                  "server.api",
+                  "server.config",
+                  "server.ops.log")),
           Map.entry(
               "node.datadir",
               Set.of(

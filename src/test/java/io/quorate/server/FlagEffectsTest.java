@@ -315,6 +315,7 @@ class FlagEffectsTest {
               () ->
                   assertThat(log.toString(StandardCharsets.UTF_8))
                       .contains("\"response type\":\"/etcdserverpb.KV/Put\",\"request size\":6")
+                      .contains("\"key\":\"k\",\"stage\":")
                       .contains("\"msg\":\"apply request took too long\""));
     } finally {
       Logs.configure(new ServerConfig.Logging(LogLevel.WARN, LogFormat.CONSOLE), System.err);

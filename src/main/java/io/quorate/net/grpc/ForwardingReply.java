@@ -36,6 +36,11 @@ public abstract class ForwardingReply implements UnaryReply {
   }
 
   @Override
+  public EtcdError.Code abandonedWith() {
+    return reply.abandonedWith();
+  }
+
+  @Override
   public void onDone(Runnable action) {
     reply.onDone(action);
   }

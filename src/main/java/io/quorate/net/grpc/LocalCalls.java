@@ -73,6 +73,8 @@ public final class LocalCalls {
     }
     return message.thenApply(
         encoded -> {
+          // What follows, such as waiting for a lock, is no part of this inner call.
+          client.stages().enter(CallStages.Stage.PROCESSING);
           try {
             return response.parseFrom(encoded);
           } catch (InvalidProtocolBufferException e) {

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** The metadata, deadline and peer of a call. Immutable. */
+/** The metadata, deadline and peer of a call. Immutable, except for its stages. */
 public final class RequestContext {
   /** The deadline of a call that has none. */
   public static final long NO_DEADLINE = Long.MAX_VALUE;
@@ -27,7 +27,13 @@ public final class RequestContext {
    * @param address its address and port
    * @param tls the TLS session of its connection, if there is one
    */
-  public record Peer(String address, @Nullable SSLSession tls) {}
+  public record Peer(String address, @Nullable SSLSession tls) {
+    /** Its address without the port. */
+    public String host() {
+      int port = address.lastIndexOf(':');
+      return port < 0 ? address : address.substring(0, port);
+    }
+  }
 
   private record FixedMetadata(Map<String, String> headers, Peer peer) implements Metadata {
     @Override
@@ -51,6 +57,7 @@ public final class RequestContext {
   private final String path;
   private final long deadlineNanos;
   private final Metadata metadata;
+  private final CallStages stages = new CallStages();
 
   private RequestContext(String path, long deadlineNanos, Metadata source) {
     this.path = path;
@@ -103,6 +110,11 @@ public final class RequestContext {
   /** Whether the deadline has passed at {@code nowNanos}. */
   boolean isExpired(long nowNanos) {
     return hasDeadline() && nowNanos - deadlineNanos >= 0;
+  }
+
+  /** Where the call spends its time. */
+  public CallStages stages() {
+    return stages;
   }
 
   /** The client. */

@@ -54,6 +54,11 @@ public interface UnaryReply {
    */
   boolean isDone();
 
+  /** The status of a call that {@link #isDone} although its handler has not responded. */
+  default EtcdError.Code abandonedWith() {
+    return EtcdError.Code.CANCELLED;
+  }
+
   /**
    * Runs {@code action} once when {@link #isDone} becomes true, at once if it is. Set it at most
    * once; it must be short.

@@ -32,6 +32,7 @@ final class UnaryServerCall extends PendingCalls.Entry
   private final boolean mayWait;
   private final long startNanos;
   private volatile boolean settled;
+  private Code failedWith = Code.CANCELLED;
   private @Nullable Runnable doneCallback;
   // For a response in parts: its queue, its callback, and its progress at the last tick.
   private volatile @Nullable ResponseQueue parts;
@@ -138,6 +139,7 @@ final class UnaryServerCall extends PendingCalls.Entry
   }
 
   private void fail(Code code, HeaderFields refusal) {
+    failedWith = code;
     if (settle()) {
       refuse(code, refusal);
       shared.pending().remove(this);
@@ -170,6 +172,11 @@ final class UnaryServerCall extends PendingCalls.Entry
   @Override
   public boolean isDone() {
     return settled;
+  }
+
+  @Override
+  public Code abandonedWith() {
+    return failedWith;
   }
 
   @Override

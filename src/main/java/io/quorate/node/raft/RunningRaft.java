@@ -276,6 +276,7 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
     if (!committed.isEmpty()) {
       handedToApply = committed.get(committed.size() - 1).index();
       stalls.applying(System.nanoTime());
+      dependencies.proposals().committed(committed);
       dependencies.apply().tell(new ApplyActor.Committed(committed));
     }
     for (ReadState read : ready.reads()) {

@@ -4,12 +4,15 @@ import io.quorate.base.EtcdException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Receives the outcome of a request to the member. Exactly one of the two methods is called, once,
- * on any thread; it must not block.
+ * Receives the outcome of a request to the member. Exactly one of {@link #done} and {@link #failed}
+ * is called, once, on any thread; it must not block.
  *
  * @param <T> the type of a result
  */
 public interface Completion<T> {
+  /** The entry of a proposal is committed, and waits to be applied. It must not block. */
+  default void committed() {}
+
   /** The request succeeded. */
   void done(T result);
 

@@ -4,7 +4,9 @@ import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.base.Heap;
 import io.quorate.core.mvcc.PairMeter;
+import io.quorate.core.raft.LogEntry;
 import io.quorate.core.raft.ProposalTerm;
+import io.quorate.core.statemachine.CommandCodec;
 import io.quorate.core.statemachine.CommandResponse;
 import io.quorate.platform.metrics.Counter;
 import java.util.ArrayList;
@@ -156,6 +158,21 @@ public final class PendingProposals {
    */
   public void snapshotInstalled() {
     pending.values().forEach(each -> each.proposalTerm().markUnknown());
+  }
+
+  /** Tells the proposals among {@code entries} that they are committed. */
+  public void committed(List<LogEntry> entries) {
+    if (size.get() == 0) {
+      return;
+    }
+    for (LogEntry entry : entries) {
+      if (entry.kind() == LogEntry.Kind.NORMAL && !entry.data().isEmpty()) {
+        Pending each = pending.get(CommandCodec.proposalId(entry.data()));
+        if (each != null) {
+          each.completion().committed();
+        }
+      }
+    }
   }
 
   /** Whether proposal {@code id} is still pending. */

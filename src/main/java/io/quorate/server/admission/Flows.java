@@ -96,9 +96,7 @@ record Flows(Function<RequestContext, String> users, List<String> exempt) {
 
   /** The flow of a call, as {@link io.quorate.server.admission.FairQueue#add} takes it. */
   List<String> of(RequestContext context, String prefix) {
-    String client = context.peer().address();
-    int port = client.lastIndexOf(':');
-    String host = port < 0 ? client : client.substring(0, port);
-    return List.of(users.apply(context), host, client, prefix);
+    RequestContext.Peer client = context.peer();
+    return List.of(users.apply(context), client.host(), client.address(), prefix);
   }
 }

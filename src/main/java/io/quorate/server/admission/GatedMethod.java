@@ -1,6 +1,7 @@
 package io.quorate.server.admission;
 
 import io.quorate.base.EtcdError;
+import io.quorate.net.grpc.CallStages.Stage;
 import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.UnaryHandler;
 import io.quorate.net.grpc.UnaryReply;
@@ -32,6 +33,7 @@ record GatedMethod(String path, UnaryHandler next, Gate gate, IntToLongFunction 
     }
     // The array belongs to the transport.
     byte[] copy = Arrays.copyOfRange(array, offset, offset + length);
+    long now = context.stages().enter(Stage.ADMISSION);
     gate.enqueue(
         flows.of(context, request.prefix()),
         occupied,
@@ -42,6 +44,7 @@ record GatedMethod(String path, UnaryHandler next, Gate gate, IntToLongFunction 
               gate.leave(occupied);
               return;
             }
+            context.stages().enter(Stage.PROCESSING);
             try {
               begin(occupied, context, copy, 0, length, reply);
             } catch (Exception e) {
@@ -56,7 +59,7 @@ record GatedMethod(String path, UnaryHandler next, Gate gate, IntToLongFunction 
                 EtcdError.REQUEST_TOO_MANY_REQUESTS, TimeUnit.NANOSECONDS.toMillis(comeBackNanos));
           }
         },
-        System.nanoTime());
+        now);
   }
 
   /** Handles an admitted call, and gives its room back once nobody waits for the response. */

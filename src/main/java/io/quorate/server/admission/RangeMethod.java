@@ -34,6 +34,7 @@ record RangeMethod(
     Turns turns =
         new Turns(
             longGate,
+            context.stages(),
             () ->
                 flows.of(
                     context,

@@ -22,7 +22,7 @@ record RangeStreamMethod(StreamMethod next, Gate gate, Flows flows) implements S
     private volatile String prefix = "";
 
     Handler(RequestContext context, ResponseStream out) {
-      this.turns = new Turns(gate, () -> flows.of(context, prefix));
+      this.turns = new Turns(gate, context.stages(), () -> flows.of(context, prefix));
       this.handler = next.open(context, new TurnStream(out, turns));
     }
 

@@ -1,5 +1,7 @@
 package io.quorate.server.admission;
 
+import io.quorate.net.grpc.CallStages;
+import io.quorate.net.grpc.CallStages.Stage;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -13,6 +15,7 @@ final class Turns {
   static final int FREE_BYTES = 512 * 1024;
 
   private final Gate gate;
+  private final CallStages stages;
   private final Supplier<List<String>> flow;
   // Guarded by this.
   private long sentBytes;
@@ -22,8 +25,9 @@ final class Turns {
   /**
    * @param flow whom the response belongs to, asked when it has to wait
    */
-  Turns(Gate gate, Supplier<List<String>> flow) {
+  Turns(Gate gate, CallStages stages, Supplier<List<String>> flow) {
     this.gate = gate;
+    this.stages = stages;
     this.flow = flow;
   }
 
@@ -59,7 +63,7 @@ final class Turns {
               begin(part);
             }
           },
-          System.nanoTime());
+          stages.enter(Stage.ADMISSION));
     }
   }
 
@@ -72,6 +76,7 @@ final class Turns {
     if (missed) {
       gate.leave(1);
     }
+    stages.enter(Stage.READING);
     part.run();
   }
 

@@ -2,6 +2,7 @@ package io.quorate.server.api;
 
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
+import io.quorate.net.grpc.CallStages.Stage;
 import io.quorate.net.grpc.MethodTable;
 import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.ResponseStream;
@@ -74,9 +75,11 @@ final class CatchUpInterceptor implements MethodTable.Interceptor {
       }
       reserve(length);
       byte[] request = Arrays.copyOfRange(array, offset, offset + length);
+      context.stages().enter(Stage.READ_INDEX);
       whenApplied(
           path,
           () -> {
+            context.stages().enter(Stage.PROCESSING);
             waitingBytes.release(length);
             try {
               next.call(context, request, 0, length, reply);

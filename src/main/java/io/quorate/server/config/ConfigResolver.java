@@ -160,7 +160,8 @@ public final class ConfigResolver {
         requestBytes,
         interval.isZero() ? ServerConfig.Clients.PROGRESS_INTERVAL_DEFAULT : interval,
         metrics(),
-        ConnectionSettings.of(values, HttpSettings.of(values, httpUrls), workingDir));
+        ConnectionSettings.of(values, HttpSettings.of(values, httpUrls), workingDir),
+        AuditSettings.of(values, workingDir));
   }
 
   /** URLs to listen on, which may be none. */

@@ -110,6 +110,10 @@ public final class FlagTable {
   public static final String LOG_LEVEL = "log-level";
   public static final String LOG_OUTPUTS = "log-outputs";
   public static final String LOG_FORMAT = "log-format";
+  static final String AUDIT_LOG_PATH = "audit-log-path";
+  static final String AUDIT_LOG_READS = "audit-log-reads";
+  static final String AUDIT_LOG_EXCLUDE_KEYS = "audit-log-exclude-keys";
+  static final String AUDIT_LOG_ROTATION_CONFIG_JSON = "audit-log-rotation-config-json";
   public static final String CONFIG_FILE = "config-file";
   public static final String VERSION = "version";
 
@@ -227,6 +231,10 @@ public final class FlagTable {
       uint admission-write-bytes 8388608
       uint32 admission-long-ranges 0
       string admission-exempt-keys /registry/leases/,/registry/masterleases/,compact_rev_key
+      string audit-log-path
+      bool audit-log-reads false
+      string audit-log-exclude-keys
+      string audit-log-rotation-config-json {"maxsize": 100, "maxbackups": 10}
       """;
 
   /** Flags for parts of etcd that Quorate does not have, or that work without a setting here. */

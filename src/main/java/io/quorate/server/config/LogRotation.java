@@ -33,6 +33,11 @@ public record LogRotation(
       throw ConfigException.verify(
           "--log-outputs requires a single file path when --log-rotate-config-json is defined");
     }
+    return parse(json);
+  }
+
+  /** Parses the JSON object {@code json}. */
+  static LogRotation parse(String json) throws ConfigException {
     Map<String, Object> values = new TreeMap<>();
     for (Map.Entry<?, ?> entry : object(json).entrySet()) {
       if (entry.getValue() != null) {

@@ -165,6 +165,7 @@ public record ServerConfig(
    *     default
    * @param metrics settings of the metrics
    * @param connections settings of their connections
+   * @param audit where their calls are recorded, if anywhere
    */
   public record Clients(
       long quotaBackendBytes,
@@ -172,7 +173,8 @@ public record ServerConfig(
       long maxRequestBytes,
       Duration watchProgressNotifyInterval,
       Metrics metrics,
-      ConnectionSettings connections) {
+      ConnectionSettings connections,
+      Optional<AuditSettings> audit) {
 
     /** The quota if the flag is 0. */
     public static final long QUOTA_DEFAULT_BYTES = 2L * 1024 * 1024 * 1024;

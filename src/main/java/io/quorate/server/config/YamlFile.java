@@ -63,7 +63,8 @@ public final class YamlFile {
           "log-outputs",
           "discovery-endpoints",
           "host-whitelist",
-          "admission-exempt-keys");
+          "admission-exempt-keys",
+          "audit-log-exclude-keys");
 
   /** An alias can make a mapping contain itself. */
   private static final int DISCOVERY_DEPTH_MAX = 3;

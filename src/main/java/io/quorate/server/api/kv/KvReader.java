@@ -9,6 +9,7 @@ import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.RangeReader;
 import io.quorate.core.mvcc.StoreView;
 import io.quorate.core.mvcc.TxnPlan;
+import io.quorate.net.grpc.CallStages.Stage;
 import io.quorate.net.grpc.FramedMessage;
 import io.quorate.node.ReadAccess;
 import io.quorate.node.request.Completion;
@@ -93,15 +94,18 @@ final class KvReader {
     Runnable task = () -> execute(reply, read);
     Runnable run = inPlace ? task : () -> access.readerPool().execute(task);
     if (serializable) {
+      reply.enter(Stage.READING);
       run.run();
       return;
     }
+    reply.enter(Stage.READ_INDEX);
     access
         .requests()
         .readIndex(
             new Completion<ReadConfirmed>() {
               @Override
               public void done(ReadConfirmed confirmed) {
+                reply.enter(Stage.READING);
                 run.run();
               }
 

@@ -2,6 +2,7 @@ package io.quorate.server.api.kv;
 
 import com.google.protobuf.Message;
 import io.quorate.base.EtcdException;
+import io.quorate.net.grpc.CallStages.Stage;
 import io.quorate.net.grpc.FramedMessage;
 import io.quorate.net.grpc.ResponseStream;
 import io.quorate.net.grpc.pekko.Call;
@@ -40,6 +41,11 @@ final class KvReply<T extends Message> {
   /** Whether nobody waits for the response any more. */
   boolean isDone() {
     return call.isDone();
+  }
+
+  /** The call goes on to {@code stage}. */
+  void enter(Stage stage) {
+    call.context().stages().enter(stage);
   }
 
   /** Sends {@code message}, and closes {@code reservation} when it is sent. */

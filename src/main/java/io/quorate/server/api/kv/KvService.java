@@ -8,6 +8,7 @@ import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.KvOpResult;
 import io.quorate.core.statemachine.QuotaCost;
 import io.quorate.core.statemachine.StateMachineCommand;
+import io.quorate.net.grpc.CallStages.Stage;
 import io.quorate.net.grpc.MethodTable;
 import io.quorate.net.grpc.pekko.Call;
 import io.quorate.net.grpc.pekko.GrpcService;
@@ -183,6 +184,7 @@ public final class KvService implements KV {
       shared.budget().checkNotExhausted();
     }
     WriteResponder<T> responder = new WriteResponder<>(deletion, response, shared.budget(), reply);
+    reply.enter(Stage.CONSENSUS);
     node.requests().propose(client, new StateMachineCommand.Write(op), responder, responder);
     return reply.stage();
   }

@@ -13,7 +13,7 @@ import java.io.IOException;
  * {@code --max-txn-ops} bounds only each list, so nested lists can have hundreds of thousands of
  * elements, each of which takes forty times its bytes in the heap.
  */
-final class TxnSize {
+public final class TxnSize {
   /** The bound, unless the three lists of a single level may have more. */
   static final int ELEMENTS_MAX = 16_384;
 
@@ -37,7 +37,7 @@ final class TxnSize {
    * @param listMax the most elements of one list
    * @throws io.quorate.base.EtcdException "too many operations"
    */
-  static void check(byte[] array, int offset, int length, long listMax)
+  public static void check(byte[] array, int offset, int length, long listMax)
       throws InvalidProtocolBufferException {
     long elementsMax = Math.max(ELEMENTS_MAX, 3 * Math.min(listMax, Integer.MAX_VALUE));
     if (length <= ELEMENT_BYTES_MIN * elementsMax) {

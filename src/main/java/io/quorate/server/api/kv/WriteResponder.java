@@ -7,6 +7,7 @@ import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.KvOpResult;
 import io.quorate.core.mvcc.PairMeter;
 import io.quorate.core.statemachine.CommandResponse;
+import io.quorate.net.grpc.CallStages.Stage;
 import io.quorate.node.request.Completion;
 import io.quorate.proto.etcd.DeleteRangeResponse;
 import io.quorate.server.api.common.ResponseBudget;
@@ -69,6 +70,11 @@ final class WriteResponder<T extends Message> implements Completion<CommandRespo
     }
     meter.add(bytes);
     incomplete = false;
+  }
+
+  @Override
+  public void committed() {
+    reply.enter(Stage.APPLY);
   }
 
   @Override

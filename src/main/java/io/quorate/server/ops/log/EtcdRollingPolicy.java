@@ -7,45 +7,21 @@ import ch.qos.logback.core.rolling.RollingPolicy;
 import ch.qos.logback.core.rolling.RolloverFailure;
 import ch.qos.logback.core.rolling.TriggeringPolicyBase;
 import ch.qos.logback.core.rolling.helper.CompressionMode;
-import io.quorate.platform.log.FieldLogger;
 import io.quorate.server.config.LogRotation;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Clock;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.util.Comparator;
-import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import java.util.zip.GZIPOutputStream;
-import org.slf4j.Logger;
 
 /**
- * Rotates the file of a {@code RollingFileAppender} as etcd does, whose file names Logback's own
- * policies cannot produce: {@code a.log} becomes {@code a-2026-01-02T03-04-05.006.log} before it
- * would exceed its size, with {@code .gz} if it is compressed.
+ * Rotates the file of a {@code RollingFileAppender} before it would exceed its size. Logback's own
+ * policies cannot produce the names of {@link RotatedFiles}.
  */
 final class EtcdRollingPolicy extends TriggeringPolicyBase<ILoggingEvent> implements RollingPolicy {
-  private static final String GZIP = ".gz";
-
-  private static final DateTimeFormatter TIME =
-      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH-mm-ss.SSS");
-
-  private static final Logger LOG = FieldLogger.of(EtcdRollingPolicy.class);
-
   private final Path file;
   private final LogRotation rotation;
-  private final Clock clock;
-  private final Executor cleaner;
+  private final RotatedFiles old;
   private final Encoder<ILoggingEvent> encoder;
   private long bytes;
 
@@ -61,8 +37,7 @@ final class EtcdRollingPolicy extends TriggeringPolicyBase<ILoggingEvent> implem
     this.file = file.toAbsolutePath();
     this.rotation = rotation;
     this.encoder = encoder;
-    this.clock = clock;
-    this.cleaner = cleaner;
+    this.old = new RotatedFiles(file, rotation, clock, cleaner);
     this.bytes = file.toFile().length();
   }
 
@@ -76,15 +51,11 @@ final class EtcdRollingPolicy extends TriggeringPolicyBase<ILoggingEvent> implem
 
   @Override
   public void rollover() {
-    ZoneId zone = rotation.localTime() ? ZoneId.systemDefault() : ZoneOffset.UTC;
-    Path backup =
-        file.resolveSibling(prefix() + TIME.format(clock.instant().atZone(zone)) + suffix());
     try {
-      Files.move(file, backup, StandardCopyOption.REPLACE_EXISTING);
+      old.rotate();
     } catch (IOException e) {
       throw new RolloverFailure("cannot rename " + file, e);
     }
-    cleaner.execute(this::cleanUp);
   }
 
   @Override
@@ -99,71 +70,4 @@ final class EtcdRollingPolicy extends TriggeringPolicyBase<ILoggingEvent> implem
 
   @Override
   public void setParent(FileAppender<?> appender) {}
-
-  private synchronized void cleanUp() {
-    try {
-      removeOld();
-      if (rotation.compress()) {
-        for (Path backup : backups()) {
-          if (!backup.toString().endsWith(GZIP)) {
-            compress(backup);
-          }
-        }
-      }
-    } catch (IOException e) {
-      LOG.atWarn().addKeyValue("path", file).log("cannot clean up old log files", e);
-    }
-  }
-
-  private void removeOld() throws IOException {
-    List<Path> backups = backups();
-    Instant oldest = clock.instant().minus(rotation.ageMax());
-    for (int i = 0; i < backups.size(); i++) {
-      boolean tooMany = rotation.backupsMax() > 0 && i >= rotation.backupsMax();
-      boolean tooOld =
-          !rotation.ageMax().isZero()
-              && Files.getLastModifiedTime(backups.get(i)).toInstant().isBefore(oldest);
-      if (tooMany || tooOld) {
-        Files.delete(backups.get(i));
-      }
-    }
-  }
-
-  private static void compress(Path backup) throws IOException {
-    Path compressed = backup.resolveSibling(backup.getFileName() + GZIP);
-    try (InputStream from = Files.newInputStream(backup);
-        OutputStream to = new GZIPOutputStream(Files.newOutputStream(compressed))) {
-      from.transferTo(to);
-    }
-    Files.setLastModifiedTime(compressed, Files.getLastModifiedTime(backup));
-    Files.delete(backup);
-  }
-
-  /** The old files, beginning with the newest. */
-  private List<Path> backups() throws IOException {
-    Pattern name =
-        Pattern.compile(
-            Pattern.quote(prefix())
-                + "\\d{4}-\\d\\d-\\d\\dT\\d\\d-\\d\\d-\\d\\d\\.\\d{3}"
-                + Pattern.quote(suffix())
-                + "(\\.gz)?");
-    try (Stream<Path> siblings = Files.list(file.resolveSibling(""))) {
-      return siblings
-          .filter(path -> name.matcher(String.valueOf(path.getFileName())).matches())
-          .sorted(Comparator.reverseOrder())
-          .toList();
-    }
-  }
-
-  private String prefix() {
-    String name = String.valueOf(file.getFileName());
-    return name.substring(0, name.length() - suffix().length()) + "-";
-  }
-
-  /** The extension with its dot, or nothing. */
-  private String suffix() {
-    String name = String.valueOf(file.getFileName());
-    int dot = name.lastIndexOf('.');
-    return dot < 0 ? "" : name.substring(dot);
-  }
 }

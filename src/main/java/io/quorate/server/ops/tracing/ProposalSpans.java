@@ -38,6 +38,11 @@ final class ProposalSpans implements ProposalObserver {
     proposals.put(id, span);
     return new Completion<>() {
       @Override
+      public void committed() {
+        outcome.committed();
+      }
+
+      @Override
       public void done(CommandResponse result) {
         end();
         outcome.done(result);

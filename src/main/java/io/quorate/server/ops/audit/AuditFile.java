@@ -1,0 +1,200 @@
+package io.quorate.server.ops.audit;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
+import io.quorate.platform.files.FileErrors;
+import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.metrics.Counter;
+import io.quorate.server.ops.log.RotatedFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+
+/**
+ * The file of the audit log, behind a bounded queue. Where lines are missing, because the queue was
+ * full or a write has failed, a line says how many. The file is opened for each write, so it
+ * reappears if somebody moves or deletes it. Thread-safe.
+ */
+final class AuditFile {
+  static final int QUEUE_BYTES_MAX = 8 << 20;
+
+  /** The size of one write. It exceeds that of the longest line. */
+  private static final int CHUNK_BYTES_MAX = 256 << 10;
+
+  private static final Set<PosixFilePermission> OWNER_ONLY =
+      PosixFilePermissions.fromString("rw-------");
+
+  private static final Logger LOG = FieldLogger.of(AuditFile.class);
+
+  private final Path path;
+  private final long bytesMax;
+  private final RotatedFiles old;
+  private final Counter written = new Counter();
+  private final Counter dropped = new Counter();
+
+  // Guarded by this: the queue, and the number of lines that are missing after it.
+  private List<byte[]> queue = new ArrayList<>();
+  private int queueBytes;
+  private long missingAfterQueue;
+
+  // Guarded by writing, which no call waits for.
+  private final Object writing = new Object();
+  private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES_MAX);
+  private long unmarked;
+  private boolean failing;
+
+  /**
+   * @param bytesMax the size that the file does not exceed; at least that of one write
+   */
+  AuditFile(Path path, long bytesMax, RotatedFiles old) {
+    this.path = path;
+    this.bytesMax = bytesMax;
+    this.old = old;
+  }
+
+  /** Creates the file, or restricts the existing one and ends a line that a crash has torn. */
+  void prepare() throws IOException {
+    try (FileChannel out = open();
+        FileChannel in = FileChannel.open(path)) {
+      if (isPosix()) {
+        Files.setPosixFilePermissions(path, OWNER_ONLY);
+      }
+      ByteBuffer last = ByteBuffer.allocate(1);
+      if (in.read(last, Math.max(0, in.size() - 1)) == 1 && last.get(0) != '\n') {
+        out.write(ByteBuffer.wrap(new byte[] {'\n'}));
+      }
+    }
+  }
+
+  private FileChannel open() throws IOException {
+    // A rotation would rename a device or a link, such as /dev/stdout, and a pipe would block.
+    if (Files.exists(path, NOFOLLOW_LINKS) && !Files.isRegularFile(path, NOFOLLOW_LINKS)) {
+      throw new IOException("not a regular file");
+    }
+    Set<OpenOption> options = Set.of(CREATE, APPEND, NOFOLLOW_LINKS);
+    return isPosix()
+        ? FileChannel.open(path, options, PosixFilePermissions.asFileAttribute(OWNER_ONLY))
+        : FileChannel.open(path, options);
+  }
+
+  private boolean isPosix() {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+  }
+
+  /** Queues or drops {@code line}, and never blocks. */
+  synchronized void add(byte[] line) {
+    // Once a line is missing, so are all until the next flush, which puts the mark in their place.
+    if (missingAfterQueue > 0 || queueBytes + line.length > QUEUE_BYTES_MAX) {
+      drop();
+    } else {
+      queue.add(line);
+      queueBytes += line.length;
+    }
+  }
+
+  /** Counts a line as missing. */
+  synchronized void drop() {
+    missingAfterQueue++;
+    dropped.increment();
+  }
+
+  /** Writes the queue, or drops what it cannot write. Blocks. */
+  void flush(boolean sync) {
+    synchronized (writing) {
+      List<byte[]> lines;
+      long missing;
+      synchronized (this) {
+        lines = queue;
+        missing = missingAfterQueue;
+        queue = new ArrayList<>();
+        queueBytes = 0;
+        missingAfterQueue = 0;
+      }
+      int done = 0;
+      try {
+        while (done < lines.size()) {
+          done += write(lines.subList(done, lines.size()), false);
+        }
+        unmarked += missing;
+        missing = 0;
+        if (unmarked > 0 || sync) {
+          write(List.of(), sync);
+        }
+      } catch (IOException | RuntimeException e) {
+        dropped.add(lines.size() - done);
+        unmarked += lines.size() - done + missing;
+        if (!failing) {
+          failing = true;
+          LOG.atError()
+              .addKeyValue("path", path)
+              .addKeyValue("error", e instanceof IOException io ? FileErrors.reason(io) : e)
+              .log("cannot write the audit log; dropping its lines");
+        }
+      }
+    }
+  }
+
+  /** Writes the mark if one is due, and as many of {@code lines} as it returns. */
+  private int write(List<byte[]> lines, boolean sync) throws IOException {
+    chunk.clear();
+    if (unmarked > 0) {
+      chunk.put(new AuditLine(Instant.now()).number("dropped", unmarked).finish());
+    }
+    int taken = 0;
+    while (taken < lines.size() && lines.get(taken).length <= chunk.remaining()) {
+      chunk.put(lines.get(taken++));
+    }
+    chunk.flip();
+    if (Files.isRegularFile(path) && Files.size(path) + chunk.remaining() > bytesMax) {
+      old.rotate();
+    }
+    try (FileChannel out = open()) {
+      append(out, chunk);
+      if (sync) {
+        out.force(false);
+      }
+    }
+    if (unmarked > 0) {
+      LOG.atWarn().addKeyValue("count", unmarked).log("lines of the audit log were dropped");
+    }
+    written.add(taken);
+    unmarked = 0;
+    failing = false;
+    return taken;
+  }
+
+  /** Appends all of {@code lines} or nothing, so that a full disk leaves no half of a line. */
+  private static void append(FileChannel out, ByteBuffer lines) throws IOException {
+    long size = out.size();
+    try {
+      while (lines.hasRemaining()) {
+        out.write(lines);
+      }
+    } catch (IOException e) {
+      out.truncate(size);
+      throw e;
+    }
+  }
+
+  /** Counts the lines that were written, without the marks. */
+  Counter written() {
+    return written;
+  }
+
+  /** Counts the lines that were dropped. */
+  Counter dropped() {
+    return dropped;
+  }
+}
