@@ -266,6 +266,7 @@ final class Layers {
           // The tools share tools.cli. None of them imports the server.
           Map.entry("tools.cli", Set.of("base", "platform.files")),
           Map.entry("tools.values", Set.of("base")),
+          Map.entry("tools.inspect", Set.of("base", "proto", "client")),
           Map.entry(
               "tools.ctl",
               Set.of(
