@@ -4,6 +4,7 @@ import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.CommandLine;
 import io.quorate.tools.ctl.session.GlobalFlags;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** All commands. */
 public final class Commands {
@@ -36,6 +37,8 @@ public final class Commands {
           "options",
           "help");
 
+  private static final List<String> ADDED = List.of("ls", "history", "usage", "top");
+
   private Commands() {}
 
   /** The root of all commands, with the global flags. */
@@ -46,7 +49,7 @@ public final class Commands {
         GlobalFlags.ALL,
         null,
         false,
-        new Command.Group(NAMES, Commands::named));
+        new Command.Group(Stream.concat(NAMES.stream(), ADDED.stream()).toList(), ADDED, Commands::named));
   }
 
   private static Command named(String name) {
@@ -63,8 +66,10 @@ public final class Commands {
       case "endpoint" -> EndpointCommands.command();
       case "get" -> GetCommand.command().withKeys();
       case "help" -> InfoCommands.help();
+      case "history" -> HistoryCommand.command().withKeys();
       case "lease" -> LeaseCommands.command();
       case "lock" -> LockCommand.command();
+      case "ls" -> ListCommand.command().withKeys();
       case "make-mirror" -> MirrorCommand.command();
       case "member" -> MemberCommands.command();
       case "move-leader" -> MaintenanceCommands.moveLeader();
@@ -72,7 +77,9 @@ public final class Commands {
       case "put" -> PutCommand.command().withKeys();
       case "role" -> RoleCommands.command();
       case "snapshot" -> SnapshotCommand.command();
+      case "top" -> TopCommand.command();
       case "txn" -> TxnCommand.command();
+      case "usage" -> UsageCommand.command().withKeys();
       case "user" -> UserCommands.command();
       case "version" -> InfoCommands.version();
       case "watch" -> WatchCommand.command().withKeys();

@@ -26,6 +26,19 @@ public enum Format {
     throw new CommandException(Exit.BAD_FEATURE, "unsupported output format");
   }
 
+  /**
+   * For a command that prints aligned columns or JSON: whether it is JSON.
+   *
+   * @throws CommandException if it is neither
+   */
+  public boolean isJsonInsteadOfColumns() {
+    return switch (this) {
+      case JSON -> true;
+      case SIMPLE, TABLE -> false;
+      case FIELDS, PROTOBUF -> throw unsupported();
+    };
+  }
+
   private String label() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -1,9 +1,9 @@
 package io.quorate.tools.ctl.session;
 
 import io.quorate.tools.ctl.flags.Flag;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,11 +39,13 @@ public record Command(
    * The commands of a group.
    *
    * @param names their names in the order of the help
+   * @param added those among them that etcdctl lacks
    * @param named makes the command with one of these names
    */
-  public record Group(List<String> names, Function<String, Command> named) {
+  public record Group(List<String> names, List<String> added, Function<String, Command> named) {
     private static final Group NONE =
         new Group(
+            List.of(),
             List.of(),
             name -> {
               throw new IllegalArgumentException("no command " + name);
@@ -59,13 +61,18 @@ public record Command(
       if (names.contains(name)) {
         return named.apply(name);
       }
-      List<String> found = new ArrayList<>();
-      for (String candidate : names) {
-        if (candidate.startsWith(name)) {
-          found.add(candidate);
-        }
-      }
+      List<String> found = matching(candidate -> candidate.startsWith(name));
       return found.size() == 1 ? named.apply(found.get(0)) : null;
+    }
+
+    /**
+     * The names that pass a test. Added ones count only if no other passes, so that etcdctl's
+     * abbreviations keep their meaning.
+     */
+    public List<String> matching(Predicate<String> test) {
+      List<String> found = names.stream().filter(test).toList();
+      List<String> original = found.stream().filter(name -> !added.contains(name)).toList();
+      return original.isEmpty() ? found : original;
     }
   }
 
@@ -81,7 +88,7 @@ public record Command(
       List<String> names,
       Function<String, Command> named,
       Flag... flags) {
-    return new Command(usage, summary, List.of(flags), null, false, new Group(names, named));
+    return new Command(usage, summary, List.of(flags), null, false, new Group(names, List.of(), named));
   }
 
   /** Returns a copy whose arguments may be any bytes. */

@@ -12,6 +12,7 @@ import io.quorate.client.wire.RpcMethod;
 import io.quorate.client.wire.TlsFiles;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
+import io.quorate.tools.inspect.Inspector;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
 /**
  * A connection to some endpoints, for requests one after the other. Failures have the texts of
@@ -125,6 +127,25 @@ public final class Connection implements AutoCloseable {
           limits.responseBytes());
     }
     return response;
+  }
+
+  /**
+   * Makes one call of an {@link Inspector}.
+   *
+   * @throws CommandException if it fails
+   */
+  public <T> T inspect(Function<Inspector, T> call) {
+    try {
+      return call.apply(new Inspector(channel));
+    } catch (ClientException.Unavailable e) {
+      log.warn("no response in time", "error", String.valueOf(e.getMessage()));
+      throw new CommandException(Exit.ERROR, DEADLINE, e);
+    } catch (ClientException e) {
+      boolean isMissing =
+          e instanceof ClientException.Refused refused
+              && refused.code() == EtcdError.Code.UNIMPLEMENTED;
+      throw new CommandException(Exit.ERROR, isMissing ? String.valueOf(e.getMessage()) : text(e), e);
+    }
   }
 
   private static CommandException tooLarge(String what, long bytes, long most) {

@@ -23,7 +23,9 @@ final class Log {
         DateTimeFormatter.ofPattern(TIME, Locale.ROOT)
             .format(Instant.now().truncatedTo(ChronoUnit.MICROS).atOffset(ZoneOffset.UTC));
     GoJson line = new GoJson().begin('{').name("level").string("warn").name("ts").string(time);
-    to.line(line.name("msg").string(message).name(name).string(value).end('}').toString());
-    to.flush();
+    synchronized (to) {
+      to.line(line.name("msg").string(message).name(name).string(value).end('}').toString());
+      to.flush();
+    }
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.tools.ctl.session;
 import io.quorate.tools.ctl.flags.Environment;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.flags.Flags;
+import io.quorate.tools.ctl.output.Cells;
 import io.quorate.tools.ctl.output.Format;
 import io.quorate.tools.ctl.output.KeyValueText;
 import io.quorate.tools.ctl.output.Output;
@@ -84,6 +85,11 @@ public final class Session {
   /** How keys are printed for people. */
   public KeyValueText keyValueText() {
     return new KeyValueText(flags().isSet("hex"), false, false);
+  }
+
+  /** How keys are printed in columns. */
+  public Cells cells() {
+    return new Cells(flags().isSet("hex"));
   }
 
   /** The output format. Applies the variables at the first call. */

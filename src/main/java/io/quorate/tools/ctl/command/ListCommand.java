@@ -1,0 +1,142 @@
+package io.quorate.tools.ctl.command;
+
+import com.google.protobuf.ByteString;
+import io.quorate.proto.own.Child;
+import io.quorate.proto.own.ChildrenRequest;
+import io.quorate.proto.own.ChildrenResponse;
+import io.quorate.proto.own.KeySummary;
+import io.quorate.proto.own.SearchRequest;
+import io.quorate.proto.own.SearchResponse;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.ctl.flags.Flag;
+import io.quorate.tools.ctl.flags.Flags;
+import io.quorate.tools.ctl.output.Cells;
+import io.quorate.tools.ctl.output.Columns;
+import io.quorate.tools.ctl.output.JsonPages;
+import io.quorate.tools.ctl.session.Command;
+import io.quorate.tools.ctl.session.Connection;
+import io.quorate.tools.ctl.session.Session;
+import io.quorate.tools.ctl.text.GoJson;
+import io.quorate.tools.ctl.text.Typed;
+import io.quorate.tools.inspect.Inspector;
+import java.util.List;
+
+/** {@code ls}: one level of the key tree, or the keys that contain some bytes. */
+final class ListCommand {
+  static final Flag SEPARATOR = Flag.text("separator", "what separates the levels").by("/");
+
+  private static final int PAGE_ROWS_MAX = 1000;
+
+  private ListCommand() {}
+
+  static Command command() {
+    return Command.of(
+        "ls [options] [prefix]",
+        "Lists one level of the key tree, or searches for keys",
+        ListCommand::run,
+        Flag.isSet("ignore-case", "let ASCII letters of --search match in either case")
+            .orLetter("i"),
+        Flag.number("limit", "maximum number of rows; 0 for all"),
+        Flag.isSet("long", "print size, version, revisions and lease").orLetter("l"),
+        Flag.number("rev", "revision to read at; 0 for the latest one"),
+        Flag.text("search", "list the keys of all levels that contain this after the prefix"),
+        SEPARATOR);
+  }
+
+  /** The optional argument of a command. */
+  static ByteString prefix(String command, List<String> arguments) {
+    if (arguments.size() > 1) {
+      throw CommandException.badArguments(command + " command takes at most one prefix");
+    }
+    return arguments.isEmpty() ? ByteString.EMPTY : Typed.bytes(arguments.get(0));
+  }
+
+  static ByteString separator(Flags flags) {
+    if (flags.bytes("separator").isEmpty()) {
+      throw CommandException.badArguments("--separator must not be empty");
+    }
+    return ByteString.copyFrom(flags.bytes("separator").unsafeArray());
+  }
+
+  /** The value of a flag that must not be negative. */
+  static long count(Flags flags, String name) {
+    if (flags.number(name) < 0) {
+      throw CommandException.badArguments("--" + name + " must not be negative");
+    }
+    return flags.number(name);
+  }
+
+  private static void run(Session session, List<String> arguments) {
+    Flags flags = session.flags();
+    if (flags.isSet("ignore-case") && !flags.isGiven("search")) {
+      throw CommandException.badArguments("--ignore-case is only for --search");
+    }
+    ChildrenRequest.Builder request =
+        ChildrenRequest.newBuilder()
+            .setPrefix(prefix("ls", arguments))
+            .setSeparator(separator(flags))
+            .setRevision(count(flags, "rev"));
+    long left = count(flags, "limit") == 0 ? Long.MAX_VALUE : flags.number("limit");
+    boolean isJson = session.format().isJsonInsteadOfColumns();
+    JsonPages json = new JsonPages(session.out(), "children");
+    Columns table =
+        new Columns(session.out(), "SIZE", "VERSION", "CREATED", "MODIFIED", "LEASE", "KEY");
+    Connection connection = session.connect();
+    do {
+      request.setLimit(Math.min(left, PAGE_ROWS_MAX));
+      ChildrenResponse page = connection.inspect(on -> page(on, request.build(), flags));
+      if (isJson) {
+        json.print(page.getHeader(), page.getChildrenList().stream().map(GoJson::of).toList());
+      } else {
+        page.getChildrenList().forEach(child -> print(child, table, session));
+        table.print();
+      }
+      left -= page.getChildrenCount();
+      request.setFrom(page.getNext());
+      if (request.getRevision() == 0) {
+        request.setRevision(page.getHeader().getRevision());
+      }
+    } while (left > 0 && !request.getFrom().isEmpty());
+    if (isJson) {
+      json.end(ChildrenResponse.newBuilder().setNext(request.getFrom()).build());
+    }
+  }
+
+  /** A page of children, or of a search in the same form. */
+  private static ChildrenResponse page(Inspector inspector, ChildrenRequest request, Flags flags) {
+    if (!flags.isGiven("search")) {
+      return inspector.children(request);
+    }
+    SearchResponse found =
+        inspector.search(
+            SearchRequest.newBuilder()
+                .setPrefix(request.getPrefix())
+                .setPart(ByteString.copyFrom(flags.bytes("search").unsafeArray()))
+                .setIgnoreCase(flags.isSet("ignore-case"))
+                .setFrom(request.getFrom())
+                .setLimit(request.getLimit())
+                .setRevision(request.getRevision())
+                .build());
+    ChildrenResponse.Builder page = ChildrenResponse.newBuilder().setHeader(found.getHeader());
+    found.getKeysList().forEach(key -> page.addChildren(Child.newBuilder().setKey(key)));
+    return page.setNext(found.getNext()).build();
+  }
+
+  private static void print(Child child, Columns table, Session session) {
+    KeySummary key = child.getKey();
+    String name = session.cells().bytes(child.hasKey() ? key.getKey() : child.getPrefix());
+    if (!session.flags().isSet("long")) {
+      session.out().line(name);
+    } else if (child.hasKey()) {
+      table.add(
+          Cells.size(key.getValueBytes()),
+          Long.toString(key.getVersion()),
+          Long.toString(key.getCreateRevision()),
+          Long.toString(key.getModRevision()),
+          Cells.lease(key.getLease()),
+          name);
+    } else {
+      table.add(Cells.NONE, Cells.NONE, Cells.NONE, Cells.NONE, Cells.NONE, name);
+    }
+  }
+}
