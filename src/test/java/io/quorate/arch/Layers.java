@@ -278,6 +278,18 @@ final class Layers {
                   "net.dns",
                   "tools.values",
                   "tools.cli")),
+          Map.entry(
+              "tools.console",
+              Set.of(
+                  "base",
+                  "platform.html",
+                  "platform.process",
+                  "proto",
+                  "client",
+                  "tools.cli",
+                  "tools.ctl",
+                  "tools.inspect",
+                  "tools.values")),
           // Its core reads only names; the rest uses the packages that restore a snapshot.
           Map.entry(
               "tools.backup",

@@ -231,7 +231,7 @@ class LauncherTest extends LauncherTree {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"serve", "ctl", "utl", "chaos", "bench"})
+  @ValueSource(strings = {"serve", "ctl", "utl", "console", "chaos", "bench"})
   void realJavaTakesTheFlags(String command) throws Exception {
     makeJar();
     Run run =

@@ -85,10 +85,29 @@ public final class Connector {
    * @param timeout the time-out of each request
    */
   public Connection connect(List<String> endpoints, Duration timeout) {
+    return connect(endpoints, access(), timeout);
+  }
+
+  private Access access() {
     TlsFiles tls = tls();
     boolean isTls = !flags.isSet("insecure-transport") || !tls.isDefault();
     String token = flags.text("auth-jwt-token");
-    return connect(endpoints, new Access(tls, isTls, credentials(token), token), timeout);
+    return new Access(tls, isTls, credentials(token), token);
+  }
+
+  /**
+   * Where and how to connect.
+   *
+   * @param settings the settings of a channel
+   * @param tls what their TLS was made from
+   * @param token the token to use instead of a user; empty for none
+   */
+  public record Target(ChannelSettings settings, TlsFiles tls, String token) {}
+
+  /** What the flags say, for a program that opens its own channels. */
+  public Target target() {
+    Access access = access();
+    return new Target(settings(endpoints(), access, timeout()), access.tls(), access.token());
   }
 
   /** The TLS settings that the flags give. */
@@ -121,23 +140,26 @@ public final class Connector {
   /** How to get in: TLS, also for endpoints without a scheme, and a user or a token. */
   record Access(TlsFiles tls, boolean isTls, Optional<Credentials> user, String token) {}
 
-  private Connection connect(List<String> endpoints, Access access, Duration timeout) {
+  private static ChannelSettings settings(List<String> endpoints, Access access, Duration timeout) {
     if (timeout.isNegative() || timeout.isZero()) {
       throw new CommandException(Exit.ERROR, Connection.DEADLINE);
     }
     Duration most =
         timeout.compareTo(ClientBuilder.TIMEOUT_MAX) < 0 ? timeout : ClientBuilder.TIMEOUT_MAX;
-    ChannelSettings settings =
-        new ChannelSettings(
-            TlsFiles.usable(Endpoints.parse(endpoints, access.isTls())),
-            access.tls().settings(),
-            access.user(),
-            new Timeouts(most, most),
-            false,
-            1);
+    return new ChannelSettings(
+        TlsFiles.usable(Endpoints.parse(endpoints, access.isTls())),
+        access.tls().settings(),
+        access.user(),
+        new Timeouts(most, most),
+        false,
+        1);
+  }
+
+  private Connection connect(List<String> endpoints, Access access, Duration timeout) {
+    ChannelSettings settings = settings(endpoints, access, timeout);
     Connection.Limits limits =
         new Connection.Limits(
-            most,
+            settings.timeouts().call(),
             limit("max-request-bytes", REQUEST_BYTES_MAX),
             limit("max-recv-bytes", Integer.MAX_VALUE));
     Connection connection = Connection.open(settings, access.tls(), limits, new Log(err));

@@ -1,0 +1,200 @@
+package io.quorate.tools.console;
+
+import com.google.protobuf.ByteString;
+import io.quorate.client.Client;
+import io.quorate.client.ClientBuilder;
+import io.quorate.client.wire.ChannelSettings;
+import io.quorate.client.wire.ChannelSettings.Credentials;
+import io.quorate.client.wire.ChannelSettings.Timeouts;
+import io.quorate.client.wire.Endpoint;
+import io.quorate.client.wire.GrpcChannel;
+import io.quorate.client.wire.RpcMethods;
+import io.quorate.client.wire.TlsFiles;
+import io.quorate.proto.etcd.KeyValue;
+import io.quorate.proto.etcd.RangeRequest;
+import io.quorate.proto.etcd.RangeResponse;
+import io.quorate.tools.console.Failure.Code;
+import io.quorate.tools.ctl.session.Connector.Target;
+import io.quorate.tools.inspect.Inspector;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The connections of one user to the cluster and to each of its members. Thread-safe. */
+final class Cluster implements AutoCloseable {
+  /** The time-out of a scan or a defragmentation. */
+  static final Duration LONG_CALL_MAX = Duration.ofMinutes(30);
+
+  private final Target target;
+  private final Link any;
+  private final Map<Endpoint, Link> members = new HashMap<>();
+
+  /**
+   * Starts to connect.
+   *
+   * @throws IllegalArgumentException if the TLS files cannot be used
+   */
+  Cluster(Target target) {
+    this.target = target;
+    ChannelSettings given = target.settings();
+    Duration call = given.timeouts().call();
+    // A client of endpoints without TLS would follow the member list to others without.
+    boolean syncs = !wantsTls() || given.endpoints().stream().allMatch(Endpoint::isTls);
+    // Half of the time is left for another member if one does not respond.
+    Timeouts timeouts = new Timeouts(call, call.dividedBy(2));
+    any =
+        link(
+            GrpcChannel.open(
+                new ChannelSettings(
+                    given.endpoints(), given.tls(), given.credentials(), timeouts, syncs, 1)),
+            false);
+  }
+
+  private Link link(GrpcChannel channel, boolean givesUp) {
+    if (!target.token().isEmpty()) {
+      channel.useToken(target.token());
+    }
+    return new Link(channel, target.settings().timeouts().call(), givesUp);
+  }
+
+  private boolean wantsTls() {
+    return !target.tls().isDefault() || endpoints().stream().anyMatch(Endpoint::isTls);
+  }
+
+  /** The endpoints of the flags. */
+  List<Endpoint> endpoints() {
+    return target.settings().endpoints();
+  }
+
+  TlsFiles tls() {
+    return target.tls();
+  }
+
+  Optional<String> user() {
+    return target.settings().credentials().map(Credentials::user);
+  }
+
+  /**
+   * The endpoint of an advertised URL, unless it would get the credentials in clear text although
+   * TLS is configured. A socket is a file on another machine, and a client of sockets alone is not
+   * meant to use the network.
+   */
+  Optional<Endpoint> usable(String url) {
+    try {
+      return Optional.of(Endpoint.parse(url))
+          .filter(found -> found.isTls() || !wantsTls())
+          .filter(found -> !found.isUnix() && !endpoints().stream().allMatch(Endpoint::isUnix));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Calls to whichever member is ready. */
+  Link any() {
+    return any;
+  }
+
+  Inspector inspector() {
+    return new Inspector(any.channel());
+  }
+
+  /** Calls to one endpoint, which is one of the flags or {@link #usable}. */
+  synchronized Link at(Endpoint endpoint) {
+    if (isClosed()) {
+      throw new Failure(Code.UNAVAILABLE, "the connection was closed");
+    }
+    ChannelSettings settings =
+        target
+            .settings()
+            .withEndpoints(List.of(endpoint))
+            .with(new Timeouts(LONG_CALL_MAX, LONG_CALL_MAX));
+    return members.computeIfAbsent(
+        endpoint, same -> link(any.channel().openSibling(settings), true));
+  }
+
+  /** Closes the connections of {@link #at} to all other endpoints. */
+  synchronized void retain(List<Endpoint> endpoints) {
+    members.forEach(
+        (endpoint, link) -> {
+          if (!endpoints.contains(endpoint)) {
+            link.channel().close();
+          }
+        });
+    members.keySet().retainAll(endpoints);
+  }
+
+  /** Opens a client for a watch, which may use {@code others} besides the flags' endpoints. */
+  Client client(List<Endpoint> others) {
+    List<Endpoint> all = Stream.concat(endpoints().stream(), others.stream()).distinct().toList();
+    ClientBuilder builder = target.tls().client(all).token(target.token());
+    return target
+        .settings()
+        .credentials()
+        .map(who -> builder.user(who.user(), who.password()))
+        .orElse(builder)
+        .open();
+  }
+
+  /** Reads a key at a revision, or for 0 now. */
+  RangeResponse read(ByteString key, long revision) {
+    try {
+      return any.call(RpcMethods.RANGE, range(key, revision).build());
+    } catch (Failure e) {
+      if (e.code() != Code.COMPACTED) {
+        throw e;
+      }
+      // A compaction keeps the version that was current, however old it is.
+      RangeResponse kept = any.call(RpcMethods.RANGE, range(key, oldest(key, revision)).build());
+      if (found(kept).filter(kv -> kv.getModRevision() <= revision).isEmpty()) {
+        throw e;
+      }
+      return kept;
+    }
+  }
+
+  /** Finds the oldest revision that can be read by bisection, since etcd does not report it. */
+  private long oldest(ByteString key, long compacted) {
+    long low = compacted;
+    long high = revision(key, 0);
+    while (high - low > 1) {
+      long middle = low + (high - low) / 2;
+      try {
+        revision(key, middle);
+        high = middle;
+      } catch (Failure e) {
+        if (e.code() != Code.COMPACTED) {
+          throw e;
+        }
+        low = middle;
+      }
+    }
+    return high;
+  }
+
+  /** The revision of the store. Fails unless {@code key} can be read {@code at} a revision. */
+  long revision(ByteString key, long at) {
+    RangeRequest request = range(key, at).setCountOnly(true).build();
+    return any.call(RpcMethods.RANGE, request).getHeader().getRevision();
+  }
+
+  static RangeRequest.Builder range(ByteString key, long revision) {
+    return RangeRequest.newBuilder().setKey(key).setRevision(revision);
+  }
+
+  static Optional<KeyValue> found(RangeResponse response) {
+    return response.getKvsList().stream().findFirst();
+  }
+
+  boolean isClosed() {
+    return any.channel().isClosed();
+  }
+
+  @Override
+  public synchronized void close() {
+    retain(List.of());
+    any.channel().close();
+  }
+}

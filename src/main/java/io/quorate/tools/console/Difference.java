@@ -1,0 +1,104 @@
+package io.quorate.tools.console;
+
+import com.google.protobuf.ByteString;
+import io.quorate.platform.html.SafeText;
+import io.quorate.proto.etcd.KeyValue;
+import io.quorate.tools.console.LineDiff.Line;
+import io.quorate.tools.values.Decoded;
+import io.quorate.tools.values.Format;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The difference of two revisions of a key. */
+final class Difference {
+  private static final int CONTEXT_LINES = 3;
+  private static final int COMPARED_LINES_MAX = 100_000;
+  private static final int SHOWN_LINES_MAX = 2_000;
+  private static final int LINE_CHARS_MAX = 2_000;
+
+  private Difference() {}
+
+  static Json of(Cluster cluster, Request request) {
+    ByteString key = request.key();
+    Optional<Format> wanted = Shown.format(request);
+    ByteString from = value(cluster, key, request.revision("from"));
+    ByteString to = value(cluster, key, request.integer("to", 0));
+    Shown older = new Shown(key, from);
+    Shown newer = new Shown(key, to);
+    boolean isHidden = older.isHidden(request) || newer.isHidden(request);
+    Json json = new Json().flag("hidden", isHidden).flag("same", from.equals(to));
+    if (isHidden) {
+      return add(json, List.of(), false);
+    }
+    Decoded a = older.as(wanted);
+    Decoded b = newer.as(wanted);
+    if (wanted.isEmpty() && !from.equals(to) && a.text().equals(b.text())) {
+      // Decoding has hidden the difference, such as one in the spaces of JSON.
+      wanted = Optional.of(older.isEditable() && newer.isEditable() ? Format.TEXT : Format.HEX);
+      a = older.as(wanted);
+      b = newer.as(wanted);
+    }
+    List<String> before = lines(a);
+    List<String> after = lines(b);
+    boolean isCut =
+        a.isCut() || b.isCut() || Math.max(before.size(), after.size()) == COMPARED_LINES_MAX;
+    json.text("format", Shown.name((to.isEmpty() ? a : b).format()));
+    return add(json, LineDiff.of(before, after), isCut);
+  }
+
+  private static ByteString value(Cluster cluster, ByteString key, long revision) {
+    return Cluster.found(cluster.read(key, revision))
+        .map(KeyValue::getValue)
+        .orElse(ByteString.EMPTY);
+  }
+
+  /** A line feed at the end begins an empty line, so that it makes a difference. */
+  private static List<String> lines(Decoded value) {
+    String text = value.text();
+    return text.isEmpty() ? List.of() : (text + "\n").lines().limit(COMPARED_LINES_MAX).toList();
+  }
+
+  private static Json add(Json json, List<Line> all, boolean isInputCut) {
+    List<Json> shown = new ArrayList<>();
+    boolean isCut = isInputCut;
+    int skipped = 0;
+    for (int at = 0; at < all.size(); at++) {
+      if (!isNearChange(all, at)) {
+        skipped++;
+      } else if (shown.size() + (skipped > 0 ? 2 : 1) > SHOWN_LINES_MAX) {
+        isCut = true;
+        break;
+      } else {
+        if (skipped > 0) {
+          shown.add(new Json().text("op", "@").number("skipped", skipped));
+          skipped = 0;
+        }
+        shown.add(line(all.get(at)));
+        isCut |= all.get(at).text().length() > LINE_CHARS_MAX;
+      }
+    }
+    return json.number("added", (int) all.stream().filter(line -> line.op() == '+').count())
+        .number("removed", (int) all.stream().filter(line -> line.op() == '-').count())
+        .flag("truncated", isCut)
+        .objects("lines", shown);
+  }
+
+  private static boolean isNearChange(List<Line> all, int at) {
+    return all
+        .subList(Math.max(0, at - CONTEXT_LINES), Math.min(all.size(), at + CONTEXT_LINES + 1))
+        .stream()
+        .anyMatch(line -> line.op() != ' ');
+  }
+
+  private static Json line(Line line) {
+    Json json = new Json().text("op", String.valueOf(line.op()));
+    if (line.op() != '+') {
+      json.number("from", line.from() + 1);
+    }
+    if (line.op() != '-') {
+      json.number("to", line.to() + 1);
+    }
+    return json.text("text", SafeText.truncate(line.text(), LINE_CHARS_MAX));
+  }
+}

@@ -1,0 +1,142 @@
+package io.quorate.tools.console;
+
+import com.google.protobuf.ByteString;
+import io.quorate.base.Bytes;
+import io.quorate.platform.html.SafeText;
+import io.quorate.proto.etcd.KeyValue;
+import io.quorate.proto.own.KeySummary;
+import io.quorate.tools.ctl.text.GoJson;
+import io.quorate.tools.values.Values;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** An object for the page. Integers of 64 bits are strings, since JavaScript would round them. */
+final class Json {
+  private static final int SHOWN_BYTES_MAX = 1024;
+
+  private final Map<String, Object> fields = new LinkedHashMap<>();
+
+  /** Describes a key. */
+  static Json of(KeySummary key) {
+    Json json =
+        new Json()
+            .bytes("key", key.getKey())
+            .integer("createRevision", key.getCreateRevision())
+            .integer("modRevision", key.getModRevision())
+            .integer("version", key.getVersion())
+            .id("lease", key.getLease());
+    return key.getValueBytes() < 0 ? json : json.integer("size", key.getValueBytes());
+  }
+
+  /** Describes a key, without its value. */
+  static Json of(KeyValue kv) {
+    return of(kv, kv.getValue().size());
+  }
+
+  /** Describes a key whose value was left out; {@code size} is -1 if it is unknown. */
+  static Json of(KeyValue kv, long size) {
+    return of(
+        KeySummary.newBuilder()
+            .setKey(kv.getKey())
+            .setCreateRevision(kv.getCreateRevision())
+            .setModRevision(kv.getModRevision())
+            .setVersion(kv.getVersion())
+            .setLease(kv.getLease())
+            .setValueBytes(size)
+            .build());
+  }
+
+  /** Any bytes as one line of bounded length. */
+  static String shown(ByteString bytes) {
+    int size = Math.min(bytes.size(), SHOWN_BYTES_MAX);
+    String line = Values.line(Bytes.wrap(bytes.substring(0, size).toByteArray()));
+    return size < bytes.size() ? line + "…" : line;
+  }
+
+  static String base64(ByteString bytes) {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray());
+  }
+
+  /** Adds a text as it is. */
+  Json text(String name, String text) {
+    return put(name, text);
+  }
+
+  /** Adds a text from the cluster, with its invisible characters escaped. */
+  Json label(String name, String text) {
+    return put(name, SafeText.escapeInvisible(text));
+  }
+
+  Json labels(String name, List<String> texts) {
+    return put(name, texts.stream().map(SafeText::escapeInvisible).toList());
+  }
+
+  Json integer(String name, long value) {
+    return put(name, Long.toString(value));
+  }
+
+  Json id(String name, long id) {
+    return put(name, Long.toHexString(id));
+  }
+
+  /** Adds bytes both exactly and as text. */
+  Json bytes(String name, ByteString bytes) {
+    return put(name, ofBytes(bytes));
+  }
+
+  static Json ofBytes(ByteString bytes) {
+    return new Json().text("b64", base64(bytes)).text("text", shown(bytes));
+  }
+
+  Json flag(String name, boolean value) {
+    return put(name, value);
+  }
+
+  Json number(String name, int value) {
+    return put(name, value);
+  }
+
+  /** Adds numbers, of which those that are not finite become null. */
+  Json numbers(String name, List<Double> values) {
+    return put(name, values);
+  }
+
+  Json object(String name, Json value) {
+    return put(name, value);
+  }
+
+  Json objects(String name, List<Json> values) {
+    return put(name, values);
+  }
+
+  private Json put(String name, Object value) {
+    fields.put(name, value);
+    return this;
+  }
+
+  private static GoJson write(GoJson out, Object value) {
+    if (value instanceof Json json) {
+      out.begin('{');
+      json.fields.forEach((name, field) -> write(out.name(name), field));
+      return out.end('}');
+    }
+    if (value instanceof List<?> list) {
+      out.begin('[');
+      list.forEach(each -> write(out, each));
+      return out.end(']');
+    }
+    if (value instanceof String text) {
+      return out.string(text);
+    }
+    boolean isGap = value instanceof Double number && !Double.isFinite(number);
+    return out.raw(isGap ? "null" : value.toString());
+  }
+
+  /** The object in one line. */
+  @Override
+  public String toString() {
+    return write(new GoJson(), this).toString();
+  }
+}

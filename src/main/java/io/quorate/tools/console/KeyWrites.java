@@ -1,0 +1,89 @@
+package io.quorate.tools.console;
+
+import com.google.protobuf.ByteString;
+import io.quorate.client.wire.RpcMethods;
+import io.quorate.proto.etcd.Compare;
+import io.quorate.proto.etcd.DeleteRangeRequest;
+import io.quorate.proto.etcd.KeyValue;
+import io.quorate.proto.etcd.PutRequest;
+import io.quorate.proto.etcd.RequestOp;
+import io.quorate.proto.etcd.TxnRequest;
+import io.quorate.proto.etcd.TxnResponse;
+import io.quorate.tools.console.Failure.Code;
+import java.util.Optional;
+
+/**
+ * Changes of one key. Each takes effect only if the key still has the {@code modRevision} that the
+ * operator saw, where 0 means that it does not exist.
+ */
+final class KeyWrites {
+  private KeyWrites() {}
+
+  static Json put(Cluster cluster, Request request) {
+    ByteString value = ByteString.copyFromUtf8(request.text("text"));
+    long seen = request.integer("modRevision");
+    Optional<KeyValue> current = Cluster.found(cluster.read(request.key(), 0));
+    if (current.map(KeyValue::getModRevision).orElse(0L) != seen) {
+      return conflict(current);
+    }
+    // Any other value was shown decoded or escaped, and that text must not replace it.
+    current.ifPresent(KeyViews::editable);
+    return write(cluster, request, put(request, value), seen == 0 ? "Created" : "Changed");
+  }
+
+  /** Copies the bytes of an older revision, which never pass through the page. */
+  static Json restore(Cluster cluster, Request request) {
+    long revision = request.revision("revision");
+    ByteString value = KeyViews.existing(cluster.read(request.key(), revision)).getValue();
+    String what = "Put the value of revision " + revision + " back into";
+    return write(cluster, request, put(request, value), what);
+  }
+
+  static Json delete(Cluster cluster, Request request) {
+    request.revision("modRevision");
+    DeleteRangeRequest.Builder delete = DeleteRangeRequest.newBuilder().setKey(request.key());
+    return write(cluster, request, RequestOp.newBuilder().setRequestDeleteRange(delete), "Deleted");
+  }
+
+  private static RequestOp.Builder put(Request request, ByteString value) {
+    return RequestOp.newBuilder()
+        .setRequestPut(
+            PutRequest.newBuilder()
+                .setKey(request.key())
+                .setValue(value)
+                .setIgnoreLease(request.integer("modRevision") != 0));
+  }
+
+  private static Json write(Cluster cluster, Request request, RequestOp.Builder op, String what) {
+    ByteString key = request.key();
+    TxnRequest txn =
+        TxnRequest.newBuilder()
+            .addCompare(
+                Compare.newBuilder()
+                    .setKey(key)
+                    .setTarget(Compare.CompareTarget.MOD)
+                    .setResult(Compare.CompareResult.EQUAL)
+                    .setModRevision(request.integer("modRevision")))
+            .addSuccess(op)
+            .addFailure(RequestOp.newBuilder().setRequestRange(Cluster.range(key, 0)))
+            .build();
+    TxnResponse response = cluster.any().call(RpcMethods.TXN, txn);
+    if (!response.getSucceeded()) {
+      return conflict(Cluster.found(response.getResponses(0).getResponseRange()));
+    }
+    long revision = response.getHeader().getRevision();
+    return new Json()
+        .text("message", what + " " + Json.shown(key) + " at revision " + revision + ".")
+        .integer("revision", revision);
+  }
+
+  private static Json conflict(Optional<KeyValue> current) {
+    String why =
+        current
+            .map(kv -> "the key was changed at revision " + kv.getModRevision())
+            .orElse("the key was deleted");
+    Failure lost = new Failure(Code.CONFLICT, why + ", so nothing was written");
+    Json json = new Json().object("error", lost.json());
+    return current.map(kv -> json.object("current", Json.of(kv))).orElse(json);
+  }
+}

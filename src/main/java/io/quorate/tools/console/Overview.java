@@ -1,0 +1,122 @@
+package io.quorate.tools.console;
+
+import io.quorate.proto.etcd.AlarmMember;
+import io.quorate.proto.etcd.Member;
+import io.quorate.proto.etcd.StatusResponse;
+import io.quorate.tools.console.Sample.Down;
+import io.quorate.tools.console.Sample.Read;
+import io.quorate.tools.console.Sample.Seen;
+import io.quorate.tools.console.Sample.Unread;
+import io.quorate.tools.console.Sample.Up;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The members and their health. */
+final class Overview {
+  private Overview() {}
+
+  static Json of(Monitor monitor, Request request) {
+    long since = request.integer("since", 0);
+    Sample sample = monitor.latest();
+    Json json =
+        new Json()
+            .integer("time", sample.millis())
+            .integer("intervalMillis", Monitor.INTERVAL.toMillis());
+    sample.problem().ifPresent(why -> json.object("problem", why.json()));
+    sample.newest().ifPresent(status -> json.id("clusterId", status.getHeader().getClusterId()));
+    sample
+        .up()
+        .mapToLong(up -> up.status().getHeader().getRevision())
+        .max()
+        .ifPresent(revision -> json.integer("revision", revision));
+    if (sample.leader() != 0) {
+      json.id("leader", sample.leader());
+    }
+    List<Json> members = new ArrayList<>();
+    for (Seen seen : sample.members()) {
+      Json series = monitor.timeline().series(seen.member().getID(), since, sample.millis());
+      members.add(member(sample, seen).object("series", series));
+    }
+    return json.objects("members", members)
+        .objects("alarms", sample.alarms().stream().map(Overview::alarm).toList())
+        .objects("leaderChanges", monitor.timeline().leaderChanges());
+  }
+
+  private static Json alarm(AlarmMember alarm) {
+    return new Json().id("member", alarm.getMemberID()).text("type", alarm.getAlarm().name());
+  }
+
+  private static Json member(Sample sample, Seen seen) {
+    Member member = seen.member();
+    List<String> alarms =
+        sample.alarms().stream()
+            .filter(alarm -> alarm.getMemberID() == member.getID())
+            .map(alarm -> alarm.getAlarm().name())
+            .toList();
+    Json json =
+        new Json()
+            .id("id", member.getID())
+            .label("name", member.getName())
+            .labels("clientUrls", member.getClientURLsList())
+            .labels("peerUrls", member.getPeerURLsList())
+            .text("role", role(sample, seen))
+            .flag("up", seen instanceof Up)
+            .labels("alarms", alarms)
+            .labels("errors", List.of());
+    if (seen instanceof Down down) {
+      json.label("reason", down.why().text()).text("reasonCode", down.why().code().label());
+    } else if (seen instanceof Up up) {
+      addMetrics(json, up);
+      addStatus(json, sample, up.status());
+    }
+    return json;
+  }
+
+  private static String role(Sample sample, Seen seen) {
+    if (seen.member().getIsLearner()) {
+      return "learner";
+    }
+    if (seen instanceof Down) {
+      return "unknown";
+    }
+    return sample.leader() == seen.member().getID() ? "leader" : "follower";
+  }
+
+  private static void addStatus(Json json, Sample sample, StatusResponse status) {
+    long applied = sample.up().mapToLong(up -> up.status().getRaftAppliedIndex()).max().orElse(0);
+    json.label("version", status.getVersion())
+        .label("storageVersion", status.getStorageVersion())
+        .integer("term", status.getRaftTerm())
+        .integer("index", status.getRaftIndex())
+        .integer("appliedIndex", status.getRaftAppliedIndex())
+        .integer("revision", status.getHeader().getRevision())
+        .integer("lag", applied - status.getRaftAppliedIndex())
+        .integer("dbSize", status.getDbSize())
+        .integer("dbSizeInUse", status.getDbSizeInUse())
+        .labels("errors", status.getErrorsList());
+    if (status.getDbSizeQuota() > 0) {
+      json.integer("quota", status.getDbSizeQuota());
+    }
+  }
+
+  private static void addMetrics(Json json, Up up) {
+    if (up.scrape() instanceof Unread unread) {
+      json.label("metricsReason", unread.why());
+    } else if (up.scrape() instanceof Read read) {
+      Metrics metrics = read.metrics();
+      json.text("product", metrics.quorateVersion().isPresent() ? "quorate" : "etcd")
+          .label("productVersion", metrics.quorateVersion().orElse(up.status().getVersion()))
+          .flag("callLatencies", metrics.hasCallLatencies());
+      addSize(json, "heapUsed", read.heapBytes());
+      addSize(json, "resident", metrics.value(Metrics.RESIDENT));
+      // Before 3.6 the status has no quota.
+      addSize(json, "quota", metrics.value(Metrics.QUOTA));
+    }
+  }
+
+  private static void addSize(Json json, String name, double bytes) {
+    if (bytes > 0) {
+      json.integer(name, (long) bytes);
+    }
+  }
+}

@@ -1,0 +1,58 @@
+package io.quorate.tools.console;
+
+import io.quorate.client.wire.Endpoint;
+import io.quorate.proto.etcd.AlarmMember;
+import io.quorate.proto.etcd.Member;
+import io.quorate.proto.etcd.StatusResponse;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The cluster at one moment.
+ *
+ * @param millis the time, since 1970
+ * @param members the members, by name
+ * @param alarms the alarms that are raised
+ * @param problem why the list of members is that of an earlier sample
+ */
+record Sample(
+    long millis, List<Seen> members, List<AlarmMember> alarms, Optional<Failure> problem) {
+  /** A member. */
+  sealed interface Seen {
+    Member member();
+  }
+
+  /** A member that has not reported its status. */
+  record Down(Member member, Failure why) implements Seen {}
+
+  /** A member that has reported its status at an endpoint. */
+  record Up(Member member, Endpoint endpoint, StatusResponse status, Scrape scrape)
+      implements Seen {}
+
+  /** The metrics of a member, or why there are none. */
+  sealed interface Scrape {}
+
+  /** The metrics, and the bytes of the heap or NaN. */
+  record Read(Metrics metrics, double heapBytes) implements Scrape {}
+
+  record Unread(String why) implements Scrape {}
+
+  Stream<Up> up() {
+    return members.stream().filter(Up.class::isInstance).map(Up.class::cast);
+  }
+
+  /** The status with the newest term, preferably one that knows a leader. */
+  Optional<StatusResponse> newest() {
+    return up().map(Up::status)
+        .max(
+            Comparator.comparingLong(StatusResponse::getRaftTerm)
+                .thenComparing(status -> status.getLeader() != 0));
+  }
+
+  /** The id of the leader; 0 if none is known. */
+  long leader() {
+    return newest().map(StatusResponse::getLeader).orElse(0L);
+  }
+}

@@ -1,0 +1,105 @@
+package io.quorate.tools.console;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.google.protobuf.ByteString;
+import io.quorate.base.Bytes;
+import io.quorate.platform.html.SafeText;
+import io.quorate.tools.values.Decoded;
+import io.quorate.tools.values.Format;
+import io.quorate.tools.values.Values;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** A value as the page may see it. */
+final class Shown {
+  private static final int TEXT_CHARS_MAX = 256 * 1024;
+  private static final int PREVIEW_CHARS_MAX = 200;
+
+  private static final Pattern SECRET_KEY =
+      Pattern.compile("secret|passw|credential|token|private.?key", Pattern.CASE_INSENSITIVE);
+
+  private final Bytes value;
+  private final Decoded natural;
+  private final boolean isSecret;
+
+  Shown(ByteString key, ByteString value) {
+    this.value = Bytes.wrap(value.toByteArray());
+    this.natural = Values.decode(this.value);
+    this.isSecret = natural.isSecret() || SECRET_KEY.matcher(key.toString(ISO_8859_1)).find();
+  }
+
+  /** The format that a request asks for, if any. */
+  static Optional<Format> format(Request request) {
+    if (!request.has("format")) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Stream.of(Format.values())
+            .filter(format -> name(format).equals(request.text("format")))
+            .findFirst()
+            .orElseThrow(() -> Request.bad("format is unknown")));
+  }
+
+  static String name(Format format) {
+    return format.name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Whether it is a secret that the request has not asked for. */
+  boolean isHidden(Request request) {
+    return isSecret && !request.isSet("reveal");
+  }
+
+  Decoded as(Optional<Format> wanted) {
+    return wanted
+        .filter(format -> format != natural.format())
+        .map(format -> Values.decode(value, format))
+        .orElse(natural);
+  }
+
+  private boolean isText() {
+    return switch (natural.format()) {
+      case JSON, YAML, TEXT -> true;
+      default -> false;
+    };
+  }
+
+  /** Whether a text field gives back the same bytes: not so for controls or invalid UTF-8. */
+  boolean isEditable() {
+    return isText() && as(Optional.of(Format.TEXT)).text().equals(value.utf8());
+  }
+
+  /** One short line. */
+  String preview() {
+    // A character has at most four bytes.
+    Bytes begin = value.slice(0, Math.min(value.size(), 4 * PREVIEW_CHARS_MAX));
+    String line = isText() ? Values.line(begin) : natural.description();
+    return SafeText.truncate(line, PREVIEW_CHARS_MAX);
+  }
+
+  Json json(Request request) {
+    Optional<Format> wanted = format(request);
+    Format second = natural.format() == Format.JSON ? Format.YAML : Format.TEXT;
+    Stream<Format> formats =
+        Stream.of(natural.format(), second, Format.TEXT, Format.HEX).distinct();
+    Json json =
+        new Json()
+            .integer("size", value.size())
+            .text("kind", natural.description())
+            .flag("secret", isSecret)
+            .flag("hidden", isHidden(request))
+            .labels("formats", formats.map(Shown::name).toList())
+            .flag("editable", isEditable());
+    if (isHidden(request)) {
+      return json;
+    }
+    Decoded decoded = as(wanted);
+    String text =
+        request.isSet("full") ? decoded.text() : SafeText.truncate(decoded.text(), TEXT_CHARS_MAX);
+    return json.text("format", name(decoded.format()))
+        .text("text", text)
+        .flag("truncated", decoded.isCut() || text.length() < decoded.text().length());
+  }
+}

@@ -1,0 +1,81 @@
+package io.quorate.tools.console;
+
+import io.quorate.tools.console.Failure.Code;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** A bounded pool of threads with a bounded queue. */
+final class Workers implements Executor, AutoCloseable {
+  private static final int QUEUE_TASKS_MAX = 512;
+  private static final long IDLE_SECONDS_MAX = 60;
+
+  private final ThreadPoolExecutor pool;
+
+  /** The answer to a question about a subject, which may still be on its way. */
+  record Result<S, A>(S subject, Future<A> answer) {
+    /** Waits for the answer, or throws a {@link Failure}. */
+    A get() {
+      try {
+        return answer.get();
+      } catch (ExecutionException | CancellationException e) {
+        throw Failure.of(e);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new Failure(Code.UNAVAILABLE, "the call was interrupted");
+      }
+    }
+
+    A orElse(Function<Failure, A> replacement) {
+      try {
+        return get();
+      } catch (Failure e) {
+        return replacement.apply(e);
+      }
+    }
+  }
+
+  Workers(String name, int threadsMax) {
+    pool =
+        new ThreadPoolExecutor(
+            threadsMax,
+            threadsMax,
+            IDLE_SECONDS_MAX,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(QUEUE_TASKS_MAX),
+            threads(name));
+    pool.allowCoreThreadTimeOut(true);
+  }
+
+  static ThreadFactory threads(String name) {
+    return work -> {
+      Thread thread = new Thread(work, name);
+      thread.setDaemon(true);
+      return thread;
+    };
+  }
+
+  /** Starts to ask about all subjects, in their order. Each question must have a time-out. */
+  <S, A> List<Result<S, A>> ask(List<S> subjects, Function<S, A> question) {
+    return subjects.stream()
+        .map(subject -> new Result<>(subject, pool.submit(() -> question.apply(subject))))
+        .toList();
+  }
+
+  @Override
+  public void execute(Runnable work) {
+    pool.execute(work);
+  }
+
+  @Override
+  public void close() {
+    pool.shutdownNow();
+  }
+}

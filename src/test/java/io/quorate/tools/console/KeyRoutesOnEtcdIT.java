@@ -1,0 +1,11 @@
+package io.quorate.tools.console;
+
+import org.junit.jupiter.api.Tag;
+
+@Tag("clusters")
+class KeyRoutesOnEtcdIT extends KeyRoutesTest {
+  @Override
+  protected boolean usesEtcd() {
+    return true;
+  }
+}

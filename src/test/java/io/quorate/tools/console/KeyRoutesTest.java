@@ -1,0 +1,273 @@
+package io.quorate.tools.console;
+
+import static io.quorate.testkit.Stages.get;
+import static io.quorate.tools.console.ApiClient.b64;
+import static io.quorate.tools.console.ApiClient.error;
+import static io.quorate.tools.console.ApiClient.texts;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.base.Bytes;
+import io.quorate.client.Delete;
+import io.quorate.client.Interval;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Put;
+import io.quorate.testkit.StoreFixture;
+import io.quorate.tools.console.ApiClient.Events;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** The routes for keys and leases, over HTTP. */
+class KeyRoutesTest extends StoreFixture {
+  private static final Bytes BINARY = Bytes.wrap(new byte[] {'a', 0, (byte) 0xff, '\r', 0x1b});
+  private static final long LARGE_ID = (1L << 62) + 1;
+
+  private ApiClient api;
+
+  @BeforeAll
+  void startConsole() {
+    api = new ApiClient(endpoint(), "--allow-writes");
+  }
+
+  @AfterAll
+  void stopConsole() {
+    api.close();
+  }
+
+  private long put(String key, String value) {
+    return get(client.put(key, value)).revision();
+  }
+
+  private KeyValue stored(String key) {
+    return get(client.get(key)).orElseThrow();
+  }
+
+  @Test
+  void pagesThroughTheTreeAndTheSearch() {
+    List.of("/a/1", "/a/2", "/b", "/c/Deep/x", "other").forEach(key -> put(key, "v"));
+    JsonNode first = api.get("tree", "prefix", b64("/"), "limit", 2);
+    JsonNode second = api.get("tree", "prefix", b64("/"), "from", first.get("next"));
+    assertThat(texts(first.get("children"), "/name")).containsExactly("a/", "b");
+    assertThat(first.at("/children/0/prefix/b64").asText()).isEqualTo(b64("/a/"));
+    assertThat(first.at("/children/1/version").textValue()).isEqualTo("1");
+    assertThat(texts(second.get("children"), "/name")).containsExactly("c/");
+    assertThat(second.has("next")).isFalse();
+    assertThat(texts(api.get("search", "part", b64("deep")).get("keys"), "/key/text"))
+        .containsExactly("/c/Deep/x");
+    assertThat(api.get("search", "part", b64("deep"), "matchCase", 1).get("keys")).isEmpty();
+  }
+
+  @Test
+  void showsAnyBytesAsTextAndKeepsThemExact() {
+    Bytes key = Bytes.utf8("<b>\u202e\n").concat(BINARY).concat(Bytes.utf8("k".repeat(20_000)));
+    get(client.put(key, BINARY));
+    JsonNode listed = api.get("tree").at("/children/0/key");
+    assertThat(listed.get("b64").asText()).isEqualTo(b64(key));
+    assertThat(listed.get("text").asText()).matches("<b>[ -~]{1,1100}…");
+    JsonNode value = api.post("value", "key", b64(key), "format", "text").get("value");
+    assertThat(value.get("text").asText()).matches("a[ -~]+");
+    assertThat(value.get("editable").asBoolean()).isFalse();
+    assertThat(error(api.get("value", "key", b64("none")))).isEqualTo("not_found");
+  }
+
+  @Test
+  void truncatesAMegabyteForViewingButNotForEditing() {
+    String large = "0123456789abcde\n".repeat(1 << 16);
+    long revision = put("large", large);
+    JsonNode value = api.get("value", "key", b64("large")).get("value");
+    assertThat(value.get("truncated").asBoolean()).isTrue();
+    assertThat(value.get("text").asText().length()).isEqualTo(256 * 1024);
+    assertThat(api.get("value", "key", b64("large"), "full", 1).at("/value/truncated").asBoolean())
+        .isFalse();
+    String text = api.get("edit", "key", b64("large")).get("text").asText();
+    api.post("put", "key", b64("large"), "modRevision", revision, "text", "é" + text);
+    assertThat(stored("large").valueText().equals("é" + large)).isTrue();
+    JsonNode edited = api.get("diff", "key", b64("large"), "from", revision);
+    assertThat(texts(edited.get("lines"), "/op")).containsExactly("-", "+", " ", " ", " ");
+    JsonNode created = api.get("diff", "key", b64("large"), "from", revision - 1);
+    assertThat(created.get("truncated").asBoolean()).isTrue();
+    assertThat(created.get("lines").size()).isEqualTo(2000);
+  }
+
+  @Test
+  void comparesRevisionsAsTheyAreShown() {
+    String json = "{\"a\":1,\"b\":2,\"c\":3,\"d\":4,\"e\":5,\"f\":%d}";
+    long first = put("k", json.formatted(6));
+    long second = put("k", json.formatted(7));
+    long third = put("k", json.formatted(7) + " ");
+    JsonNode history = api.get("history", "key", b64("k"), "limit", 2);
+    assertThat(texts(history.get("changes"), "/modRevision"))
+        .containsExactly("" + third, "" + second);
+    JsonNode older = api.get("history", "key", b64("k"), "revision", history.get("next"));
+    assertThat(older.at("/changes/0/modRevision").asLong()).isEqualTo(first);
+    JsonNode lines = api.get("diff", "key", b64("k"), "from", first, "to", second).get("lines");
+    assertThat(texts(lines, "/op")).containsExactly("@", " ", " ", " ", "-", "+", " ");
+    assertThat(lines.at("/5/text").asText()).contains("\"f\": 7");
+    assertThat(lines.at("/5/to").asInt()).isEqualTo(7);
+    assertThat(api.get("diff", "key", b64("k"), "from", second).get("added").asInt()).isOne();
+  }
+
+  @Test
+  void readsAndRestoresTheVersionThatACompactionHasKept() {
+    long gone = put("k", "gone");
+    long kept = get(client.put(Bytes.utf8("k"), BINARY)).revision();
+    IntStream.range(0, 5).forEach(i -> put("other", "v"));
+    long newest = put("k", "new");
+    assertThat(api.post("compact", "revision", newest - 1).get("message").asText())
+        .contains("" + (newest - 1));
+    assertThat(error(api.get("value", "key", b64("k"), "revision", gone))).isEqualTo("compacted");
+    assertThat(api.get("value", "key", b64("k"), "revision", kept).get("size").asInt())
+        .isEqualTo(5);
+    assertThat(error(api.post("restore", "key", b64("k"), "modRevision", kept, "revision", kept)))
+        .isEqualTo("conflict");
+    api.post("restore", "key", b64("k"), "modRevision", newest, "revision", kept);
+    assertThat(stored("k").value()).isEqualTo(BINARY);
+  }
+
+  @Test
+  void hidesSecretsEverywhereUntilTheyAreAskedFor() throws IOException {
+    String secret = "{\"kind\":\"Secret\",\"apiVersion\":\"v1\",\"data\":{\"a\":\"hunter2\"}}";
+    for (List<String> pair : List.of(List.of("k", secret), List.of("db/Password", "hunter2"))) {
+      String key = b64(pair.get(0));
+      try (Events hidden = api.watch("key", key);
+          Events revealed = api.watch("key", key, "reveal", 1)) {
+        hidden.next("ready");
+        revealed.next("ready");
+        long revision = put(pair.get(0), pair.get(1));
+        assertThat(hidden.next("changes").toString())
+            .contains("\"hidden\":true")
+            .doesNotContain("hunter2");
+        assertThat(revealed.next("changes").toString()).contains("hunter2");
+        assertThat(error(api.get("edit", "key", key))).isEqualTo("hidden");
+        assertThat(api.get("value", "key", key, "format", "hex").at("/value/text").isMissingNode())
+            .isTrue();
+        put(pair.get(0), "plain");
+        for (String route : List.of("value", "diff", "history")) {
+          assertThat(api.get(route, "key", key, "revision", revision, "from", revision).toString())
+              .doesNotContain("hunter2");
+        }
+        assertThat(api.get("diff", "key", key, "from", revision, "reveal", 1).toString())
+            .contains("hunter2");
+      }
+    }
+  }
+
+  @Test
+  void writesOnlyOverTheRevisionThatWasSeenAndKeepsTheLease() {
+    String key = b64("k");
+    JsonNode created = api.post("put", "key", key, "modRevision", 0, "text", "one");
+    assertThat(created.get("message").asText()).startsWith("Created k at revision");
+    long lease = get(client.leases().grant(Duration.ofHours(1)));
+    long raced = get(client.put(Put.of("k", "two").withLease(lease))).revision();
+    for (Object seen : List.of(0, created.get("revision"))) {
+      JsonNode lost = api.post("put", "key", key, "modRevision", seen, "text", "lost");
+      assertThat(error(lost)).isEqualTo("conflict");
+      assertThat(lost.at("/current/modRevision").asLong()).isEqualTo(raced);
+    }
+    assertThat(error(api.post("delete", "key", key, "modRevision", raced - 1)))
+        .isEqualTo("conflict");
+    assertThat(stored("k").valueText()).isEqualTo("two");
+    JsonNode edited = api.post("put", "key", key, "modRevision", raced, "text", "");
+    assertThat(stored("k").lease()).isEqualTo(lease);
+    assertThat(stored("k").value()).isEqualTo(Bytes.EMPTY);
+    api.post("delete", "key", key, "modRevision", edited.get("revision"));
+    assertThat(get(client.get("k"))).isEmpty();
+    JsonNode late = api.post("restore", "key", key, "modRevision", raced, "revision", raced);
+    assertThat(error(late)).isEqualTo("conflict");
+    assertThat(late.has("current")).isFalse();
+    get(client.leases().revoke(lease));
+  }
+
+  @Test
+  void neverReplacesAValueThatATextFieldWouldAlter() {
+    for (Bytes value :
+        List.of(BINARY, Bytes.utf8("a\r\nb"), Bytes.wrap(new byte[] {(byte) 0xe9}))) {
+      long revision = get(client.put(Bytes.utf8("k"), value)).revision();
+      assertThat(error(api.get("edit", "key", b64("k")))).isEqualTo("not_editable");
+      assertThat(error(api.post("put", "key", b64("k"), "modRevision", revision, "text", "x")))
+          .isEqualTo("not_editable");
+      assertThat(stored("k").value()).isEqualTo(value);
+    }
+  }
+
+  @Test
+  void listsLeasesWithExactIds() {
+    List<Long> ids = List.of(7L, LARGE_ID, -2L);
+    ids.forEach(id -> get(client.leases().grant(id, Duration.ofHours(1))));
+    get(client.put(Put.of("k", "v").withLease(LARGE_ID)));
+    JsonNode id = api.get("value", "key", b64("k")).get("lease");
+    assertThat(id.textValue()).isEqualTo("4000000000000001");
+    JsonNode lease = api.get("lease", "id", id);
+    assertThat(texts(lease.get("keys"), "/text")).containsExactly("k");
+    assertThat(lease.get("grantedTtl").textValue()).isEqualTo("3600");
+    JsonNode page = api.get("leases", "limit", 2);
+    assertThat(texts(page.get("leases"), "/id")).containsExactly("7", id.asText());
+    assertThat(texts(api.get("leases", "from", page.get("next")).get("leases"), "/id"))
+        .containsExactly("fffffffffffffffe");
+    ids.forEach(each -> get(client.leases().revoke(each)));
+    assertThat(error(api.get("lease", "id", id))).isEqualTo("not_found");
+  }
+
+  @Test
+  void saysHowManyLiveChangesItHasSkipped() throws IOException {
+    IntStream.range(100, 220)
+        .mapToObj(i -> client.put("live/" + i, "v").toCompletableFuture())
+        .toList()
+        .forEach(CompletableFuture::join);
+    try (Events events = api.watch("prefix", b64("live/"))) {
+      events.next("ready");
+      put("elsewhere", "v");
+      get(client.delete(Delete.of(Interval.prefix("live/"))));
+      long seen = 0;
+      JsonNode changes = null;
+      while (seen < 120) {
+        JsonNode batch = events.next("changes");
+        changes = batch.get("changes");
+        assertThat(changes.size()).isLessThanOrEqualTo(Backlog.CHANGES_MAX);
+        seen += batch.get("skipped").asLong() + changes.size();
+      }
+      assertThat(seen).isEqualTo(120);
+      assertThat(texts(changes, "/key/text")).endsWith("live/219");
+      assertThat(texts(changes, "/deleted")).containsOnly("true");
+    }
+  }
+
+  @Test
+  void limitsTheStreamsAndFreesThoseThatThePageHasLeft() throws IOException {
+    List<Events> open = new ArrayList<>();
+    try (ApiClient own = new ApiClient(endpoint())) {
+      for (int i = 0; i < LiveChanges.STREAMS_MAX; i++) {
+        open.add(own.watch());
+      }
+      assertThatThrownBy(own::watch).hasMessageContaining("503");
+      open.get(0).close();
+      await().ignoreExceptions().until(() -> open.add(own.watch()));
+    } finally {
+      open.forEach(Events::close);
+    }
+  }
+
+  @Test
+  void addsUpTheSpaceUnlessTheStoreIsEtcd() {
+    List.of("space/a/1", "space/a/2", "space/b/1").forEach(key -> put(key, "value"));
+    JsonNode usage = api.get("usage", "prefix", b64("space/"), "fresh", 1);
+    if (usesEtcd()) {
+      assertThat(error(usage)).isEqualTo("unsupported");
+      assertThat(error(api.get("top"))).isEqualTo("unsupported");
+      return;
+    }
+    assertThat(usage.at("/total/keys").textValue()).isEqualTo("3");
+    assertThat(texts(usage.get("prefixes"), "/prefix/text"))
+        .containsExactly("space/a/", "space/b/");
+    assertThat(texts(usage.get("largest"), "/size")).containsExactly("5", "5", "5");
+  }
+}
