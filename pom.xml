@@ -47,6 +47,8 @@
     <bcrypt.version>7.2.1</bcrypt.version>
     <jose4j.version>0.9.7</jose4j.version>
     <aws.version>2.59.7</aws.version>
+    <htm.version>3.1.1</htm.version>
+    <uplot.version>1.6.30</uplot.version>
     <jspecify.version>1.0.1</jspecify.version>
     <micrometer.version>1.18.0</micrometer.version>
     <spring.boot.version>4.2.1</spring.boot.version>
@@ -58,6 +60,7 @@
     <lincheck.version>3.7</lincheck.version>
     <archunit.version>1.5.0</archunit.version>
     <reactive.streams.version>1.0.4</reactive.streams.version>
+    <playwright.version>1.64.0</playwright.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
 
@@ -72,7 +75,9 @@
     <dist>${build.folder}/dist</dist>
     <!-- Tests that are slow by nature have a tag, and a profile of that name runs them alone. -->
     <test.groups/>
-    <test.excluded.groups>clusters | proof | examples</test.excluded.groups>
+    <test.excluded.groups>clusters | proof | examples | browser</test.excluded.groups>
+    <!-- These tests need Playwright, which only the profile browser downloads. -->
+    <test.uncompiled>**/console/browser/**</test.uncompiled>
     <!-- One more than the cores that the build is made for, since many tests wait. -->
     <test.forks>3</test.forks>
     <!-- Tests and their members live for seconds, in which C2 costs more time than it saves. -->
@@ -361,6 +366,21 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
       <version>${hdrhistogram.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <!-- Scripts that the console serves to the browser. htm has Preact inside. -->
+    <dependency>
+      <groupId>org.mvnpm</groupId>
+      <artifactId>htm</artifactId>
+      <version>${htm.version}</version>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>uplot</artifactId>
+      <version>${uplot.version}</version>
+      <scope>runtime</scope>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -694,6 +714,9 @@
         <configuration>
           <release>17</release>
           <parameters>true</parameters>
+          <testExcludes>
+            <testExclude>${test.uncompiled}</testExclude>
+          </testExcludes>
         </configuration>
         <executions>
           <!-- Generated messages first and leniently, so that our own sources can be strict. -->
@@ -786,7 +809,7 @@
             </goals>
             <configuration>
               <outputDirectory>${dist}/lib</outputDirectory>
-              <excludeGroupIds>software.amazon,org.bouncycastle</excludeGroupIds>
+              <excludeGroupIds>software.amazon,org.bouncycastle,org.mvnpm,org.webjars.npm</excludeGroupIds>
             </configuration>
           </execution>
           <!-- Off the class path of members; SelfSignedCertificate says why. -->
@@ -811,6 +834,18 @@
             <configuration>
               <outputDirectory>${dist}/lib/s3</outputDirectory>
               <includeGroupIds>software.amazon</includeGroupIds>
+            </configuration>
+          </execution>
+          <!-- Only quorate console has the scripts on its class path. -->
+          <execution>
+            <id>console</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${dist}/lib/console</outputDirectory>
+              <includeGroupIds>org.mvnpm,org.webjars.npm</includeGroupIds>
             </configuration>
           </execution>
         </executions>
@@ -854,7 +889,7 @@
                   </includes>
                   <!-- The services of Pekko gRPC belong to the server. -->
                   <excludes>
-                    <exclude>%regex[io/quorate/proto/.*/(KV|Watch|Lease|Cluster|Maintenance|Auth|Lock|Election|Health|Backup|Renewal)(HandlerFactory)?([$].*)?[.]class]</exclude>
+                    <exclude>%regex[io/quorate/proto/.*/(KV|Watch|Lease|Cluster|Maintenance|Auth|Lock|Election|Health|Backup|Renewal|Inspect)(HandlerFactory)?([$].*)?[.]class]</exclude>
                     <exclude>io/quorate/proto/StrictRequest.class</exclude>
                   </excludes>
                 </filter>
@@ -1235,6 +1270,41 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
               <skipTests>true</skipTests>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- The console's page in the system's Chromium. Playwright's driver has 200 MB. -->
+    <profile>
+      <id>browser</id>
+      <properties>
+        <test.groups>browser</test.groups>
+        <test.excluded.groups/>
+        <test.uncompiled>none</test.uncompiled>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>com.microsoft.playwright</groupId>
+          <artifactId>playwright</artifactId>
+          <version>${playwright.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <!-- grpc-java brings it, in another version. -->
+            <exclusion>
+              <groupId>com.google.code.gson</groupId>
+              <artifactId>gson</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <failIfNoTests>false</failIfNoTests>
             </configuration>
           </plugin>
         </plugins>

@@ -69,6 +69,18 @@ class DistributionIT {
     }
   }
 
+  @Test
+  void onlyTheConsoleHasTheScriptsOfItsPage() throws Exception {
+    try (URLClassLoader console = loaderOf("console");
+        URLClassLoader chaos = loaderOf("chaos")) {
+      for (String library : List.of("org.mvnpm/htm", "org.webjars.npm/uplot")) {
+        String pom = "META-INF/maven/" + library + "/pom.xml";
+        assertThat(console.findResource(pom)).as(pom).isNotNull();
+        assertThat(chaos.findResource(pom)).as(pom).isNull();
+      }
+    }
+  }
+
   /** The JVM would verify it at every start. */
   @Test
   void membersHaveNoSignedJarOnTheirClassPath() throws IOException {

@@ -50,7 +50,7 @@ class HostClassPathIT {
     String classPath = resolve(List.of(), QUORATE);
     assertThat(classPath)
         .doesNotContain("spray", "pekko-discovery", "pekko-cluster", "pekko-remote", "pekko-pki")
-        .doesNotContain("picocli", "snakeyaml", "HdrHistogram", "awssdk");
+        .doesNotContain("picocli", "snakeyaml", "HdrHistogram", "awssdk", "mvnpm", "webjars");
     assertThat(java(classPath, LeanProgram.class.getName(), "--auto-tls")).contains("got v");
   }
 

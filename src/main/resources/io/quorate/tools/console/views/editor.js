@@ -1,0 +1,80 @@
+import { html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
+import { get } from '/api.js';
+import { b64, shown, typed } from '/bytes.js';
+import { size } from '/format.js';
+import { Banner, Loaded } from '/ui.js';
+import { Difference } from '/views/value.js';
+import { ask } from '/writes.js';
+
+function Conflict({ lost: { seen, current }, ...secret }) {
+  return html`
+    <${Banner} tone="warn">
+      <p>
+        <strong>Nothing was written. </strong>
+        ${current
+          ? `Someone else changed the key at revision ${current.modRevision}, as shown below. `
+          : 'Someone else deleted the key. '}
+        Your text is still here, and saving it now replaces their change.
+      </p>
+    <//>
+    ${current && html`<${Difference} ...${secret} from=${seen} to=${current.modRevision} />`}`;
+}
+
+/** Edits the `original` of the key `bytes` or, without them, creates a key under `prefix`. */
+export function Editor({ bytes, original, prefix, onSaved, onClose, ...secret }) {
+  const form = useRef();
+  const [lost, setLost] = useState(null);
+  const modRevision = lost ? lost.current?.modRevision ?? '0' : original?.modRevision ?? '0';
+  useLayoutEffect(() => form.current.elements[0].focus(), []);
+
+  function save(event) {
+    event.preventDefault();
+    // FormData may turn line feeds into CR LF.
+    const text = form.current.elements.text.value;
+    const key = bytes ?? typed(form.current.elements.key.value);
+    const creates = modRevision === '0';
+    ask({
+      title: creates ? 'Create this key?' : 'Save this value?',
+      text: html`
+        <p class="mono subject">${shown(key)}</p>
+        <p>
+          The value of ${size(new Blob([text]).size)} is written only if the key${' '}
+          ${creates ? 'does not exist' : `has not changed since revision ${modRevision}`}.
+        </p>`,
+      action: creates ? 'Create' : 'Save',
+      path: 'put',
+      body: { key: b64(key), modRevision, text },
+      onDone: () => onSaved(key),
+      onConflict: original && (({ current }) => setLost({ seen: original.modRevision, current })),
+    });
+  }
+
+  return html`
+    ${lost && html`<${Conflict} lost=${lost} bytes=${bytes} ...${secret} />`}
+    <form class="editor" ref=${form} autocomplete="off" onSubmit=${save}>
+      ${!original && html`
+        <label>Key<input class="mono" name="key" required defaultValue=${shown(prefix)} /></label>`}
+      <textarea class="mono" name="text" aria-label="New value" spellcheck=${false}
+        defaultValue=${original?.text ?? ''} />
+      <footer>
+        <button type="button" onClick=${onClose}>Cancel</button>
+        <button class="primary">Save</button>
+      </footer>
+    </form>`;
+}
+
+/** Reads the exact value once: a reload must not move the revision that the write compares. */
+export function Edit({ bytes, reveal, onReveal, onClose }) {
+  const [result, setResult] = useState({});
+  useEffect(() => {
+    get('edit', { key: b64(bytes), reveal }).then(
+      (data) => setResult({ data }), (error) => setResult({ error }));
+  }, []);
+  return html`
+    <${Loaded} result=${result}>
+      ${(original) => html`
+        <${Editor} bytes=${bytes} original=${original} reveal=${reveal} onReveal=${onReveal}
+          onSaved=${onClose} onClose=${onClose} />`}
+    <//>
+    ${result.error && html`<div class="bar"><button onClick=${onClose}>Back to the value</button></div>`}`;
+}

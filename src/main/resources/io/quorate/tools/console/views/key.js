@@ -1,0 +1,104 @@
+import { html, useState } from '/lib/preact.js';
+import { useGet } from '/api.js';
+import { b64 } from '/bytes.js';
+import { seconds, size } from '/format.js';
+import { hrefWith } from '/route.js';
+import { Badge, Banner, LeaseLink, Loaded, Note, Path, Reload, Tabs } from '/ui.js';
+import { Edit } from '/views/editor.js';
+import { History } from '/views/history.js';
+import { Live } from '/views/live.js';
+import { Hidden, Text } from '/views/value.js';
+import { ask, mayWrite } from '/writes.js';
+
+const FORMATS = {
+  json: 'JSON', yaml: 'YAML', kubernetes: 'Object', encrypted: 'Encryption', text: 'Text', hex: 'Hex',
+};
+
+const remove = ({ key, modRevision }) => ask({
+  title: 'Delete this key?',
+  text: html`
+    <p class="mono subject">${key.text}</p>
+    <p>It is deleted only if it has not changed since revision ${modRevision}.</p>`,
+  action: 'Delete', danger: true, path: 'delete', body: { key: key.b64, modRevision },
+});
+
+function Lease({ id }) {
+  const { data, error } = useGet('lease', { id }, { poll: true });
+  const left = data && `${seconds(data.ttl)} of ${seconds(data.grantedTtl)} left`;
+  return html`
+    <${LeaseLink} id=${id} /> <span class="muted">${error?.code === 'not_found' ? 'ended' : left}</span>`;
+}
+
+const Facts = ({ found }) => html`
+  <dl class="facts">
+    <div><dt>Size</dt><dd>${size(found.value.size)}</dd></div>
+    <div><dt>Version</dt><dd>${found.version}</dd></div>
+    <div><dt>Created at revision</dt><dd>${found.createRevision}</dd></div>
+    <div><dt>Changed at revision</dt><dd>${found.modRevision}</dd></div>
+    <div><dt>Lease</dt><dd>${found.lease === '0' ? 'none' : html`<${Lease} id=${found.lease} />`}</dd></div>
+  </dl>`;
+
+function Value({ found, setReveal, onFull }) {
+  const { value } = found;
+  const formats = value.formats.map((format) =>
+    [FORMATS[format] ?? format, hrefWith({ format }), format === value.format]);
+  return html`
+    <${Facts} found=${found} />
+    <div class="bar">
+      <${Badge}>${value.kind}<//>
+      <div class="actions">
+        ${value.secret && !value.hidden && html`<button onClick=${() => setReveal(false)}>Hide</button>`}
+        ${!value.hidden && html`<${Tabs} kind="choice" label="Format" items=${formats} />`}
+      </div>
+    </div>
+    ${value.hidden ? html`<${Hidden} onReveal=${() => setReveal(true)} />` : html`<${Text} value=${value} />`}
+    ${value.truncated && html`
+      <${Note}>
+        Only the beginning is shown. ${onFull && html`<button onClick=${onFull}>Show all</button>`}
+      <//>`}`;
+}
+
+export function Key({ bytes, params, separator, link }) {
+  const { tab, revision, format } = params;
+  // Not in the link, so that a link never opens a secret.
+  const [reveal, setReveal] = useState(false);
+  const [full, setFull] = useState(false);
+  const [editing, setEditing] = useState(false);
+  const result = useGet('value', { key: b64(bytes), revision, format, reveal, full });
+  const current = !tab && !revision && !editing && mayWrite() && result.data;
+  const tabs = [['Value'], ['History', 'history'], ['Live', 'live']].map(([label, name]) =>
+    [label, link({ key: bytes, tab: name }), tab === name]);
+  const secret = { bytes, reveal, onReveal: () => setReveal(true) };
+
+  function content() {
+    if (tab === 'history') return html`<${History} ...${secret} params=${params} link=${link} />`;
+    if (tab === 'live') return html`<${Live} bytes=${bytes} />`;
+    if (editing) return html`<${Edit} ...${secret} onClose=${() => setEditing(false)} />`;
+    const missing = html`The key does not exist${revision && ` at revision ${revision}`}. Its${' '}
+      <a href=${tabs[1][1]}>history</a> may have earlier values.`;
+    return html`
+      ${revision && html`
+        <${Banner} tone="warn">
+          <p>This is the value at revision ${revision}. <a href=${tabs[0][1]}>Show the current one</a></p>
+        <//>`}
+      <${Loaded} result=${result} hints=${{ not_found: missing }}>
+        ${(found) => html`
+          <${Value} found=${found} setReveal=${setReveal} onFull=${!full && (() => setFull(true))} />`}
+      <//>`;
+  }
+
+  return html`
+    <header>
+      <h2><${Path} bytes=${bytes} separator=${separator} link=${(prefix) => link({ prefix })} /></h2>
+      <div class="actions">
+        ${current && html`
+          <button disabled=${!current.value.editable || current.value.hidden}
+            title=${current.value.editable ? null : 'Only plain text can be edited'}
+            onClick=${() => setEditing(true)}>Edit</button>
+          <button onClick=${() => remove(current)}>Delete</button>`}
+        <${Reload} />
+      </div>
+    </header>
+    <${Tabs} label="Key" items=${tabs} />
+    ${content()}`;
+}

@@ -1,0 +1,95 @@
+import { html, useEffect, useRef, useState } from '/lib/preact.js';
+import { shown, typed } from '/bytes.js';
+import { go, href, hrefWith } from '/route.js';
+import { Empty, Path, Reload, submit } from '/ui.js';
+import { Editor } from '/views/editor.js';
+import { Key } from '/views/key.js';
+import { Live } from '/views/live.js';
+import { Tree } from '/views/tree.js';
+import { mayWrite } from '/writes.js';
+
+function Filter({ root, separator, search }) {
+  const field = useRef();
+  useEffect(() => {
+    function onKeyDown(event) {
+      if (event.key !== '/' || event.target.closest('input, textarea, dialog')) return;
+      event.preventDefault();
+      field.current.select();
+    }
+    addEventListener('keydown', onKeyDown);
+    return () => removeEventListener('keydown', onKeyDown);
+  }, []);
+  useEffect(() => {
+    const fields = field.current.form.elements;
+    Object.entries({ root, separator, search }).forEach(([name, bytes]) => {
+      fields[name].value = shown(bytes);
+    });
+  }, [root, separator, search]);
+
+  const apply = (fields) => go(hrefWith({
+    search: typed(fields.search) || null,
+    root: typed(fields.root) || null,
+    separator: fields.separator === '/' ? null : typed(fields.separator) || null,
+  }));
+  return html`
+    <form class="filter" role="search" autocomplete="off" spellcheck=${false} onSubmit=${submit(apply)}>
+      <input ref=${field} name="search" type="search" aria-label="Search keys"
+        placeholder="Part of a key (press /)"
+        onInput=${(event) => event.target.value || event.target.form.requestSubmit()} />
+      <button>Search</button>
+      <input name="root" aria-label="Only under the prefix" placeholder="Only under a prefix" />
+      <input name="separator" aria-label="Separator" title="What separates the levels" />
+    </form>`;
+}
+
+function Prefix({ prefix, separator, link }) {
+  const [creating, setCreating] = useState(false);
+  const [watching, setWatching] = useState(prefix !== '');
+  const space = href('space', { prefix, separator: separator === '/' ? null : separator });
+  return html`
+    <header>
+      <h2>
+        ${prefix
+          ? html`<${Path} bytes=${prefix} separator=${separator} link=${(at) => link({ prefix: at })} />`
+          : 'All keys'}
+      </h2>
+      <div class="actions">
+        <a class="button" href=${space}>Space</a>
+        ${prefix && html`<a class="button" href=${hrefWith({ root: prefix })}>Show only this</a>`}
+        ${mayWrite() && html`<button onClick=${() => setCreating(true)}>New key</button>`}
+        <${Reload} />
+      </div>
+    </header>
+    ${creating && html`
+      <${Editor} prefix=${prefix} onClose=${() => setCreating(false)}
+        onSaved=${(key) => go(link({ key }))} />`}
+    ${!creating && watching && html`<${Live} prefix=${prefix} link=${(key) => link({ key })} />`}
+    ${!creating && !watching && html`
+      <${Empty} title="Select a key or a prefix">
+        <p>A key shows its value and history, and a prefix its changes as they happen.</p>
+        <button onClick=${() => setWatching(true)}>Watch all keys</button>
+      <//>`}`;
+}
+
+export function Keys({ params }) {
+  const { key, root = '', search = '' } = params;
+  const separator = params.separator || '/';
+  const prefix = params.prefix ?? root;
+  const link = (target) =>
+    href('keys', { ...target, root: params.root, search: params.search, separator: params.separator });
+  const filter = { root, separator, search };
+  return html`
+    <div class="split">
+      <section class="card" aria-label="Browse">
+        <${Filter} ...${filter} />
+        <${Tree} key=${JSON.stringify(filter)} ...${filter}
+          selected=${key ? { kind: 'key', bytes: key } : { kind: 'prefix', bytes: prefix }}
+          onSelect=${(row) => go(link({ [row.kind]: row.bytes }))} />
+      </section>
+      <section class="card detail" aria-label="Selection">
+        ${key
+          ? html`<${Key} key=${key} bytes=${key} params=${params} separator=${separator} link=${link} />`
+          : html`<${Prefix} key=${prefix} prefix=${prefix} separator=${separator} link=${link} />`}
+      </section>
+    </div>`;
+}

@@ -1,0 +1,201 @@
+import { html } from '/lib/preact.js';
+import { session } from '/api.js';
+import { cluster, health, isDown, nameOf } from '/cluster.js';
+import { clock, count, millis, rate, sentence, size } from '/format.js';
+import { href } from '/route.js';
+import { Badge, Banner, Card, Empty, Loading, Meter, Note, Stat, Table } from '/ui.js';
+import { Plot, Swatch } from '/views/plot.js';
+import { ask, mayWrite } from '/writes.js';
+
+// With `extensive`, a plot is shown only if the members' --metrics is or is not that.
+const PLOTS = [
+  { title: 'Reads', unit: 'per second', field: 'reads', format: rate },
+  { title: 'Writes', unit: 'per second', field: 'writes', format: rate },
+  { title: 'Read latency', unit: 'p99', field: 'readMillis', format: millis, extensive: true },
+  { title: 'Write latency', unit: 'p99', field: 'writeMillis', format: millis, extensive: true },
+  { title: 'Proposals', unit: 'per second', field: 'proposals', format: rate, extensive: false },
+  { title: 'Sent to clients', unit: 'per second', field: 'sentBytes', format: size, binary: true },
+  { title: 'Log sync', unit: 'p99', field: 'fsyncMillis', format: millis },
+  { title: 'Store commit', unit: 'p99', field: 'commitMillis', format: millis },
+  { title: 'Database', unit: 'in use', field: 'dbBytes', format: size, binary: true, extensive: false },
+  { title: 'Heap', unit: 'in use', field: 'heapBytes', format: size, binary: true },
+];
+
+const compact = (revision) => ask({
+  title: 'Compact the history?',
+  text: html`
+    <p>
+      This discards every version that was superseded before the revision, and it cannot be undone.
+      Watchers that are further behind have to start again.
+    </p>
+    <label>Revision<input name="revision" required pattern="[0-9]+" defaultValue=${revision} /></label>`,
+  action: 'Compact', danger: true, path: 'compact',
+});
+
+const defragment = ({ id }) => ask({
+  title: `Defragment ${nameOf(id)}?`,
+  text: html`<p>The member rewrites its database to release unused space. This may take minutes,
+    during which its clients may have to wait.</p>`,
+  action: 'Defragment', path: 'defragment', body: { member: id },
+});
+
+const moveLeader = ({ id }) => ask({
+  title: `Make ${nameOf(id)} the leader?`,
+  text: html`<p>Writes pause briefly while the leader hands over.</p>`,
+  action: 'Move the leader', path: 'move-leader', body: { member: id },
+});
+
+const disarm = ({ member, type }) => ask({
+  title: `Disarm ${type} of ${nameOf(member)}?`,
+  text: html`<p>Remove the cause first, or the member raises the alarm again.</p>`,
+  action: 'Disarm', danger: true, path: 'disarm', body: { member, type },
+});
+
+const Alarm = ({ alarm }) => html`
+  <${Banner} tone="bad">
+    <p>
+      <strong>${nameOf(alarm.member)} has raised ${alarm.type}. </strong>
+      ${alarm.type === 'NOSPACE'
+        ? html`The cluster refuses new data. <a href=${href('space')}>See what fills it</a>, then
+            delete, compact, defragment and disarm.`
+        : 'Its data may differ from that of the other members.'}
+    </p>
+    ${mayWrite() && html`<button onClick=${() => disarm(alarm)}>Disarm</button>`}
+  <//>`;
+
+function Summary({ data }) {
+  const up = data.members.filter((member) => member.up);
+  const leader = up.find((member) => member.id === data.leader);
+  const largest = up.reduce((a, b) => (Number(b.dbSize) > Number(a.dbSize) ? b : a), up[0]);
+  const total = (field) => {
+    const known = up.map((member) => member.series[field].at(-1)).filter((value) => value != null);
+    return rate(known.length ? known.reduce((a, b) => a + b) : null);
+  };
+  return html`
+    <dl class="card stats">
+      <${Stat} label="Cluster" hint=${data.clusterId}>${health({ data })[1]}<//>
+      <${Stat} label="Leader" hint=${leader && `term ${leader.term}`}>
+        ${data.leader ? nameOf(data.leader) : 'None'}
+      <//>
+      <${Stat} label="Revision">${data.revision ?? '–'}<//>
+      <${Stat} label="Database" hint=${Number(largest?.quota) > 0 && `of ${size(largest.quota)}`}>
+        ${size(largest?.dbSize)}
+      <//>
+      <${Stat} label="Reads" hint="per second">${total('reads')}<//>
+      <${Stat} label="Writes" hint="per second">${total('writes')}<//>
+    </dl>`;
+}
+
+function Disk({ member: { dbSize, dbSizeInUse, quota } }) {
+  const bounded = Number(quota) > 0;
+  return html`
+    <td class="gauge">
+      ${size(dbSize)}${bounded && html`<span class="muted"> of ${size(quota)}</span>`}
+      ${bounded && html`<${Meter} share=${dbSize / quota} tone=${dbSize / quota > 0.8 ? 'bad' : ''} />`}
+      <small>${size(dbSizeInUse)} in use</small>
+    </td>`;
+}
+
+const Status = ({ member }) => html`
+  <td>
+    <${Badge} tone=${member.role === 'leader' ? 'accent' : ''}>${member.role}<//>
+    ${member.alarms.map((alarm) => html` <${Badge} tone="bad">${alarm}<//>`)}
+    ${!member.alarms.length && member.errors.map((text) => html`<small class="bad">${text}</small>`)}
+  </td>
+  <td class="number" title="Entries applied fewer than the most advanced member">
+    ${count(member.lag)}
+  </td>
+  <${Disk} member=${member} />
+  <td class="nowrap">
+    ${size(member.heapUsed)}<small>${member.resident && `${size(member.resident)} resident`}</small>
+  </td>
+  <td class="nowrap">
+    ${member.product === 'quorate'
+      ? html`Quorate ${member.productVersion}<small>etcd API ${member.version}</small>`
+      : `${member.product ?? ''} ${member.version}`}
+  </td>`;
+
+const Member = ({ member, index }) => html`
+  <tr>
+    <th scope="row" class="nowrap">
+      <${Swatch} index=${index} /><b>${member.name || 'not started'}</b>
+      <small class="mono">${member.id}</small>
+    </th>
+    <td class="mono nowrap muted">${member.clientUrls.map((url) => html`<div>${url}</div>`)}</td>
+    ${member.up
+      ? html`<${Status} member=${member} />`
+      : html`
+        <td>${isDown(member) ? html`<${Badge} tone="bad">down<//>` : html`<${Badge}>unknown<//>`}</td>
+        <td colspan="4" class="muted">${member.reason}</td>`}
+    ${mayWrite() && html`
+      <td class="actions">
+        ${member.up && member.role === 'follower'
+          && html`<button onClick=${() => moveLeader(member)}>Make leader</button>`}
+        ${member.up && html`<button onClick=${() => defragment(member)}>Defragment</button>`}
+      </td>`}
+  </tr>`;
+
+function Members({ data }) {
+  const columns = ['Member', 'Client URL', 'Role', '>Lag', 'Disk', 'Heap', 'Version'];
+  const aside = mayWrite() && data.revision
+    && html`<button onClick=${() => compact(data.revision)}>Compact</button>`;
+  return html`
+    <${Card} title="Members" aside=${aside}>
+      <${Table} columns=${mayWrite() ? [...columns, '>Actions'] : columns}>
+        ${data.members.map((member, i) =>
+          html`<${Member} key=${member.id} member=${member} index=${i} />`)}
+      <//>
+      ${data.members.filter((member) => member.up && member.metricsReason).map((member) =>
+        html`<${Note}>No metrics from ${member.name}: ${member.metricsReason}<//>`)}
+    <//>`;
+}
+
+function Plots({ data }) {
+  const marks = data.leaderChanges.map((change) => change.time / 1000);
+  const extensive = data.members.some((member) => member.callLatencies);
+  return html`
+    <div class="plots">
+      ${PLOTS.filter((plot) => plot.extensive !== !extensive).map((plot) =>
+        html`<${Plot} key=${plot.field} ...${plot} members=${data.members} marks=${marks} />`)}
+    </div>
+    ${!extensive && html`
+      <small>Members report the latencies of calls only with <code>--metrics=extensive</code>.</small>`}`;
+}
+
+const LeaderChanges = ({ changes }) => html`
+  <${Card} title="Changes of leader">
+    ${changes.length
+      ? html`
+        <${Table} columns=${['Time', '>Term', 'From', 'To']}>
+          ${changes.map((change) => html`
+            <tr>
+              <td>${clock(change.time)}</td>
+              <td class="number">${change.term}</td>
+              <td>${change.from ? nameOf(change.from) : 'no leader'}</td>
+              <td>${change.to ? nameOf(change.to) : 'no leader'}</td>
+            </tr>`)}
+        <//>`
+      : html`<${Note}>None since the console started.<//>`}
+  <//>`;
+
+export function Overview() {
+  const { data, error } = cluster.use();
+  if (!data) return !error && html`<${Loading} />`;
+  if (!data.members.length) {
+    return html`
+      <${Empty} title="No member has answered yet">
+        <p>${data.problem && sentence(data.problem.message)}</p>
+        <p>The console keeps trying <span class="mono">${session.get().endpoints.join(', ')}</span>.</p>
+      <//>`;
+  }
+  return html`
+    ${data.problem && html`
+      <${Banner} tone="warn">
+        <p><strong>The list of members may be out of date. </strong>${sentence(data.problem.message)}</p>
+      <//>`}
+    ${data.alarms.map((alarm) => html`<${Alarm} alarm=${alarm} />`)}
+    <${Summary} data=${data} />
+    <${Members} data=${data} />
+    <${Plots} data=${data} />
+    <${LeaderChanges} changes=${data.leaderChanges} />`;
+}

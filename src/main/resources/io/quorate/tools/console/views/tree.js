@@ -1,0 +1,197 @@
+// The lazy tree of keys, which also lists the matches of a search. It follows the tree pattern of
+// WAI-ARIA, with flat rows that state their level.
+import { html, useEffect, useRef, useState } from '/lib/preact.js';
+import { generation, get } from '/api.js';
+import { ancestors, b64, raw } from '/bytes.js';
+import { count, size } from '/format.js';
+import { Empty, Failure, Icon, Loading, Note } from '/ui.js';
+
+/** A page may be empty although more follow. So many are read before the user is asked. */
+const EMPTY_PAGES_MAX = 20;
+const TYPING_MILLIS = 700;
+
+function entry(child) {
+  const bytes = raw(child.prefix ?? child.key);
+  const kind = child.prefix ? 'prefix' : 'key';
+  return { id: kind + bytes, kind, bytes, name: child.name ?? child.key.text, size: child.size };
+}
+
+/** Appends pages to a level until it has `wanted` entries. */
+async function extend(level, wanted, readPage) {
+  let { entries, next, scanned } = level;
+  for (let empty = 0; empty < EMPTY_PAGES_MAX; ) {
+    const page = await readPage(next);
+    const found = (page.children ?? page.keys).map(entry);
+    entries = entries.concat(found);
+    scanned += Number(page.scanned ?? 0);
+    next = page.next;
+    empty += found.length ? 0 : 1;
+    if (!next || entries.length >= wanted) break;
+  }
+  return { entries, next, scanned };
+}
+
+/** Returns the levels by prefix, and functions that read one anew and that read more of it. */
+function useLevels({ separator, search }) {
+  const NONE = { entries: [], scanned: 0 };
+  const levels = useRef(new Map()).current;
+  const [, rendered] = useState();
+  const abort = useRef(new AbortController()).current;
+  useEffect(() => () => abort.abort(), []);
+
+  async function read(prefix, start, wanted) {
+    const readPage = (from) => (search
+      ? get('search', { prefix: b64(prefix), part: b64(search), from }, abort.signal)
+      : get('tree', { prefix: b64(prefix), separator: b64(separator), from }, abort.signal));
+    const pending = { ...(levels.get(prefix) ?? NONE), loading: true, age: generation.get() };
+    levels.set(prefix, pending);
+    rendered({});
+    const level = await extend(start, wanted, readPage).catch((error) => ({ ...start, error }));
+    if (levels.get(prefix) !== pending) return;
+    levels.set(prefix, { ...level, age: pending.age });
+    rendered({});
+  }
+
+  const length = (prefix) => levels.get(prefix)?.entries.length ?? 0;
+  return [
+    levels,
+    (prefix) => read(prefix, NONE, Math.max(1, length(prefix))),
+    (prefix) => read(prefix, levels.get(prefix), length(prefix) + 1),
+  ];
+}
+
+/** The visible rows below a prefix. A last row stands for what is not loaded. */
+function rowsOf(prefix, depth, levels, isOpen) {
+  const level = levels.get(prefix) ?? { entries: [], loading: true };
+  const rows = level.entries.flatMap((each, i) => {
+    const open = each.kind === 'prefix' ? isOpen(each.bytes, level) : null;
+    const row = { ...each, depth, parent: prefix, open, position: i + 1 };
+    row.siblings = level.next ? -1 : level.entries.length;
+    return open ? [row, ...rowsOf(each.bytes, depth + 1, levels, isOpen)] : [row];
+  });
+  if (level.next || level.error || (level.loading && !rows.length)) {
+    const failed = level.error && `Try again: ${level.error.message}`;
+    const name = level.loading ? 'Loading…' : failed || 'Show more';
+    // Its id is that of the position, so that the focus can pass to the entry that takes it.
+    rows.push({ id: `more${rows.length} ${prefix}`, kind: 'more', name, depth, parent: prefix, level });
+  }
+  return rows;
+}
+
+const Row = ({ row, selected, focusable, onClick, onFocus }) => html`
+  <div role="treeitem" class=${row.kind} tabindex=${focusable ? 0 : -1} title=${row.name}
+      style=${{ '--depth': row.depth }} aria-level=${row.depth + 1} aria-expanded=${row.open}
+      aria-posinset=${row.position} aria-setsize=${row.siblings} aria-selected=${selected}
+      aria-label=${row.name} onClick=${onClick} onFocus=${onFocus}>
+    ${row.kind === 'prefix' ? html`<${Icon} name="chevron" />` : html`<i class="icon" />`}
+    <span class="name">${row.name}</span>
+    ${row.size != null && html`<small>${size(row.size)}</small>`}
+  </div>`;
+
+/** Returns a function of rows, position and typed character that finds the next such row. */
+function useTypeAhead() {
+  const typing = useRef({ text: '', time: 0 }).current;
+  return (rows, at, event) => {
+    const continued = event.timeStamp - typing.time < TYPING_MILLIS;
+    typing.text = (continued ? typing.text : '') + event.key.toLowerCase();
+    typing.time = event.timeStamp;
+    const fits = (row) => row.name.toLowerCase().startsWith(typing.text);
+    const later = rows.findIndex((row, i) => i >= at + (continued ? 0 : 1) && fits(row));
+    return later >= 0 ? later : rows.findIndex(fits);
+  };
+}
+
+function Rows({ rows, label, selected, onActivate, setOpen }) {
+  const list = useRef();
+  const [active, setActive] = useState(null);
+  const typeAhead = useTypeAhead();
+  const indexOf = (id) => rows.findIndex((row) => row.id === id);
+  const at = [indexOf(active), indexOf(selected), 0].find((index) => index >= 0);
+  const focus = (index) => list.current?.children[index]?.focus();
+
+  useEffect(() => {
+    // Only the list scrolls, since the page would on a narrow screen.
+    const row = list.current.children[indexOf(selected)];
+    const { scrollTop, clientHeight } = list.current;
+    if (row && (row.offsetTop < scrollTop || row.offsetTop > scrollTop + clientHeight - 20)) {
+      list.current.scrollTop = row.offsetTop - clientHeight / 2;
+    }
+  }, [selected, indexOf(selected) >= 0]);
+
+  async function activate(index) {
+    await onActivate(rows[index]);
+    if (rows[index].kind === 'more') {
+      requestAnimationFrame(() => document.activeElement === document.body && focus(index));
+    }
+  }
+
+  function onKeyDown(event) {
+    const row = rows[at];
+    const action = {
+      ArrowDown: () => focus(at + 1),
+      ArrowUp: () => focus(at - 1),
+      ArrowRight: () => (row.open ? focus(at + 1) : row.open === false && setOpen(row.bytes, true)),
+      ArrowLeft: () => (row.open ? setOpen(row.bytes, false) : focus(indexOf(`prefix${row.parent}`))),
+      Home: () => focus(0),
+      End: () => focus(rows.length - 1),
+      Enter: () => activate(at),
+      ' ': () => activate(at),
+    }[event.key] ?? (/^[^/]$/.test(event.key) && (() => focus(typeAhead(rows, at, event))));
+    if (!action || event.ctrlKey || event.metaKey || event.altKey) return;
+    event.preventDefault();
+    action();
+  }
+
+  return html`
+    <div class="tree" role="tree" aria-label=${label} ref=${list} onKeyDown=${onKeyDown}>
+      ${rows.map((row, i) => html`
+        <${Row} key=${row.id} row=${row} selected=${row.id === selected} focusable=${i === at}
+          onClick=${() => activate(i)} onFocus=${() => setActive(row.id)} />`)}
+    </div>`;
+}
+
+/** `selected` is {kind, bytes}. A change of root, separator or search needs a new component. */
+export function Tree({ root, separator, search, selected, onSelect }) {
+  const [levels, readAnew, readMore] = useLevels({ separator, search });
+  const [chosen, setChosen] = useState(new Map());
+  const clicked = useRef();
+  const selectedId = selected && selected.kind + selected.bytes;
+  const setOpen = (prefix, open) => setChosen((old) => new Map(old).set(prefix, open));
+  // An only child of the root, such as "/", opens by itself.
+  const isOpen = (prefix, level) => chosen.get(prefix)
+    ?? (level.entries.length === 1 && !level.next && ancestors(prefix, separator, root.length).length < 3);
+  const rows = rowsOf(root, 0, levels, isOpen);
+  const age = generation.use();
+
+  useEffect(() => {
+    if (!selected?.bytes.startsWith(root) || selectedId === clicked.current) return;
+    ancestors(selected.bytes, separator, root.length).forEach((prefix) => setOpen(prefix, true));
+  }, [selectedId]);
+  useEffect(() => {
+    const needed = [root, ...rows.filter((row) => row.open).map((row) => row.bytes)];
+    needed.filter((prefix) => levels.get(prefix)?.age !== age).forEach(readAnew);
+  });
+
+  function onActivate(row) {
+    if (row.kind === 'more') return row.level.loading || readMore(row.parent);
+    if (row.kind === 'prefix') setOpen(row.bytes, !row.open);
+    clicked.current = row.id;
+    return onSelect(row);
+  }
+
+  const top = levels.get(root);
+  if (!top || (top.loading && !top.entries.length && !top.next)) return html`<${Loading} />`;
+  if (top.error && !top.entries.length) {
+    const denied = 'Enter a prefix that this user may read.';
+    return html`<${Failure} error=${top.error} hints=${{ denied }} />`;
+  }
+  return html`
+    ${rows.length
+      ? html`<${Rows} rows=${rows} label=${search ? 'Matches' : 'Keys'} selected=${selectedId}
+          onActivate=${onActivate} setOpen=${setOpen} />`
+      : html`<${Empty} title=${search ? 'No key matches' : 'No keys'} />`}
+    ${search && html`
+      <${Note}>
+        ${count(top.entries.length)} found in ${top.next ? 'the first' : 'all'} ${count(top.scanned)} keys
+      <//>`}`;
+}

@@ -1,0 +1,90 @@
+// Every write goes through ask(): a dialog first, and afterwards a notice of what was done.
+import { html, useLayoutEffect, useRef, useState } from '/lib/preact.js';
+import { post, reload, session } from '/api.js';
+import { sentence } from '/format.js';
+import { store } from '/store.js';
+import { Banner, IconButton, submit } from '/ui.js';
+
+const question = store(null);
+export const notice = store(null);
+
+export const mayWrite = () => session.get().allowWrites;
+
+/**
+ * Asks, and posts `body` and the dialog's fields to `path`. The request has a `title`, a `text` and
+ * the label `action`, and may have `danger`, `onDone()` and `onConflict(answer)`.
+ */
+export function ask(request) {
+  notice.set(null);
+  question.set(request);
+}
+
+function Failed({ error }) {
+  const unknown = error.code === 'unknown' || error.code === 'gone';
+  return html`
+    <${Banner} tone=${unknown ? 'warn' : 'bad'}>
+      <p>
+        ${unknown && html`<strong>This may or may not have taken effect. </strong>`}
+        ${sentence(error.message)}
+      </p>
+    <//>`;
+}
+
+function Dialog({ request }) {
+  const dialog = useRef();
+  const [{ busy, error }, setState] = useState({});
+  const close = () => dialog.current?.close();
+  useLayoutEffect(() => dialog.current.showModal(), []);
+
+  async function write(fields) {
+    setState({ busy: true });
+    try {
+      const { message } = await post(request.path, { ...request.body, ...fields });
+      close();
+      notice.set(sentence(message));
+      request.onDone?.();
+    } catch (error) {
+      if (error.code === 'conflict' && request.onConflict) {
+        close();
+        request.onConflict(error.body);
+      } else if (dialog.current) {
+        setState({ error });
+      } else {
+        notice.set(`${request.action}: ${sentence(error.message)}`);
+      }
+    }
+    reload();
+  }
+
+  // Cancel comes first, so that it has the focus and a stray Enter writes nothing.
+  return html`
+    <dialog ref=${dialog} aria-labelledby="question"
+        onClose=${() => question.get() === request && question.set(null)}>
+      <form onSubmit=${submit(write)}>
+        <h2 id="question">${request.title}</h2>
+        ${request.text}
+        ${error && html`<${Failed} error=${error} />`}
+        <footer>
+          <button type="button" onClick=${close}>${busy || error ? 'Close' : 'Cancel'}</button>
+          ${!error && html`
+            <button class=${request.danger ? 'danger' : 'primary'} disabled=${busy}>
+              ${busy ? 'Working…' : request.action}
+            </button>`}
+        </footer>
+      </form>
+    </dialog>`;
+}
+
+export function Writes() {
+  const request = question.use();
+  const message = notice.use();
+  return html`
+    ${request && html`<${Dialog} key=${request} request=${request} />`}
+    <div class="notices" role="status">
+      ${message && html`
+        <div class="notice">
+          <span>${message}</span>
+          <${IconButton} name="close" label="Dismiss" onClick=${() => notice.set(null)} />
+        </div>`}
+    </div>`;
+}

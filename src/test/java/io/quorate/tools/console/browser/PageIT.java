@@ -1,0 +1,462 @@
+package io.quorate.tools.console.browser;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.quorate.client.blocking.BlockingClient.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page.EmulateMediaOptions;
+import com.microsoft.playwright.options.AriaRole;
+import com.microsoft.playwright.options.ColorScheme;
+import io.quorate.base.Bytes;
+import io.quorate.base.WaitLimit;
+import io.quorate.client.Auth;
+import io.quorate.client.Client;
+import io.quorate.client.Interval;
+import io.quorate.client.Put;
+import io.quorate.client.blocking.BlockingClient;
+import io.quorate.proto.etcd.AlarmRequest;
+import io.quorate.proto.etcd.AlarmType;
+import io.quorate.testkit.EtcdClient;
+import io.quorate.testkit.ServerProcess;
+import io.quorate.testkit.Servers;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Uses the page of {@code quorate console} in a browser, on three members in processes. */
+@Tag("browser")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class PageIT {
+  /** A double cannot hold it. */
+  private static final long LEASE = 0x7fffffffffffff01L;
+
+  private static final String MARKUP = "<img src=x onerror=alert(1)>";
+  private static final int MEGABYTE = 1 << 20;
+
+  /** Every call is slow, whatever the machine. */
+  private static final String ALL_SLOW = "--warning-unary-request-duration=1us";
+
+  /** The prefix has more keys than a page of the tree. */
+  private static final int JOBS = 210;
+
+  private List<ServerProcess> members = List.of();
+  @AutoClose private Chromium chromium;
+  @AutoClose private Client client;
+  @AutoClose private ConsoleProcess console;
+  private BlockingClient store;
+  private Tab tab;
+
+  @BeforeAll
+  void start(@TempDir Path folder) throws IOException {
+    chromium = Chromium.start();
+    members = ServerProcess.cluster(3, Servers.underTest(), folder, List.of(ALL_SLOW));
+    ServerProcess.startAll(members);
+    client = clientOf(members);
+    store = client.blocking();
+    fill(client);
+    console = ConsoleProcess.start(members, folder, "--allow-writes");
+  }
+
+  @AfterAll
+  void stop() {
+    members.forEach(ServerProcess::close);
+  }
+
+  @BeforeEach
+  void openTab() {
+    tab = chromium.tab(console).withToken();
+  }
+
+  @AfterEach
+  void closeTab() {
+    tab.close();
+  }
+
+  static Client clientOf(List<ServerProcess> servers) {
+    List<String> urls = servers.stream().map(ServerProcess::clientUrl).toList();
+    return Client.at(urls).callTimeout(WaitLimit.MAX).open();
+  }
+
+  private static Bytes latin1(String bytes) {
+    return Bytes.wrap(bytes.getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  private static void fill(Client client) {
+    BlockingClient store = client.blocking();
+    store.put("/app/config", "{\"replicas\":2,\"image\":\"shop:1\"}");
+    store.put("/app/config", "{\"replicas\":3,\"image\":\"shop:1\"}");
+    await(client.leases().grant(LEASE, Duration.ofHours(1)));
+    store.put(Put.of("/app/owner", "worker-1").withLease(LEASE));
+    IntStream.range(0, JOBS)
+        .mapToObj(i -> client.put("/jobs/%03d".formatted(i), "queued"))
+        .toList()
+        .forEach(BlockingClient::await);
+    store.put("/odd/" + MARKUP, "<script>alert(2)</script>");
+    store.put(latin1("/odd/bytes\0\33\377%&#"), latin1("\377\376\0"));
+    store.put("/odd/large", "x".repeat(MEGABYTE - 3) + "end");
+    store.put("/registry/secrets/shop/db", "{\"kind\":\"Secret\",\"data\":{\"a\":\"c2VzYW1l\"}}");
+  }
+
+  private String valueOf(String key) {
+    return store.get(key).orElseThrow().valueText();
+  }
+
+  @Test
+  void showsMembersAndPlotsTheirRates() {
+    assertThat(tab.row("Members", "follower")).hasCount(2);
+    for (var member : await(client.cluster().members())) {
+      assertThat(tab.row("Members", member.idText())).containsText(member.name());
+    }
+    assertThat(tab.row("Members", "m1")).containsText(Pattern.compile("MiB resident.*Quorate"));
+    Locator writes = tab.page.locator("figure:has(h2:text-is('Writes'))");
+    assertThat(writes.locator("canvas")).isVisible();
+    assertThat(writes.locator("li")).containsText(new Pattern[] {Pattern.compile("m1: \\d")});
+  }
+
+  @Test
+  void asksForTheTokenInAnotherBrowser() {
+    try (Tab other = chromium.tab(console)) {
+      other.open("keys?key=/app/config");
+      other.shows("no valid token");
+      other.withToken().shows("Members");
+    }
+  }
+
+  @Test
+  void browsesKeys() {
+    browsesKeys(tab, store);
+  }
+
+  private static void browsesKeys(Tab tab, BlockingClient store) {
+    tab.link("Keys").click();
+    tab.item("app/").click();
+    tab.shows("Watching since");
+    store.put("/app/fresh", MARKUP);
+    assertThat(tab.row("Selection", "fresh")).containsText("created");
+    assertThat(tab.row("Selection", "fresh")).containsText(MARKUP);
+
+    tab.item("config").click();
+    assertThat(tab.value()).containsText("\"replicas\": 3");
+    tab.link("Hex").click();
+    assertThat(tab.value()).containsText("7b 22");
+    tab.link("History").click();
+    tab.shows("History ends at the last compaction");
+    tab.shows("Revisions have no time");
+    tab.page.reload();
+    assertThat(tab.page.locator(".diff .removed")).containsText("\"replicas\": 2");
+    assertThat(tab.page.locator(".diff .added")).containsText("\"replicas\": 3");
+    assertThat(tab.item("config")).hasAttribute("aria-selected", "true");
+
+    tab.item("jobs/").click();
+    tab.item("Show more").click();
+    assertThat(tab.item(Integer.toString(JOBS - 1))).isAttached();
+    assertThat(tab.item("Show more")).hasCount(0);
+
+    tab.find(AriaRole.SEARCHBOX, "Search keys").fill("OWNER");
+    tab.press("Enter");
+    tab.item("/app/owner").click();
+    tab.link(Long.toHexString(LEASE)).click();
+    assertThat(tab.card("Lease " + Long.toHexString(LEASE))).containsText("/app/owner");
+    assertThat(tab.row("Leases", Long.toHexString(LEASE))).containsText("1 h");
+  }
+
+  @Test
+  void showsAnyBytesAsText() {
+    showsAnyBytesAsText(tab);
+  }
+
+  private static void showsAnyBytesAsText(Tab tab) {
+    tab.open("keys?prefix=/odd/");
+    tab.item(MARKUP).click();
+    assertThat(tab.value()).hasText("<script>alert(2)</script>");
+    assertThat(tab.page.locator("main img, main script")).hasCount(0);
+
+    tab.item("bytes\\x00\\x1b\\xff%&#").click();
+    tab.page.reload();
+    assertThat(tab.page.locator(".path")).hasText("/odd/bytes\\x00\\x1b\\xff%&#");
+    assertThat(tab.value()).containsText("ff fe 00");
+
+    tab.item("large").click();
+    tab.button("Show all").click();
+    assertThat(tab.value()).containsText("xend");
+    tab.fitsItsWidth();
+  }
+
+  @Test
+  void opensAKeyOfAMegabyte() {
+    String key = "/long/" + "k".repeat(MEGABYTE);
+    store.put(key, "v");
+    tab.open("keys?prefix=/long/");
+    tab.page.locator(".tree .key:has-text('kkkk')").click();
+    assertThat(tab.value()).hasText("v");
+    tab.fitsItsWidth();
+    store.delete(key);
+  }
+
+  @Test
+  void hidesASecretUntilItIsAskedFor() {
+    tab.open("keys?key=/registry/secrets/shop/db&tab=history&from=1");
+    tab.shows("This value is a secret");
+    tab.link("Value").click();
+    tab.shows("Created at revision");
+    assertThat(tab.page.content()).doesNotContain("c2VzYW1l");
+    tab.button("Reveal").click();
+    assertThat(tab.value()).containsText("c2VzYW1l");
+    tab.page.reload();
+    tab.shows("This value is a secret");
+  }
+
+  @Test
+  void showsSpaceAndLoad() {
+    tab.link("Space").click();
+    assertThat(tab.row("Largest keys", "/odd/large")).containsText("1 MiB");
+    assertThat(tab.row("Prefixes", "/jobs/")).containsText(Integer.toString(JOBS));
+    tab.page.locator(".treemap a:has-text('/odd/')").click();
+    assertThat(tab.row("Largest keys", "/jobs/")).hasCount(0);
+    assertThat(tab.row("Largest keys", MARKUP)).isVisible();
+
+    tab.link("Load").click();
+    tab.shows("By prefix");
+    store.put("/busy/" + MARKUP, "v");
+    assertThat(tab.row("By prefix", "/busy/")).isVisible();
+    assertThat(tab.row("By host", "127.0.0.1")).isVisible();
+    tab.page.waitForCondition(
+        () -> {
+          store.put("/busy/" + MARKUP, "v");
+          return tab.row("Slow calls", MARKUP).count() > 0;
+        });
+  }
+
+  @Test
+  void worksByKeyboard() {
+    store.put("/typed/key", "before");
+    tab.open("keys");
+    assertThat(tab.item("typed/")).isVisible();
+    tab.press("/", "Tab", "Tab", "Tab", "Tab");
+    assertThat(tab.item("/")).isFocused();
+    tab.press("ArrowDown", "ArrowRight");
+    assertThat(tab.item("config")).isVisible();
+    tab.press("ArrowRight");
+    assertThat(tab.item("config")).isFocused();
+    tab.press("ArrowLeft", "ArrowLeft");
+    assertThat(tab.item("app/")).hasAttribute("aria-expanded", "false");
+    tab.press("t", "ArrowRight");
+    assertThat(tab.item("key")).isVisible();
+    tab.press("ArrowDown", "Enter");
+    assertThat(tab.value()).hasText("before");
+
+    // The focus is on Cancel, so the second Enter writes nothing.
+    tab.button("Delete").press("Enter");
+    assertThat(tab.button("Cancel")).isFocused();
+    tab.press("Enter");
+    assertThat(tab.button("Delete")).isFocused();
+    tab.press("Enter", "Tab");
+    assertThat(valueOf("/typed/key")).isEqualTo("before");
+    tab.press("Enter");
+    tab.shows("The key does not exist");
+  }
+
+  @Test
+  void fitsIntoFourHundredPixelsInEitherTheme() {
+    tab.page.setViewportSize(400, 800);
+    tab.page.emulateMedia(new EmulateMediaOptions().setColorScheme(ColorScheme.DARK));
+    assertThat(tab.page.locator("html")).hasCSS("color-scheme", "dark");
+    tab.button("Switch between dark and light").click();
+    assertThat(tab.page.locator("html")).hasCSS("color-scheme", "light");
+    String[][] views = {
+      {"overview", "Changes of leader"},
+      {"keys?key=/app/owner", "worker-1"},
+      {"keys?key=/app/config&tab=history", "replicas"},
+      {"space", "Largest keys"},
+      {"load", "Slow calls"},
+      {"leases?id=" + Long.toHexString(LEASE), "/app/owner"},
+      {"access", "No users"}
+    };
+    for (String[] view : views) {
+      tab.open(view[0]);
+      tab.shows(view[1]);
+      tab.fitsItsWidth();
+    }
+  }
+
+  @Test
+  void editThatLosesItsRaceWritesNothing() {
+    store.put("/race", "first");
+    tab.open("keys?key=/race");
+    tab.button("Edit").click();
+    Locator text = tab.find(AriaRole.TEXTBOX, "New value");
+    text.fill("mine\nü");
+    store.put("/race", "theirs");
+    tab.button("Reload").click();
+    tab.button("Save").click();
+    tab.answer("Save");
+    tab.shows("Nothing was written");
+    assertThat(tab.page.locator(".diff .added")).containsText("theirs");
+    assertThat(text).hasValue("mine\nü");
+    assertThat(valueOf("/race")).isEqualTo("theirs");
+
+    tab.button("Save").click();
+    tab.confirm("Save", "/race");
+    assertThat(tab.value()).containsText("mine");
+    assertThat(valueOf("/race")).isEqualTo("mine\nü");
+  }
+
+  @Test
+  void createsDeletesAndPutsBackAKey() {
+    tab.open("keys?prefix=/new/");
+    tab.button("New key").click();
+    tab.find(AriaRole.TEXTBOX, "Key").fill("/new/é\\xff");
+    tab.find(AriaRole.TEXTBOX, "New value").fill("one");
+    tab.button("Save").click();
+    tab.confirm("Create", "/new/é");
+    Bytes key = Bytes.utf8("/new/é").concat(latin1("\377"));
+    assertThat(store.get(key)).isPresent();
+    assertThat(tab.item("é\\xff")).isVisible();
+
+    tab.button("Delete").click();
+    store.put(key, Bytes.utf8("two"));
+    tab.answer("Delete");
+    assertThat(tab.page.locator("dialog .banner")).isVisible();
+    tab.answer("Close");
+    assertThat(tab.value()).hasText("two");
+    tab.button("Delete").click();
+    tab.confirm("Delete", "/new/é");
+    assertThat(store.get(key)).isEmpty();
+
+    tab.link("History").click();
+    tab.click(tab.row("Selection", "version 1"), "Put back");
+    tab.confirm("Put back", "/new/é");
+    assertThat(store.get(key).orElseThrow().valueText()).isEqualTo("one");
+  }
+
+  @Test
+  void worksOnEtcdAndReadOnly(@TempDir Path folder) throws IOException {
+    assumeTrue(Servers.etcd().isPresent(), "needs etcd in QUORATE_PEERS");
+    try (ServerProcess etcd = ServerProcess.start(Servers.etcd().get(), folder, List.of());
+        Client other = clientOf(List.of(etcd));
+        ConsoleProcess readOnly = ConsoleProcess.start(List.of(etcd), folder);
+        Tab there = chromium.tab(readOnly).withToken()) {
+      fill(other);
+      assertThat(there.row("Members", "leader")).containsText("etcd 3.");
+      assertThat(there.card("Members").locator("button")).hasCount(0);
+      browsesKeys(there, other.blocking());
+      showsAnyBytesAsText(there);
+      assertThat(there.button("Delete")).hasCount(0);
+      there.link("Space").first().click();
+      there.shows("Only Quorate adds up the space");
+      there.link("Load").click();
+      there.shows("Only Quorate counts calls");
+      there.link("Access").click();
+      there.shows("Authentication is disabled");
+    }
+  }
+
+  // The following tests change the cluster for good, so they come last.
+
+  @Test
+  @Order(Order.DEFAULT + 1)
+  void maintainsTheCluster() {
+    long old = store.put("/maintained", "old").revision();
+    long revision = store.put("/maintained", "new").revision();
+    tab.button("Compact").click();
+    tab.find(AriaRole.TEXTBOX, "Revision").fill(Long.toString(revision));
+    tab.confirm("Compact", Long.toString(revision));
+    tab.click(tab.row("Members", "m2"), "Defragment");
+    tab.confirm("Defragment", "m2");
+
+    String follower = tab.row("Members", "follower").first().locator("b").textContent();
+    tab.click(tab.row("Members", follower), "Make leader");
+    tab.confirm("Move the leader", follower);
+    assertThat(tab.row("Members", follower).locator(".badge")).hasText("leader");
+
+    try (EtcdClient raw = new EtcdClient(members.get(0).endpoint())) {
+      raw.call(
+          EtcdClient.ALARM,
+          AlarmRequest.newBuilder()
+              .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+              .setMemberID(await(client.maintenance().status()).memberId())
+              .setAlarm(AlarmType.NOSPACE)
+              .build());
+    }
+    tab.button("Disarm").click();
+    tab.confirm("Disarm", "NOSPACE");
+    assertThat(await(client.maintenance().alarms())).isEmpty();
+
+    tab.open("keys?key=/maintained&revision=" + old);
+    tab.shows("This revision has been compacted");
+    tab.link("History").click();
+    tab.shows("the last compaction, at revision " + revision);
+  }
+
+  @Test
+  @Order(Order.DEFAULT + 2)
+  void goesOnWhenTheLeaderIsKilled() {
+    Locator leader = tab.card("Members").locator("tr:has(.badge:text-is('leader')) b");
+    String name = leader.textContent();
+    members.stream().filter(member -> member.name().equals(name)).forEach(ServerProcess::kill);
+    assertThat(tab.row("Members", name).locator(".badge")).hasText("down");
+    assertThat(tab.link("1 of 3 down")).isVisible();
+    assertThat(leader).not().hasText(name);
+    assertThat(tab.row("Changes of leader", "").first()).containsText(leader.textContent());
+    tab.open("keys?key=/app/owner");
+    assertThat(tab.value()).hasText("worker-1");
+    tab.link("Load").click();
+    tab.shows(name + " is not included");
+  }
+
+  @Test
+  @Order(Order.DEFAULT + 3)
+  void logsInAndHasTheRightsOfTheUser() {
+    Auth auth = client.auth();
+    for (String name : List.of("root", "reader")) {
+      await(auth.addUser(name, "sesame"));
+      await(auth.addRole(name));
+      await(auth.grantRole(name, name));
+    }
+    var read = new Auth.Permission(Auth.Permission.Access.READ, Interval.prefix("/app/"));
+    await(auth.permit("reader", read));
+    await(auth.enable());
+
+    tab.open("access");
+    logIn("root", "wrong");
+    tab.shows("invalid user ID or password");
+    logIn("root", "sesame");
+    assertThat(tab.row("Roles", "reader")).containsText("read under /app/");
+    assertThat(tab.row("Users", "reader")).isVisible();
+
+    tab.button("Log out").click();
+    logIn("reader", "sesame");
+    tab.shows("Permission denied");
+    tab.link("Keys").click();
+    tab.shows("Enter a prefix that this user may read");
+    tab.find(AriaRole.TEXTBOX, "Only under the prefix").fill("/app/");
+    tab.press("Enter");
+    tab.item("config").click();
+    assertThat(tab.value()).containsText("replicas");
+  }
+
+  private void logIn(String user, String password) {
+    tab.find(AriaRole.TEXTBOX, "User").fill(user);
+    tab.page.getByLabel("Password").fill(password);
+    tab.button("Log in").click();
+  }
+}
