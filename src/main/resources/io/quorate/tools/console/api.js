@@ -59,8 +59,10 @@ export async function get(path, params = {}, signal) {
 
 export const post = (path, body = {}) => send(path, body, { writes: true }).then(answer);
 
-export const readSession = () =>
-  get('session').then(session.set, (error) => session.set({ error }));
+/** A failure keeps a session that was good, and with it the view and any unsaved text. */
+export const readSession = () => get('session').then(session.set, (error) => {
+  if (!session.get()?.endpoints) session.set({ error });
+});
 
 /** Calls `onEvent(name, data)` for each server-sent event. It always ends with an error. */
 export async function stream(path, params, signal, onEvent) {

@@ -90,7 +90,10 @@ function App() {
       Skip to content
     </button>
     <header class="top">
-      <span class="brand" title=${now?.version}><img src="/icon.svg" alt="" /><span>Quorate</span></span>
+      <span class="brand" title=${now?.version}>
+        <img src="/icon.svg" alt="" />
+        <span>Quorate</span>
+      </span>
       ${open && html`
         <${Tabs} label="Views"
           items=${VIEWS.map(([name, label]) => [label, href(name), label === title])} />`}

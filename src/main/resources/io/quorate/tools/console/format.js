@@ -27,7 +27,8 @@ export const seconds = known((value) => {
     [86400, 'd', 3600, 'h'], [3600, 'h', 60, 'min'], [60, 'min', 1, 's'],
   ]) {
     const rest = Math.floor((whole % unit) / part);
-    if (whole >= unit) return `${Math.floor(whole / unit)} ${name}${rest ? ` ${rest} ${partName}` : ''}`;
+    const tail = rest ? ` ${rest} ${partName}` : '';
+    if (whole >= unit) return `${Math.floor(whole / unit)} ${name}${tail}`;
   }
   return `${whole} s`;
 });
@@ -36,5 +37,4 @@ export const clock = (unixMillis) => new Date(Number(unixMillis)).toLocaleTimeSt
 
 /** Turns an error message into a sentence. */
 export const sentence = (text) =>
-  (/^[a-z]+ /.test(text) && !text.startsWith('etcd ') ? text[0].toUpperCase() + text.slice(1) : text)
-  + (/[.?]$/.test(text) ? '' : '.');
+  text.replace(/^(?!etcd )[a-z](?=[a-z]* )/, (first) => first.toUpperCase()).replace(/\.?$/, '.');

@@ -23,7 +23,8 @@ export const IconButton = ({ name, label, onClick }) => html`
 
 export const Reload = () => html`<${IconButton} name="reload" label="Reload" onClick=${reload} />`;
 
-export const Badge = ({ tone = '', children }) => html`<span class="badge ${tone}">${children}</span>`;
+export const Badge = ({ tone = '', children }) =>
+  html`<span class="badge ${tone}">${children}</span>`;
 
 export const Banner = ({ tone, children }) =>
   html`<div class="banner ${tone}" role="alert">${children}</div>`;
@@ -79,7 +80,9 @@ export const Table = ({ columns, children }) => html`
       <thead>
         <tr>
           ${columns.map((title) => html`
-            <th scope="col" class=${title[0] === '>' ? 'number' : ''}>${title.replace('>', '')}</th>`)}
+            <th scope="col" class=${title[0] === '>' ? 'number' : ''}>
+              ${title.replace('>', '')}
+            </th>`)}
         </tr>
       </thead>
       <tbody>${children}</tbody>

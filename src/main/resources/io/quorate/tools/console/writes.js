@@ -41,7 +41,7 @@ function Dialog({ request }) {
     try {
       const { message } = await post(request.path, { ...request.body, ...fields });
       close();
-      notice.set(sentence(message));
+      notice.set(message);
       request.onDone?.();
     } catch (error) {
       if (error.code === 'conflict' && request.onConflict) {

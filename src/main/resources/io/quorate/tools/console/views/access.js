@@ -20,7 +20,8 @@ const User = ({ user }) => html`
   <tr>
     <th scope="row" class="mono wrap">${user.name}</th>
     <td>
-      ${user.roles.map((role) => html`<${Badge} tone=${role === 'root' ? 'accent' : ''}>${role}<//> `)}
+      ${user.roles.map((role) =>
+        html`<${Badge} tone=${role === 'root' ? 'accent' : ''}>${role}<//> `)}
       ${!user.roles.length && html`<span class="muted">none</span>`}
     </td>
   </tr>`;
@@ -32,7 +33,9 @@ const Role = ({ role }) => html`
       ${role.name === 'root'
         ? 'everything'
         : role.permissions.map((permission) => html`
-          <div><${Badge}>${TYPES[permission.type]}<//> <${Scope} permission=${permission} /></div>`)}
+          <div>
+            <${Badge}>${TYPES[permission.type]}<//> <${Scope} permission=${permission} />
+          </div>`)}
       ${role.name !== 'root' && !role.permissions.length && html`<span class="muted">none</span>`}
     </td>
   </tr>`;
@@ -43,7 +46,9 @@ export function Access() {
     <${Loaded} result=${useGet('access')} hints=${{ denied }}>
       ${({ enabled, users, roles, truncated }) => html`
         <div class="bar page">
-          <h2>Authentication is ${enabled ? 'enabled' : 'disabled, so every client may do everything'}</h2>
+          <h2>
+            Authentication is ${enabled ? 'enabled' : 'disabled, so every client may do everything'}
+          </h2>
           <${Reload} />
         </div>
         ${truncated && html`
@@ -51,12 +56,14 @@ export function Access() {
         <div class="pair">
           <${Card} title="Users">
             ${users.length
-              ? html`<${Table} columns=${['User', 'Roles']}>${users.map((user) => html`<${User} user=${user} />`)}<//>`
+              ? html`<${Table} columns=${['User', 'Roles']}>${users.map((user) =>
+                html`<${User} user=${user} />`)}<//>`
               : html`<${Empty} title="No users" />`}
           <//>
           <${Card} title="Roles">
             ${roles.length
-              ? html`<${Table} columns=${['Role', 'Permissions']}>${roles.map((role) => html`<${Role} role=${role} />`)}<//>`
+              ? html`<${Table} columns=${['Role', 'Permissions']}>${roles.map((role) =>
+                html`<${Role} role=${role} />`)}<//>`
               : html`<${Empty} title="No roles" />`}
           <//>
         </div>`}

@@ -76,5 +76,6 @@ export function Edit({ bytes, reveal, onReveal, onClose }) {
         <${Editor} bytes=${bytes} original=${original} reveal=${reveal} onReveal=${onReveal}
           onSaved=${onClose} onClose=${onClose} />`}
     <//>
-    ${result.error && html`<div class="bar"><button onClick=${onClose}>Back to the value</button></div>`}`;
+    ${result.error && html`
+      <div class="bar"><button onClick=${onClose}>Back to the value</button></div>`}`;
 }

@@ -15,7 +15,9 @@ function restore(change, newest) {
       <p class="mono subject">${change.key.text}</p>
       <p>
         It is written as a new version, and only if the key${' '}
-        ${newest.deleted ? 'still does not exist' : `has not changed since revision ${modRevision}`}.
+        ${newest.deleted
+          ? 'still does not exist'
+          : `has not changed since revision ${modRevision}`}.
       </p>`,
     action: 'Put back',
     path: 'restore',
@@ -28,13 +30,16 @@ function Change({ change, newest, from, to, link }) {
   const pick = (side, chosen) => html`
     <td>
       <input type="radio" name=${side} aria-label="Compare ${side} revision ${revision}"
-        checked=${chosen === revision} onChange=${() => go(hrefWith({ from, to, [side]: revision }))} />
+        checked=${chosen === revision}
+        onChange=${() => go(hrefWith({ from, to, [side]: revision }))} />
     </td>`;
   const isNewest = revision === newest?.modRevision;
   return html`
     <tr>
       ${pick('from', from)}${pick('to', to)}
-      <th scope="row">${change.deleted ? revision : html`<a href=${link(revision)}>${revision}</a>`}</th>
+      <th scope="row">
+        ${change.deleted ? revision : html`<a href=${link(revision)}>${revision}</a>`}
+      </th>
       <td class="nowrap">
         ${change.deleted ? html`<${Badge} tone="bad">deleted<//>` : `version ${change.version}`}
         ${isNewest && !change.deleted && html` <${Badge} tone="accent">current<//>`}
@@ -65,7 +70,8 @@ function Changes({ page, newest, params, link, ...secret }) {
         </div>`
       : html`<${Empty} title="No changes are known" />`}
     <${Note}>
-      History ends at the last compaction${Number(compactRevision) > 0 && `, at revision ${compactRevision}`}.
+      History ends at the last compaction${Number(compactRevision) > 0
+        && `, at revision ${compactRevision}`}.
       ${' '}Revisions have no time.
       ${params.before && html` <a href=${turn(null)}>Newest changes</a>`}
       ${next && html` <a href=${turn(next)}>Older changes</a>`}

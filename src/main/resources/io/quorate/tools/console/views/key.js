@@ -11,7 +11,8 @@ import { Hidden, Text } from '/views/value.js';
 import { ask, mayWrite } from '/writes.js';
 
 const FORMATS = {
-  json: 'JSON', yaml: 'YAML', kubernetes: 'Object', encrypted: 'Encryption', text: 'Text', hex: 'Hex',
+  json: 'JSON', yaml: 'YAML', kubernetes: 'Object', encrypted: 'Encryption',
+  text: 'Text', hex: 'Hex',
 };
 
 const remove = ({ key, modRevision }) => ask({
@@ -25,8 +26,8 @@ const remove = ({ key, modRevision }) => ask({
 function Lease({ id }) {
   const { data, error } = useGet('lease', { id }, { poll: true });
   const left = data && `${seconds(data.ttl)} of ${seconds(data.grantedTtl)} left`;
-  return html`
-    <${LeaseLink} id=${id} /> <span class="muted">${error?.code === 'not_found' ? 'ended' : left}</span>`;
+  const state = error?.code === 'not_found' ? 'ended' : left;
+  return html`<${LeaseLink} id=${id} /> <span class="muted">${state}</span>`;
 }
 
 const Facts = ({ found }) => html`
@@ -35,7 +36,10 @@ const Facts = ({ found }) => html`
     <div><dt>Version</dt><dd>${found.version}</dd></div>
     <div><dt>Created at revision</dt><dd>${found.createRevision}</dd></div>
     <div><dt>Changed at revision</dt><dd>${found.modRevision}</dd></div>
-    <div><dt>Lease</dt><dd>${found.lease === '0' ? 'none' : html`<${Lease} id=${found.lease} />`}</dd></div>
+    <div>
+      <dt>Lease</dt>
+      <dd>${found.lease === '0' ? 'none' : html`<${Lease} id=${found.lease} />`}</dd>
+    </div>
   </dl>`;
 
 function Value({ found, setReveal, onFull }) {
@@ -47,11 +51,14 @@ function Value({ found, setReveal, onFull }) {
     <div class="bar">
       <${Badge}>${value.kind}<//>
       <div class="actions">
-        ${value.secret && !value.hidden && html`<button onClick=${() => setReveal(false)}>Hide</button>`}
+        ${value.secret && !value.hidden
+          && html`<button onClick=${() => setReveal(false)}>Hide</button>`}
         ${!value.hidden && html`<${Tabs} kind="choice" label="Format" items=${formats} />`}
       </div>
     </div>
-    ${value.hidden ? html`<${Hidden} onReveal=${() => setReveal(true)} />` : html`<${Text} value=${value} />`}
+    ${value.hidden
+      ? html`<${Hidden} onReveal=${() => setReveal(true)} />`
+      : html`<${Text} value=${value} />`}
     ${value.truncated && html`
       <${Note}>
         Only the beginning is shown. ${onFull && html`<button onClick=${onFull}>Show all</button>`}
@@ -79,17 +86,22 @@ export function Key({ bytes, params, separator, link }) {
     return html`
       ${revision && html`
         <${Banner} tone="warn">
-          <p>This is the value at revision ${revision}. <a href=${tabs[0][1]}>Show the current one</a></p>
+          <p>
+            This is the value at revision ${revision}. <a href=${tabs[0][1]}>Show the current one</a>
+          </p>
         <//>`}
       <${Loaded} result=${result} hints=${{ not_found: missing }}>
         ${(found) => html`
-          <${Value} found=${found} setReveal=${setReveal} onFull=${!full && (() => setFull(true))} />`}
+          <${Value} found=${found} setReveal=${setReveal}
+            onFull=${!full && (() => setFull(true))} />`}
       <//>`;
   }
 
   return html`
     <header>
-      <h2><${Path} bytes=${bytes} separator=${separator} link=${(prefix) => link({ prefix })} /></h2>
+      <h2>
+        <${Path} bytes=${bytes} separator=${separator} link=${(prefix) => link({ prefix })} />
+      </h2>
       <div class="actions">
         ${current && html`
           <button disabled=${!current.value.editable || current.value.hidden}

@@ -32,7 +32,8 @@ function Filter({ root, separator, search }) {
     separator: fields.separator === '/' ? null : typed(fields.separator) || null,
   }));
   return html`
-    <form class="filter" role="search" autocomplete="off" spellcheck=${false} onSubmit=${submit(apply)}>
+    <form class="filter" role="search" autocomplete="off" spellcheck=${false}
+      onSubmit=${submit(apply)}>
       <input ref=${field} name="search" type="search" aria-label="Search keys"
         placeholder="Part of a key (press /)"
         onInput=${(event) => event.target.value || event.target.form.requestSubmit()} />
@@ -50,7 +51,8 @@ function Prefix({ prefix, separator, link }) {
     <header>
       <h2>
         ${prefix
-          ? html`<${Path} bytes=${prefix} separator=${separator} link=${(at) => link({ prefix: at })} />`
+          ? html`<${Path} bytes=${prefix} separator=${separator}
+            link=${(at) => link({ prefix: at })} />`
           : 'All keys'}
       </h2>
       <div class="actions">
@@ -76,7 +78,9 @@ export function Keys({ params }) {
   const separator = params.separator || '/';
   const prefix = params.prefix ?? root;
   const link = (target) =>
-    href('keys', { ...target, root: params.root, search: params.search, separator: params.separator });
+    href('keys', {
+      ...target, root: params.root, search: params.search, separator: params.separator
+    });
   const filter = { root, separator, search };
   return html`
     <div class="split">
@@ -88,7 +92,8 @@ export function Keys({ params }) {
       </section>
       <section class="card detail" aria-label="Selection">
         ${key
-          ? html`<${Key} key=${key} bytes=${key} params=${params} separator=${separator} link=${link} />`
+          ? html`<${Key} key=${key} bytes=${key} params=${params} separator=${separator}
+            link=${link} />`
           : html`<${Prefix} key=${prefix} prefix=${prefix} separator=${separator} link=${link} />`}
       </section>
     </div>`;

@@ -19,7 +19,8 @@ function Lease({ id }) {
           </dl>
           ${lease.keys.length > 0 && html`
             <${Table} columns=${['Key']}>
-              ${lease.keys.map((key) => html`<tr><td class="clip"><${KeyLink} bytes=${key} /></td></tr>`)}
+              ${lease.keys.map((key) =>
+                html`<tr><td class="clip"><${KeyLink} bytes=${key} /></td></tr>`)}
             <//>`}
           ${lease.keys.length < lease.keyCount
             && html`<${Note}>Only the first ${lease.keys.length} keys are shown.<//>`}`}

@@ -34,7 +34,9 @@ function useChanges(target, active) {
 
 function Kind({ change }) {
   if (change.deleted) return html`<${Badge} tone="bad">deleted<//>`;
-  return change.version === '1' ? html`<${Badge} tone="good">created<//>` : html`<${Badge}>changed<//>`;
+  return change.version === '1'
+    ? html`<${Badge} tone="good">created<//>`
+    : html`<${Badge}>changed<//>`;
 }
 
 function Change({ change, prefix, link }) {
@@ -67,7 +69,9 @@ export function Live({ prefix, bytes, link }) {
   return html`
     <div class="bar">
       <span class="health ${running ? 'good' : ''}">
-        <i />${paused || error ? 'Not watching' : revision ? `Watching since revision ${revision}` : 'Connecting'}
+        <i />${paused || error
+          ? 'Not watching'
+          : revision ? `Watching since revision ${revision}` : 'Connecting'}
       </span>
       <button onClick=${() => setPaused(!paused)}>${paused ? 'Resume' : 'Pause'}</button>
     </div>
@@ -77,7 +81,10 @@ export function Live({ prefix, bytes, link }) {
       <${Table} columns=${columns}>
         ${rows.map((row) => (row.gap
           ? html`<tr class="skipped"><td colspan=${columns.length}>${row.gap}</td></tr>`
-          : html`<${Change} key=${row.modRevision + row.key.b64} change=${row} prefix=${prefix} link=${link} />`))}
+          : html`<${Change} key=${row.modRevision + row.key.b64} change=${row}
+            prefix=${prefix} link=${link} />`))}
       <//>
-      <${Note}>At most the newest ${ROWS_MAX} changes, with the time at which the console saw them.<//>`}`;
+      <${Note}>
+        At most the newest ${ROWS_MAX} changes, with the time at which the console saw them.
+      <//>`}`;
 }

@@ -43,9 +43,12 @@ const SlowCall = ({ call }) => html`
   <tr>
     <td class="muted">${clock(call.time)}</td>
     <td class="number"><b>${millis(call.durationMicros / 1000)}</b></td>
-    <td class="nowrap">${call.stage} <span class="muted">${millis(call.stageMicros / 1000)}</span></td>
+    <td class="nowrap">
+      ${call.stage} <span class="muted">${millis(call.stageMicros / 1000)}</span>
+    </td>
     <td class="mono nowrap">
-      ${method(call.method)}${call.status !== 'OK' && html` <${Badge} tone="bad">${call.status}<//>`}
+      ${method(call.method)}
+      ${call.status !== 'OK' && html` <${Badge} tone="bad">${call.status}<//>`}
     </td>
     <td class="mono clip" title=${call.key.text}>
       ${call.rangeEnd.b64
@@ -60,21 +63,28 @@ const SlowCall = ({ call }) => html`
 
 function Top({ top }) {
   const window = Math.max(1, top.windowMillis / 1000);
-  const columns = ['Time', '>Duration', 'Slowest stage', 'Method', 'Key', 'Caller', 'Member', '>In', '>Out'];
+  const columns = [
+    'Time', '>Duration', 'Slowest stage', 'Method', 'Key', 'Caller', 'Member', '>In', '>Out'
+  ];
   return html`
     ${top.members.filter((member) => member.reason).map((member) => html`
-      <${Banner} tone="warn"><p><strong>${member.name} is not included: </strong>${member.reason}</p><//>`)}
+      <${Banner} tone="warn">
+        <p><strong>${member.name} is not included: </strong>${member.reason}</p>
+      <//>`)}
     <div class="pair">
       <${Ranking} title="By prefix" column="Prefix" table=${top.prefixes} window=${window}
         unnamed="no prefix" show=${prefixLink} />
       <${Ranking} title="By method" column="Method" table=${top.methods} window=${window}
         show=${(name) => method(name.text)} />
-      <${Ranking} title="By user" column="User" table=${top.users} window=${window} unnamed="no user" />
-      <${Ranking} title="By host" column="Host" table=${top.hosts} window=${window} unnamed="unknown" />
+      <${Ranking} title="By user" column="User" table=${top.users} window=${window}
+        unnamed="no user" />
+      <${Ranking} title="By host" column="Host" table=${top.hosts} window=${window}
+        unnamed="unknown" />
     </div>
     <${Card} title="Slow calls">
       ${top.slowCalls.length
-        ? html`<${Table} columns=${columns}>${top.slowCalls.map((call) => html`<${SlowCall} call=${call} />`)}<//>`
+        ? html`<${Table} columns=${columns}>${top.slowCalls.map((call) =>
+          html`<${SlowCall} call=${call} />`)}<//>`
         : html`<${Note}>No member has seen a slow call.<//>`}
     <//>`;
 }
@@ -95,5 +105,7 @@ export function Load() {
         </h2>
         <button onClick=${() => setPaused(!paused)}>${paused ? 'Resume' : 'Pause'}</button>
       </div>`}
-    <${Loaded} result=${result.current} hints=${HINTS}>${(data) => html`<${Top} top=${data} />`}<//>`;
+    <${Loaded} result=${result.current} hints=${HINTS}>
+      ${(data) => html`<${Top} top=${data} />`}
+    <//>`;
 }

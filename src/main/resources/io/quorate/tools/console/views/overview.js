@@ -17,7 +17,9 @@ const PLOTS = [
   { title: 'Sent to clients', unit: 'per second', field: 'sentBytes', format: size, binary: true },
   { title: 'Log sync', unit: 'p99', field: 'fsyncMillis', format: millis },
   { title: 'Store commit', unit: 'p99', field: 'commitMillis', format: millis },
-  { title: 'Database', unit: 'in use', field: 'dbBytes', format: size, binary: true, extensive: false },
+  {
+    title: 'Database', unit: 'in use', field: 'dbBytes', format: size, binary: true, extensive: false
+  },
   { title: 'Heap', unit: 'in use', field: 'heapBytes', format: size, binary: true },
 ];
 
@@ -28,7 +30,9 @@ const compact = (revision) => ask({
       This discards every version that was superseded before the revision, and it cannot be undone.
       Watchers that are further behind have to start again.
     </p>
-    <label>Revision<input name="revision" required pattern="[0-9]+" defaultValue=${revision} /></label>`,
+    <label>
+      Revision<input name="revision" required pattern="[0-9]+" defaultValue=${revision} />
+    </label>`,
   action: 'Compact', danger: true, path: 'compact',
 });
 
@@ -91,7 +95,8 @@ function Disk({ member: { dbSize, dbSizeInUse, quota } }) {
   return html`
     <td class="gauge">
       ${size(dbSize)}${bounded && html`<span class="muted"> of ${size(quota)}</span>`}
-      ${bounded && html`<${Meter} share=${dbSize / quota} tone=${dbSize / quota > 0.8 ? 'bad' : ''} />`}
+      ${bounded
+        && html`<${Meter} share=${dbSize / quota} tone=${dbSize / quota > 0.8 ? 'bad' : ''} />`}
       <small>${size(dbSizeInUse)} in use</small>
     </td>`;
 }
@@ -100,7 +105,8 @@ const Status = ({ member }) => html`
   <td>
     <${Badge} tone=${member.role === 'leader' ? 'accent' : ''}>${member.role}<//>
     ${member.alarms.map((alarm) => html` <${Badge} tone="bad">${alarm}<//>`)}
-    ${!member.alarms.length && member.errors.map((text) => html`<small class="bad">${text}</small>`)}
+    ${!member.alarms.length
+      && member.errors.map((text) => html`<small class="bad">${text}</small>`)}
   </td>
   <td class="number" title="Entries applied fewer than the most advanced member">
     ${count(member.lag)}
@@ -125,7 +131,9 @@ const Member = ({ member, index }) => html`
     ${member.up
       ? html`<${Status} member=${member} />`
       : html`
-        <td>${isDown(member) ? html`<${Badge} tone="bad">down<//>` : html`<${Badge}>unknown<//>`}</td>
+        <td>
+          ${isDown(member) ? html`<${Badge} tone="bad">down<//>` : html`<${Badge}>unknown<//>`}
+        </td>
         <td colspan="4" class="muted">${member.reason}</td>`}
     ${mayWrite() && html`
       <td class="actions">
@@ -159,7 +167,9 @@ function Plots({ data }) {
         html`<${Plot} key=${plot.field} ...${plot} members=${data.members} marks=${marks} />`)}
     </div>
     ${!extensive && html`
-      <small>Members report the latencies of calls only with <code>--metrics=extensive</code>.</small>`}`;
+      <small>
+        Members report the latencies of calls only with <code>--metrics=extensive</code>.
+      </small>`}`;
 }
 
 const LeaderChanges = ({ changes }) => html`
@@ -185,13 +195,17 @@ export function Overview() {
     return html`
       <${Empty} title="No member has answered yet">
         <p>${data.problem && sentence(data.problem.message)}</p>
-        <p>The console keeps trying <span class="mono">${session.get().endpoints.join(', ')}</span>.</p>
+        <p>
+          The console keeps trying <span class="mono">${session.get().endpoints.join(', ')}</span>.
+        </p>
       <//>`;
   }
   return html`
     ${data.problem && html`
       <${Banner} tone="warn">
-        <p><strong>The list of members may be out of date. </strong>${sentence(data.problem.message)}</p>
+        <p>
+          <strong>The list of members may be out of date. </strong>${sentence(data.problem.message)}
+        </p>
       <//>`}
     ${data.alarms.map((alarm) => html`<${Alarm} alarm=${alarm} />`)}
     <${Summary} data=${data} />

@@ -30,8 +30,11 @@ function drawMarks(plot, marks) {
 }
 
 function options({ members, format, binary }, color) {
-  const axis = { stroke: color, font: '10px system-ui, sans-serif', ticks: { show: false }, gap: 4 };
-  const line = (_, i) => ({ stroke: COLORS[i % COLORS.length], width: 1.5, points: { show: false } });
+  const axis = {
+    stroke: color, font: '10px system-ui, sans-serif', ticks: { show: false }, gap: 4
+  };
+  const line = (_, i) =>
+    ({ stroke: COLORS[i % COLORS.length], width: 1.5, points: { show: false } });
   const times = (_, ticks, _axis, _space, step) =>
     ticks.map((time) => clock(time * 1000).slice(0, step < 60 ? 8 : 5));
   return {

@@ -10,7 +10,8 @@ import { Treemap } from '/views/treemap.js';
 const HUES = [255, 185, 75, 305, 150, 20, 220, 110];
 const LARGEST_MAX = 20;
 const HINTS = {
-  unsupported: 'Only Quorate adds up the space by prefix. On etcd, a client would have to read every value.',
+  unsupported:
+    'Only Quorate adds up the space by prefix. On etcd, a client would have to read every value.',
   denied: 'The space by prefix reveals the names of keys, so it needs the role root.',
 };
 
@@ -28,7 +29,8 @@ function groupsOf({ prefixes, other }, { prefix = '', separator }) {
     const hue = HUES[i % HUES.length];
     return bytes === prefix
       ? group(usage, 'keys at this level', href('keys', { prefix, separator }), hue)
-      : group(usage, shown(bytes.slice(prefix.length, prefix.length + 256)), hrefWith({ prefix: bytes }), hue);
+      : group(usage, shown(bytes.slice(prefix.length, prefix.length + 256)),
+        hrefWith({ prefix: bytes }), hue);
   });
   return weightOf(other) ? [...groups, group(other, 'all others')] : groups;
 }
@@ -39,7 +41,9 @@ const Prefixes = ({ groups, total }) => html`
       ${groups.map(({ name, link, usage, weight }) => html`
         <tr>
           <td class="mono clip"><a href=${link} title=${name}>${name}</a></td>
-          <td class="share"><${Meter} share=${weight / total} />${Math.round((100 * weight) / total)}%</td>
+          <td class="share">
+            <${Meter} share=${weight / total} />${Math.round((100 * weight) / total)}%
+          </td>
           <td class="number">${count(usage.keys)}</td>
           <td class="number">${size(usage.liveBytes)}</td>
           <td class="number">${size(usage.historyBytes)}</td>
@@ -69,7 +73,8 @@ function Usage({ usage, params }) {
       <${Stat} label="Keys" hint="at revision ${usage.revision}">${count(usage.total.keys)}<//>
       <${Stat} label="Live" hint="current keys and values">${size(usage.total.liveBytes)}<//>
       <${Stat} label="History" hint="a compaction frees it">${size(usage.total.historyBytes)}<//>
-      <${Stat} label="Age when loaded" hint="${nameOf(usage.member)} scanned for ${millis(usage.scanMillis)}">
+      <${Stat} label="Age when loaded"
+        hint="${nameOf(usage.member)} scanned for ${millis(usage.scanMillis)}">
         ${seconds(usage.ageMillis / 1000)}
       <//>
     </dl>
@@ -85,9 +90,11 @@ function Usage({ usage, params }) {
 
 function Scan({ params, fresh }) {
   const { prefix = '', separator, depth } = params;
-  const result = useGet('usage', { prefix: b64(prefix), separator: separator && b64(separator), depth, fresh });
+  const result = useGet('usage',
+    { prefix: b64(prefix), separator: separator && b64(separator), depth, fresh });
   return html`
-    <${Loaded} result=${result} hints=${HINTS} waiting="Adding up the keys. A large store takes a while…">
+    <${Loaded} result=${result} hints=${HINTS}
+      waiting="Adding up the keys. A large store takes a while…">
       ${(usage) => html`<${Usage} usage=${usage} params=${params} />`}
     <//>`;
 }
@@ -104,7 +111,8 @@ export function Space({ params }) {
       <h2>
         ${prefix
           ? html`<a href=${hrefWith({ prefix: null })}>All keys</a><span class="muted"> › </span>
-              <${Path} bytes=${prefix} separator=${separator || '/'} link=${(at) => hrefWith({ prefix: at })} />`
+              <${Path} bytes=${prefix} separator=${separator || '/'}
+                link=${(at) => hrefWith({ prefix: at })} />`
           : 'All keys'}
       </h2>
       <div class="actions">

@@ -72,8 +72,7 @@ function rowsOf(prefix, depth, levels, isOpen) {
   if (level.next || level.error || (level.loading && !rows.length)) {
     const failed = level.error && `Try again: ${level.error.message}`;
     const name = level.loading ? 'Loading…' : failed || 'Show more';
-    // Its id is that of the position, so that the focus can pass to the entry that takes it.
-    rows.push({ id: `more${rows.length} ${prefix}`, kind: 'more', name, depth, parent: prefix, level });
+    rows.push({ id: `more${prefix}`, kind: 'more', name, depth, parent: prefix, level });
   }
   return rows;
 }
@@ -131,7 +130,8 @@ function Rows({ rows, label, selected, onActivate, setOpen }) {
       ArrowDown: () => focus(at + 1),
       ArrowUp: () => focus(at - 1),
       ArrowRight: () => (row.open ? focus(at + 1) : row.open === false && setOpen(row.bytes, true)),
-      ArrowLeft: () => (row.open ? setOpen(row.bytes, false) : focus(indexOf(`prefix${row.parent}`))),
+      ArrowLeft: () =>
+        (row.open ? setOpen(row.bytes, false) : focus(indexOf(`prefix${row.parent}`))),
       Home: () => focus(0),
       End: () => focus(rows.length - 1),
       Enter: () => activate(at),
@@ -159,7 +159,8 @@ export function Tree({ root, separator, search, selected, onSelect }) {
   const setOpen = (prefix, open) => setChosen((old) => new Map(old).set(prefix, open));
   // An only child of the root, such as "/", opens by itself.
   const isOpen = (prefix, level) => chosen.get(prefix)
-    ?? (level.entries.length === 1 && !level.next && ancestors(prefix, separator, root.length).length < 3);
+    ?? (level.entries.length === 1 && !level.next
+      && ancestors(prefix, separator, root.length).length < 3);
   const rows = rowsOf(root, 0, levels, isOpen);
   const age = generation.use();
 
@@ -192,6 +193,7 @@ export function Tree({ root, separator, search, selected, onSelect }) {
       : html`<${Empty} title=${search ? 'No key matches' : 'No keys'} />`}
     ${search && html`
       <${Note}>
-        ${count(top.entries.length)} found in ${top.next ? 'the first' : 'all'} ${count(top.scanned)} keys
+        ${count(top.entries.length)} found in ${top.next ? 'the first' : 'all'}${' '}
+        ${count(top.scanned)} keys
       <//>`}`;
 }

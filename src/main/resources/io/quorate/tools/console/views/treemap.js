@@ -16,7 +16,8 @@ function squarify(items, { left, top, width, height }) {
     return Math.max(ratio, 1 / ratio);
   }));
   let length = 1;
-  while (length < items.length && worst(items.slice(0, length + 1)) <= worst(items.slice(0, length))) {
+  while (length < items.length
+    && worst(items.slice(0, length + 1)) <= worst(items.slice(0, length))) {
     length++;
   }
   const row = items.slice(0, length);

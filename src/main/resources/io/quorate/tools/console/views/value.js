@@ -9,7 +9,7 @@ const COLORED_CHARACTERS_MAX = 64 * 1024;
 // The groups are a name, a string and a literal.
 const TOKENS = {
   json: /("(?:[^"\\\n]|\\.)*")(?=:)|("(?:[^"\\\n]|\\.)*")|(-?\d[\d.eE+-]*|true|false|null)/g,
-  yaml: /(?<=^[ -]{0,80})([^\s:-][^\s]{0,200}?)(?=:(?: |$))|(?<=: )(?:(".*")|(-?[\d.]+|true|false|null))$/gm,
+  yaml: /(?<=^[ -]{0,80})([^\s:-]\S{0,200}?)(?=: |:$)|(?<=: )(?:(".*")|([\d.]+|true|false))$/gm,
 };
 
 TOKENS.kubernetes = TOKENS.yaml;
