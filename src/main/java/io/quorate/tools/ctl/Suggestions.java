@@ -15,7 +15,9 @@ final class Suggestions {
 
   static CommandException unknown(String name, CommandLine line) {
     List<String> similar =
-        line.command().group().matching(known -> known.startsWith(name) || edits(name, known) <= EDITS_MAX);
+        line.command()
+            .group()
+            .matching(known -> known.startsWith(name) || edits(name, known) <= EDITS_MAX);
     String text = "unknown command " + GoText.quote(name) + " for \"" + line.path() + "\"";
     return new CommandException(
         Exit.ERROR,

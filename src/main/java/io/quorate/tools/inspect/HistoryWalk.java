@@ -117,7 +117,9 @@ final class HistoryWalk {
       txn.addSuccess(RequestOp.newBuilder().setRequestRange(probe(revision - back)));
     }
     try {
-      return calls.call(RpcMethods.TXN.with(Idempotency.IDEMPOTENT), txn.build()).getResponsesList();
+      return calls
+          .call(RpcMethods.TXN.with(Idempotency.IDEMPOTENT), txn.build())
+          .getResponsesList();
     } catch (ClientException.Refused e) {
       if (count == 1 || !e.error().equals(Optional.of(EtcdError.TOO_MANY_OPS))) {
         throw e;

@@ -22,9 +22,9 @@ import java.util.function.Function;
  * One page of children or of a search, from ranges without values at one revision.
  *
  * <p>etcd counts every key of a range, whatever its limit, and writes wait meanwhile. Ranges that
- * all extend to the end of the prefix would therefore cost the square of its size. So a range covers
- * only the keys that share the first {@code depth} bytes with the cursor: the depth grows after a
- * range with a high count, and shrinks by one after a range that was read to its end.
+ * all extend to the end of the prefix would therefore cost the square of its size. So a range
+ * covers only the keys that share the first {@code depth} bytes with the cursor: the depth grows
+ * after a range with a high count, and shrinks by one after a range that was read to its end.
  */
 final class KeyScan {
   private static final int RANGE_KEYS_MAX = 2000;
@@ -72,7 +72,11 @@ final class KeyScan {
   static ChildrenResponse children(Calls calls, ChildrenRequest request) {
     KeyScan scan =
         new KeyScan(
-            calls, request.getPrefix(), request.getFrom(), request.getLimit(), request.getRevision());
+            calls,
+            request.getPrefix(),
+            request.getFrom(),
+            request.getLimit(),
+            request.getRevision());
     byte[] separator =
         request.getSeparator().isEmpty() ? new byte[] {'/'} : request.getSeparator().toByteArray();
     ChildrenResponse.Builder response = ChildrenResponse.newBuilder().setHeader(scan.header);
@@ -95,7 +99,11 @@ final class KeyScan {
   static SearchResponse search(Calls calls, SearchRequest request) {
     KeyScan scan =
         new KeyScan(
-            calls, request.getPrefix(), request.getFrom(), request.getLimit(), request.getRevision());
+            calls,
+            request.getPrefix(),
+            request.getFrom(),
+            request.getLimit(),
+            request.getRevision());
     byte[] part = folded(request.getPart(), request.getIgnoreCase());
     SearchResponse.Builder response = SearchResponse.newBuilder().setHeader(scan.header);
     scan.run(

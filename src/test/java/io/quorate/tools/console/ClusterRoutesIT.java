@@ -238,8 +238,8 @@ class ClusterRoutesIT {
   void usesTlsForEverythingAndNoAdvertisedUrlWithout() throws IOException {
     TestAuthority authority = new TestAuthority("ca");
     Path trusted = authority.writeTo(folder.resolve("ca.pem"));
-    TlsContext.KeyFiles server = authority.issue(folder, "server", "127.0.0.1");
-    TlsContext.KeyFiles operator = authority.issue(folder, "operator");
+    TlsContext.KeyFiles server = authority.issue(folder.resolve("server"), "server", "127.0.0.1");
+    TlsContext.KeyFiles operator = authority.issue(folder.resolve("operator"), "operator");
     ServerSocket clear = own(new ServerSocket(0, 0, InetAddress.getLoopbackAddress()));
     String url = "https://127.0.0.1:" + FreePorts.find(1).get(0);
     own(

@@ -60,7 +60,8 @@ class InspectionTest {
     Map<String, String> variables = Map.of("ETCDCTL_ENDPOINTS", endpoints);
     int exit =
         CtlMain.execute(
-            new Standard(InputStream.nullInputStream(), new Output(out), new Output(err), variables),
+            new Standard(
+                InputStream.nullInputStream(), new Output(out), new Output(err), variables),
             arguments);
     return new Result(
         exit, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));

@@ -156,10 +156,13 @@ class InspectorTest extends StoreFixture {
     for (Inspector inspector : inspectors()) {
       for (long at : List.of(revision - 1, revision + 1)) {
         String text = (at < revision ? EtcdError.COMPACTED : EtcdError.FUTURE_REV).text();
-        HistoryRequest history = HistoryRequest.newBuilder().setKey(bytes("k")).setRevision(at).build();
-        assertThatThrownBy(() -> inspector.children(ChildrenRequest.newBuilder().setRevision(at).build()))
+        HistoryRequest history =
+            HistoryRequest.newBuilder().setKey(bytes("k")).setRevision(at).build();
+        assertThatThrownBy(
+                () -> inspector.children(ChildrenRequest.newBuilder().setRevision(at).build()))
             .hasMessage(text);
-        assertThatThrownBy(() -> inspector.search(SearchRequest.newBuilder().setRevision(at).build()))
+        assertThatThrownBy(
+                () -> inspector.search(SearchRequest.newBuilder().setRevision(at).build()))
             .hasMessage(text);
         assertThatThrownBy(() -> inspector.history(history)).hasMessage(text);
       }
@@ -309,7 +312,8 @@ class InspectorTest extends StoreFixture {
                         .setRequestPut(
                             PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value.get())))
                     : RequestOp.newBuilder()
-                        .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(bytes(key)))));
+                        .setRequestDeleteRange(
+                            DeleteRangeRequest.newBuilder().setKey(bytes(key)))));
     revision = calls.call(RpcMethods.TXN, txn.build()).getHeader().getRevision();
     changes.forEach(this::remember);
   }
@@ -321,7 +325,8 @@ class InspectorTest extends StoreFixture {
     if (value.isPresent()) {
       pair.setValue(bytes(value.get())).setVersion(last.getVersion() + 1);
       pair.setCreateRevision(last.getVersion() == 0 ? revision : last.getCreateRevision());
-      changes.add(0, KeyChange.newBuilder().setKv(pair).setValueBytes(value.get().length()).build());
+      changes.add(
+          0, KeyChange.newBuilder().setKv(pair).setValueBytes(value.get().length()).build());
     } else if (last.getVersion() > 0) {
       changes.add(0, KeyChange.newBuilder().setKv(pair).setDeleted(true).build());
     }

@@ -54,7 +54,8 @@ class KeyScanTest {
 
     @Override
     @SuppressWarnings("unchecked")
-    public <Q extends MessageLite, A extends MessageLite> A call(RpcMethod<Q, A> method, Q request) {
+    public <Q extends MessageLite, A extends MessageLite> A call(
+        RpcMethod<Q, A> method, Q request) {
       RangeRequest range = (RangeRequest) request;
       int first = keysBefore(range.getKey());
       int count = Math.max(0, keysBefore(range.getRangeEnd()) - first);

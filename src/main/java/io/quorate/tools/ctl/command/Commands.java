@@ -49,7 +49,8 @@ public final class Commands {
         GlobalFlags.ALL,
         null,
         false,
-        new Command.Group(Stream.concat(NAMES.stream(), ADDED.stream()).toList(), ADDED, Commands::named));
+        new Command.Group(
+            Stream.concat(NAMES.stream(), ADDED.stream()).toList(), ADDED, Commands::named));
   }
 
   private static Command named(String name) {

@@ -80,7 +80,9 @@ final class HistoryCommand {
     if (isJson) {
       json.end(page.toBuilder().clearHeader().clearChanges().build());
     } else if (page.getNext() == 0 && page.getCompactRevision() > 0) {
-      session.err().line("The history before revision " + page.getCompactRevision() + " is compacted.");
+      session
+          .err()
+          .line("The history before revision " + page.getCompactRevision() + " is compacted.");
     }
   }
 

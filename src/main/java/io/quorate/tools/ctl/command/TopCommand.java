@@ -115,7 +115,12 @@ final class TopCommand {
         synchronized (session.err()) {
           session
               .err()
-              .line("Failed to get the load of endpoint " + each.getKey() + " (" + failure.text() + ")");
+              .line(
+                  "Failed to get the load of endpoint "
+                      + each.getKey()
+                      + " ("
+                      + failure.text()
+                      + ")");
         }
       }
     }

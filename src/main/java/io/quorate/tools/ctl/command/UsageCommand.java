@@ -62,7 +62,9 @@ final class UsageCommand {
     }
     Connection connection = session.connector().connect(SCAN_TIME_MAX);
     connection.await(
-        connection.channel().call(RpcMethods.STATUS, StatusRequest.getDefaultInstance(), any -> any),
+        connection
+            .channel()
+            .call(RpcMethods.STATUS, StatusRequest.getDefaultInstance(), any -> any),
         usual);
     return connection;
   }

@@ -57,7 +57,8 @@ public record TopText(Map<String, TopResponse> members, int limit, Cells cells, 
             top.getMethods().getRowsList().stream()
                 .map(row -> Rate.of(row, top))
                 .reduce(Rate.of(top.getMethods().getOther(), top), Rate::plus)
-                .addTo(table, text(endpoint) + " (last " + Cells.millis(top.getWindowMillis()) + ")"));
+                .addTo(
+                    table, text(endpoint) + " (last " + Cells.millis(top.getWindowMillis()) + ")"));
     table.print();
     printSum("PREFIX", TopResponse::getPrefixes, cells::bytes);
     printSum("USER", TopResponse::getUsers, Cells::name);
@@ -84,7 +85,8 @@ public record TopText(Map<String, TopResponse> members, int limit, Cells cells, 
       return;
     }
     Comparator<Rate> order =
-        Comparator.comparingDouble(Rate::calls).thenComparingDouble(rate -> rate.received + rate.sent);
+        Comparator.comparingDouble(Rate::calls)
+            .thenComparingDouble(rate -> rate.received + rate.sent);
     List<Map.Entry<ByteString, Rate>> rows =
         sums.entrySet().stream().sorted(Map.Entry.comparingByValue(order.reversed())).toList();
     Columns table = table(title);
@@ -119,7 +121,9 @@ public record TopText(Map<String, TopResponse> members, int limit, Cells cells, 
     for (SlowCall call : newest) {
       String key = call.getKey().isEmpty() ? Cells.NONE : cells.bytes(call.getKey());
       table.add(
-          Instant.ofEpochMilli(call.getStartUnixMillis()).truncatedTo(ChronoUnit.SECONDS).toString(),
+          Instant.ofEpochMilli(call.getStartUnixMillis())
+              .truncatedTo(ChronoUnit.SECONDS)
+              .toString(),
           Cells.millis(call.getDurationMicros() / 1000),
           text(call.getStage()) + " " + Cells.millis(call.getStageMicros() / 1000),
           text(call.getStatus()),

@@ -88,7 +88,8 @@ public record Command(
       List<String> names,
       Function<String, Command> named,
       Flag... flags) {
-    return new Command(usage, summary, List.of(flags), null, false, new Group(names, List.of(), named));
+    return new Command(
+        usage, summary, List.of(flags), null, false, new Group(names, List.of(), named));
   }
 
   /** Returns a copy whose arguments may be any bytes. */

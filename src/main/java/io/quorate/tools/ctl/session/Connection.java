@@ -144,7 +144,8 @@ public final class Connection implements AutoCloseable {
       boolean isMissing =
           e instanceof ClientException.Refused refused
               && refused.code() == EtcdError.Code.UNIMPLEMENTED;
-      throw new CommandException(Exit.ERROR, isMissing ? String.valueOf(e.getMessage()) : text(e), e);
+      throw new CommandException(
+          Exit.ERROR, isMissing ? String.valueOf(e.getMessage()) : text(e), e);
     }
   }
 
