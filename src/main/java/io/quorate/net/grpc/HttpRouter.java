@@ -272,7 +272,10 @@ final class HttpRouter {
     try {
       route.handle(new RoutedRequest(head, target), reply);
     } catch (Exception e) {
-      LOG.warn("request failed unexpectedly: {}", head.target(), e);
+      LOG.atWarn()
+          .addKeyValue("target", head.target())
+          .setCause(e)
+          .log("request failed unexpectedly");
       reply.send(500, TEXT, utf8("Internal Server Error\n"));
     }
   }

@@ -7,12 +7,12 @@ import io.quorate.net.http.HttpHandler;
 import io.quorate.net.http.RequestHead;
 import io.quorate.net.http.RequestReader;
 import io.quorate.net.http.Responder;
+import io.quorate.platform.log.FieldLogger;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The handler of all requests of a port; it dispatches RPCs to their methods and all else to the
@@ -24,7 +24,7 @@ final class RequestDispatcher implements HttpHandler {
 
   /** The state that all calls of a port share. */
   static final class ServerState {
-    private static final Logger LOG = LoggerFactory.getLogger(RequestDispatcher.class);
+    private static final Logger LOG = FieldLogger.of(RequestDispatcher.class);
 
     private final GrpcLimits limits;
     private final PendingCalls pending = new PendingCalls();
@@ -64,7 +64,7 @@ final class RequestDispatcher implements HttpHandler {
 
     void logUnexpected(String path, Throwable error) {
       if (!(error instanceof com.google.protobuf.InvalidProtocolBufferException)) {
-        LOG.warn("call failed unexpectedly: {}", path, error);
+        LOG.atWarn().addKeyValue("method", path).setCause(error).log("call failed unexpectedly");
       }
     }
   }

@@ -2,6 +2,7 @@ package io.quorate.net.http;
 
 import io.quorate.base.Check;
 import io.quorate.base.Heap;
+import io.quorate.platform.log.FieldLogger;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -10,7 +11,6 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The heap memory of requests that have arrived in part, and its limit. Beyond it, those that began
@@ -21,7 +21,7 @@ public final class RequestMemory implements Extension {
   /** The budget is the maximum heap divided by this. */
   private static final int HEAP_DIVISOR = 8;
 
-  private static final Logger LOG = LoggerFactory.getLogger(RequestMemory.class);
+  private static final Logger LOG = FieldLogger.of(RequestMemory.class);
 
   /** Holds a part of a request. */
   abstract static class Holder {
@@ -74,7 +74,9 @@ public final class RequestMemory implements Extension {
       heldBytes -= first.giveUp();
       if (!isExhausted) {
         isExhausted = true;
-        LOG.warn("aborting slow requests: together they hold {} bytes", bytesMax);
+        LOG.atWarn()
+            .addKeyValue("limit-bytes", bytesMax)
+            .log("aborting slow requests because they hold too much memory");
       }
     }
   }

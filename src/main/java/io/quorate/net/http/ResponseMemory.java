@@ -2,6 +2,7 @@ package io.quorate.net.http;
 
 import io.quorate.base.Check;
 import io.quorate.base.Heap;
+import io.quorate.platform.log.FieldLogger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,7 +14,6 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The heap memory that all responses hold until their clients have read them, and its limits.
@@ -49,7 +49,7 @@ final class ResponseMemory implements Extension {
    */
   private static final int PROGRESS_DIVISOR = 16;
 
-  private static final Logger LOG = LoggerFactory.getLogger(ResponseMemory.class);
+  private static final Logger LOG = FieldLogger.of(ResponseMemory.class);
 
   /** The key of this extension of an actor system. */
   static final class Id extends org.apache.pekko.actor.AbstractExtensionId<ResponseMemory> {
@@ -148,10 +148,10 @@ final class ResponseMemory implements Extension {
     }
     long refused = refusals.getAndSet(0);
     if (refused > 0) {
-      LOG.warn(
-          "refused {} responses, because clients have not read {} bytes of earlier responses",
-          refused,
-          heldBytes.get());
+      LOG.atWarn()
+          .addKeyValue("count", refused)
+          .addKeyValue("unread-bytes", heldBytes.get())
+          .log("refused responses because clients have not read earlier ones");
     }
     long surplus = heldBytes.get() - bytesMax + bytesMax / SHARE_DIVISOR;
     if (surplus <= 0) {
@@ -164,10 +164,10 @@ final class ResponseMemory implements Extension {
       }
       long held = connection.heldBytes();
       surplus -= held;
-      LOG.warn(
-          "closing the connection of {}: it does not read its responses of {} bytes",
-          connection.remote(),
-          held);
+      LOG.atWarn()
+          .addKeyValue("remote-addr", connection.remote())
+          .addKeyValue("unread-bytes", held)
+          .log("closing a connection that does not read its responses");
       connection.abort();
     }
   }

@@ -5,6 +5,7 @@ import io.quorate.base.Check;
 import io.quorate.core.raft.Message;
 import io.quorate.net.sockets.Sockets;
 import io.quorate.net.tls.TlsContext;
+import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -22,7 +23,6 @@ import org.apache.pekko.stream.SystemMaterializer;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The connections of one member to its peers: the addresses it listens at, and for each peer a Raft
@@ -34,7 +34,7 @@ public final class PeerTransport {
   /** How long {@link #close} waits for the connections to close. */
   static final Duration CLOSE = Duration.ofMillis(900);
 
-  private static final Logger LOG = LoggerFactory.getLogger(PeerTransport.class);
+  private static final Logger LOG = FieldLogger.of(PeerTransport.class);
 
   /** Logs refused requests of non-members, which may repeat them often. */
   private static final RefusalLog STRANGER_REFUSALS = new RefusalLog(System::nanoTime);
@@ -300,7 +300,10 @@ public final class PeerTransport {
     }
     int bytes = MessageCodec.sizeBytes(message);
     if (bytes > LinkLimits.MESSAGE_BYTES_MAX) {
-      LOG.error("message {} of {} bytes is too large to send", message.kind(), bytes);
+      LOG.atError()
+          .addKeyValue("kind", message.kind())
+          .addKeyValue("bytes", bytes)
+          .log("a message is too large to send");
       return null;
     }
     if (message.kind() == Message.Kind.HEARTBEAT) {

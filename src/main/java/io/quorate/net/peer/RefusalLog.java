@@ -1,12 +1,12 @@
 package io.quorate.net.peer;
 
+import io.quorate.platform.log.FieldLogger;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -17,7 +17,7 @@ final class RefusalLog {
   static final Duration REPEAT_INTERVAL = Duration.ofSeconds(10);
   static final int REMEMBERED_MAX = 256;
 
-  private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
+  private static final Logger LOG = FieldLogger.of(RefusalLog.class);
 
   private record Cause(String address, Preface.@Nullable Refusal refusal, boolean inbound) {}
 
@@ -34,14 +34,20 @@ final class RefusalLog {
   /** Logs that this member refused a connection from {@code address}, which has no port. */
   void logInbound(String address, RefusedException refused) {
     if (shouldLog(new Cause(address, refused.refusal(), true))) {
-      LOG.warn("refused a peer connection from {}: {}", address, refused.text());
+      LOG.atWarn()
+          .addKeyValue("remote-addr", address)
+          .addKeyValue("error", refused.text())
+          .log("refused a peer connection");
     }
   }
 
   /** Logs that the peer at {@code url} refused a connection. */
   void logOutbound(String url, RefusedException refused) {
     if (shouldLog(new Cause(url, refused.refusal(), false))) {
-      LOG.warn("peer connection to {} was refused: {}", url, refused.text());
+      LOG.atWarn()
+          .addKeyValue("peer-url", url)
+          .addKeyValue("error", refused.text())
+          .log("peer connection was refused");
     }
   }
 
@@ -53,7 +59,9 @@ final class RefusalLog {
   void logFailedDial(String url, String reason, boolean nobodyListens) {
     if (shouldLog(new Cause(url, null, false))) {
       LOG.atLevel(nobodyListens ? Level.INFO : Level.WARN)
-          .log("cannot connect to the peer at {}: {}", url, reason);
+          .addKeyValue("peer-url", url)
+          .addKeyValue("error", reason)
+          .log("cannot connect to the peer");
     }
   }
 

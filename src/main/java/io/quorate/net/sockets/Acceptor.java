@@ -1,5 +1,6 @@
 package io.quorate.net.sockets;
 
+import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -13,11 +14,10 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Accepts the connections of one listening socket. */
 final class Acceptor implements ReadySelector.Listener {
-  private static final Logger LOG = LoggerFactory.getLogger(Acceptor.class);
+  private static final Logger LOG = FieldLogger.of(Acceptor.class);
 
   /** How many connections may be accepted before other sockets get their turn. */
   private static final int BATCH_MAX = 16;
@@ -83,7 +83,7 @@ final class Acceptor implements ReadySelector.Listener {
     } catch (ClosedChannelException e) {
       LOG.debug("no longer listening: {}", e.toString());
     } catch (IOException e) {
-      LOG.warn("cannot accept a connection: {}", e.getMessage());
+      LOG.atWarn().addKeyValue("error", e.getMessage()).log("cannot accept a connection");
       system.scheduler().scheduleOnce(PAUSE, this::await, system.dispatcher());
     }
   }

@@ -1,5 +1,6 @@
 package io.quorate.net.sockets;
 
+import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.CancelledKeyException;
@@ -16,7 +17,6 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Waits until the channels of an actor system are ready. It neither reads nor writes: that is done
@@ -30,7 +30,7 @@ final class ReadySelector implements Extension {
   /** The dispatcher of Pekko's own sockets. */
   private static final String DISPATCHER = "pekko.io.pinned-dispatcher";
 
-  private static final Logger LOG = LoggerFactory.getLogger(ReadySelector.class);
+  private static final Logger LOG = FieldLogger.of(ReadySelector.class);
 
   /** The key of this extension of an actor system. */
   private static final class Id extends AbstractExtensionId<ReadySelector> {
@@ -159,7 +159,7 @@ final class ReadySelector implements Extension {
         key.channel().close();
       }
     } catch (IOException e) {
-      LOG.warn("cannot close the sockets: {}", e.getMessage());
+      LOG.atWarn().addKeyValue("error", e.getMessage()).log("cannot close the sockets");
     }
     completeFreed(Integer.MAX_VALUE);
   }

@@ -1,6 +1,7 @@
 package io.quorate.net.sockets;
 
 import io.quorate.base.Url;
+import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -21,7 +22,6 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Listens and dials at addresses of both kinds: {@link InetSocketAddress} for TCP, {@link
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class Sockets {
-  private static final Logger LOG = LoggerFactory.getLogger(Sockets.class);
+  private static final Logger LOG = FieldLogger.of(Sockets.class);
 
   /** A listening socket. */
   public static final class Listener {
@@ -57,7 +57,10 @@ public final class Sockets {
         }
         return acceptor.close();
       } catch (IOException e) {
-        LOG.warn("cannot close the socket at {}: {}", address, e.getMessage());
+        LOG.atWarn()
+            .addKeyValue("address", address)
+            .addKeyValue("error", e.getMessage())
+            .log("cannot close a listening socket");
         return CompletableFuture.completedFuture(null);
       }
     }

@@ -1,6 +1,7 @@
 package io.quorate.net.tls;
 
 import io.quorate.net.x509.Pem;
+import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -22,14 +23,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates self-signed certificates, with an EC key on P-256. They protect against eavesdropping but
  * do not authenticate, since no CA has signed them.
  */
 public final class SelfSignedCertificate {
-  private static final Logger LOG = LoggerFactory.getLogger(SelfSignedCertificate.class);
+  private static final Logger LOG = FieldLogger.of(SelfSignedCertificate.class);
 
   private static final Duration YEAR = Duration.ofDays(365);
 
@@ -61,7 +61,11 @@ public final class SelfSignedCertificate {
         Instant end = now.plus(YEAR.multipliedBy(years));
         write(key, Pem.encode("PRIVATE KEY", pair.getPrivate().getEncoded()));
         write(certificate, Pem.encode("CERTIFICATE", encode(pair, hosts, now, end)));
-        LOG.warn("created a self-signed certificate for {} in {}, valid until {}", hosts, dir, end);
+        LOG.atWarn()
+            .addKeyValue("hosts", hosts)
+            .addKeyValue("path", dir)
+            .addKeyValue("valid-until", end)
+            .log("created a self-signed certificate");
       } catch (GeneralSecurityException e) {
         throw new IOException("cannot create a certificate: " + e.getMessage(), e);
       }

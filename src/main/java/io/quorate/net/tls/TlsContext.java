@@ -7,6 +7,7 @@ import io.quorate.net.x509.ReloadingFiles;
 import io.quorate.net.x509.RevocationFile;
 import io.quorate.net.x509.TrustedCas;
 import io.quorate.net.x509.Verifier;
+import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +19,6 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A factory of TLS 1.2 and 1.3 engines with the certificates and CAs of this member. Each
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * certificates of both sides. {@link Verifier} has the rules.
  */
 public final class TlsContext {
-  private static final Logger LOG = LoggerFactory.getLogger(TlsContext.class);
+  private static final Logger LOG = FieldLogger.of(TlsContext.class);
 
   /** Newer updates of the JDK prefix their messages with the name of the alert. */
   private static final Pattern ALERT = Pattern.compile("^\\([a-z_]+\\) ");
@@ -237,7 +237,10 @@ public final class TlsContext {
     if (failure.isEmpty()) {
       LOG.info("reloaded {}", files);
     } else {
-      LOG.warn("cannot use {}, keeping its previous contents: {}", files, failure);
+      LOG.atWarn()
+          .addKeyValue("files", files)
+          .addKeyValue("error", failure)
+          .log("cannot use TLS files; keeping their previous contents");
     }
   }
 
@@ -245,7 +248,10 @@ public final class TlsContext {
     if (failure.isEmpty()) {
       logChange(files, failure);
     } else {
-      LOG.warn("cannot use {}, rejecting all certificates: {}", files, failure);
+      LOG.atWarn()
+          .addKeyValue("files", files)
+          .addKeyValue("error", failure)
+          .log("cannot use a revocation list; rejecting all certificates");
     }
   }
 

@@ -133,7 +133,9 @@ public final class Fleet {
         .thenAccept(
             terminated -> {
               if (!terminated) {
-                LOG.warn("the fleet has not stopped within {}", TERMINATION_LIMIT);
+                LOG.atWarn()
+                    .addKeyValue("limit", TERMINATION_LIMIT)
+                    .log("the fleet has not stopped in time");
               }
             });
   }

@@ -9,6 +9,7 @@ import io.quorate.node.fleet.FleetCommand.Tick;
 import io.quorate.node.fleet.FleetPlan.ClusterNode;
 import io.quorate.node.fleet.FleetPlan.HostPort;
 import io.quorate.node.fleet.FleetView.Reach;
+import io.quorate.platform.log.FieldLogger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,6 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.JoinSeedNodes;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The actor around {@link FleetPlan}. It periodically examines the Raft members, Pekko Cluster and
@@ -42,7 +42,7 @@ final class FleetActor {
   private static final Set<MemberStatus> LEAVING =
       Set.of(MemberStatus.down(), MemberStatus.exiting(), MemberStatus.removed());
 
-  private static final Logger LOG = LoggerFactory.getLogger(FleetActor.class);
+  private static final Logger LOG = FieldLogger.of(FleetActor.class);
 
   /**
    * What the actor works with.
@@ -368,9 +368,9 @@ final class FleetActor {
   private static void logChange(long member, Reach before, Reach now) {
     String id = Long.toHexString(member);
     if (now == Reach.UNREACHABLE && before != now) {
-      LOG.warn("member {} is unreachable in the fleet", id);
+      LOG.atWarn().addKeyValue("member-id", id).log("member is unreachable in the fleet");
     } else if (now == Reach.REACHABLE && before != now) {
-      LOG.info("member {} is reachable in the fleet", id);
+      LOG.atInfo().addKeyValue("member-id", id).log("member is reachable in the fleet");
     }
   }
 }

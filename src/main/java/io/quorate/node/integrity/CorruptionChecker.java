@@ -261,10 +261,10 @@ public final class CorruptionChecker {
   }
 
   private void tell(long member, long at, long own) {
-    LOG.error(
-        "the state of member {} at index {} differs from that of a majority",
-        Long.toHexString(member),
-        at);
+    LOG.atError()
+        .addKeyValue("member-id", Long.toHexString(member))
+        .addKeyValue("index", at)
+        .log("the state of a member differs from that of a majority");
     Bytes request = new ByteWriter(2 * Long.BYTES).putLong(at).putLong(own).toBytes();
     cluster
         .ask(member, PeerRequest.QUARANTINE, request, ANSWER_WITHIN)

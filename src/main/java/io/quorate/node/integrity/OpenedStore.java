@@ -6,6 +6,7 @@ import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.store.InitialStore;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.storage.journal.LogFiles;
 import io.quorate.storage.lmdb.CorruptStoreException;
 import io.quorate.storage.lmdb.LmdbStore;
@@ -17,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The store of a starting member. A store in quarantine is kept, and the member runs on an empty
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * @param rebuilt whether this start has rebuilt the derived tables
  */
 public record OpenedStore(LmdbStore disk, @Nullable Quarantine quarantine, boolean rebuilt) {
-  private static final Logger LOG = LoggerFactory.getLogger(OpenedStore.class);
+  private static final Logger LOG = FieldLogger.of(OpenedStore.class);
 
   /**
    * Opens the store. Blocks.
@@ -53,7 +53,9 @@ public record OpenedStore(LmdbStore disk, @Nullable Quarantine quarantine, boole
         found = quarantined(settings, corruption);
       }
     }
-    LOG.warn("the store is in quarantine until a snapshot replaces it: {}", found.reason());
+    LOG.atWarn()
+        .addKeyValue("reason", found.reason())
+        .log("the store is in quarantine until a snapshot replaces it");
     // What is left beside the kept store has no data.
     LmdbStore.discard(dir);
     return new OpenedStore(new LmdbStore(dir, InitialStore.MAP_BYTES), found, false);
@@ -76,7 +78,7 @@ public record OpenedStore(LmdbStore disk, @Nullable Quarantine quarantine, boole
     if (suspect.isEmpty()) {
       return null;
     }
-    LOG.warn("verifying the store before it is used: {}", suspect.get());
+    LOG.atWarn().addKeyValue("reason", suspect.get()).log("verifying the store before it is used");
     StoreVerifier.Damage damage = StoreVerifier.verify(dir, InitialStore.MAP_BYTES).orElse(null);
     Quarantine found = null;
     if (damage == null) {
@@ -84,7 +86,9 @@ public record OpenedStore(LmdbStore disk, @Nullable Quarantine quarantine, boole
     } else if (damage.kind() == StoreVerifier.Kind.DERIVED) {
       Rebuild.request(dir);
     } else if (isAlone(settings)) {
-      LOG.error("the store is corrupt, and there is no other member: {}", damage.what());
+      LOG.atError()
+          .addKeyValue("finding", damage.what())
+          .log("the store is corrupt, and there is no other member");
     } else {
       found = quarantined(settings, damage.what());
     }

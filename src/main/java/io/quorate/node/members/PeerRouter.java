@@ -132,8 +132,9 @@ final class PeerRouter implements RaftTransport, LinkListener {
         .thenAccept(answers -> answers.forEach(this::learn))
         .exceptionally(
             failure -> {
-              LOG.warn(
-                  "cannot ask other members for the cluster's members: {}", failure.getMessage());
+              LOG.atWarn()
+                  .addKeyValue("error", failure.getMessage())
+                  .log("cannot ask other members for the cluster's members");
               return null;
             });
   }
@@ -280,7 +281,10 @@ final class PeerRouter implements RaftTransport, LinkListener {
     try {
       transport.connect(member, urls);
     } catch (IllegalArgumentException e) {
-      LOG.warn("cannot connect to member {}: {}", Long.toHexString(member), e.getMessage());
+      LOG.atWarn()
+          .addKeyValue("member-id", Long.toHexString(member))
+          .addKeyValue("error", e.getMessage())
+          .log("cannot connect to member");
     }
   }
 

@@ -4,6 +4,7 @@ import io.quorate.base.Membership;
 import io.quorate.core.raft.HardState;
 import io.quorate.core.raft.LogEntry;
 import io.quorate.core.raft.SnapshotMeta;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.storage.journal.JournalRegistry;
 import io.quorate.storage.journal.LogContent;
 import io.quorate.storage.journal.LogEvent;
@@ -26,7 +27,6 @@ import org.apache.pekko.persistence.RecoveryCompleted;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /**
@@ -120,7 +120,7 @@ public final class JournalActor extends AbstractPersistentActor {
   /** An alias of the dispatcher, which the configuration of a member maps to a thread pool. */
   public static final String DISPATCHER = "quorate.journal.actor-dispatcher";
 
-  private static final Logger LOG = LoggerFactory.getLogger(JournalActor.class);
+  private static final Logger LOG = FieldLogger.of(JournalActor.class);
 
   private static final String PLUGIN_SETTING = "quorate.log-plugin";
   private static final String NO_SNAPSHOTS = "pekko.persistence.no-snapshot-store";
@@ -217,7 +217,7 @@ public final class JournalActor extends AbstractPersistentActor {
   }
 
   private void fail(Throwable cause) {
-    LOG.error("journal failed: {}", cause.toString());
+    LOG.atError().addKeyValue("error", cause.toString()).log("journal failed");
     receiver.tell(new Failed(cause));
   }
 
@@ -282,7 +282,9 @@ public final class JournalActor extends AbstractPersistentActor {
   private void compactTo(CompactTo request) {
     SegmentedLog log = journals.log(journalPluginId());
     if (log == null) {
-      LOG.warn("journal {} does not use files, and is not compacted", journalPluginId());
+      LOG.atWarn()
+          .addKeyValue("plugin", journalPluginId())
+          .log("journal does not use files, and is not compacted");
       return;
     }
     log.saveSyncedOffset();
@@ -294,7 +296,9 @@ public final class JournalActor extends AbstractPersistentActor {
   }
 
   private void warnOfDeletion(DeleteMessagesFailure failure) {
-    LOG.warn(
-        "journal cannot delete up to {}: {}", failure.toSequenceNr(), failure.cause().toString());
+    LOG.atWarn()
+        .addKeyValue("sequence-number", failure.toSequenceNr())
+        .addKeyValue("error", failure.cause().toString())
+        .log("journal cannot delete old entries");
   }
 }

@@ -9,6 +9,7 @@ import io.quorate.core.raft.Ready;
 import io.quorate.core.raft.RoleKind;
 import io.quorate.core.raft.SnapshotMeta;
 import io.quorate.node.apply.ApplyActor;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.storage.journal.RaftRecovery;
 import java.time.Duration;
 import java.util.List;
@@ -21,14 +22,13 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The {@link RaftActor} once it has its core: it translates each message into a call of the core,
  * and executes the {@link Ready} that results.
  */
 final class RunningRaft extends AbstractBehavior<RaftCommand> {
-  private static final Logger LOG = LoggerFactory.getLogger(RunningRaft.class);
+  private static final Logger LOG = FieldLogger.of(RunningRaft.class);
 
   private final RaftActor actor;
   private final RaftCore raft;
@@ -117,7 +117,9 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
       dependencies.owner().onHeartbeatLate();
     }
     if (stalledPart != null && raft.resign()) {
-      LOG.warn("transferring leadership: the {} is stalled", stalledPart);
+      LOG.atWarn()
+          .addKeyValue("part", stalledPart)
+          .log("transferring leadership because this member is stalled");
     }
     submitter.tick(raft, now);
   }

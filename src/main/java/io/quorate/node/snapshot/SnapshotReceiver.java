@@ -11,6 +11,7 @@ import io.quorate.node.threads.BulkWorkThrottle;
 import io.quorate.node.threads.Dispatchers;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.node.threads.RelayPool;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.StoreImport;
 import io.quorate.storage.lmdb.StoreImports;
@@ -28,7 +29,6 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Receives snapshots from other members. It builds a new store beside the current one, chunk by
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * If they differ from the rows of the next sender, all of them are dropped.
  */
 public final class SnapshotReceiver {
-  private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
+  private static final Logger LOG = FieldLogger.of(SnapshotReceiver.class);
 
   private static final long NOTHING = Long.MAX_VALUE;
 
@@ -236,7 +236,9 @@ public final class SnapshotReceiver {
           received.suspend();
           partialIndex = header.message().meta().index();
         } else {
-          LOG.warn("dropping an interrupted snapshot: {}", contentFailure.getMessage());
+          LOG.atWarn()
+              .addKeyValue("error", contentFailure.getMessage())
+              .log("dropping an interrupted snapshot");
           received.close();
         }
       } catch (RuntimeException e) {

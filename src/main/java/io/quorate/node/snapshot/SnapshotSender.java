@@ -10,6 +10,7 @@ import io.quorate.node.raft.RaftStatus;
 import io.quorate.node.threads.BulkWorkThrottle;
 import io.quorate.node.threads.Dispatchers;
 import io.quorate.node.threads.MemberThreads;
+import io.quorate.platform.log.FieldLogger;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -22,7 +23,6 @@ import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.ActorAttributes;
 import org.apache.pekko.stream.javadsl.Source;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends snapshots to members that need entries which the log no longer contains. First it asks the
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * thread.
  */
 public final class SnapshotSender {
-  private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
+  private static final Logger LOG = FieldLogger.of(SnapshotSender.class);
 
   /** The pause before a failed snapshot is sent again. */
   private static final Duration RETRY = Duration.ofSeconds(1);
@@ -80,10 +80,10 @@ public final class SnapshotSender {
         .whenComplete(
             (response, failure) -> {
               if (failure != null) {
-                LOG.warn(
-                    "a snapshot for member {} failed: {}",
-                    Long.toHexString(to),
-                    failure.getMessage());
+                LOG.atWarn()
+                    .addKeyValue("member-id", Long.toHexString(to))
+                    .addKeyValue("error", failure.getMessage())
+                    .log("failed to send a snapshot");
               }
               ended(to, failure == null);
             });

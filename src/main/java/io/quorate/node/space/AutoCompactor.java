@@ -4,6 +4,7 @@ import io.quorate.base.EtcdError;
 import io.quorate.core.statemachine.AutoCompaction;
 import io.quorate.core.statemachine.CommandResponse;
 import io.quorate.node.request.EtcdExceptions;
+import io.quorate.platform.log.FieldLogger;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -16,6 +17,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The actor around {@link AutoCompaction}: it checks periodically, and proposes a compaction that
@@ -23,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * flight.
  */
 public final class AutoCompactor extends AbstractBehavior<AutoCompactor.Command> {
+  private static final Logger LOG = FieldLogger.of(AutoCompactor.class);
+
   /** The actor receives only its own messages. */
   public sealed interface Command {}
 
@@ -107,13 +111,11 @@ public final class AutoCompactor extends AbstractBehavior<AutoCompactor.Command>
     if (failure == null || isCompacted(failure)) {
       compaction.done(outcome.revision(), dependencies.nanos().getAsLong());
     } else {
-      getContext()
-          .getLog()
-          .warn(
-              "automatic compaction up to revision {} failed, retrying in {}: {}",
-              outcome.revision(),
-              Duration.ofNanos(compaction.pollIntervalNanos()),
-              String.valueOf(failure));
+      LOG.atWarn()
+          .addKeyValue("revision", outcome.revision())
+          .addKeyValue("retry-in", Duration.ofNanos(compaction.pollIntervalNanos()))
+          .addKeyValue("error", String.valueOf(failure))
+          .log("automatic compaction failed");
     }
     scheduleCheck();
     return this;

@@ -3,6 +3,7 @@ package io.quorate.node.space;
 import io.quorate.core.statemachine.Alarm;
 import io.quorate.core.statemachine.CommandResponse;
 import io.quorate.node.apply.StateSummary;
+import io.quorate.platform.log.FieldLogger;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -17,6 +18,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Raises the NOSPACE alarm before the disk is full, and disarms it when there has been space for
@@ -29,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * longer exist.
  */
 public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.Command> {
+  private static final Logger LOG = FieldLogger.of(NoSpaceAlarmActor.class);
+
   /** The actor receives only its own messages. */
   public sealed interface Command {}
 
@@ -116,11 +120,9 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
     StateSummary state = dependencies.summary().get();
     boolean isDiskShort = dependencies.usableBytes().getAsLong() < dependencies.freeBytesMin();
     if (isDiskShort && !loggedShortage) {
-      getContext()
-          .getLog()
-          .warn(
-              "less than {} bytes of disk space are free: raising NOSPACE",
-              dependencies.freeBytesMin());
+      LOG.atWarn()
+          .addKeyValue("reserve-bytes", dependencies.freeBytesMin())
+          .log("the disk is nearly full; raising NOSPACE");
     }
     loggedShortage = isDiskShort;
     Optional<Alarm> mine =

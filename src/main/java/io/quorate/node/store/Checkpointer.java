@@ -6,6 +6,7 @@ import io.quorate.core.mvcc.KeyValueHash;
 import io.quorate.core.mvcc.Memtable;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.config.NodeSettings.CompactionPace;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.StoreImport;
 import java.io.IOException;
@@ -22,12 +23,15 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The actor that writes the store on disk, on a thread of its own; nothing else writes it. It
  * writes checkpoints. Between them it compacts, in bounded steps, and completes defragmentations.
  */
 public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
+  private static final Logger LOG = FieldLogger.of(Checkpointer.class);
+
   /** The messages of the actor. */
   public sealed interface Command {}
 
@@ -293,7 +297,9 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     }
     Path copy = copied.copy();
     if (copy == null) {
-      getContext().getLog().warn("defragmentation failed: {}", String.valueOf(copied.failure()));
+      LOG.atWarn()
+          .addKeyValue("error", String.valueOf(copied.failure()))
+          .log("defragmentation failed");
       request.completeExceptionally(
           copied.failure() == null ? new IOException("no copy") : copied.failure());
     } else {

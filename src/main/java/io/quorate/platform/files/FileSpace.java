@@ -1,5 +1,6 @@
 package io.quorate.platform.files;
 
+import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -11,7 +12,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Gives the space of large files back to the file system, a part at a time. A file system frees all
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * that: 0.1 s for 600 MB on ext4.
  */
 public final class FileSpace {
-  private static final Logger LOG = LoggerFactory.getLogger(FileSpace.class);
+  private static final Logger LOG = FieldLogger.of(FileSpace.class);
 
   /** How much is freed at once, in bytes. */
   private static final long PART_BYTES = 16L << 20;
@@ -103,7 +103,9 @@ public final class FileSpace {
       }
     } catch (IOException e) {
       // Closing the file frees the rest at once.
-      LOG.warn("cannot free the space of a deleted file: {}", e.getMessage());
+      LOG.atWarn()
+          .addKeyValue("error", e.getMessage())
+          .log("cannot free the space of a deleted file");
     }
   }
 }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.slf4j.Logger;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Admission control for the calls of clients. Each class of calls has a budget of its own, so that
@@ -174,18 +175,20 @@ public final class AdmissionControl implements MetricsSource {
   private static void log(CostClass each) {
     long refused = each.gate.refused().value();
     boolean refuses = refused != each.refused;
-    if (refuses != each.refuses) {
-      (refuses ? LOG.atWarn() : LOG.atInfo())
-          .addKeyValue("class", each.name)
-          .addKeyValue("refused", refused - each.refused)
-          .addKeyValue("waiting", each.gate.waiting())
-          .log(
-              refuses
-                  ? "rejecting calls because too many are queued"
-                  : "no longer rejecting calls");
+    if (refuses && !each.refuses) {
+      describe(LOG.atWarn(), each, refused).log("rejecting calls because too many are queued");
+    } else if (!refuses && each.refuses) {
+      describe(LOG.atInfo(), each, refused).log("no longer rejecting calls");
     }
     each.refused = refused;
     each.refuses = refuses;
+  }
+
+  private static LoggingEventBuilder describe(
+      LoggingEventBuilder line, CostClass of, long refused) {
+    return line.addKeyValue("class", of.name)
+        .addKeyValue("refused", refused - of.refused)
+        .addKeyValue("waiting", of.gate.waiting());
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.quorate.storage.journal;
 
 import io.quorate.base.Check;
+import io.quorate.platform.log.FieldLogger;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,7 +16,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The files of the journal: one sequence of records in segments, shared by all persistence ids of a
@@ -29,7 +29,7 @@ public final class SegmentedLog implements Closeable {
   /** The suffix of temporary files, which are deleted after a crash. */
   static final String TEMPORARY_SUFFIX = ".tmp";
 
-  private static final Logger LOG = LoggerFactory.getLogger(SegmentedLog.class);
+  private static final Logger LOG = FieldLogger.of(SegmentedLog.class);
 
   private static final int CAPACITY_GROWTH = 8;
   private static final long CLOSE_SECONDS_MAX = 10;
@@ -236,7 +236,9 @@ public final class SegmentedLog implements Closeable {
     background.shutdown();
     try {
       if (!background.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
-        LOG.warn("journal in {} closed before its background tasks finished", settings.directory());
+        LOG.atWarn()
+            .addKeyValue("path", settings.directory())
+            .log("journal closed before its background tasks finished");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -351,7 +353,10 @@ public final class SegmentedLog implements Closeable {
           try {
             preallocated.set(preallocate("next", capacity));
           } catch (IOException e) {
-            LOG.warn("cannot preallocate a segment of {} bytes: {}", capacity, e.toString());
+            LOG.atWarn()
+                .addKeyValue("bytes", capacity)
+                .addKeyValue("error", e.toString())
+                .log("cannot preallocate a segment");
           } finally {
             preallocating.set(false);
           }
@@ -370,7 +375,10 @@ public final class SegmentedLog implements Closeable {
       disk.delete(segment.path());
     } catch (IOException e) {
       // It is deleted when the journal is opened again.
-      LOG.warn("cannot delete {}: {}", segment.path(), e.toString());
+      LOG.atWarn()
+          .addKeyValue("path", segment.path())
+          .addKeyValue("error", e.toString())
+          .log("cannot delete a segment");
     }
   }
 
@@ -380,7 +388,10 @@ public final class SegmentedLog implements Closeable {
     try {
       new SyncedOffset(last.number(), last.end()).write(disk, settings.directory());
     } catch (IOException e) {
-      LOG.warn("cannot save the synced offset in {}: {}", settings.directory(), e.toString());
+      LOG.atWarn()
+          .addKeyValue("path", settings.directory())
+          .addKeyValue("error", e.toString())
+          .log("cannot save the synced offset");
     }
   }
 

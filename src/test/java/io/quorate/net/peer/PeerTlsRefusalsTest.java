@@ -86,19 +86,18 @@ class PeerTlsRefusalsTest {
       String url = dialled.url();
       thirdPeer.links.connect(dialled.id, List.of(url));
       String alert = "the peer aborted the TLS handshake: ";
-      String inHere =
-          "refused a peer connection from 127.0.0.1: " + (here.isEmpty() ? alert : here);
-      String inThere = "peer connection to " + url + " was refused: ";
+      String inHere = "refused a peer connection: 127.0.0.1: " + (here.isEmpty() ? alert : here);
+      String inThere = "peer connection was refused: " + url + ": ";
       List<String> allowed = List.of(inHere, inThere + there, inThere + alert);
       await()
           .until(
               () ->
-                  log.lines().stream().anyMatch(line -> line.startsWith(inThere))
-                      && (here.isEmpty() || log.lines().contains(inHere)));
-      assertThat(log.lines())
+                  log.withValues().stream().anyMatch(line -> line.startsWith(inThere))
+                      && (here.isEmpty() || log.withValues().contains(inHere)));
+      assertThat(log.withValues())
           .hasSizeLessThanOrEqualTo(2)
           .allMatch(line -> allowed.stream().anyMatch(line::startsWith));
-      assertThat(log.lines()).contains(here.isEmpty() ? inThere + there : inHere);
+      assertThat(log.withValues()).contains(here.isEmpty() ? inThere + there : inHere);
       assertThat(thirdPeer.events).doesNotContain("up " + dialled.id);
     } finally {
       thirdPeer.links.disconnect(dialled.id);
@@ -220,15 +219,15 @@ class PeerTlsRefusalsTest {
     try (TestPeer plain = new TestPeer(system, TestPeer.CLUSTER, 3, 0, TestPeer.PATIENT)) {
       try (LogCapture log = new LogCapture()) {
         plain.links.connect(1, List.of("http://127.0.0.1:" + member.port()));
-        String refused = "refused a peer connection from 127.0.0.1: the peer does not use TLS";
-        await().until(() -> log.lines().contains(refused));
-        await().during(Duration.ofMillis(500)).until(() -> log.lines().size() <= 2);
-        assertThat(log.lines())
+        String refused = "refused a peer connection: 127.0.0.1: the peer does not use TLS";
+        await().until(() -> log.withValues().contains(refused));
+        await().during(Duration.ofMillis(500)).until(() -> log.withValues().size() <= 2);
+        assertThat(log.withValues())
             .isSubsetOf(
                 refused,
-                "peer connection to http://127.0.0.1:"
+                "peer connection was refused: http://127.0.0.1:"
                     + member.port()
-                    + " was refused: the peer uses TLS");
+                    + ": the peer uses TLS");
       }
     }
   }
@@ -239,11 +238,11 @@ class PeerTlsRefusalsTest {
         LogCapture log = new LogCapture()) {
       String url = "https://127.0.0.1:" + plain.port();
       other.links.connect(3, List.of(url));
-      await().until(() -> log.lines().size() == 2);
-      assertThat(log.lines())
+      await().until(() -> log.withValues().size() == 2);
+      assertThat(log.withValues())
           .containsExactlyInAnyOrder(
-              "refused a peer connection from 127.0.0.1: the peer uses TLS",
-              "peer connection to " + url + " was refused: " + CLOSED);
+              "refused a peer connection: 127.0.0.1: the peer uses TLS",
+              "peer connection was refused: " + url + ": " + CLOSED);
     }
   }
 
@@ -256,9 +255,9 @@ class PeerTlsRefusalsTest {
         TestPeer dialled = TestPeer.ofTls(system, 3, impatient, tls);
         Socket socket = RawPeerSocket.open(dialled)) {
       assertThat(RawPeerSocket.awaitEnd(socket)).isZero();
-      await().until(() -> !log.lines().isEmpty());
-      assertThat(log.lines())
-          .containsExactly("refused a peer connection from 127.0.0.1: no preface within 200 ms");
+      await().until(() -> !log.withValues().isEmpty());
+      assertThat(log.withValues())
+          .containsExactly("refused a peer connection: 127.0.0.1: no preface within 200 ms");
     }
   }
 
@@ -272,10 +271,10 @@ class PeerTlsRefusalsTest {
       }
       RawPeerSocket.awaitEnd(sockets.get(0));
       // The log line follows a moment later.
-      await().until(() -> !log.lines().isEmpty());
-      assertThat(log.lines())
+      await().until(() -> !log.withValues().isEmpty());
+      assertThat(log.withValues())
           .containsExactly(
-              "refused a peer connection from 127.0.0.1: more than 128 connections without a"
+              "refused a peer connection: 127.0.0.1: more than 128 connections without a"
                   + " preface");
       try (TestPeer known = tls(5, TestAuthority.mutual(issue("m5"), trusted))) {
         known.connect(dialled);

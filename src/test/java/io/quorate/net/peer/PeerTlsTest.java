@@ -208,7 +208,7 @@ class PeerTlsTest {
       late.links.connect(2, List.of(b.url()));
       // Both sides log on their own threads, in any order.
       String named = "certificate is valid for 127.0.0.2, not 127.0.0.1";
-      await().until(() -> log.lines().stream().anyMatch(line -> line.contains(named)));
+      await().until(() -> log.withValues().stream().anyMatch(line -> line.contains(named)));
       next.issue(files.certificate().getParent(), "m2", HERE);
       late.awaitUp(2);
       passes(late, b);
@@ -226,20 +226,24 @@ class PeerTlsTest {
       a.connect(b);
       passes(a, b);
       b.connect(a);
-      assertThat(log.lines())
+      assertThat(log.withValues())
           .containsExactly(
-              "cannot use ["
+              "cannot use TLS files; keeping their previous contents: ["
                   + files.certificate()
                   + ", "
                   + files.key()
-                  + "], keeping its previous contents: tls: failed to find any PEM data in"
+                  + "]: tls: failed to find any PEM data in"
                   + " key input");
       Files.delete(files.certificate());
       a.links.disconnect(2);
       await().until(() -> a.events.size() == 2);
       a.connect(b);
       passes(a, b);
-      assertThat(log.lines()).hasSize(2).last().asString().endsWith("no such file or directory");
+      assertThat(log.withValues())
+          .hasSize(2)
+          .last()
+          .asString()
+          .endsWith("no such file or directory");
     }
   }
 
@@ -255,10 +259,10 @@ class PeerTlsTest {
         TestPeer a = member(1, TlsContext.open(TestAuthority.mutual(files, trusted)));
         TestPeer b = member(2)) {
       a.links.connect(2, List.of(b.url()));
-      await().until(() -> log.lines().size() >= 2);
-      assertThat(String.join("\n", log.lines()))
+      await().until(() -> log.withValues().size() >= 2);
+      assertThat(String.join("\n", log.withValues()))
           .contains("certificate of \"CN=m1\" expired at ")
-          .contains("peer connection to " + b.url() + " was refused: ");
+          .contains("peer connection was refused: " + b.url() + ": ");
     }
   }
 

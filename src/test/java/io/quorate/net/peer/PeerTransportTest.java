@@ -254,9 +254,9 @@ class PeerTransportTest {
       a.links.connect(2, List.of(b.url()));
       a.links.connect(3, List.of("http://" + closed));
       String line =
-          "cannot connect to the peer at http://%s: dial tcp %1$s: connection refused"
+          "cannot connect to the peer: http://%s: dial tcp %1$s: connection refused"
               .formatted(closed);
-      await().until(() -> log.lines().contains(line) && a.links.isRefusedBy(2));
+      await().until(() -> log.withValues().contains(line) && a.links.isRefusedBy(2));
       assertThat(a.links.isRefusedBy(3)).isFalse();
       b.banned.clear();
       a.awaitUp(2);
@@ -342,7 +342,7 @@ class PeerTransportTest {
         RawPeerSocket.write(socket, frame);
         out.flush();
         RawPeerSocket.awaitEnd(socket);
-        await().until(() -> log.lines().size() == 1);
+        await().until(() -> log.withValues().size() == 1);
         assertThat(a.messages).isEmpty();
       }
     }

@@ -21,13 +21,13 @@ class RefusalLogTest {
       log.logInbound("a", new RefusedException(Refusal.WRONG_CLUSTER, "6"));
       now++;
       log.logInbound("a", new RefusedException(Refusal.WRONG_CLUSTER, "7"));
-      assertThat(tap.lines())
+      assertThat(tap.withValues())
           .containsExactly(
-              "refused a peer connection from a: 1",
-              "refused a peer connection from a: 3",
-              "refused a peer connection from b: 4",
-              "peer connection to a was refused: 5",
-              "refused a peer connection from a: 7");
+              "refused a peer connection: a: 1",
+              "refused a peer connection: a: 3",
+              "refused a peer connection: b: 4",
+              "peer connection was refused: a: 5",
+              "refused a peer connection: a: 7");
     }
   }
 
@@ -39,9 +39,9 @@ class RefusalLogTest {
         log.logInbound("a" + i, refused);
       }
       log.logInbound("a1", refused);
-      assertThat(tap.lines()).hasSize(RefusalLog.REMEMBERED_MAX + 1);
+      assertThat(tap.withValues()).hasSize(RefusalLog.REMEMBERED_MAX + 1);
       log.logInbound("a0", refused);
-      assertThat(tap.lines()).hasSize(RefusalLog.REMEMBERED_MAX + 2);
+      assertThat(tap.withValues()).hasSize(RefusalLog.REMEMBERED_MAX + 2);
     }
   }
 }

@@ -58,9 +58,9 @@ class RefusedConnectionsTest {
       await().until(() -> !b.messages.isEmpty());
       assertThat(b.messages).containsExactly(message);
       assertThat(a.events).containsExactly("up 2");
-      await().until(() -> !log.lines().isEmpty());
-      assertThat(log.lines())
-          .containsExactly("refused a peer connection from 127.0.0.1: " + reason);
+      await().until(() -> !log.withValues().isEmpty());
+      assertThat(log.withValues())
+          .containsExactly("refused a peer connection: 127.0.0.1: " + reason);
     }
   }
 
@@ -132,9 +132,9 @@ class RefusedConnectionsTest {
         Socket socket = RawPeerSocket.open(a)) {
       socket.getOutputStream().write(sent);
       assertThat(RawPeerSocket.awaitEnd(socket)).isZero();
-      await().until(() -> !log.lines().isEmpty());
-      assertThat(log.lines())
-          .containsExactly("refused a peer connection from 127.0.0.1: no preface within 300 ms");
+      await().until(() -> !log.withValues().isEmpty());
+      assertThat(log.withValues())
+          .containsExactly("refused a peer connection: 127.0.0.1: no preface within 300 ms");
     }
   }
 
@@ -145,7 +145,7 @@ class RefusedConnectionsTest {
       RawPeerSocket.open(a).close();
       RawPeerSocket.open(a, new Preface(ConnectionType.REQUEST, TestPeer.CLUSTER, 2, 1)).close();
       a.close(); // waits for the end of both connections
-      assertThat(log.lines()).isEmpty();
+      assertThat(log.withValues()).isEmpty();
     }
   }
 
@@ -183,8 +183,8 @@ class RefusedConnectionsTest {
         Socket socket = RawPeerSocket.open(a, Preface.ofNonMember())) {
       socket.getOutputStream().write(new byte[] {0, 2, 0, 0, 1});
       RawPeerSocket.awaitEnd(socket);
-      await().until(() -> !log.lines().isEmpty());
-      assertThat(log.lines().get(0)).contains("65604").contains("131076");
+      await().until(() -> !log.withValues().isEmpty());
+      assertThat(log.withValues().get(0)).contains("65604").contains("131076");
     }
   }
 
@@ -203,10 +203,10 @@ class RefusedConnectionsTest {
         TestPeer b = new TestPeer(system, Long.parseLong(cluster, 16), id, 0, TestPeer.PATIENT)) {
       b.banned.add(1L);
       a.links.connect(2, List.of(b.url()));
-      String here = "refused a peer connection from 127.0.0.1: " + text;
-      String there = "peer connection to " + b.url() + " was refused: " + text;
-      await().until(() -> log.lines().size() >= 2);
-      assertThat(log.lines()).containsExactlyInAnyOrder(here, there);
+      String here = "refused a peer connection: 127.0.0.1: " + text;
+      String there = "peer connection was refused: " + b.url() + ": " + text;
+      await().until(() -> log.withValues().size() >= 2);
+      assertThat(log.withValues()).containsExactlyInAnyOrder(here, there);
       assertThat(a.events).isEmpty();
       assertThat(a.links.connectedFor(2)).isZero();
     }

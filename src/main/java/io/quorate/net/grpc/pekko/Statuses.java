@@ -5,17 +5,17 @@ import io.grpc.Status;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.net.grpc.GrpcStatus;
+import io.quorate.platform.log.FieldLogger;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.grpc.Trailers;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.japi.Function;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The exception mapper of the handlers, which keeps etcd's codes and texts, and its inverse. */
 final class Statuses {
-  private static final Logger LOG = LoggerFactory.getLogger(Statuses.class);
+  private static final Logger LOG = FieldLogger.of(Statuses.class);
 
   private Statuses() {}
 
@@ -35,7 +35,7 @@ final class Statuses {
     if (cause instanceof EtcdException || cause instanceof InvalidProtocolBufferException) {
       status = GrpcStatus.of(cause, unary);
     } else {
-      LOG.warn("call failed unexpectedly: {}", path, cause);
+      LOG.atWarn().addKeyValue("method", path).setCause(cause).log("call failed unexpectedly");
       status = new GrpcStatus(EtcdError.Code.UNKNOWN, String.valueOf(cause.getMessage()));
     }
     // Pekko gRPC decodes a description before it encodes it, which would garble a percent sign.
