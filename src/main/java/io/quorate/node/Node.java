@@ -36,6 +36,7 @@ import io.quorate.node.store.InitialStore;
 import io.quorate.node.store.StoreReader;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.node.watch.WatchActor;
+import io.quorate.platform.metrics.MetricsSource;
 import io.quorate.platform.pekko.ApplicationConf;
 import io.quorate.storage.lmdb.CorruptStoreException;
 import io.quorate.storage.lmdb.LmdbStore;
@@ -76,6 +77,7 @@ public final class Node implements MemberFacts {
   private final NodeSettings settings;
   private final Listeners listeners;
   private final LmdbStore disk;
+  private final DiskSpace diskSpace;
   private final MemberThreads threads = new MemberThreads();
   private final MemberState state;
   private final StoreReader reader;
@@ -95,6 +97,7 @@ public final class Node implements MemberFacts {
   private Node(NodeSettings settings, Listeners listeners, Config config) throws IOException {
     this.settings = settings;
     this.listeners = listeners;
+    this.diskSpace = new DiskSpace(settings.journalDir(), settings.storeDir());
     OpenedStore opened = OpenedStore.open(settings);
     Quarantine quarantine = opened.quarantine();
     List<ClusterMember> members =
@@ -232,6 +235,10 @@ public final class Node implements MemberFacts {
     return listeners.dataDirVersion();
   }
 
+  DiskSpace diskSpace() {
+    return diskSpace;
+  }
+
   LmdbStore disk() {
     return disk;
   }
@@ -298,6 +305,15 @@ public final class Node implements MemberFacts {
   /** The metrics of Raft, state machine and disk. */
   public NodeMetrics metrics() {
     return metrics;
+  }
+
+  /** The metrics of all parts of the member, without those of {@link NodeMetrics#budgets}. */
+  public List<MetricsSource> metricsSources() {
+    return List.of(
+        metrics,
+        cluster.peerMetrics(),
+        corruptionChecker,
+        new SettingsMetrics(settings, diskSpace));
   }
 
   /** The threads and timers of the member's actor system. */

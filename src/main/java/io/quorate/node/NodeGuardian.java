@@ -82,7 +82,7 @@ final class NodeGuardian {
   private NodeGuardian(ActorContext<Command> context, Node node) {
     this.context = context;
     this.node = node;
-    this.diskSpace = new DiskSpace(node.settings().journalDir(), node.settings().storeDir());
+    this.diskSpace = node.diskSpace();
   }
 
   static Behavior<Command> create(Node node, CompletableFuture<Refs> refs) {

@@ -73,7 +73,7 @@ final class ClientPorts {
   }
 
   /** Binds all ports. After a failure the caller stops the node, which releases them. */
-  void bind(ServerConfig config, TlsContext tls) throws IOException {
+  void bind(ServerConfig config, TlsContext tls, TlsContext peerTls) throws IOException {
     ActorSystem system = Adapter.toClassic(node.threads().system());
     int requestBytesMax = (int) Math.min(Integer.MAX_VALUE, config.clients().maxRequestBytes());
     GrpcLimits limits =
@@ -85,6 +85,8 @@ final class ClientPorts {
     MethodTable table = methods(config, requestBytesMax, limits, calls, admission);
     List<MetricsSource> sources =
         new ArrayList<>(List.of(calls, new FeatureMetrics(config.clients().metrics().features())));
+    sources.add(new CertificateMetrics(tls, peerTls));
+    HttpServer.addBudgets(system, node.metrics().budgets());
     admission.ifPresent(sources::add);
     callContext.audit().ifPresent(sources::add);
     HttpSettings settings = config.clients().connections().http();

@@ -80,7 +80,7 @@ public final class MemberServer implements RunningMember {
                         set, api.orElseThrow(), node.state(), node.threads(), node.cluster(), tls));
     MemberServer member = new MemberServer(node, callContext, fleet, pod);
     try {
-      member.ports.bind(request.config(), clients);
+      member.ports.bind(request.config(), clients, tls);
     } catch (IOException | IllegalArgumentException e) {
       node.stop()
           .thenCompose(stopped -> callContext.closeAudit())

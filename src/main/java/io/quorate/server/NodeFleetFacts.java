@@ -62,6 +62,11 @@ record NodeFleetFacts(Node node, String name) implements FleetFacts {
   }
 
   @Override
+  public boolean isConnected(long member) {
+    return node.cluster().isReachable(member);
+  }
+
+  @Override
   public FleetMemberStatus status() {
     RaftStatus raft = node.state().status();
     StateSummary published = node.state().summary();

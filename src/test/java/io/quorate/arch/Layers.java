@@ -138,7 +138,7 @@ final class Layers {
           // Sees Raft through an interface of its own, so that consensus never waits for it.
           Map.entry("node.fleet", Set.of("base", "platform.pekko", "core.statemachine", "net.tls")),
           // HTTP connections, gRPC on them, and the services on that.
-          Map.entry("net.http", Set.of("base", "net.tls", "net.sockets")),
+          Map.entry("net.http", Set.of("base", "platform.metrics", "net.tls", "net.sockets")),
           Map.entry("net.grpc", Set.of("base", "platform.metrics", "net.http")),
           Map.entry(
               "server.admission",

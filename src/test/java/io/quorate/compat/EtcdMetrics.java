@@ -58,7 +58,7 @@ final class EtcdMetrics {
       }
     }
     Set<String> found = new TreeSet<>(page.names());
-    found.removeIf(name -> name.startsWith("quorate_"));
+    found.removeIf(name -> name.startsWith("quorate_") || name.startsWith("jvm_"));
     assertThat(found).isEqualTo(expected);
     found.forEach(name -> checkFamily(name, page));
   }

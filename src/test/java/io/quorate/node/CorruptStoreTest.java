@@ -15,6 +15,7 @@ import io.quorate.node.integrity.QuarantineExit;
 import io.quorate.node.integrity.QuarantinedException;
 import io.quorate.node.integrity.RebuildException;
 import io.quorate.node.integrity.SuspectMark;
+import io.quorate.platform.metrics.MetricsText;
 import io.quorate.storage.lmdb.CorruptStoreException;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.Tampering;
@@ -43,10 +44,17 @@ class CorruptStoreTest extends InProcessCluster {
     return start(id, List.copyOf(members.values()), false);
   }
 
+  private static String metrics(Node node) {
+    MetricsText page = new MetricsText();
+    node.corruptionChecker().writeTo(page);
+    return page.toString();
+  }
+
   private void awaitRepaired(long id) throws IOException {
     Node repaired = startAgain(id);
     assertThat(repaired.isQuarantined()).isTrue();
     await().until(() -> !repaired.isQuarantined());
+    assertThat(metrics(repaired)).contains("\nquorate_quarantined 0\n", "{kind=\"snapshot\"} 1\n");
     put(leader(), "after", "that");
     assertThat(keys(repaired)).isEqualTo(keys(leader()));
     assertThat(hash(repaired)).isEqualTo(hash(leader()));
@@ -131,6 +139,7 @@ class CorruptStoreTest extends InProcessCluster {
     }
     for (Node node : nodes.values()) {
       assertThat(keys(node)).hasSize(10).contains("k7=v7");
+      await().until(() -> metrics(node).contains("\nquorate_scrub_damaged 1\n"));
       join(node.maintenance().checkpoint());
       node.disk().openSnapshot().close();
       assertThat(node.failed().toCompletableFuture()).isNotDone();
@@ -151,6 +160,7 @@ class CorruptStoreTest extends InProcessCluster {
                 join(waiting.cluster().partialSnapshot().handle((rows, why) -> "" + why))
                     .contains("enough disk space"));
     assertThat(waiting.isQuarantined()).isTrue();
+    assertThat(metrics(waiting)).contains("\nquorate_quarantined 1\n", "{kind=\"snapshot\"} 0\n");
     assertThat(store(id).resolve("quarantined/gen-1/data.mdb")).isRegularFile();
     freeBytesMin = 0;
     Node repaired = startAgain(id);
@@ -163,6 +173,7 @@ class CorruptStoreTest extends InProcessCluster {
     startAllTampered(1, store -> Tampering.damageKey(store, "k7"));
     assertThat(join(nodes.get(1L).failed())).isInstanceOf(RebuildException.class);
     assertThat(keys(startAgain(1))).hasSize(10).contains("k7=v7");
+    assertThat(metrics(nodes.get(1L))).contains("{kind=\"rebuild\"} 1\n");
   }
 
   @Test

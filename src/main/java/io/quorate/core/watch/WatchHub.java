@@ -60,6 +60,7 @@ public final class WatchHub {
 
   // The memory of all watches that streams keep: also of those that are gone, but keep their ids.
   private long watchersBytes;
+  private long refusedForMemory;
   private long revision;
   private long compactRevision;
   private @Nullable HistoryRead reading;
@@ -95,7 +96,13 @@ public final class WatchHub {
 
   /** The numbers for metrics. */
   public WatchStats stats() {
-    return new WatchStats(streams.size(), states.watchers(), states.slow(), sender.events());
+    return new WatchStats(
+        streams.size(),
+        states.watchers(),
+        states.slow(),
+        sender.events(),
+        watchersBytes,
+        refusedForMemory);
   }
 
   /** Opens a stream with an unused id. */
@@ -136,6 +143,7 @@ public final class WatchHub {
         && stream.watchers.containsKey(request.watchId())) {
       refuse(stream, DUPLICATE_ID);
     } else if (watchersBytes >= limits.watchersBytesMax()) {
+      refusedForMemory++;
       refuse(stream, NO_ROOM.formatted(limits.watchersBytesMax()));
     } else {
       boolean auto = request.watchId() == WatchRequest.AUTO_ID;

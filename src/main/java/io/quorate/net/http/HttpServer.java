@@ -2,6 +2,7 @@ package io.quorate.net.http;
 
 import io.quorate.net.sockets.Sockets;
 import io.quorate.net.tls.TlsStage;
+import io.quorate.platform.metrics.BudgetMetrics;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -47,6 +48,12 @@ public final class HttpServer {
     public static Endpoint plain(SocketAddress address) {
       return new Endpoint(address, Optional.empty(), true);
     }
+  }
+
+  /** Adds the budgets that all ports of {@code system} share to {@code budgets}. */
+  public static void addBudgets(ActorSystem system, BudgetMetrics budgets) {
+    budgets.add("partial_requests", RequestMemory.of(system)::usage);
+    budgets.add("unread_responses", ResponseMemory.of(system)::usage);
   }
 
   /** The connections of a port. */

@@ -3,6 +3,7 @@ package io.quorate.net.http;
 import io.quorate.base.Check;
 import io.quorate.base.Heap;
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.metrics.BudgetMetrics;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -43,6 +44,7 @@ public final class RequestMemory implements Extension {
   // Guarded by this, as is what the holders hold.
   private final Set<Holder> oldestFirst = new LinkedHashSet<>();
   private long heldBytes;
+  private long givenUp;
   private boolean isExhausted;
 
   /**
@@ -63,6 +65,10 @@ public final class RequestMemory implements Extension {
     return heldBytes;
   }
 
+  synchronized BudgetMetrics.Usage usage() {
+    return new BudgetMetrics.Usage(bytesMax, heldBytes, givenUp);
+  }
+
   /** Counts {@code bytes} more of {@code holder}. Called with the lock. */
   void hold(Holder holder, int bytes) {
     oldestFirst.add(holder);
@@ -72,6 +78,7 @@ public final class RequestMemory implements Extension {
       Holder first = oldest.next();
       oldest.remove();
       heldBytes -= first.giveUp();
+      givenUp++;
       if (!isExhausted) {
         isExhausted = true;
         LOG.atWarn()

@@ -3,6 +3,8 @@ package io.quorate.net.http;
 import io.quorate.base.Check;
 import io.quorate.base.Heap;
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.metrics.BudgetMetrics;
+import io.quorate.platform.metrics.Counter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -65,10 +67,10 @@ final class ResponseMemory implements Extension {
 
   private final long bytesMax;
   private final AtomicLong heldBytes = new AtomicLong();
-  // Since the last sweep.
-  private final AtomicLong refusals = new AtomicLong();
+  private final Counter refusals = new Counter();
   private final AtomicLong openStreams = new AtomicLong();
   private final Set<ConnectionMemory> connections = ConcurrentHashMap.newKeySet();
+  private long refusalsAtSweep;
 
   /**
    * @param bytesMax the budget
@@ -117,6 +119,10 @@ final class ResponseMemory implements Extension {
     return heldBytes.get();
   }
 
+  BudgetMetrics.Usage usage() {
+    return new BudgetMetrics.Usage(bytesMax, heldBytes.get(), refusals.value());
+  }
+
   void addHeldBytes(long bytes) {
     heldBytes.addAndGet(bytes);
   }
@@ -130,7 +136,7 @@ final class ResponseMemory implements Extension {
         all <= bytesMax + bytesMax / 2
             && connection.heldBytes() + bytes <= bytesMax / SHARE_DIVISOR;
     if (!room) {
-      refusals.incrementAndGet();
+      refusals.increment();
     }
     return room;
   }
@@ -146,7 +152,8 @@ final class ResponseMemory implements Extension {
         stalled.add(connection);
       }
     }
-    long refused = refusals.getAndSet(0);
+    long refused = refusals.value() - refusalsAtSweep;
+    refusalsAtSweep += refused;
     if (refused > 0) {
       LOG.atWarn()
           .addKeyValue("count", refused)

@@ -10,6 +10,7 @@ import io.quorate.net.x509.Verifier;
 import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -258,6 +259,23 @@ public final class TlsContext {
   /** Whether there is a certificate for accepting connections. */
   public boolean canListen() {
     return serverIdentity != null;
+  }
+
+  /** The current chain of {@link Settings#keyFiles}; empty without them. */
+  public List<X509Certificate> chain() {
+    return serverIdentity == null ? List.of() : serverIdentity.get().chain();
+  }
+
+  /** The current chain of {@link Settings#clientKeyFiles}; empty without them. */
+  public List<X509Certificate> clientChain() {
+    return clientIdentity == null || settings.clientKeyFiles().isEmpty()
+        ? List.of()
+        : clientIdentity.get().chain();
+  }
+
+  /** The current certificates of {@link TrustPolicy#caFile}; empty without one. */
+  public List<X509Certificate> trustedCas() {
+    return settings.trust().caFile().isEmpty() ? List.of() : authorities.get().all();
   }
 
   /** An engine for an accepted connection; requires {@link #canListen}. */

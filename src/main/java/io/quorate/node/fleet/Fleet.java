@@ -2,6 +2,8 @@ package io.quorate.node.fleet;
 
 import com.typesafe.config.Config;
 import io.quorate.net.tls.TlsContext;
+import io.quorate.node.fleet.FleetView.MemberView;
+import io.quorate.node.fleet.FleetView.Reach;
 import io.quorate.platform.log.FieldLogger;
 import java.time.Duration;
 import java.util.Optional;
@@ -104,9 +106,37 @@ public final class Fleet {
     scheduleCheck(timing.startDelay());
   }
 
-  /** The newest view of all members. */
+  /**
+   * The newest view of all members, corrected by what Raft knows now: its connections notice a dead
+   * member long before the fleet does.
+   */
   public FleetView view() {
-    return view;
+    FleetView known = view;
+    long leader = known.leader();
+    boolean leads =
+        leader == facts.leader() && (leader == known.self() || facts.isConnected(leader));
+    return new FleetView(
+        known.running(),
+        known.self(),
+        known.term(),
+        leads ? leader : 0,
+        known.members().stream().map(this::corrected).toList());
+  }
+
+  private MemberView corrected(MemberView seen) {
+    long now = System.nanoTime();
+    if (seen.id() == facts.memberId()) {
+      return new MemberView(
+          seen.id(), seen.name(), seen.address(), seen.reach(), facts.status(), now);
+    }
+    boolean silent =
+        seen.last() == null
+            ? seen.reach() != Reach.ABSENT && !facts.isConnected(seen.id())
+            : now - seen.heardNanos() >= timing.livenessTimeout().toNanos()
+                || !facts.isConnected(seen.id());
+    Reach reach = silent ? Reach.UNREACHABLE : seen.reach();
+    return new MemberView(
+        seen.id(), seen.name(), seen.address(), reach, seen.last(), seen.heardNanos());
   }
 
   /** Stops without leaving Pekko Cluster: the others keep this member until Raft removes it. */

@@ -24,6 +24,9 @@ public interface FleetFacts {
   /** The leader as this member knows it, 0 for none. */
   long leader();
 
+  /** Whether Raft has a connection to another {@code member}. */
+  boolean isConnected(long member);
+
   /** The status of this member. */
   FleetMemberStatus status();
 

@@ -40,7 +40,12 @@ public record FleetView(
       String address,
       Reach reach,
       @Nullable FleetMemberStatus last,
-      long heardNanos) {}
+      long heardNanos) {
+    /** Whether it has reported that it serves clients, and has not been lost since. */
+    public boolean isServing() {
+      return reach != Reach.UNREACHABLE && last != null && last.health().serving();
+    }
+  }
 
   /** Copies the list. */
   public FleetView {

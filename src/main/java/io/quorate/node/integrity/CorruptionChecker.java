@@ -20,6 +20,9 @@ import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.raft.RaftStatus;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.metrics.Counter;
+import io.quorate.platform.metrics.MetricsSource;
+import io.quorate.platform.metrics.MetricsText;
 import io.quorate.storage.lmdb.CorruptStoreException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,7 +47,7 @@ import org.slf4j.Logger;
  * that differs from a majority. That member asks all others itself. The {@link Scrub} does the same
  * for the rows on disk. A member in quarantine requests a snapshot.
  */
-public final class CorruptionChecker {
+public final class CorruptionChecker implements MetricsSource {
   private static final Logger LOG = FieldLogger.of(CorruptionChecker.class);
 
   /** How often digests are compared. */
@@ -75,6 +78,7 @@ public final class CorruptionChecker {
   private final boolean mayRebuild;
   private final AtomicBoolean awaitsSnapshot;
   private final AtomicBoolean failing = new AtomicBoolean();
+  private final Counter repairs = new Counter();
   private long target;
   // The last index at which all members had the same digest.
   private volatile long compared;
@@ -206,6 +210,7 @@ public final class CorruptionChecker {
     try {
       if (awaitsSnapshot.compareAndSet(true, false)) {
         Quarantine.end(storeDir);
+        repairs.increment();
         quarantined = false;
         LOG.info("the store is repaired");
       }
@@ -226,6 +231,15 @@ public final class CorruptionChecker {
     if (quarantined) {
       threads.scheduleRepeatedly(REPAIR_EVERY, this::requestSnapshot);
     }
+  }
+
+  @Override
+  public void writeTo(MetricsText page) {
+    page.gauge("quorate_quarantined", "Whether the store is in quarantine.", quarantined ? 1 : 0)
+        .family("quorate_repairs_total", MetricsText.Type.COUNTER, "Repairs of the store.")
+        .sample(MetricsText.labels("kind", "rebuild"), mayRebuild ? 0 : 1)
+        .sample(MetricsText.labels("kind", "snapshot"), repairs.value());
+    scrub.writeTo(page);
   }
 
   // ---- the leader

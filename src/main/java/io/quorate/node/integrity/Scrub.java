@@ -158,6 +158,11 @@ public final class Scrub {
     return tries == 0 && place.equals(FIRST);
   }
 
+  /** The revision up to which this pass has read; 0 while it reads the keys. */
+  long revisionReached() {
+    return place instanceof ScrubStep.Revisions at ? at.after().main() : 0;
+  }
+
   private static boolean needsOthers(ScrubStep read) {
     return read.finding() != null
         || (read.end() instanceof ScrubStep.Revisions end && !end.after().equals(Revision.START));

@@ -7,6 +7,9 @@ import io.quorate.core.mvcc.DiskView;
 import io.quorate.node.members.PeerRequest;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.metrics.Counter;
+import io.quorate.platform.metrics.MetricsSource;
+import io.quorate.platform.metrics.MetricsText;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.MetaRows;
 import java.time.Duration;
@@ -14,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 
@@ -21,7 +25,7 @@ import org.slf4j.Logger;
  * The shell of {@link Scrub}: paces its steps, runs them on the reader pool, and passes questions
  * and answers between members. Any thread.
  */
-final class ScrubRunner {
+final class ScrubRunner implements MetricsSource {
   private static final Logger LOG = FieldLogger.of(ScrubRunner.class);
 
   /** The pause between two steps: a million keys take one or two minutes. */
@@ -49,6 +53,10 @@ final class ScrubRunner {
   private final Scrub scrub;
   private final LmdbStore disk;
   private final MemberThreads threads;
+  private final Counter steps = new Counter();
+  private final Counter passes = new Counter();
+  private volatile long revisionReached;
+  private volatile long passedSeconds;
   private volatile boolean urgent;
   private int idle;
   private boolean reported;
@@ -96,6 +104,20 @@ final class ScrubRunner {
           return answer.encode();
         },
         threads.readerPool());
+  }
+
+  @Override
+  public void writeTo(MetricsText page) {
+    page.counter("quorate_scrub_steps_total", "Steps of the scrub.", steps)
+        .counter("quorate_scrub_passes_total", "Complete passes of the scrub.", passes)
+        .gauge(
+            "quorate_scrub_revision", "The revision that this pass has reached.", revisionReached)
+        .gauge(
+            "quorate_scrub_last_pass_timestamp_seconds",
+            "Unix time at which the last pass ended; 0 if none has since startup.",
+            passedSeconds)
+        .gauge(
+            "quorate_scrub_damaged", "Whether the scrub stands at damage.", hasFinding() ? 1 : 0);
   }
 
   /** The steps to skip after one that has read for the time {@code took}. */
@@ -153,7 +175,11 @@ final class ScrubRunner {
       checker.execute(verdict, finding.what());
     }
     reported = finding != null;
+    steps.increment();
+    revisionReached = scrub.revisionReached();
     if (scrub.isBetweenPasses()) {
+      passedSeconds = TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
+      passes.increment();
       LOG.debug("read all rows of the store");
       idle = IDLE_STEPS;
     } else if (finding != null || verdict == Verdict.ASK_AGAIN) {

@@ -8,6 +8,7 @@ import io.quorate.core.raft.LogEntry;
 import io.quorate.core.raft.ProposalTerm;
 import io.quorate.core.statemachine.CommandCodec;
 import io.quorate.core.statemachine.CommandResponse;
+import io.quorate.platform.metrics.BudgetMetrics;
 import io.quorate.platform.metrics.Counter;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -60,6 +61,7 @@ public final class PendingProposals {
   private final long bytesMax;
   private final Consumer<RaftInbox.Proposal> repropose;
   private final Counter failed = new Counter();
+  private final Counter refused = new Counter();
 
   /**
    * @param memberId makes ids unique among members
@@ -108,6 +110,7 @@ public final class PendingProposals {
     if (!hasRoom || (total > bytesMax && total > added)) {
       size.decrementAndGet();
       bytes.addAndGet(-added);
+      refused.increment();
       return false;
     }
     pending.put(
@@ -189,6 +192,11 @@ public final class PendingProposals {
   /** The number of pending proposals. */
   public int size() {
     return size.get();
+  }
+
+  /** The bytes of the pending proposals, and their limit. */
+  public BudgetMetrics.Usage usage() {
+    return new BudgetMetrics.Usage(bytesMax, bytes.get(), refused.value());
   }
 
   /** Counts proposals that were not appended, and those with an unknown outcome. */

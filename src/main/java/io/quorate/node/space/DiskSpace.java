@@ -2,6 +2,7 @@ package io.quorate.node.space;
 
 import java.io.File;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 
 /**
  * The free space on the disks of a member. Any thread; may block.
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 public final class DiskSpace {
   private final File journal;
   private final File store;
+  private volatile long lastUsableBytes = Long.MAX_VALUE;
 
   /** The disks of two directories, which may not exist yet. */
   public DiskSpace(Path journal, Path store) {
@@ -25,7 +27,15 @@ public final class DiskSpace {
    * one is noticed by its writer.
    */
   public long usableBytes() {
-    return Math.min(usableBytes(journal), usableBytes(store));
+    long bytes = Math.min(usableBytes(journal), usableBytes(store));
+    lastUsableBytes = bytes;
+    return bytes;
+  }
+
+  /** The latest answer of the disks, if they have given one. Does not block. */
+  public OptionalLong lastUsableBytes() {
+    long bytes = lastUsableBytes;
+    return bytes == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(bytes);
   }
 
   private static long usableBytes(File dir) {

@@ -21,7 +21,9 @@ public final class MetricsText {
     /** A value that goes up and down. */
     GAUGE("gauge"),
     /** Buckets, their sum and their count. */
-    HISTOGRAM("histogram");
+    HISTOGRAM("histogram"),
+    /** A sum and a count. */
+    SUMMARY("summary");
 
     private final String word;
 
@@ -46,6 +48,11 @@ public final class MetricsText {
   /** Writes a family with one gauge. */
   public MetricsText gauge(String name, String help, long value) {
     return family(name, Type.GAUGE, help).sample("", value);
+  }
+
+  /** Writes a family with one gauge in seconds, given in nanoseconds. */
+  public MetricsText gaugeOfNanos(String name, String help, long nanos) {
+    return family(name, Type.GAUGE, help).sampleOfNanos("", nanos);
   }
 
   /** Writes a family with one counter. */
@@ -89,6 +96,12 @@ public final class MetricsText {
   /** Writes a sample in seconds, given in nanoseconds. */
   public MetricsText sampleOfNanos(String labels, long nanos) {
     return sample("", labels, exact(BigDecimal.valueOf(nanos, NANO_DIGITS)));
+  }
+
+  /** Writes the samples of a summary of {@code count} durations, in seconds. */
+  public MetricsText samplesOfNanos(String labels, long count, long sumNanos) {
+    sample("_sum", labels, exact(BigDecimal.valueOf(sumNanos, NANO_DIGITS)));
+    return sample("_count", labels, Long.toString(count));
   }
 
   /** Writes the samples of a histogram. */

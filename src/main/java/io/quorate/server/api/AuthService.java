@@ -85,6 +85,7 @@ final class AuthService implements Auth {
   static GrpcService<Auth> of(Node node, Authenticator authenticator, Login login) {
     StateQuota heap =
         HeapGuard.users(MemoryLimits.USERS_BYTES, authenticator::state, node.requests()::readIndex);
+    node.metrics().budgets().add("users", () -> heap.usage(1));
     return new GrpcService<>(
         Auth.description,
         AuthHandlerFactory::partial,

@@ -99,6 +99,7 @@ public final class EtcdServices {
     MethodTable.Builder table = MethodTable.builder(metrics);
     KvService.Shared kv = new KvService.Shared(node, authenticator, txnOpsMax, requestBytesMax);
     KvService.addTo(table, kv);
+    node.metrics().budgets().add("responses", kv.budget()::usage);
     watch(node, authenticator, limits).addTo(table);
     Login login =
         new Login(node.state()::auth, node.requests(), logins.passwords(), logins.tokens());
@@ -164,7 +165,8 @@ public final class EtcdServices {
             node,
             authenticator,
             () -> quota.check(QuotaCost.LEASE_BYTES),
-            new SecureRandom()::nextLong));
+            new SecureRandom()::nextLong),
+        node.metrics().budgets());
   }
 
   /** Names the user whom a call acts for: empty if nobody has logged in. */

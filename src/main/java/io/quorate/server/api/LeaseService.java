@@ -19,6 +19,7 @@ import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.lease.LeaseActor;
 import io.quorate.node.lease.LeasePort;
 import io.quorate.node.lease.LeaseTimeToLive;
+import io.quorate.platform.metrics.BudgetMetrics;
 import io.quorate.proto.etcd.Lease;
 import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.LeaseGrantResponse;
@@ -83,9 +84,10 @@ final class LeaseService implements Lease, Renewal {
   }
 
   /** The service of one member. */
-  static GrpcService<Lease> of(Shared shared) {
+  static GrpcService<Lease> of(Shared shared, BudgetMetrics budgets) {
     LeasePort port = shared.port();
     StateQuota heap = HeapGuard.leases(MemoryLimits.LEASES_BYTES, port::count, port::awaitApplied);
+    budgets.add("leases", () -> heap.usage(HeapGuard.LEASE_BYTES));
     return new GrpcService<Lease>(
             Lease.description,
             LeaseHandlerFactory::partial,

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
  */
 final class Metrics {
   static final String HEAP = "go_memstats_heap_alloc_bytes";
+  static final String HEAP_MAX = "jvm_memory_max_bytes";
   static final String RESIDENT = "process_resident_memory_bytes";
   static final String QUOTA = "etcd_server_quota_backend_bytes";
 

@@ -108,6 +108,7 @@ final class Overview {
           .label("productVersion", metrics.quorateVersion().orElse(up.status().getVersion()))
           .flag("callLatencies", metrics.hasCallLatencies());
       addSize(json, "heapUsed", read.heapBytes());
+      addSize(json, "heapMax", metrics.value(Metrics.HEAP_MAX));
       addSize(json, "resident", metrics.value(Metrics.RESIDENT));
       // Before 3.6 the status has no quota.
       addSize(json, "quota", metrics.value(Metrics.QUOTA));

@@ -380,7 +380,7 @@ class WatchHubTest {
     apply("a");
     watch(key("a"), 0);
     assertThat(out.seen).isEmpty();
-    assertThat(hub.stats()).isEqualTo(new WatchStats(0, 0, 0, 0));
+    assertThat(hub.stats()).isEqualTo(new WatchStats(0, 0, 0, 0, 0, 0));
   }
 
   @Test
@@ -394,6 +394,8 @@ class WatchHubTest {
             "created 0 @0",
             "created 1 @0",
             "refused @0 no memory for another watch: existing watches use the limit of 500 bytes");
+    assertThat(hub.stats().bytes()).isGreaterThanOrEqualTo(500);
+    assertThat(hub.stats().refused()).isEqualTo(1);
     hub.cancel(1, 0);
     watch(key("c"), 0);
     assertThat(out.take()).containsExactly("canceled 0 @0", "created 2 @0");

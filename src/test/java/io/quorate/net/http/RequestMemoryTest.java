@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.EtcdError;
+import io.quorate.platform.metrics.BudgetMetrics;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +48,7 @@ class RequestMemoryTest {
     PartialMessage fourth = message(300);
     assertGivenUp(first);
     assertThat(first.size()).isEqualTo(301);
+    assertThat(memory.usage()).isEqualTo(new BudgetMetrics.Usage(BUDGET, memory.heldBytes(), 1));
     second.add(PART, 0, 1);
     assertThat(second.take()).hasSize(301);
     assertThat(third.take()).hasSize(250);

@@ -64,6 +64,7 @@ class ResponseMemoryTest {
       refused += reserve(connection("other" + i), BUDGET / 32) ? 0 : 1;
     }
     assertThat(refused).isPositive();
+    assertThat(responses.usage().refused()).isEqualTo(refused + 1);
     assertThat(responses.heldBytes()).isBetween(BUDGET * 5L / 4, BUDGET + BUDGET / 2L);
   }
 

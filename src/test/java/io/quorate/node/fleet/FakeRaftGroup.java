@@ -15,6 +15,7 @@ final class FakeRaftGroup {
   final List<ClusterMember> members = new CopyOnWriteArrayList<>();
   final List<Long> removed = new CopyOnWriteArrayList<>();
   final Map<Long, Integer> announced = new ConcurrentHashMap<>();
+  final List<Long> disconnected = new CopyOnWriteArrayList<>();
   volatile long leader;
 
   /** Adds a member whose peer port and the next port are free. */
@@ -65,6 +66,11 @@ final class FakeRaftGroup {
       @Override
       public long leader() {
         return leader;
+      }
+
+      @Override
+      public boolean isConnected(long member) {
+        return !disconnected.contains(member);
       }
 
       @Override

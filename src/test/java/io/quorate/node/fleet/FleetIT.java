@@ -70,6 +70,32 @@ class FleetIT {
   }
 
   @Test
+  void nobodyServesOrLeadsOnceTwoOfThreeAreKilled() throws Exception {
+    servers = ServerProcess.cluster(3, Servers.underTest(), folder, List.of());
+    ServerProcess.startAll(servers);
+    boolean firstLeads = get(servers.get(0), "/metrics").contains("\netcd_server_is_leader 1\n");
+    ServerProcess survivor = servers.get(firstLeads ? 1 : 0);
+    Awaitility.await("all serve, and one leads")
+        .atMost(WITHIN)
+        .until(
+            () -> get(survivor, "/fleet"),
+            page -> count(page, "\"serving\":true") == 3 && count(page, "\"leads\":true") == 1);
+    servers.stream().filter(server -> server != survivor).forEach(ServerProcess::kill);
+    Pattern connected = Pattern.compile("\netcd_network_active_peers\\{.*} 1\n");
+    Awaitility.await("Raft notices")
+        .atMost(WITHIN)
+        .until(
+            () -> get(survivor, "/metrics"),
+            page ->
+                page.contains("\netcd_server_has_leader 0\n") && !connected.matcher(page).find());
+    String page = get(survivor, "/fleet");
+    assertThat(page).doesNotContain("\"serving\":true", "\"leads\":true");
+    assertThat(count(page, "\"reach\":\"unreachable\"")).isEqualTo(2);
+    assertThat(count(page, "\"age_ms\":")).isEqualTo(3);
+    assertThat(get(survivor, "/metrics")).contains("\nquorate_fleet_unreachable 2\n");
+  }
+
+  @Test
   void membersServeWithoutAFleetWhosePortIsTaken() throws Exception {
     servers = new ArrayList<>(ServerProcess.cluster(3, Servers.underTest(), folder, List.of()));
     int port = FreePorts.find(1).get(0);

@@ -70,6 +70,23 @@ class FleetTest {
   }
 
   @Test
+  void believesRaftBeforeTheReports() throws IOException {
+    bootstrap(3);
+    awaitTogether(1, 2, 3);
+    Fleet first = fleets.get(1L);
+    Fleet leader = fleets.get(2L);
+    await().until(() -> first.view().leader() == 2 && leader.view().leader() == 2);
+    await().until(() -> first.view().members().get(1).isServing());
+    group.disconnected.add(2L);
+    assertThat(first.view().leader()).isZero();
+    assertThat(first.view().members().get(1).isServing()).isFalse();
+    assertThat(leader.view().leader()).isEqualTo(2);
+    // A leader without a majority steps down within its term.
+    group.leader = 0;
+    assertThat(leader.view().leader()).isZero();
+  }
+
+  @Test
   void keepsUnreachableMembersUntilRaftRemovesThem() throws IOException {
     bootstrap(3);
     awaitTogether(1, 2, 3);

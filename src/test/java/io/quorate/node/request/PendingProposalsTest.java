@@ -6,6 +6,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.core.mvcc.PairMeter;
 import io.quorate.core.statemachine.CommandResponse;
+import io.quorate.platform.metrics.BudgetMetrics;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -103,6 +104,7 @@ class PendingProposalsTest {
         .isTrue();
     assertThat(proposals.add(proposal(2, 1), new RecordedCompletion<>(), PairMeter.UNLIMITED, 0))
         .isFalse();
+    assertThat(proposals.usage()).isEqualTo(new BudgetMetrics.Usage(BYTES_MAX, BYTES_MAX + 1, 1));
     proposals.done(1, new CommandResponse.Done(1));
     assertThat(
             proposals.add(

@@ -23,6 +23,7 @@ import io.quorate.net.grpc.UnaryReply;
 import io.quorate.node.lease.LeaseActor;
 import io.quorate.node.lease.LeasePort;
 import io.quorate.node.lease.LeaseTimeToLive;
+import io.quorate.platform.metrics.BudgetMetrics;
 import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.LeaseGrantResponse;
 import io.quorate.proto.etcd.LeaseKeepAliveRequest;
@@ -193,7 +194,9 @@ class LeaseServiceTest {
 
   private void serve(Authenticator clients) {
     MethodTable.Builder builder = MethodTable.builder();
-    LeaseService.of(new LeaseService.Shared(actor, port, facts, clients, () -> {}, () -> -5))
+    LeaseService.of(
+            new LeaseService.Shared(actor, port, facts, clients, () -> {}, () -> -5),
+            new BudgetMetrics())
         .addTo(builder, kit.system());
     builder.intercept(
         new MethodTable.Interceptor() {

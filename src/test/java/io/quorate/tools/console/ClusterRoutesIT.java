@@ -103,6 +103,7 @@ class ClusterRoutesIT {
           .as(field)
           .allMatch(n -> n.matches("[1-9]\\d*"));
     }
+    assertThat(healthy.at("/members/0").has("heapMax")).isEqualTo(product.equals("quorate"));
     Client last = client(members.get(2));
     JsonNode loaded =
         api.overview(

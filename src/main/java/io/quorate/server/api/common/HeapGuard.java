@@ -25,7 +25,7 @@ public final class HeapGuard {
   public static final int PEER_URLS_CHARS_MAX = 16 << 10;
 
   /** The heap that a lease takes, in bytes, rounded up. */
-  private static final int LEASE_BYTES = 288;
+  public static final int LEASE_BYTES = 288;
 
   private HeapGuard() {}
 

@@ -4,6 +4,8 @@ import io.quorate.base.Check;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.base.Heap;
+import io.quorate.platform.metrics.BudgetMetrics;
+import io.quorate.platform.metrics.Counter;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -20,6 +22,7 @@ public final class ResponseBudget {
 
   private final long bytesMax;
   private final AtomicLong reserved = new AtomicLong();
+  private final Counter refused = new Counter();
 
   /**
    * @param bytesMax the size of the budget
@@ -44,9 +47,15 @@ public final class ResponseBudget {
     return reserved.get();
   }
 
+  /** The state of the budget, for metrics. */
+  public BudgetMetrics.Usage usage() {
+    return new BudgetMetrics.Usage(bytesMax, reserved.get(), refused.value());
+  }
+
   /** Refuses a request if the budget is exhausted: for a write, before it is proposed. */
   public void checkNotExhausted() {
     if (reserved.get() >= bytesMax) {
+      refused.increment();
       throw EtcdError.REQUEST_TOO_MANY_REQUESTS.exception();
     }
   }
@@ -75,10 +84,12 @@ public final class ResponseBudget {
         throw EtcdError.CANCELED.exception();
       }
       if (bytes + more > bytesMax) {
+        refused.increment();
         throw EtcdException.responseTooLarge(bytesMax, REMEDY);
       }
       if (reserved.addAndGet(more) > bytesMax) {
         reserved.addAndGet(-more);
+        refused.increment();
         throw EtcdError.REQUEST_TOO_MANY_REQUESTS.exception();
       }
       bytes += more;

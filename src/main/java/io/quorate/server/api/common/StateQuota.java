@@ -2,6 +2,8 @@ package io.quorate.server.api.common;
 
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
+import io.quorate.platform.metrics.BudgetMetrics;
+import io.quorate.platform.metrics.Counter;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -26,6 +28,7 @@ public final class StateQuota {
   private final AtomicLong inFlight = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
   private final AtomicLong failuresAtCatchUp = new AtomicLong();
+  private final Counter refusals = new Counter();
 
   /**
    * @param refusal the error text for a proposal beyond the limit
@@ -61,6 +64,12 @@ public final class StateQuota {
             });
   }
 
+  /** The state of the quota, one unit of which takes {@code unitBytes} of the heap. */
+  public BudgetMetrics.Usage usage(int unitBytes) {
+    return new BudgetMetrics.Usage(
+        limit * unitBytes, used.getAsLong() * unitBytes, refusals.value());
+  }
+
   /** The error for a request beyond a limit of the replicated state. */
   public static EtcdException exceeded(String text) {
     return new EtcdException(EtcdError.Code.RESOURCE_EXHAUSTED, "etcdserver: " + text);
@@ -72,9 +81,11 @@ public final class StateQuota {
     CompletionStage<T> outcome;
     try {
       if (proposed + used.getAsLong() > limit) {
+        refusals.increment();
         throw exceeded(refusal);
       }
       if (proposed > Math.max(added, limit / IN_FLIGHT_DIVISOR)) {
+        refusals.increment();
         throw EtcdError.REQUEST_TOO_MANY_REQUESTS.exception();
       }
       outcome = propose.get();

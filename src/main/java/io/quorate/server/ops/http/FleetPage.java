@@ -51,12 +51,13 @@ final class FleetPage {
     FleetMemberStatus last = seen.last();
     if (last != null) {
       out.writeNumberField("age_ms", TimeUnit.NANOSECONDS.toMillis(nowNanos - seen.heardNanos()));
-      status(out, last);
+      status(out, last, seen.isServing());
     }
     out.writeEndObject();
   }
 
-  private static void status(JsonGenerator out, FleetMemberStatus last) throws IOException {
+  private static void status(JsonGenerator out, FleetMemberStatus last, boolean serving)
+      throws IOException {
     out.writeStringField("version", last.version());
     out.writeNumberField("raft_term", last.raft().term());
     out.writeStringField("leader", Long.toHexString(last.raft().leader()));
@@ -65,7 +66,7 @@ final class FleetPage {
     out.writeNumberField("revision", last.store().revision());
     out.writeNumberField("db_size", last.store().fileBytes());
     out.writeNumberField("db_size_in_use", last.store().usedBytes());
-    out.writeBooleanField("serving", last.health().serving());
+    out.writeBooleanField("serving", serving);
     out.writeBooleanField("quarantined", last.health().quarantined());
     out.writeArrayFieldStart("alarms");
     for (String alarm : last.health().alarms()) {

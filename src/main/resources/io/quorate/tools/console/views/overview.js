@@ -113,7 +113,8 @@ const Status = ({ member }) => html`
   </td>
   <${Disk} member=${member} />
   <td class="nowrap">
-    ${size(member.heapUsed)}<small>${member.resident && `${size(member.resident)} resident`}</small>
+    ${size(member.heapUsed)}${member.heapMax && ` of ${size(member.heapMax)}`}
+    <small>${member.resident && `${size(member.resident)} resident`}</small>
   </td>
   <td class="nowrap">
     ${member.product === 'quorate'

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.EtcdError;
+import io.quorate.platform.metrics.BudgetMetrics;
 import org.junit.jupiter.api.Test;
 
 class ResponseBudgetTest {
@@ -23,6 +24,7 @@ class ResponseBudgetTest {
     first.close();
     budget.checkNotExhausted();
     assertThat(budget.reservedBytes()).isEqualTo(40);
+    assertThat(budget.usage()).isEqualTo(new BudgetMetrics.Usage(100, 40, 2));
   }
 
   @Test

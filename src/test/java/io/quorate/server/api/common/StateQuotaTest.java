@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.EtcdError;
+import io.quorate.platform.metrics.BudgetMetrics;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +43,7 @@ class StateQuotaTest {
   void oneProposalMayTakeAllThatIsLeft() {
     used = 100;
     assertThatThrownBy(() -> propose(701, applied())).hasMessageContaining("etcdserver: full");
+    assertThat(quota.usage(2)).isEqualTo(new BudgetMetrics.Usage(1600, 200, 1));
     assertThat(propose(700, applied())).isCompletedWithValue(true);
   }
 

@@ -272,7 +272,7 @@ class WatchServiceTest {
     assertThat(response(1).getEventsCount()).isEqualTo(1);
     stream.onCancel();
     stream.onCancel();
-    assertThat(stats()).isEqualTo(new WatchStats(0, 0, 0, 1));
+    assertThat(stats()).isEqualTo(new WatchStats(0, 0, 0, 1, 0, 0));
   }
 
   @Test
