@@ -178,7 +178,8 @@ class MonitoringIT {
     }
     // The same calls have the same counts, including rejected ones.
     String received = "etcd_network_client_grpc_received_bytes_total";
-    for (String name : List.of(STARTED, HANDLED, RECEIVED, SENT, received)) {
+    for (String name :
+        List.of(STARTED, HANDLED, RECEIVED, SENT, received, "etcd_debugging_mvcc_keys_total")) {
       assertThat(sum(ours, name)).as(name).isEqualTo(sum(theirs, name)).isGreaterThan(0);
     }
   }

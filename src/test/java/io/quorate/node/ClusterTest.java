@@ -121,11 +121,13 @@ class ClusterTest extends InProcessCluster {
     await().until(fourth::hasLeader);
     assertThat(keys(fourth)).hasSize(200);
     assertThat(hash(fourth)).isEqualTo(hash(leader()));
+    assertThat(fourth.store().keyCount()).hasValue(200);
     put(fourth, "z", "1");
     assertThat(keys(leader())).hasSize(201);
     stop(4);
     Node again = start(4, List.of(), true);
     assertThat(keys(again)).hasSize(201);
+    assertThat(again.store().keyCount()).hasValue(201);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.quorate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.Bytes;
 import io.quorate.client.Client;
@@ -11,8 +12,11 @@ import io.quorate.node.datadir.SnapshotRestore;
 import io.quorate.node.datadir.SnapshotSource;
 import io.quorate.tools.utl.UtlMain;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
@@ -44,6 +48,20 @@ class ReleasedDataTest {
         .isEqualTo(Long.parseLong(said.getProperty("hash." + revision)));
   }
 
+  /** These stores lack the number of their keys, so the member has to count them. */
+  private static void awaitKeyCount(TestMember member, Client client) {
+    URI metrics = URI.create("http://127.0.0.1:" + member.clients() + "/metrics");
+    await()
+        .untilAsserted(
+            () -> {
+              long keys = get(client.count(Interval.all()));
+              try (InputStream page = metrics.toURL().openStream()) {
+                assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8))
+                    .contains("\netcd_debugging_mvcc_keys_total " + keys + "\n");
+              }
+            });
+  }
+
   private static long number(Properties said, String name) {
     return Long.parseLong(said.getProperty(name));
   }
@@ -69,6 +87,7 @@ class ReleasedDataTest {
       long id = Long.parseUnsignedLong(said.getProperty("lease"), 16);
       Leases.Info lease = get(client.leases().timeToLive(id, true));
       assertThat(lease.keys()).extracting(Bytes::size).containsExactly(12, 457, 607);
+      awaitKeyCount(member, client);
     }
   }
 
@@ -86,6 +105,7 @@ class ReleasedDataTest {
         long found = Long.parseLong(get(client.get(key)).orElseThrow().valueText());
         assertThat(found).as(key).isBetween(acknowledged, acknowledged + 1);
       }
+      awaitKeyCount(member, client);
     }
   }
 
@@ -106,6 +126,7 @@ class ReleasedDataTest {
         Client client = client(member)) {
       // One more write followed the snapshot.
       checkHash(client, said, number(said, "revision") - 1);
+      awaitKeyCount(member, client);
     }
   }
 
@@ -157,6 +178,7 @@ class ReleasedDataTest {
     try (TestMember member = TestMember.start(dir, "--data-dir=" + restored);
         Client client = client(member)) {
       checkHash(client, said, number(said, "revision"));
+      awaitKeyCount(member, client);
     }
     PrintWriter both = new PrintWriter(output);
     assertThat(UtlMain.execute(both, both, "backup", "verify", "--target=" + dir.resolve("chain")))
@@ -186,6 +208,7 @@ class ReleasedDataTest {
       assertThat(get(client.get("app/deleted"))).isEmpty();
       get(client.leases().revoke(get(client.get("app/leased")).orElseThrow().lease()));
       assertThat(get(client.get("app/leased"))).isEmpty();
+      awaitKeyCount(member, client);
     }
   }
 

@@ -54,6 +54,15 @@ public final class MemtableView {
     return compacted;
   }
 
+  /**
+   * What the memtables add to the number of keys of a checkpoint that ends with the row {@code
+   * counted}. A checkpoint has all rows of a memtable or none.
+   */
+  public long keysAddedAfter(Revision counted) {
+    return (long) immutableByRevision.keysAddedAfter(counted)
+        + activeByRevision.keysAddedAfter(counted);
+  }
+
   /** The newest row of {@code key} in memory, or null. */
   @Nullable RevisionRow newest(Bytes key) {
     RevisionRow row = RowMap.get(active, key);

@@ -37,6 +37,14 @@ public record RevisionRow(MvccKeyValue kv, int sub, @Nullable Revision previous)
     return kv.isTombstone();
   }
 
+  /** What the write has added to the number of keys: 1, 0 or -1. */
+  public int keysAdded() {
+    if (isTombstone()) {
+      return -1;
+    }
+    return kv.version() == 1 ? 1 : 0;
+  }
+
   /** The revision of the write. */
   public Revision revision() {
     return new Revision(kv.modRevision(), sub);

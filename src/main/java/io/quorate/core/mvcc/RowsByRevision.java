@@ -12,6 +12,7 @@ final class RowsByRevision {
 
   private RevisionRow[] rows = new RevisionRow[INITIAL_ROWS];
   private int size;
+  private int keysAdded;
 
   /** Appends a row; its revision is above those of all rows before. */
   void append(RevisionRow row) {
@@ -19,6 +20,7 @@ final class RowsByRevision {
       rows = Arrays.copyOf(rows, size * 2);
     }
     rows[size++] = row;
+    keysAdded += row.keysAdded();
   }
 
   /** The number of rows. */
@@ -28,19 +30,21 @@ final class RowsByRevision {
 
   /** The rows appended so far. */
   Snapshot snapshot() {
-    return new Snapshot(rows, size);
+    return new Snapshot(rows, size, keysAdded);
   }
 
   /** The first {@code size} elements of {@code rows}, which never change again. */
   static final class Snapshot {
-    static final Snapshot EMPTY = new Snapshot(new RevisionRow[0], 0);
+    static final Snapshot EMPTY = new Snapshot(new RevisionRow[0], 0, 0);
 
     private final RevisionRow[] rows;
     private final int size;
+    private final int keysAdded;
 
-    private Snapshot(RevisionRow[] rows, int size) {
+    private Snapshot(RevisionRow[] rows, int size, int keysAdded) {
       this.rows = rows;
       this.size = size;
+      this.keysAdded = keysAdded;
     }
 
     int size() {
@@ -49,6 +53,11 @@ final class RowsByRevision {
 
     RevisionRow get(int index) {
       return rows[index];
+    }
+
+    /** What all rows add to the number of keys; 0 unless the last one follows {@code counted}. */
+    int keysAddedAfter(Revision counted) {
+      return size > 0 && counted.isBefore(rows[size - 1].revision()) ? keysAdded : 0;
     }
 
     /** The row of {@code revision}, or null. */

@@ -27,7 +27,8 @@ import org.slf4j.Logger;
 
 /**
  * The actor that writes the store on disk, on a thread of its own; nothing else writes it. It
- * writes checkpoints. Between them it compacts, in bounded steps, and completes defragmentations.
+ * writes checkpoints. Between them it compacts and counts keys, in bounded steps, and completes
+ * defragmentations.
  */
 public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
   private static final Logger LOG = FieldLogger.of(Checkpointer.class);
@@ -56,7 +57,8 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
   private record Copied(@Nullable Path copy, @Nullable Throwable failure) implements Command {}
 
   private enum Signal implements Command {
-    COMPACT_STEP
+    COMPACT_STEP,
+    COUNT_STEP
   }
 
   /** The result of a request. */
@@ -116,6 +118,12 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
   /** Above this size of the rows on disk, compaction does not compute a hash. */
   private static final long HASH_BYTES_MAX = 1L << 30;
 
+  /** The keys that one step counts, in about a millisecond: checkpoints wait for it. */
+  private static final int COUNT_ROWS_MAX = 5_000;
+
+  /** What the pause after such a step exceeds the step by. */
+  private static final Duration COUNT_PAUSE = Duration.ofMillis(10);
+
   private final LmdbStore store;
   private final CompactionPace pace;
   private final Dependencies dependencies;
@@ -136,6 +144,7 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     this.pace = pace;
     this.dependencies = dependencies;
     resumeCompaction();
+    context.getSelf().tell(Signal.COUNT_STEP);
   }
 
   /**
@@ -167,7 +176,8 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
         .onMessage(Copied.class, this::onCopied)
         .onMessage(Install.class, this::onInstall)
         .onMessage(Barrier.class, this::onBarrier)
-        .onMessage(Signal.class, step -> onStep())
+        .onMessageEquals(Signal.COMPACT_STEP, this::onStep)
+        .onMessageEquals(Signal.COUNT_STEP, this::onCountStep)
         .build();
   }
 
@@ -227,6 +237,20 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     return this;
   }
 
+  private Behavior<Command> onCountStep() {
+    long begin = System.nanoTime();
+    try {
+      if (!store.countKeys(COUNT_ROWS_MAX)) {
+        Duration took = Duration.ofNanos(System.nanoTime() - begin);
+        timers.startSingleTimer(Signal.COUNT_STEP, took.plus(COUNT_PAUSE));
+      }
+    } catch (RuntimeException e) {
+      // Only a metric is missing. The scrub judges damaged rows.
+      LOG.debug("cannot count the keys", e);
+    }
+    return this;
+  }
+
   /** At least as long as the step, whose sync has delayed those of the log. */
   private Duration pauseAfter(Duration step) {
     return step.compareTo(pace.pause()) > 0 ? step : pace.pause();
@@ -274,6 +298,7 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     timers.cancel(Signal.COMPACT_STEP);
     compaction = null;
     resumeCompaction();
+    getContext().getSelf().tell(Signal.COUNT_STEP);
     StoreMeta meta = store.meta();
     if (compaction == null && meta != null) {
       // The snapshot replaces unfinished compactions: nobody needs to wait for these.

@@ -11,6 +11,7 @@ import io.quorate.storage.lmdb.CorruptStoreException;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.MetaRows;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
@@ -89,6 +90,11 @@ public final class StoreReader {
   /** The newest visible revision. */
   public long revision() {
     return recent.revision();
+  }
+
+  /** The number of keys; empty while those of a store without that number are being counted. */
+  public OptionalLong keyCount() {
+    return disk.keyCount(recent);
   }
 
   /** The revision of the last compaction, or -1. */

@@ -54,6 +54,7 @@ public final class DerivedTables {
     DerivedTables tables = new DerivedTables(store);
     // All revisions are verified first: an older one must not stand in for a damaged one.
     tables.restoreKeys(Long.MAX_VALUE, row -> false, key -> {});
+    store.forgetKeyCount();
     RowCodec codec = new RowCodec();
     tables.removeDamaged(
         tables.generation.keys(), (key, row) -> codec.decode(key, row, Bytes.EMPTY, false));
@@ -87,6 +88,7 @@ public final class DerivedTables {
    */
   public static void restoreDroppedKeys(LmdbStore store, Consumer<Bytes> restored) {
     DerivedTables tables = new DerivedTables(store);
+    store.forgetKeyCount();
     tables.restoreKeys(compacted(store), DerivedTables::isSecondWrite, restored);
     tables.forEachBatch(
         compacted(store),

@@ -4,6 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.Check;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.Memtable;
+import io.quorate.core.mvcc.MemtableView;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.StoreMeta;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Txn;
@@ -33,6 +35,7 @@ public final class LmdbStore implements AutoCloseable {
   private CompactionProgress compactionProgress = CompactionProgress.NONE;
   private long compactingAt;
   private long installedIndex;
+  private volatile KeyCount keyCount = KeyCount.EMPTY;
   private volatile LongConsumer commitObserver = nanos -> {};
 
   /**
@@ -101,6 +104,7 @@ public final class LmdbStore implements AutoCloseable {
           }
           return true;
         });
+    keyCount = KeyCount.read(view, meta);
   }
 
   /** The metadata of the last checkpoint; null when there was none. */
@@ -128,6 +132,40 @@ public final class LmdbStore implements AutoCloseable {
   /** What the rows on disk count against the quota, in bytes. */
   public long diskBytes() {
     return diskBytes;
+  }
+
+  /**
+   * The number of keys on disk and in {@code memtables}; empty until {@link #countKeys} has
+   * finished. Any thread; reads no row.
+   */
+  public OptionalLong keyCount(MemtableView memtables) {
+    // Read after the memtables were taken, so it includes those that were dropped before.
+    KeyCount count = keyCount;
+    return count.isComplete()
+        ? OptionalLong.of(count.keys() + memtables.keysAddedAfter(count.last()))
+        : OptionalLong.empty();
+  }
+
+  /**
+   * Counts up to {@code rowsMax} more keys, if the store was opened or installed without their
+   * number; returns whether all are counted. Writes nothing. For the writer's thread.
+   */
+  public boolean countKeys(int rowsMax) {
+    if (!keyCount.isComplete()) {
+      try (DiskView view = openView()) {
+        keyCount = keyCount.step(view, rowsMax);
+      }
+    }
+    return keyCount.isComplete();
+  }
+
+  /** Forgets the number of keys, durably, before they change without a new revision. */
+  void forgetKeyCount() {
+    try (Txn<ByteBuffer> txn = current.env().txnWrite()) {
+      new LmdbWriter(current).putTable(txn, SystemTable.META, MetaRows.KEY_COUNT, null);
+      txn.commit();
+    }
+    keyCount = new KeyCount(0, keyCount.last(), Bytes.EMPTY);
   }
 
   /** The progress of the physical compaction. */
@@ -188,12 +226,15 @@ public final class LmdbStore implements AutoCloseable {
     LmdbGeneration into = current;
     LmdbWriter writer = new LmdbWriter(into);
     long bytes = diskBytes + memtable.countedBytes();
+    KeyCount count = keyCount.plus(memtable);
     try (Txn<ByteBuffer> txn = into.env().txnWrite()) {
       writer.putMemtable(txn, memtable);
       writer.putState(txn, state);
       writer.putMeta(txn, MetaRows.DISK_BYTES, Bytes.ofLong(bytes));
+      writer.putTable(txn, SystemTable.META, MetaRows.KEY_COUNT, count.rowFor(state));
       commit(txn);
     }
+    keyCount = count;
     meta = state;
     diskBytes = bytes;
     return bytes;
@@ -217,6 +258,7 @@ public final class LmdbStore implements AutoCloseable {
       members.forEach(member -> writer.putTable(txn, SystemTable.MEMBER, member, null));
       writer.putMemtable(txn, memtable);
       writer.putState(txn, state);
+      writer.putTable(txn, SystemTable.META, MetaRows.KEY_COUNT, keyCount.rowFor(state));
       // This store was not installed from a leader's snapshot, even if the one that it is a copy of
       // was.
       writer.putTable(txn, SystemTable.META, MetaRows.INSTALLED, null);

@@ -15,6 +15,7 @@ public final class MetaRows {
   static final Bytes DISK_BYTES = Bytes.utf8("disk-bytes");
   static final Bytes INSTALLED = Bytes.utf8("installed");
   static final Bytes COMPACTION = Bytes.utf8("compaction");
+  static final Bytes KEY_COUNT = Bytes.utf8("key-count");
 
   private MetaRows() {}
 

@@ -2,6 +2,7 @@ package io.quorate.storage.lmdb;
 
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.DiskView.KeyCursor;
+import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.StoreMeta;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -101,6 +102,8 @@ final class SnapshotStatusReader implements AutoCloseable {
                 "long", generation.longKeys(),
                 "revs", generation.revs(),
                 "small", generation.systemTables()));
+    // Equal stores may have this row or not.
+    ByteBuffer keyCount = new LmdbKeys().ofTable(SystemTable.META, MetaRows.KEY_COUNT);
     CRC32C crc = new CRC32C();
     long read = 0;
     long reported = 0;
@@ -111,6 +114,9 @@ final class SnapshotStatusReader implements AutoCloseable {
         try (Cursor<ByteBuffer> cursor = table.getValue().openCursor(txn)) {
           for (boolean found = cursor.first(); found; found = cursor.next()) {
             ahead.reached(cursor.key(), cursor.val());
+            if (table.getKey().equals("small") && cursor.key().equals(keyCount)) {
+              continue;
+            }
             read += cursor.key().remaining() + cursor.val().remaining();
             crc.update(cursor.key().duplicate());
             crc.update(cursor.val().duplicate());

@@ -55,6 +55,10 @@ public final class StoreModelRun {
   public void play(int steps) {
     for (int i = 0; i < steps; i++) {
       step();
+      harness
+          .disk()
+          .keyCount(harness.store().memtables())
+          .ifPresent(keys -> assertThat(keys).isEqualTo(pairsAt(model.revision()).size()));
     }
     compareAll();
   }

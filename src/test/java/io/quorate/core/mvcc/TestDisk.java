@@ -1,5 +1,7 @@
 package io.quorate.core.mvcc;
 
+import java.util.OptionalLong;
+
 /** The disk of a {@link KvStore} in a test: in memory, or the real one. One thread. */
 public interface TestDisk extends AutoCloseable {
   /** A view of everything written so far. */
@@ -18,6 +20,11 @@ public interface TestDisk extends AutoCloseable {
 
   /** What the rows count against the quota, in bytes. */
   long bytes();
+
+  /** The number of keys on disk and in {@code memtables}, if this disk keeps it. */
+  default OptionalLong keyCount(MemtableView memtables) {
+    return OptionalLong.empty();
+  }
 
   /** Reopens the disk; what was not written is lost. */
   void reopen();

@@ -3,15 +3,24 @@ package io.quorate.node.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.Membership;
 import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.KvStoreHarness;
+import io.quorate.core.mvcc.MemtableView;
+import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.mvcc.RevisionRow;
+import io.quorate.core.mvcc.SystemTable;
+import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.config.NodeSettings.CompactionPace;
 import io.quorate.storage.lmdb.LmdbDisk;
+import io.quorate.storage.lmdb.StoreImport;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +66,31 @@ class CheckpointerTest {
       checkpointer.run(new Checkpointer.Compact(KvStore.NEVER_COMPACTED, 3));
 
       assertThat(heard).containsExactly("removed 1", "answered");
+    }
+  }
+
+  @Test
+  void countsTheKeysOfASnapshotThatLacksTheirNumber(@TempDir Path dir) throws IOException {
+    try (LmdbDisk disk = new LmdbDisk(dir)) {
+      BehaviorTestKit<Checkpointer.Command> checkpointer =
+          BehaviorTestKit.create(
+              Checkpointer.create(disk.store(), CompactionPace.DEFAULT, dependencies()));
+      checkpointer.runOne();
+      StoreImport content = disk.store().imports().begin();
+      StoreMeta meta = new StoreMeta(9, 2, 2, -1, 0, Membership.of(Set.of(1L)));
+      content.add(
+          SystemTable.META,
+          List.of(new StoreImport.TableRow(Bytes.utf8("state"), meta.encode(false, false))));
+      content.add(
+          new RevisionRow(new MvccKeyValue(Bytes.utf8("k"), 2, 2, 1, Bytes.EMPTY, 0), 0, null));
+      content.finish();
+      MemtableView none = new KvStore(2, KvStore.NEVER_COMPACTED, 0).memtables();
+
+      checkpointer.run(new Checkpointer.Install(content));
+      assertThat(disk.keyCount(none)).isEmpty();
+      checkpointer.runOne();
+
+      assertThat(disk.keyCount(none)).hasValue(1);
     }
   }
 }

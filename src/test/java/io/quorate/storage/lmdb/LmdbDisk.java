@@ -3,6 +3,7 @@ package io.quorate.storage.lmdb;
 import io.quorate.base.Membership;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.Memtable;
+import io.quorate.core.mvcc.MemtableView;
 import io.quorate.core.mvcc.TestDisk;
 import io.quorate.core.statemachine.StoreMeta;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 
 /** The real store for tests; the metadata of its checkpoints has only revisions. */
@@ -72,6 +74,11 @@ public final class LmdbDisk implements TestDisk {
   @Override
   public long bytes() {
     return store.diskBytes();
+  }
+
+  @Override
+  public OptionalLong keyCount(MemtableView memtables) {
+    return store.keyCount(memtables);
   }
 
   /** Defragments the store. */

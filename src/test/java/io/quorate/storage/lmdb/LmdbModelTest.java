@@ -1,5 +1,7 @@
 package io.quorate.storage.lmdb;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.core.mvcc.KvStoreHarness;
 import io.quorate.core.mvcc.StoreModelRun;
 import io.quorate.core.mvcc.StoreScript;
@@ -32,7 +34,9 @@ class LmdbModelTest {
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
   void answersAsTheModel(long seed) {
     try (LmdbDisk disk = new LmdbDisk(dir)) {
-      new StoreModelRun(new KvStoreHarness(disk), seed).play(500);
+      KvStoreHarness harness = new KvStoreHarness(disk);
+      new StoreModelRun(harness, seed).play(500);
+      assertThat(disk.keyCount(harness.store().memtables())).isPresent();
     }
   }
 }

@@ -154,7 +154,9 @@ final class MetricsPage {
         .gauge(
             "etcd_debugging_mvcc_compact_revision",
             "The last compacted revision.",
-            node.store().compacted());
+            node.store().compacted())
+        .family("etcd_debugging_mvcc_keys_total", MetricsText.Type.GAUGE, "Keys that exist.");
+    node.store().keyCount().ifPresent(keys -> page.sample("", keys));
   }
 
   private static void writeWatches(MetricsText page, WatchStats watches) {
