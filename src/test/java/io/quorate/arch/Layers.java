@@ -271,6 +271,8 @@ final class Layers {
               "tools.ctl",
               Set.of(
                   "base",
+                  "platform.files",
+                  "tools.backup",
                   "platform.process",
                   "platform.freeports",
                   "proto",

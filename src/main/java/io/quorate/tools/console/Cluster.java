@@ -42,7 +42,7 @@ final class Cluster implements AutoCloseable {
     ChannelSettings given = target.settings();
     Duration call = given.timeouts().call();
     // A client of endpoints without TLS would follow the member list to others without.
-    boolean syncs = !wantsTls() || given.endpoints().stream().allMatch(Endpoint::isTls);
+    boolean syncs = !target.wantsTls() || given.endpoints().stream().allMatch(Endpoint::isTls);
     // Half of the time is left for another member if one does not respond.
     Timeouts timeouts = new Timeouts(call, call.dividedBy(2));
     any =
@@ -60,10 +60,6 @@ final class Cluster implements AutoCloseable {
     return new Link(channel, target.settings().timeouts().call(), givesUp);
   }
 
-  private boolean wantsTls() {
-    return !target.tls().isDefault() || endpoints().stream().anyMatch(Endpoint::isTls);
-  }
-
   /** The endpoints of the flags. */
   List<Endpoint> endpoints() {
     return target.settings().endpoints();
@@ -77,19 +73,9 @@ final class Cluster implements AutoCloseable {
     return target.settings().credentials().map(Credentials::user);
   }
 
-  /**
-   * The endpoint of an advertised URL, unless it would get the credentials in clear text although
-   * TLS is configured. A socket is a file on another machine, and a client of sockets alone is not
-   * meant to use the network.
-   */
+  /** See {@link Target#usable}. */
   Optional<Endpoint> usable(String url) {
-    try {
-      return Optional.of(Endpoint.parse(url))
-          .filter(found -> found.isTls() || !wantsTls())
-          .filter(found -> !found.isUnix() && !endpoints().stream().allMatch(Endpoint::isUnix));
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
-    }
+    return target.usable(url);
   }
 
   /** Calls to whichever member is ready. */

@@ -1,12 +1,12 @@
 package io.quorate.tools.console;
 
+import io.quorate.tools.ctl.session.MemberMetrics;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * What the console needs from one page of a member's metrics, by the names that etcd and Quorate
@@ -35,76 +35,48 @@ final class Metrics {
           "commitMillis", "etcd_disk_backend_commit_duration_seconds_bucket");
 
   private static final double QUANTILE = 0.99;
-  private static final Pattern SAMPLE = Pattern.compile("(\\w+)(\\{.*})? (\\S+)");
 
   private final long nanos;
-  private final Map<String, Double> sums = new HashMap<>();
-  private final Map<String, NavigableMap<Double, Double>> histograms = new HashMap<>();
-  private final Map<String, String> infos = new HashMap<>();
+  private final MemberMetrics page;
 
-  /** Parses a page that was read at the time {@code nanos}, and skips malformed lines. */
+  /** Parses a page that was read at the time {@code nanos}. */
   Metrics(String page, long nanos) {
     this.nanos = nanos;
-    page.lines().map(SAMPLE::matcher).filter(Matcher::matches).forEach(this::add);
+    this.page = new MemberMetrics(page);
   }
 
-  private void add(Matcher sample) {
-    String labels = sample.group(2) == null ? "" : sample.group(2);
-    String name = sample.group(1) + kind(labels);
-    double value = number(sample.group(3));
-    if (LATENCIES.containsValue(name)) {
-      histograms
-          .computeIfAbsent(name, same -> new TreeMap<>())
-          .merge(number(label(labels, "le")), value, Double::sum);
-    } else if (name.equals("quorate_version")) {
-      infos.put(name, label(labels, "version"));
-    } else if (name.equals("etcd_server_id")) {
-      infos.put(name, label(labels, "server_id"));
-    } else if (!name.endsWith("_bucket")) {
-      sums.merge(name, value, Double::sum);
-    }
+  /** The samples of a metric, or with {@code :read} or {@code :write} those of such calls. */
+  private Stream<MemberMetrics.Sample> samples(String name) {
+    String metric = name.split(":", 2)[0];
+    return page.samples(metric).stream().filter(sample -> name.equals(metric + kind(sample)));
   }
 
   /** Tells the calls that read keys from those that may write them. */
-  private static String kind(String labels) {
-    return switch (label(labels, "grpc_method")) {
+  private static String kind(MemberMetrics.Sample sample) {
+    return switch (sample.label("grpc_method")) {
       case "Range", "RangeStream" -> ":read";
       case "Put", "DeleteRange", "Txn" -> ":write";
       default -> "";
     };
   }
 
-  private static String label(String labels, String name) {
-    int at = Math.max(labels.indexOf("{" + name + "=\""), labels.indexOf("," + name + "=\""));
-    int begin = at + name.length() + 3;
-    int end = at < 0 ? -1 : labels.indexOf('"', begin);
-    return end < 0 ? "" : labels.substring(begin, end);
-  }
-
-  private static double number(String text) {
-    try {
-      return Double.parseDouble(text.replace("Inf", "Infinity"));
-    } catch (NumberFormatException e) {
-      return Double.NaN;
-    }
-  }
-
   double value(String name) {
-    return sums.getOrDefault(name, Double.NaN);
+    return samples(name).map(MemberMetrics.Sample::value).reduce(Double::sum).orElse(Double.NaN);
   }
 
   /** The version of Quorate; empty for etcd. */
   Optional<String> quorateVersion() {
-    return Optional.ofNullable(infos.get("quorate_version"));
+    return page.quorateVersion();
   }
 
   boolean isOf(long member) {
-    return Long.toHexString(member).equals(infos.get("etcd_server_id"));
+    return page.memberId().equals(Optional.of(Long.toHexString(member)));
   }
 
   /** Whether the member measures calls, as with {@code --metrics=extensive}. */
   boolean hasCallLatencies() {
-    return histograms.keySet().stream().anyMatch(name -> name.startsWith("grpc_"));
+    return LATENCIES.values().stream()
+        .anyMatch(name -> name.startsWith("grpc_") && !buckets(name).isEmpty());
   }
 
   /** The rates and latencies since an earlier page of the same member. */
@@ -123,7 +95,9 @@ final class Metrics {
   }
 
   private NavigableMap<Double, Double> buckets(String name) {
-    return histograms.getOrDefault(name, new TreeMap<>());
+    NavigableMap<Double, Double> buckets = new TreeMap<>();
+    samples(name).forEach(bucket -> buckets.merge(bucket.bound(), bucket.value(), Double::sum));
+    return buckets;
   }
 
   /** Interpolates within a bucket, as Prometheus does. */

@@ -1,5 +1,6 @@
 package io.quorate.tools.ctl.command;
 
+import io.quorate.tools.ctl.doctor.DoctorCommand;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.CommandLine;
 import io.quorate.tools.ctl.session.GlobalFlags;
@@ -37,7 +38,7 @@ public final class Commands {
           "options",
           "help");
 
-  private static final List<String> ADDED = List.of("ls", "history", "usage", "top");
+  private static final List<String> ADDED = List.of("ls", "history", "usage", "top", "doctor");
 
   private Commands() {}
 
@@ -62,6 +63,7 @@ public final class Commands {
       case "completion" -> InfoCommands.completion();
       case "defrag" -> MaintenanceCommands.defrag();
       case "del" -> DeleteCommand.command().withKeys();
+      case "doctor" -> DoctorCommand.command();
       case "downgrade" -> MaintenanceCommands.downgrade();
       case "elect" -> ElectCommand.command().withKeys();
       case "endpoint" -> EndpointCommands.command();

@@ -4,12 +4,13 @@ import io.quorate.client.wire.Endpoint;
 import io.quorate.client.wire.TlsFiles;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
+import io.quorate.tools.ctl.session.MemberMetrics;
 import io.quorate.tools.ctl.session.MemberPage;
 import java.io.IOException;
 
 /** Reads the resident memory of a member from its metrics. */
 final class MemoryMetric {
-  private static final String NAME = "process_resident_memory_bytes ";
+  private static final String NAME = "process_resident_memory_bytes";
 
   private MemoryMetric() {}
 
@@ -25,12 +26,11 @@ final class MemoryMetric {
       throw new CommandException(Exit.ERROR, "cannot read metrics from the socket " + member);
     }
     try {
-      return MemberPage.read(tls, member, "/metrics")
-          .lines()
-          .filter(line -> line.startsWith(NAME))
-          .mapToDouble(line -> Double.parseDouble(line.substring(NAME.length())))
-          .findFirst()
-          .orElseThrow(() -> new CommandException(Exit.ERROR, "no such metric at " + url));
+      return new MemberMetrics(MemberPage.read(tls, member, "/metrics"))
+          .samples(NAME).stream()
+              .mapToDouble(MemberMetrics.Sample::value)
+              .findFirst()
+              .orElseThrow(() -> new CommandException(Exit.ERROR, "no such metric at " + url));
     } catch (IOException e) {
       throw new CommandException(Exit.ERROR, url + ": " + e);
     }

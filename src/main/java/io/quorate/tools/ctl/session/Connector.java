@@ -5,6 +5,7 @@ import io.quorate.client.ClientBuilder;
 import io.quorate.client.wire.ChannelSettings;
 import io.quorate.client.wire.ChannelSettings.Credentials;
 import io.quorate.client.wire.ChannelSettings.Timeouts;
+import io.quorate.client.wire.Endpoint;
 import io.quorate.client.wire.TlsFiles;
 import io.quorate.net.dns.DnsException;
 import io.quorate.net.dns.DnsSettings;
@@ -102,7 +103,29 @@ public final class Connector {
    * @param tls what their TLS was made from
    * @param token the token to use instead of a user; empty for none
    */
-  public record Target(ChannelSettings settings, TlsFiles tls, String token) {}
+  public record Target(ChannelSettings settings, TlsFiles tls, String token) {
+    /** Whether any flag or endpoint asks for TLS. */
+    public boolean wantsTls() {
+      return !tls.isDefault() || settings.endpoints().stream().anyMatch(Endpoint::isTls);
+    }
+
+    /**
+     * The endpoint of an advertised URL, unless it would get the credentials in clear text although
+     * TLS is configured. A socket is a file on another machine, and a client of sockets alone is
+     * not meant to use the network.
+     */
+    public Optional<Endpoint> usable(String url) {
+      try {
+        return Optional.of(Endpoint.parse(url))
+            .filter(found -> found.isTls() || !wantsTls())
+            .filter(
+                found ->
+                    !found.isUnix() && !settings.endpoints().stream().allMatch(Endpoint::isUnix));
+      } catch (IllegalArgumentException e) {
+        return Optional.empty();
+      }
+    }
+  }
 
   /** What the flags say, for a program that opens its own channels. */
   public Target target() {

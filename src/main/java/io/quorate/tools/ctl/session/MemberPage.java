@@ -7,22 +7,38 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
 import java.net.Proxy;
+import java.net.Socket;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 
-/** Reads what a member serves over HTTP on its client port, such as its metrics. */
-public final class MemberPage {
+/**
+ * What a member serves over HTTP on its client port, such as its metrics.
+ *
+ * @param text the body
+ * @param dateMillis the {@code Date} header, since 1970; 0 if there is none
+ */
+public record MemberPage(String text, long dateMillis) {
   private static final int WITHIN_MILLIS = 5_000;
   private static final int PAGE_BYTES_MAX = 16 << 20;
   private static final int BUFFER_BYTES = 16 << 10;
 
-  private MemberPage() {}
+  /** Reads the text of the page at {@code path}. */
+  public static String read(TlsFiles tls, Endpoint member, String path) throws IOException {
+    return fetch(tls, member, path).text();
+  }
 
   /** Reads the page at {@code path}. Like the gRPC calls, it uses no proxy and no redirect. */
-  public static String read(TlsFiles tls, Endpoint member, String path) throws IOException {
+  public static MemberPage fetch(TlsFiles tls, Endpoint member, String path) throws IOException {
     if (member.isUnix()) {
       throw new IOException("it is a Unix socket");
     }
@@ -41,13 +57,37 @@ public final class MemberPage {
       if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
         throw new IOException("HTTP status " + connection.getResponseCode());
       }
-      return text(connection.getInputStream());
+      return new MemberPage(body(connection.getInputStream()), connection.getDate());
     } finally {
       connection.disconnect();
     }
   }
 
-  private static String text(InputStream in) throws IOException {
+  /**
+   * The chain that a member shows in a TLS handshake; empty without TLS. It is not verified, so
+   * that an expired one is returned, too. Nothing is sent over that connection.
+   */
+  public static List<X509Certificate> certificates(TlsFiles tls, Endpoint member)
+      throws IOException {
+    if (!member.isTls() || member.isUnix()) {
+      return List.of();
+    }
+    TlsFiles any = new TlsFiles(Optional.empty(), tls.identity(), tls.serverName(), false);
+    SSLSocketFactory sockets =
+        new ClientTls(any.settings()).context(member.host()).getSocketFactory();
+    try (Socket plain = new Socket(Proxy.NO_PROXY)) {
+      plain.connect(new InetSocketAddress(member.host(), member.port()), WITHIN_MILLIS);
+      plain.setSoTimeout(WITHIN_MILLIS);
+      try (SSLSocket socket =
+          (SSLSocket) sockets.createSocket(plain, member.host(), member.port(), true)) {
+        return Stream.of(socket.getSession().getPeerCertificates())
+            .map(X509Certificate.class::cast)
+            .toList();
+      }
+    }
+  }
+
+  private static String body(InputStream in) throws IOException {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WITHIN_MILLIS);
     ByteArrayOutputStream page = new ByteArrayOutputStream();
     byte[] buffer = new byte[BUFFER_BYTES];

@@ -1,0 +1,147 @@
+package io.quorate.tools.ctl.doctor;
+
+import static io.quorate.tools.ctl.doctor.Diagnosis.size;
+import static io.quorate.tools.ctl.doctor.Diagnosis.span;
+
+import io.quorate.base.GoText;
+import io.quorate.base.LogSanitizer;
+import io.quorate.tools.ctl.doctor.Findings.Finding;
+import io.quorate.tools.ctl.doctor.Roster.Down;
+import io.quorate.tools.ctl.doctor.Roster.Up;
+import io.quorate.tools.ctl.output.Cells;
+import io.quorate.tools.ctl.output.Columns;
+import io.quorate.tools.ctl.output.Output;
+import io.quorate.tools.ctl.text.GoJson;
+import java.util.List;
+
+/** A diagnosis for people, and in JSON. */
+record DoctorText(Roster roster, Findings findings) {
+  private static final int LINE_CHARS_MAX = 100;
+  private static final int EVIDENCE_LINES_MAX = 5;
+
+  DoctorText(Diagnosis diagnosis) {
+    this(diagnosis.roster(), diagnosis.findings());
+  }
+
+  void print(Output to) {
+    printMembers(to);
+    for (Finding finding : findings.all()) {
+      to.line((finding.isProblem() ? "PROBLEM " : "ADVICE ") + finding.fault().label);
+      List<String> evidence = findings.evidence(finding);
+      evidence.stream().limit(EVIDENCE_LINES_MAX).forEach(line -> wrap("  ", line, to));
+      if (evidence.size() > EVIDENCE_LINES_MAX) {
+        to.line("  and " + (evidence.size() - EVIDENCE_LINES_MAX) + " more; see -w json");
+      }
+      wrap("  Do:  ", finding.remedy(), to);
+      to.line("  See: " + finding.fault().manual).line("");
+    }
+    findings
+        .unchecked()
+        .forEach((why, what) -> wrap("NOT CHECKED ", String.join(", ", what) + ": " + why, to));
+    long problems = findings.problems();
+    String scope = findings.unchecked().isEmpty() ? "" : " in what was checked";
+    to.line(
+        problems == 0
+            ? "No problem found" + scope + "."
+            : problems + (problems == 1 ? " problem" : " problems") + " found.");
+    to.flush();
+  }
+
+  private void printMembers(Output to) {
+    Columns table = new Columns(to, "ID", "STATE", "VERSION", "UP", "APPLIED", "IN USE", "MEMBER");
+    for (Up member : roster.up()) {
+      Look look = member.last();
+      table.add(
+          safe(member.id()),
+          state(look),
+          safe(look.version().orElse(Cells.NONE)),
+          span(look.uptimeSeconds()),
+          Long.toString((long) look.applied()),
+          size(look.usedBytes()),
+          safe((member.name().equals(member.id()) ? "" : member.name() + " ") + endpoint(member)));
+    }
+    for (Down member : roster.down()) {
+      String id = member.id().isEmpty() ? Cells.NONE : safe(member.id());
+      table.add(id, "down", Cells.NONE, Cells.NONE, Cells.NONE, Cells.NONE, safe(member.name()));
+    }
+    table.print();
+    to.line("");
+  }
+
+  private static String endpoint(Up member) {
+    return member.visit().endpoint().toString();
+  }
+
+  private static String state(Look look) {
+    if (look.isQuarantined()) {
+      return "quarantined";
+    } else if (!look.hasLeader()) {
+      return "no leader";
+    } else if (look.isLeader()) {
+      return "leader";
+    }
+    return look.isLearner() ? "learner" : "follower";
+  }
+
+  /** Names and errors come from members, so they may be long and may address the terminal. */
+  private static String safe(String text) {
+    return GoText.escape(LogSanitizer.sanitize(text), "\"\\");
+  }
+
+  private static void wrap(String head, String text, Output to) {
+    StringBuilder line = new StringBuilder(head);
+    for (String word : safe(text).split(" ", -1)) {
+      if (line.length() > head.length() && line.length() + word.length() > LINE_CHARS_MAX) {
+        to.line(line.toString().stripTrailing());
+        line = new StringBuilder(" ".repeat(Math.max(head.length(), 4)));
+      }
+      line.append(word).append(' ');
+    }
+    to.line(line.toString().stripTrailing());
+  }
+
+  String json() {
+    GoJson json = new GoJson().begin('{').name("problems").raw(Long.toString(findings.problems()));
+    json.name("members").begin('[');
+    for (Up member : roster.up()) {
+      member(json, member.id(), member.name(), state(member.last()));
+      json.name("endpoint").string(endpoint(member));
+      member.last().version().ifPresent(version -> json.name("version").string(version));
+      json.end('}');
+    }
+    roster.down().forEach(member -> member(json, member.id(), member.name(), "down").end('}'));
+    json.end(']').name("findings").begin('[');
+    for (Finding finding : findings.all()) {
+      json.begin('{').name("name").string(finding.fault().label);
+      json.name("level").string(finding.isProblem() ? "problem" : "advice");
+      json.name("evidence").begin('[');
+      findings.evidence(finding).forEach(json::string);
+      json.end(']').name("remedy").string(finding.remedy());
+      json.name("manual").string(finding.fault().manual).end('}');
+    }
+    json.end(']').name("not_checked").begin('[');
+    findings
+        .unchecked()
+        .forEach(
+            (why, all) ->
+                all.forEach(
+                    what ->
+                        json.begin('{')
+                            .name("what")
+                            .string(what)
+                            .name("why")
+                            .string(why)
+                            .end('}')));
+    return json.end(']').end('}').toString();
+  }
+
+  private static GoJson member(GoJson json, String id, String name, String state) {
+    return json.begin('{')
+        .name("id")
+        .string(id)
+        .name("name")
+        .string(name)
+        .name("state")
+        .string(state);
+  }
+}

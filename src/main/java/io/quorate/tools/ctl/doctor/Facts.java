@@ -1,0 +1,51 @@
+package io.quorate.tools.ctl.doctor;
+
+import io.quorate.client.wire.Endpoint;
+import io.quorate.proto.etcd.MemberListResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * All that was collected.
+ *
+ * @param members the member list
+ * @param visits first the endpoints of the flags, then those that members advertise
+ * @param hasAuth whether authentication is enabled
+ * @param hasClientCertificate whether the doctor has shown one
+ * @param backups what {@code --backup} names
+ */
+record Facts(
+    Instant now,
+    Answer<MemberListResponse> members,
+    List<Visit> visits,
+    Answer<Boolean> hasAuth,
+    boolean hasClientCertificate,
+    Optional<Backups> backups) {
+
+  /**
+   * What one endpoint has told.
+   *
+   * @param last a later look; the first one if no member has responded to that
+   * @param readFailure why a linearizable read has failed; empty if none has, or none was tried
+   * @param certificates the chain of the TLS handshake
+   * @param pages further pages by their paths, as far as they could be read
+   */
+  record Visit(
+      Endpoint endpoint,
+      Look first,
+      Look last,
+      Optional<String> readFailure,
+      List<Certificate> certificates,
+      Map<String, String> pages) {
+    static final String FLEET = "/fleet";
+    static final String VARS = "/debug/vars";
+  }
+
+  record Certificate(String subject, Instant end) {}
+
+  /** The time of the last backup of this cluster in a folder or a metrics file. */
+  record Backups(String path, Answer<Instant> last, Duration ageMax) {}
+}

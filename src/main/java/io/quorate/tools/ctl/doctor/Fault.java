@@ -1,0 +1,45 @@
+package io.quorate.tools.ctl.doctor;
+
+import java.util.Locale;
+
+/** The kinds of findings, in the order of the report. Those with an alert have its name. */
+enum Fault {
+  NO_ACCESS("NoAccess", "security.md#users-and-permissions"),
+  DIFFERENT_CLUSTERS("DifferentClusters", "runbook.md#first-steps"),
+  NO_LEADER("QuorateNoLeader"),
+  CORRUPTION("QuorateCorruption"),
+  QUOTA_FULL("QuorateQuotaFull"),
+  MEMBER_DOWN("QuorateMemberDown"),
+  MEMBER_ISOLATED("QuorateMemberIsolated"),
+  MEMBER_QUARANTINED("QuorateMemberQuarantined"),
+  MEMBER_RESTARTING("QuorateMemberRestarting"),
+  MEMBER_LAGGING("QuorateMemberLagging"),
+  LEADER_CHANGES("QuorateLeaderChanges"),
+  SLOW_DISK("QuorateSlowDisk"),
+  QUOTA_NEARLY_FULL("QuorateQuotaNearlyFull"),
+  DISK_NEARLY_FULL("DiskNearlyFull", "runbook.md#free-disk-space"),
+  HEAP_NEARLY_FULL("QuorateHeapNearlyFull"),
+  CALLS_REFUSED("QuorateCallsRefused"),
+  CERTIFICATE_EXPIRING("QuorateCertificateExpiring"),
+  AUDIT_LINES_DROPPED("QuorateAuditLinesDropped"),
+  BACKUP_TOO_OLD("QuorateBackupTooOld"),
+  CLOCKS_DIFFER("ClocksDiffer", "runbook.md#clocks-differ"),
+  MIXED_TIMEOUTS("MixedTimeouts", "runbook.md#mixed-time-outs"),
+  MIXED_VERSIONS("MixedVersions", "runbook.md#mixed-versions"),
+  NO_PASSWORD("NoPassword", "runbook.md#no-password"),
+  COMPACTION_OFF("CompactionOff", "runbook.md#compaction-is-off");
+
+  final String label;
+
+  /** The section of the manual. */
+  final String manual;
+
+  Fault(String alert) {
+    this(alert, "runbook.md#" + alert.toLowerCase(Locale.ROOT));
+  }
+
+  Fault(String label, String section) {
+    this.label = label;
+    this.manual = "docs/operate/" + section;
+  }
+}
