@@ -89,7 +89,8 @@ record MemberChecks(Up member, Findings findings) {
           Fault.QUOTA_NEARLY_FULL,
           "%s uses %s of its quota of %s"
               .formatted(member.name(), size(counted), size(look.quotaBytes())),
-          "\"quorate ctl usage\" shows what takes the space. Compact the history, which deletes old revisions for good,"
+          "\"quorate ctl usage\" shows what takes the space. Compact"
+              + " the history, which deletes old revisions for good,"
               + (look.isEtcd() ? " and defragment," : "")
               + " or raise --quota-backend-bytes.");
     }

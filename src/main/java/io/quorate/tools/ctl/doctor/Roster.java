@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 record Roster(List<Up> up, List<Down> down, List<Visit> strangers) {
   /** A member; without a member list, its name is its id. */
   record Up(String name, String id, Visit visit) {
+    /** The earlier look, unless a load balancer has led that one to another member. */
     Look first() {
-      return visit.first();
+      return visit.first().id().equals(visit.last().id()) ? visit.first() : visit.last();
     }
 
     Look last() {

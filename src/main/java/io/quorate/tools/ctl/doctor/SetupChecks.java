@@ -166,8 +166,8 @@ record SetupChecks(Facts facts, Roster roster, Findings findings) {
       findings.problem(
           Fault.CERTIFICATE_EXPIRING,
           "the " + which + " " + when,
-          "Issue a new certificate, and write it over the old files. Replace a CA only in the steps of the"
-              + " manual.");
+          "Issue a new certificate, and write it over the old files. Replace a CA only"
+              + " in the steps of the manual.");
     }
   }
 

@@ -2,46 +2,56 @@ package io.quorate.tools.ctl.doctor;
 
 import static io.quorate.tools.ctl.doctor.DoctorRun.ctl;
 import static io.quorate.tools.ctl.doctor.DoctorRun.doctor;
+import static io.quorate.tools.ctl.doctor.DoctorRun.finds;
 import static io.quorate.tools.ctl.doctor.DoctorRun.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.Quorate;
 import io.quorate.embedded.QuorateOptions;
+import io.quorate.tools.backup.BackupPart;
+import io.quorate.tools.backup.MetricsFile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** {@code doctor} at members in this JVM. {@code DoctorIT} has the faults that need processes. */
 class DoctorTest {
   @Test
-  @Tag("clusters")
-  void findsAHealthyClusterThenADeadMemberThenALostQuorum() {
-    QuorateOptions three = QuorateOptions.defaults().withMembers(3);
-    try (Quorate cluster = Quorate.start(three.withFlags("--unsafe-no-fsync"))) {
-      Object endpoint = cluster.endpoints().get(0);
-      DoctorRun healthy = until(run -> assertThat(run.exit()).as(run.out()).isZero(), endpoint);
-      assertThat(healthy.out())
-          .containsOnlyOnce("leader  Quorate")
-          .contains("ADVICE NoPassword", "ADVICE CompactionOff", "NOT CHECKED backups")
+  void passesATrialAndFindsItsBackups(@TempDir Path folder) throws IOException {
+    try (Quorate member = Quorate.start(QuorateOptions.defaults().withFlags("--unsafe-no-fsync"))) {
+      Object endpoint = member.endpoints().get(0);
+      assertThat(until(run -> assertThat(run.exit()).as(run.out()).isZero(), endpoint).out())
+          .contains("leader  Quorate", "ADVICE NoPassword", "ADVICE CompactionOff")
+          .contains("NOT CHECKED backups")
           .endsWith("No problem found in what was checked.\n");
 
-      cluster.members().get(2).kill();
-      DoctorRun dead = until(DoctorRun.finds("QuorateMemberDown"), endpoint);
-      assertThat(dead.exit()).isOne();
-      assertThat(dead.text())
-          .contains(cluster.members().get(2).name() + " is down or cut off", "Connection refused");
-
-      cluster.members().get(1).kill();
-      DoctorRun lost =
-          until(
-              DoctorRun.finds("QuorateNoLeader", "QuorateMemberDown"),
-              endpoint,
-              "--command-timeout=2s");
-      assertThat(lost.text()).contains("1 of 3 voters respond, and 2 are needed");
+      String fields = ctl(endpoint, "member", "list", "-w", "fields").out();
+      long cluster = Long.parseUnsignedLong(fields.split("\\s+", -1)[2]);
+      BackupPart old = BackupPart.base(cluster, 1, Instant.now().minus(Duration.ofHours(3)));
+      Files.createFile(folder.resolve(old.name()));
+      Files.createFile(folder.resolve(BackupPart.base(cluster + 1, 1, Instant.now()).name()));
+      DoctorRun late = until(finds("QuorateBackupTooOld"), endpoint, "--backup=" + folder);
+      assertThat(late.text()).contains("is 3h old");
+      assertThat(late.exit()).isOne();
     }
+  }
+
+  @Test
+  void readsTheTimeOfTheLastBackupFromAMetricsFile(@TempDir Path folder) throws IOException {
+    Path file = folder.resolve("backup.prom");
+    assertThat(LastBackup.in(file, Optional.empty()).reason()).containsIgnoringCase("no such");
+    Instant time = Instant.ofEpochSecond(1_800_000_000);
+    MetricsFile.write(file, BackupPart.base(1, 1, time));
+    assertThat(LastBackup.in(file, Optional.empty()).value()).contains(time);
+    assertThat(LastBackup.in(folder, Optional.empty()).reason()).contains("no backup");
   }
 
   @Test

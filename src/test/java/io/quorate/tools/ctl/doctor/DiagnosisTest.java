@@ -1,0 +1,241 @@
+package io.quorate.tools.ctl.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.wire.Endpoint;
+import io.quorate.proto.etcd.MemberListResponse;
+import io.quorate.tools.ctl.doctor.Answer.Known;
+import io.quorate.tools.ctl.doctor.Answer.Missing;
+import io.quorate.tools.ctl.doctor.Facts.Backups;
+import io.quorate.tools.ctl.doctor.Facts.Visit;
+import io.quorate.tools.ctl.output.Output;
+import io.quorate.tools.ctl.session.MemberMetrics;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The findings for three members, whose metrics differ from healthy ones in a few lines. */
+class DiagnosisTest {
+  private static final Instant NOW = Instant.ofEpochSecond(1_000_000);
+  private static final String HEALTHY =
+      """
+      etcd_server_has_leader 1
+      etcd_server_proposals_committed_total 500
+      etcd_server_proposals_applied_total 500
+      etcd_server_leader_changes_seen_total 1
+      etcd_server_quota_backend_bytes 1000
+      etcd_mvcc_db_total_size_in_bytes 900
+      etcd_mvcc_db_total_size_in_use_in_bytes 100
+      etcd_debugging_mvcc_current_revision 400
+      etcd_debugging_mvcc_compact_revision 0
+      etcd_disk_wal_fsync_duration_seconds_bucket{le="0.128"} 900
+      etcd_disk_wal_fsync_duration_seconds_bucket{le="0.256"} 1000
+      etcd_disk_wal_fsync_duration_seconds_count 1000
+      process_start_time_seconds 900000
+      jvm_memory_max_bytes{area="heap"} 1000
+      quorate_version{version="1.0"} 1
+      quorate_heap_live_bytes 100
+      quorate_quarantined 0
+      quorate_budget_limit_bytes{budget="watches"} 100
+      quorate_heartbeat_interval_seconds 0.1
+      quorate_election_timeout_seconds 1
+      quorate_auto_compaction_retention_seconds 3600
+      quorate_auto_compaction_retention_revisions 0
+      quorate_time_seconds 1000000
+      quorate_disk_free_bytes 1000
+      quorate_disk_free_min_bytes 100
+      """;
+
+  private final MemberListResponse.Builder members = MemberListResponse.newBuilder();
+  private final List<Visit> visits = new ArrayList<>();
+  private boolean hasAuth = true;
+  private boolean hasCertificate;
+  private Answer<Instant> backup = new Known<>(NOW);
+
+  DiagnosisTest() {
+    for (int id = 1; id <= 3; id++) {
+      members.addMembersBuilder().setID(id).setName("m" + id).addClientURLs(url(id));
+      visits.add(visit(id, look(id, ""), look(id, "")));
+    }
+  }
+
+  private static String url(int id) {
+    return "http://127.0.0.1:" + id;
+  }
+
+  private static Visit visit(int id, Look first, Look last) {
+    return new Visit(Endpoint.parse(url(id)), first, last, Optional.empty(), List.of(), Map.of());
+  }
+
+  /** A healthy member with changes such as {@code name 1; 3:name 4}, where 3 is an id. */
+  private static Look look(int id, String changes) {
+    Map<String, String> lines = new LinkedHashMap<>();
+    Stream.concat(HEALTHY.lines(), Stream.of(changes.split(";", -1)))
+        .map(String::strip)
+        .map(line -> line.replaceFirst("^" + id + ":", ""))
+        .filter(line -> !line.isEmpty() && !line.matches("\\w+:.*"))
+        .forEach(line -> lines.put(line.substring(0, line.lastIndexOf(' ')), line));
+    lines.put("id", "etcd_server_id{server_id=\"" + id + "\"} 1");
+    String page = String.join("\n", lines.values());
+    long millis = NOW.toEpochMilli();
+    return new Look(
+        new Missing<>("not asked"),
+        new Known<>(new Look.Scrape(page, new MemberMetrics(page), millis - 100, millis + 100, 0)));
+  }
+
+  private Facts facts() {
+    return new Facts(
+        NOW,
+        new Known<>(members.build()),
+        visits,
+        new Known<>(hasAuth),
+        hasCertificate,
+        Optional.of(new Backups("/b", backup, Duration.ofHours(1))));
+  }
+
+  private String found() {
+    Findings findings = Diagnosis.of(facts()).findings();
+    return findings.all().stream()
+        .map(
+            each ->
+                (each.isProblem() ? "PROBLEM " : "ADVICE ")
+                    + each.fault().label
+                    + ": "
+                    + String.join("; ", findings.evidence(each)))
+        .collect(Collectors.joining(" + "));
+  }
+
+  private String text() {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    new DoctorText(Diagnosis.of(facts())).print(new Output(out));
+    return out.toString(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void findsNothingInAHealthyCluster() {
+    assertThat(found()).isEmpty();
+    assertThat(text()).endsWith("\n\nNo problem found.\n");
+  }
+
+  @ParameterizedTest
+  @CsvFileSource(resources = "findings.txt", delimiter = '|', quoteCharacter = '\'')
+  void namesTheFault(String atBothLooks, String atTheLastLook, String expected) {
+    for (int id = 1; id <= 3; id++) {
+      String both = atBothLooks == null ? "" : atBothLooks;
+      String last = both + ";" + (atTheLastLook == null ? "" : atTheLastLook);
+      visits.set(id - 1, visit(id, look(id, both), look(id, last)));
+    }
+    assertThat(found()).isEqualTo(expected == null ? "" : expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "http://localhost:1, false, ADVICE",
+    "http://[::1]:1, false, ADVICE",
+    "unix:///run/q.sock, false, ADVICE",
+    "http://127.example.org:1, false, PROBLEM",
+    "http://0.0.0.0:1, true, PROBLEM",
+    "https://m1.example.org:1, false, PROBLEM",
+    "https://m1.example.org:1, true, ADVICE"
+  })
+  void wantsAPasswordWhereStrangersCanConnect(String url, boolean showsCertificate, String level) {
+    hasAuth = false;
+    hasCertificate = showsCertificate;
+    members.getMembersBuilder(0).addClientURLs(url);
+    assertThat(found()).startsWith(level + " NoPassword");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-3600, ''", "-7300, is 2h old", "7300, is 2h in the future"})
+  void judgesTheAgeOfTheBackup(long seconds, String expected) {
+    backup = new Known<>(NOW.plusSeconds(seconds));
+    assertThat(found()).contains(expected).matches(expected.isEmpty() ? "" : "PROBLEM QuorateBa.*");
+  }
+
+  @Test
+  void doesNotTakeAnotherMemberAtAnAdvertisedUrlForTheRightOne() {
+    visits.set(1, visit(2, look(1, ""), look(1, "")));
+    visits.set(2, visit(3, look(9, ""), look(9, "")));
+    members.addMembersBuilder().setID(4);
+    assertThat(found())
+        .contains(
+            "PROBLEM DifferentClusters: http://127.0.0.1:3 ",
+            "m2 is down or cut off: http://127.0.0.1:2 leads to the member 1",
+            "4 is down or cut off: it was added, but has never started");
+  }
+
+  @Test
+  void doesNotCompareTheCountersOfTwoMembersBehindABalancer() {
+    String dropped = "quorate_audit_dropped_lines_total ";
+    visits.set(0, visit(1, look(2, dropped + 0), look(1, dropped + 5)));
+    assertThat(found()).startsWith("ADVICE QuorateAuditLinesDropped");
+  }
+
+  @Test
+  void reportsAMemberThatServesNoRead() {
+    Look look = look(1, "");
+    Endpoint endpoint = visits.get(0).endpoint();
+    visits.set(0, new Visit(endpoint, look, look, Optional.of("late"), List.of(), Map.of()));
+    assertThat(found())
+        .isEqualTo("PROBLEM QuorateMemberLagging: m1 has a leader but serves no read: late");
+  }
+
+  @Test
+  void keepsTheNamesOfMembersAwayFromTheTerminal() {
+    members.addMembersBuilder().setID(4).setName("\u001b[2J\n\u202e" + "x".repeat(1 << 20));
+    assertThat(text()).doesNotContain("\u001b", "\u202e").hasSizeLessThan(3000);
+  }
+
+  @Test
+  void leavesSecretsInUrlsAndFlagsOutOfTheBundle() {
+    members.getMembersBuilder(0).addPeerURLs("http://u:SECRET@a@host:1?t=SECRET&u=SECRET");
+    String vars =
+        """
+        {
+        "cmdline": ["java","-Dpass=SECRET","-Xmx1g","Main","--discovery-password","--secret",\
+        "--discovery-token=SECRET","--discovery-user","u:SECRET","--name","a\\",\\"--secret",\
+        "-discovery-password=1","--auto-tls","--election-timeout","1500","SECRET"],
+        "other": ["--secret"]
+        }
+        """;
+    Visit old = visits.get(0);
+    Map<String, String> pages = Map.of(Visit.VARS, vars);
+    visits.set(
+        0, new Visit(old.endpoint(), old.first(), old.last(), old.readFailure(), List.of(), pages));
+    Map<String, String> files = Bundle.entries(facts(), new DoctorText(Diagnosis.of(facts())));
+    assertThat(files.toString()).doesNotContainIgnoringCase("secret");
+    assertThat(files.get("members.json")).contains("[\"http://host:1\"]");
+    assertThat(files.get("endpoint-1/flags.txt"))
+        .contains("-Xmx1g\n", "\n--auto-tls\n--election-timeout=1500\n")
+        .contains("\n-discovery-password=(omitted)\n");
+  }
+
+  @Test
+  void pointsToSectionsOfTheManualAndIsListedThere() throws IOException {
+    String reference = Files.readString(Path.of("docs/reference/cli.md"));
+    for (Fault fault : Fault.values()) {
+      String[] link = fault.manual.split("#", -1);
+      assertThat(Files.readAllLines(Path.of(link[0])))
+          .filteredOn(line -> line.startsWith("#"))
+          .map(line -> line.replaceFirst("#+ ", "").toLowerCase(Locale.ROOT).replace(' ', '-'))
+          .contains(link[1]);
+      assertThat(reference).contains("| `" + fault.label + "` |");
+    }
+  }
+}
