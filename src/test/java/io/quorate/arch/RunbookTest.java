@@ -16,10 +16,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the manual explains every warning and error of a member. */
+/** Checks that the manual explains every alert, and every warning and error of a member. */
 class RunbookTest {
   private static final Path SOURCES = Path.of("src/main/java/io/quorate");
   private static final Path MESSAGES = Path.of("docs/operate/log-messages.md");
+  private static final Path RUNBOOK = Path.of("docs/operate/runbook.md");
+  private static final Path ALERTS = Path.of("conf/monitoring/alerts.yml");
 
   /** The folders that are no part of a member. */
   private static final Set<String> ELSEWHERE =
@@ -47,6 +49,8 @@ class RunbookTest {
   private static final String COMPUTED = "{}";
 
   private static final Pattern ROW = Pattern.compile("(?m)^\\| `(.+?)` \\| \\S");
+  private static final Pattern ALERT = Pattern.compile("(?m)^[ -]*alert: *(\\w+)");
+  private static final Pattern SECTION = Pattern.compile("(?m)^## (Quorate\\w+)$");
 
   @Test
   void theManualListsExactlyTheWarningsAndErrorsOfAMember() throws IOException {
@@ -73,6 +77,15 @@ class RunbookTest {
         .forEach(message -> todo.add("From %s, remove the row `%s`".formatted(MESSAGES, message)));
     assertThat(todo).withFailMessage(() -> String.join("\n", todo)).isEmpty();
     assertThat(listed).isNotEmpty().doesNotHaveDuplicates();
+  }
+
+  @Test
+  void everyAlertHasASection() throws IOException {
+    assertThat(matches(SECTION, Files.readString(RUNBOOK)))
+        .as("%s needs one heading \"## Name\" for each alert of %s", RUNBOOK, ALERTS)
+        .isNotEmpty()
+        .doesNotHaveDuplicates()
+        .hasSameElementsAs(matches(ALERT, Files.readString(ALERTS)));
   }
 
   @Test
