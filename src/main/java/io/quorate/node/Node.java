@@ -386,6 +386,16 @@ public final class Node implements MemberFacts {
     return corruptionChecker.isQuarantined();
   }
 
+  /** Whether this member is a learner that serves reads, and stays a learner. */
+  public boolean isReadReplica() {
+    return settings.peers().duties().readReplica() && state.isLearner();
+  }
+
+  /** The priority of this member as a leader. */
+  public long leaderPriority() {
+    return settings.peers().duties().leaderPriority();
+  }
+
   /** Whether this member serves clients, as of a moment ago. */
   public boolean isServing() {
     return hasLeader()

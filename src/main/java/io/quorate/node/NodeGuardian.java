@@ -5,6 +5,7 @@ import io.quorate.core.lease.LessorPromotion;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.WriteLimits;
 import io.quorate.core.raft.ConfChange;
+import io.quorate.core.raft.LeaderPriority;
 import io.quorate.core.raft.RaftConfig;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.MemberChange;
@@ -335,6 +336,18 @@ final class NodeGuardian {
       }
 
       @Override
+      public void onOffer(long leader, LeaderPriority.Offer offer) {
+        if (node.isServing() && node.state().hasCaughtUp()) {
+          node.cluster().offerToLead(leader, offer);
+        }
+      }
+
+      @Override
+      public void onSuccessor(long member) {
+        node.cluster().preferSuccessor(member);
+      }
+
+      @Override
       public void onHeartbeatLate() {
         node.metrics().heartbeatLate();
       }
@@ -365,6 +378,11 @@ final class NodeGuardian {
       @Override
       public void raiseDataDir(int version) {
         node.dataDirVersion().accept(version);
+      }
+
+      @Override
+      public NodeSettings.Duties duties() {
+        return node.settings().peers().duties();
       }
 
       @Override

@@ -7,6 +7,7 @@ import io.quorate.base.CodedEnum;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.core.lease.RenewReply;
+import io.quorate.core.raft.LeaderPriority;
 import io.quorate.net.peer.LinkLimits;
 import io.quorate.node.lease.LeaseActor;
 import io.quorate.node.lease.LeaseTimeToLive;
@@ -54,6 +55,8 @@ final class NodeRequestHandler implements PeerRequest.Handler {
             case JOIN -> node.cluster().changes().join(request, from != 0);
             case VERSION -> CompletableFuture.completedFuture(VersionMonitor.answer());
             case FORMAT -> CompletableFuture.completedFuture(PeerFormats.answer());
+            case OFFER -> offered(from, request);
+            case READ_REPLICA -> CompletableFuture.completedFuture(readReplica());
           };
     } catch (RuntimeException e) {
       answer = CompletableFuture.failedFuture(e);
@@ -64,6 +67,15 @@ final class NodeRequestHandler implements PeerRequest.Handler {
         .toCompletableFuture()
         .orTimeout(within.toMillis(), TimeUnit.MILLISECONDS)
         .handle(PeerRequest::wrap);
+  }
+
+  private CompletionStage<Bytes> offered(long from, Bytes request) {
+    node.requests().offered(from, LeaderPriority.Offer.decode(request));
+    return CompletableFuture.completedFuture(Bytes.EMPTY);
+  }
+
+  private Bytes readReplica() {
+    return new ByteWriter(1).put(node.settings().peers().duties().readReplica()).toBytes();
   }
 
   private Bytes fleetPort() {

@@ -42,7 +42,10 @@ final class NodeFlags {
             config.consensus().strictReconfigCheck(),
             config.consensus().initialElectionTickAdvance(),
             config.bootstrap().learnersMax(),
-            joinPolicy(config)));
+            new NodeSettings.Duties(
+                joinPolicy(config),
+                config.consensus().role().leaderPriority(),
+                config.consensus().role().readReplica())));
   }
 
   /** Adds what the flags say about the Raft log. */
@@ -54,10 +57,10 @@ final class NodeFlags {
 
   private static NodeSettings.JoinPolicy joinPolicy(ServerConfig config) {
     Optional<StatefulSetPods> pods = config.bootstrap().pods();
-    boolean replaceLost = config.consensus().replaceLostMember();
+    boolean replaceLost = config.consensus().role().replaceLostMember();
     return new NodeSettings.JoinPolicy(
         // The replacement of a lost voter becomes a voter, and so does each new pod.
-        config.consensus().autoPromote() || replaceLost || pods.isPresent(),
+        config.consensus().role().autoPromote() || replaceLost || pods.isPresent(),
         replaceLost,
         urls -> pods.isPresent() && pods.get().ordinalOf(urls).isPresent());
   }

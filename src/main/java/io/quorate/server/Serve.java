@@ -333,7 +333,7 @@ public final class Serve {
 
   private static boolean mayBeReplaced(ServerConfig config) {
     ServerConfig.Bootstrap bootstrap = config.bootstrap();
-    return config.consensus().replaceLostMember()
+    return config.consensus().role().replaceLostMember()
         && (bootstrap.pods().isPresent() || bootstrap.initialCluster().size() > 1);
   }
 

@@ -60,6 +60,9 @@ abstract class InProcessCluster {
   final TreeMap<Long, ClusterMember> members = new TreeMap<>();
   final ConcurrentSkipListMap<Long, Node> nodes = new ConcurrentSkipListMap<>();
 
+  /** The priorities with which members start, where these are not 0. */
+  final TreeMap<Long, Long> priorities = new TreeMap<>();
+
   /** The ports on which members listen, where these differ from their URLs. */
   final TreeMap<Long, Integer> listens = new TreeMap<>();
 
@@ -138,7 +141,10 @@ abstract class InProcessCluster {
                     strictReconfigCheck,
                     true,
                     1,
-                    new NodeSettings.JoinPolicy(autoPromote, replaceLost, admitted))),
+                    new NodeSettings.Duties(
+                        new NodeSettings.JoinPolicy(autoPromote, replaceLost, admitted),
+                        priorities.getOrDefault(id, 0L),
+                        false))),
             ConfigFactory.defaultOverrides());
     nodes.put(id, node);
     return node;

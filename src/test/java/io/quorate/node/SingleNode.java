@@ -34,6 +34,6 @@ public final class SingleNode {
         new NodeSettings.Timing(Duration.ofMillis(20), 10, Duration.ofMinutes(10)),
         space,
         new NodeSettings.Peers(
-            List.of(), TlsContext.none(), true, true, true, 1, NodeSettings.JoinPolicy.NONE));
+            List.of(), TlsContext.none(), true, true, true, 1, NodeSettings.Duties.NONE));
   }
 }

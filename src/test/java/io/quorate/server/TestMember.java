@@ -33,6 +33,14 @@ public record TestMember(int clients, int peers, EmbeddedMember member) implemen
     return ready(launch("http", List.of(clients, peers), dir, flags));
   }
 
+  /** Starts a member that this one, named "default", has added with the second of {@code ports}. */
+  TestMember startAdded(List<Integer> ports, Path dir, String... flags) throws Exception {
+    List<String> args = new ArrayList<>(List.of(flags));
+    args.addAll(List.of(NAME + "added", "--initial-cluster-state=existing"));
+    String others = ",default=http://127.0.0.1:" + peers;
+    return ready(launch("http", ports, others, dir, args.toArray(String[]::new)));
+  }
+
   private static TestMember ready(TestMember started) throws Exception {
     try {
       started.member().ready().toCompletableFuture().get(WaitLimit.SECONDS, TimeUnit.SECONDS);
@@ -54,6 +62,12 @@ public record TestMember(int clients, int peers, EmbeddedMember member) implemen
 
   private static TestMember launch(String scheme, List<Integer> ports, Path dir, String... flags)
       throws Exception {
+    return launch(scheme, ports, "", dir, flags);
+  }
+
+  private static TestMember launch(
+      String scheme, List<Integer> ports, String others, Path dir, String... flags)
+      throws Exception {
     String clientUrl = scheme + "://127.0.0.1:" + ports.get(0);
     String peerUrl = scheme + "://127.0.0.1:" + ports.get(1);
     List<String> args = new ArrayList<>(List.of(flags));
@@ -63,7 +77,7 @@ public record TestMember(int clients, int peers, EmbeddedMember member) implemen
     args.add("--initial-advertise-peer-urls=" + peerUrl);
     String name =
         args.stream().filter(arg -> arg.startsWith(NAME)).findAny().orElse(NAME + "default");
-    args.add("--initial-cluster=" + name.substring(NAME.length()) + "=" + peerUrl);
+    args.add("--initial-cluster=" + name.substring(NAME.length()) + "=" + peerUrl + others);
     ServerConfig config = EmbeddedMember.config(List.of(), args, dir);
     EmbeddedMember member = EmbeddedMember.start(config, DataDir.open(config.dataDir()), false);
     return new TestMember(ports.get(0), ports.get(1), member);

@@ -38,6 +38,7 @@ final class SimCluster implements SimNode.Listener {
   private final Map<Long, SimNode> nodes = new TreeMap<>();
   // Members to be replaced: removed ones, and those whose disk was wiped, even if they run again.
   private final Set<Long> lost = new TreeSet<>();
+  private final Set<Long> replicas = new TreeSet<>();
   private final Set<Long> leaving = new TreeSet<>();
   private Consumer<SimNode> onElected = node -> {};
   private Consumer<SimNode> onChanging = node -> {};
@@ -122,6 +123,17 @@ final class SimCluster implements SimNode.Listener {
   @Override
   public @Nullable SimNode find(long id) {
     return nodes.get(id);
+  }
+
+  @Override
+  public boolean isReplica(long id) {
+    return replicas.contains(id);
+  }
+
+  /** The id for a new read replica. */
+  long newReplicaId() {
+    replicas.add(newId());
+    return lastId;
   }
 
   boolean isLost(long id) {

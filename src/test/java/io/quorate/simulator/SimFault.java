@@ -52,5 +52,9 @@ public enum SimFault {
   STORED_EVENTS,
   WRONG_CHECK,
   COMPARED_SCRUB,
-  FOUND_DAMAGE
+  FOUND_DAMAGE,
+  // Only with the workload SITES:
+  PRIORITY_TRANSFER,
+  REPLICA_READ,
+  SILENT_LEADER
 }

@@ -118,7 +118,7 @@ final class SimNemesis {
         cluster.stats.count(SimFault.CLOCK_DRIFT);
         node.setDrift(0.5 + random.nextInt(1_500) / 1_000.0);
       }
-      case TRANSFER -> actOnLeader(core -> core.transferLeadership(any()), SimFault.TRANSFER);
+      case TRANSFER -> actOnLeader(this::moveLeader, SimFault.TRANSFER);
       case RESIGNATION -> actOnLeader(RaftCore::resign, SimFault.RESIGNATION);
       case EARLY_ELECTION -> campaign(node, SimFault.EARLY_ELECTION);
       case ELECTION_STORM -> electionStorm();
@@ -183,6 +183,14 @@ final class SimNemesis {
             }
           });
     }
+  }
+
+  private boolean moveLeader(RaftCore core) {
+    boolean begun = core.transferLeadership(any());
+    if (begun) {
+      cluster.find(core.id()).site().abstain();
+    }
+    return begun;
   }
 
   private long any() {

@@ -58,7 +58,8 @@ final class SimOperator {
       return;
     }
     Set<Long> voters = core.membership().voters();
-    Set<Long> learners = core.membership().learners();
+    Set<Long> learners = new TreeSet<>(core.membership().learners());
+    boolean hasReplica = learners.removeIf(cluster::isReplica);
     for (long id : voters) {
       if (cluster.isLost(id)) {
         replace(core, id);
@@ -67,6 +68,11 @@ final class SimOperator {
     }
     if (cluster.nodes().stream().anyMatch(SimNode::needsRepair)) {
       // The voters stay unchanged while one of them cannot lead.
+      return;
+    }
+    if (cluster.swarm.workload == Workload.SITES && !hasReplica) {
+      long id = cluster.newReplicaId();
+      join(core, id, ConfChange.of(ConfChange.Op.ADD_LEARNER, id));
       return;
     }
     if (!cluster.swarm.isFaultFree() && random.chance(cluster.swarm.reconfigurePerMille)) {
@@ -144,6 +150,7 @@ final class SimOperator {
   private void reconfigure(RaftCore core) {
     Set<Long> all = new TreeSet<>(core.membership().voters());
     all.addAll(core.membership().learners());
+    all.removeIf(cluster::isReplica);
     List<ConfChange.Step> steps = new ArrayList<>();
     int voters = 0;
     for (long id : all) {

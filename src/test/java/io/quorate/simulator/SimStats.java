@@ -26,6 +26,10 @@ public final class SimStats {
     faults.merge(fault, 1L, Long::sum);
   }
 
+  long countOf(SimFault fault) {
+    return faults.getOrDefault(fault, 0L);
+  }
+
   /** The faults that never took effect. */
   List<SimFault> never() {
     return Stream.of(SimFault.values()).filter(fault -> !faults.containsKey(fault)).toList();

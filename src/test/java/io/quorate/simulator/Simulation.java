@@ -3,12 +3,14 @@ package io.quorate.simulator;
 import io.quorate.base.Bytes;
 import io.quorate.chaos.grammar.RequestGenerator;
 import io.quorate.core.mvcc.KeyRange;
+import io.quorate.core.raft.LeaderPriority;
 import io.quorate.simulator.client.GeneratedRequests;
 import io.quorate.simulator.client.SimClient;
 import io.quorate.simulator.client.SimLeaseClient;
 import io.quorate.simulator.client.SimWatcher;
 import io.quorate.simulator.client.SmallRequests;
 import io.quorate.simulator.member.SimNode;
+import io.quorate.simulator.member.SimSite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -25,6 +27,10 @@ final class Simulation {
   private static final long CALM_MAX = 60 * VirtualTime.SECONDS;
   private static final int CALM_OPERATIONS = 30;
   private static final int BACKLOG_MAX = 50;
+  private static final int STAY_TIMEOUTS = 4 * LeaderPriority.WAIT_TIMEOUTS_MIN;
+  private static final int SETTLE_TIMEOUTS_MAX =
+      LeaderPriority.ABSTAIN_TIMEOUTS
+          + SimSite.PRIORITY_MAX * (LeaderPriority.WAIT_TIMEOUTS_MAX + STAY_TIMEOUTS);
 
   private final int size;
   private final SimCluster cluster;
@@ -77,6 +83,9 @@ final class Simulation {
       cluster.time.run(seconds * VirtualTime.SECONDS);
       cluster.heal();
       converge();
+      if (cluster.swarm.workload == Workload.SITES) {
+        settle();
+      }
     } finally {
       cluster.nodes().forEach(node -> node.disk().rows.close());
     }
@@ -104,6 +113,32 @@ final class Simulation {
             + CALM_MAX / VirtualTime.SECONDS
             + " s after all faults ended: "
             + cluster);
+  }
+
+  /** Leadership must reach the highest priority, by one transfer for each step up, and stay. */
+  private void settle() {
+    long timeout = cluster.swarm.electionNanos();
+    long transfers = cluster.stats.countOf(SimFault.PRIORITY_TRANSFER);
+    for (int i = 0; !leadsWithHighestPriority(); i++) {
+      cluster.invariants.check(i < SETTLE_TIMEOUTS_MAX, "the highest priority does not lead");
+      cluster.time.run(timeout);
+    }
+    long term = cluster.leader().core().term();
+    cluster.time.run(STAY_TIMEOUTS * timeout);
+    transfers = cluster.stats.countOf(SimFault.PRIORITY_TRANSFER) - transfers;
+    cluster.invariants.check(
+        transfers <= SimSite.PRIORITY_MAX, "%d transfers in a healed cluster", transfers);
+    cluster.invariants.check(
+        leadsWithHighestPriority() && cluster.leader().core().term() == term,
+        "leadership has left the highest priority after term %d",
+        term);
+  }
+
+  private boolean leadsWithHighestPriority() {
+    SimNode leader = cluster.leader();
+    return leader != null
+        && leader.core().membership().voters().stream()
+            .allMatch(id -> cluster.find(id).site().priority() <= leader.site().priority());
   }
 
   /** While one member leads, leases without keep-alives must expire in time. */
@@ -136,7 +171,8 @@ final class Simulation {
     }
     Set<Long> members = new TreeSet<>(leader.core().membership().voters());
     members.addAll(leader.core().membership().learners());
-    if (members.size() < size || members.stream().anyMatch(cluster::isLost)) {
+    if (members.stream().filter(id -> !cluster.isReplica(id)).count() < size
+        || members.stream().anyMatch(cluster::isLost)) {
       return false;
     }
     for (long id : members) {

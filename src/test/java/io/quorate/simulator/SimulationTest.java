@@ -53,6 +53,12 @@ class SimulationTest {
   private static final Set<SimFault> OF_API_ALONE =
       EnumSet.range(SimFault.KEY_WRITTEN_TWICE, SimFault.WRONG_CHECK);
 
+  /** What occurs only with the workload {@link Workload#SITES}. */
+  private static final Set<SimFault> OF_SITES =
+      EnumSet.range(SimFault.PRIORITY_TRANSFER, SimFault.SILENT_LEADER);
+
+  private static final int SITES_SEEDS = Integer.getInteger("sim.seeds", 3);
+
   private static final int SEEDS_OF_ONE_MEMBER = 3;
 
   private static final long SECONDS = Long.getLong("sim.seconds", 60);
@@ -92,11 +98,26 @@ class SimulationTest {
     simulate(size, Workload.API, MANY_API_SEEDS, 0);
   }
 
+  @Test
+  void keepsAllInvariantsWithPrioritiesAndAReadReplica() {
+    simulate(3, Workload.SITES, SITES_SEEDS, FIXED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 5})
+  @Tag("proof")
+  void settlesOnTheHighestPriorityWithManySeeds(int size) {
+    simulate(size, Workload.SITES, MANY_SEEDS / 2, 0);
+  }
+
   private static Set<SimFault> expected(int size, Workload workload) {
+    if (workload == Workload.SITES) {
+      return OF_SITES;
+    }
     if (workload == Workload.API) {
       return size == 1 ? OF_API_ALONE : OF_API;
     }
-    return size == 1 ? OF_ONE_MEMBER : EnumSet.complementOf(OF_API);
+    return size == 1 ? OF_ONE_MEMBER : EnumSet.range(SimFault.LOSS, SimFault.SLOW_WATCHER);
   }
 
   private static void simulate(int size, Workload workload, int seeds, int fixed) {

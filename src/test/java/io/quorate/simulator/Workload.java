@@ -14,7 +14,9 @@ public enum Workload {
    */
   CONSENSUS,
   /** Generated requests with logins, and LMDB with its compaction, defragmentation and scrub. */
-  API;
+  API,
+  /** Like {@link #CONSENSUS}, with a read replica, and a new leader priority at each start. */
+  SITES;
 
   public SimRows newRows() {
     return this == API ? new LmdbRows() : new MemoryRows();

@@ -52,6 +52,7 @@ final class LoadBalancer {
   private volatile Subchannel[] members = NONE;
   private volatile Subchannel[] connected = NONE;
   private volatile Subchannel[] awaitingLogin = NONE;
+  private volatile boolean hadOnlyReplicas;
   private volatile boolean isClosed;
   private volatile boolean rejoins = true;
 
@@ -139,6 +140,16 @@ final class LoadBalancer {
     return ready.length > 0;
   }
 
+  /** Whether read replicas get calls, because no endpoint leads to a voter. */
+  boolean hasOnlyReplicas() {
+    return select(Subchannel::mayBeVoter).length == 0;
+  }
+
+  /** {@link #hasOnlyReplicas} as of the last change. Thread-safe. */
+  boolean hadOnlyReplicas() {
+    return hadOnlyReplicas;
+  }
+
   boolean isClosed() {
     return isClosed;
   }
@@ -224,6 +235,7 @@ final class LoadBalancer {
 
   /** The state of a subchannel has changed. */
   void onStateChanged() {
+    hadOnlyReplicas = hasOnlyReplicas();
     ready = select(Subchannel::isReady);
     members = select(Subchannel::isMember);
     connected = select(Subchannel::isConnected);

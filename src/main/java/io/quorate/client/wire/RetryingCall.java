@@ -257,6 +257,11 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
       fail(new ClientException.Closed());
       return;
     }
+    if (text.equals(EtcdError.NOT_SUPPORTED_FOR_LEARNER.text())
+        && failed.subchannel.isLastResort()) {
+      fail(refusal(code, text));
+      return;
+    }
     RetryDecision decision = RetryDecision.of(code, text, mayBeProcessed, method.idempotency());
     if (decision.isMemberSuspect()) {
       failed.subchannel.suspect(text);

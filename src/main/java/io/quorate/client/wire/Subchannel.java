@@ -95,6 +95,11 @@ final class Subchannel implements Http2ClientConnection.Listener {
 
   private int failedProbes;
 
+  /** What the member last said of itself. Of all learners, only read replicas say anything. */
+  private volatile boolean isLearner;
+
+  private boolean isVoter;
+
   /**
    * The numbers of the last probe that was sent or scheduled, and of the last one that has a
    * result.
@@ -116,7 +121,9 @@ final class Subchannel implements Http2ClientConnection.Listener {
     UNIDENTIFIED,
     /** The member identifies itself only after a login, which is the only call that it gets. */
     AWAITING_LOGIN,
-    /** The member responded to a probe and is a voter of the cluster. */
+    /**
+     * The member responded to a probe and is a voter, or a read replica in a client without one.
+     */
     READY,
     /** The member was ready, and a call got no good response since. */
     SUSPECTED,
@@ -161,6 +168,16 @@ final class Subchannel implements Http2ClientConnection.Listener {
   /** Whether it is connected to a member that is not known to be of another cluster. */
   boolean isConnected() {
     return isMember() || awaitsLogin() || state == State.UNIDENTIFIED || state == State.LEARNER;
+  }
+
+  /** Whether the member is a voter, or may be about to say so. */
+  boolean mayBeVoter() {
+    return isVoter || (!isLearner && !hasFailed);
+  }
+
+  /** Whether the member is a read replica, and the client has no voter to turn to. Thread-safe. */
+  boolean isLastResort() {
+    return isLearner && balancer.hadOnlyReplicas();
   }
 
   boolean awaitsLogin() {
@@ -494,8 +511,13 @@ final class Subchannel implements Http2ClientConnection.Listener {
               + Long.toHexString(cluster)
               + ", not to "
               + Long.toHexString(store.clusterId()));
-    } else if (response.getMembersList().stream()
-        .anyMatch(member -> member.getID() == self && member.getIsLearner())) {
+      return;
+    }
+    isLearner =
+        response.getMembersList().stream()
+            .anyMatch(member -> member.getID() == self && member.getIsLearner());
+    isVoter = !isLearner;
+    if (isLearner && !balancer.hasOnlyReplicas()) {
       exclude(State.LEARNER, "it is a learner");
     } else if (hasKnownRevision || known == 0) {
       accept(response);
@@ -526,7 +548,9 @@ final class Subchannel implements Http2ClientConnection.Listener {
     isIdentified = true;
     isNeighbour = false;
     hasKnownRevision = true;
-    balancer.updateMembers(clientUrls(members));
+    if (isVoter) {
+      balancer.updateMembers(clientUrls(members));
+    }
     markReady();
   }
 

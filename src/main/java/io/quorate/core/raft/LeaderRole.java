@@ -137,7 +137,7 @@ final class LeaderRole extends RaftRole {
 
   @Override
   ProposeResult propose(LogEntry.Kind kind, List<Bytes> payloads) {
-    if (transferee != HardState.NOBODY || resigning) {
+    if (isTransferring()) {
       return ProposeResult.TRANSFERRING;
     }
     long bytes = 0;
@@ -257,6 +257,11 @@ final class LeaderRole extends RaftRole {
     }
     maybeSendTimeoutNow(progress);
     return true;
+  }
+
+  /** Whether leadership is being handed over. */
+  boolean isTransferring() {
+    return transferee != HardState.NOBODY || resigning;
   }
 
   /**

@@ -216,6 +216,16 @@ public final class RaftCore {
   }
 
   /**
+   * Forgets a leader that has been silent for the election timeout, if this member is a learner. A
+   * voter does so when it campaigns; a learner would otherwise claim a leader for ever.
+   */
+  public void forgetSilentLeader() {
+    if (electionElapsed >= electionTimeout && !quorum.contains(config.id())) {
+      forgetLeader();
+    }
+  }
+
+  /**
    * Suspends a member whose disk may have been wiped: it neither votes nor acknowledges entries nor
    * campaigns until {@link #resume}, since it may have forgotten votes and entries. Call this
    * before any other input.
@@ -479,7 +489,7 @@ public final class RaftCore {
     }
   }
 
-  private boolean mayCampaign() {
+  boolean mayCampaign() {
     return participating
         && !repairing
         && role.kind() != RoleKind.LEADER

@@ -60,7 +60,7 @@ public record NodeSettings(
    * @param initialElectionTickAdvance whether a member that reaches a quorum without a leader
    *     campaigns before its election time-out, as with etcd's flag of this name
    * @param learnersMax the most learners that a change proposed by this member may lead to
-   * @param joinPolicy which processes may join without an operator
+   * @param duties what the member does for the cluster beyond Raft
    */
   public record Peers(
       List<PeerTransport.Endpoint> listen,
@@ -69,11 +69,28 @@ public record NodeSettings(
       boolean strictReconfigCheck,
       boolean initialElectionTickAdvance,
       int learnersMax,
-      JoinPolicy joinPolicy) {
+      Duties duties) {
     /** Copies the list. */
     public Peers {
       listen = List.copyOf(listen);
     }
+
+    /** Which processes may join without an operator. */
+    public JoinPolicy joinPolicy() {
+      return duties.joinPolicy();
+    }
+  }
+
+  /**
+   * What a member does for the cluster beyond Raft.
+   *
+   * @param joinPolicy which processes it lets join without an operator
+   * @param leaderPriority see {@link io.quorate.core.raft.LeaderPriority}
+   * @param readReplica whether, as a learner, it serves reads and is not promoted automatically
+   */
+  public record Duties(JoinPolicy joinPolicy, long leaderPriority, boolean readReplica) {
+    /** Those of a member of etcd. */
+    public static final Duties NONE = new Duties(JoinPolicy.NONE, 0, false);
   }
 
   /**

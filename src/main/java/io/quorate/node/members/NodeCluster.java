@@ -5,6 +5,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.core.raft.HardState;
+import io.quorate.core.raft.LeaderPriority;
 import io.quorate.core.raft.Message;
 import io.quorate.core.raft.RoleKind;
 import io.quorate.core.statemachine.ClusterMember;
@@ -64,6 +65,8 @@ public final class NodeCluster implements RaftTransport {
   private final LeaderRequests leaderRequests = new LeaderRequests();
   private volatile @Nullable PeerRouter router;
   private volatile int fleetPort;
+  private volatile long successor = HardState.NOBODY;
+  private volatile boolean stopping;
 
   /**
    * @param promotions hears of promotions of learners
@@ -107,22 +110,60 @@ public final class NodeCluster implements RaftTransport {
     }
   }
 
-  /** Promotes the learners that are in sync; the others are tried again later. */
+  /** Promotes the learners that are in sync and willing; the others are tried again later. */
   private void promoteLearners() {
     if (state.isLeader()) {
       for (ClusterMember member : state.members()) {
         if (member.learner()) {
-          changes
-              .promote(member.id())
+          promoteUnlessReplica(member.id())
               .whenComplete(
                   (answer, error) ->
                       LOG.debug(
                           "promotion of {}: {}",
                           Long.toHexString(member.id()),
-                          error == null ? "done" : error.getMessage()));
+                          error == null ? answer : error.getMessage()));
         }
       }
     }
+  }
+
+  /**
+   * The learner is asked each time, since only its flags tell: so any leader finds out, and none
+   * promotes a learner that does not respond. An earlier release responds with an error.
+   */
+  private CompletionStage<String> promoteUnlessReplica(long learner) {
+    PeerRouter open = router;
+    if (open == null || !isReachable(learner)) {
+      return CompletableFuture.completedFuture("not connected");
+    }
+    return open.ask(learner, PeerRequest.READ_REPLICA, Bytes.EMPTY, settings.requestTimeout())
+        .thenCompose(
+            response ->
+                PeerRequest.hasResult(response)
+                        && new ByteReader(PeerRequest.unwrap(response)).getBoolean()
+                    ? CompletableFuture.completedFuture("it is a read replica")
+                    : changes.promote(learner).thenApply(members -> "done"));
+  }
+
+  /**
+   * Sends {@code offer}, unless this member is stopping. The response does not matter; from an
+   * earlier release it is an error.
+   */
+  public void offerToLead(long leader, LeaderPriority.Offer offer) {
+    if (!stopping) {
+      Duration timeout = settings.timing().electionTimeout();
+      threads.execute(() -> askIfReachable(leader, PeerRequest.OFFER, offer.encode(), timeout));
+    }
+  }
+
+  /** Names the member that should lead when this one stops, or {@link HardState#NOBODY}. */
+  public void preferSuccessor(long member) {
+    successor = member;
+  }
+
+  /** The member that should lead when this one stops, or {@link HardState#NOBODY}. */
+  public long successor() {
+    return successor;
   }
 
   /** Transfers leadership if this member leads, then closes the connections. */
@@ -363,16 +404,19 @@ public final class NodeCluster implements RaftTransport {
   }
 
   /**
-   * Transfers leadership to a connected voter, if this member leads and there is one. Completes
-   * when another member leads, or after half a second.
+   * Prepares for a stop: transfers leadership to a connected voter, if this member leads and there
+   * is one, and no longer offers to lead. Completes when another member leads, or after half a
+   * second.
    */
   public CompletionStage<Long> transferLeadership() {
+    stopping = true;
+    long preferred = successor;
     long transferee =
         state.members().stream()
             .filter(m -> m.id() != state.memberId() && !m.learner())
             .filter(m -> !connectedFor(m.id()).isZero())
             .mapToLong(ClusterMember::id)
-            .findFirst()
+            .reduce((chosen, other) -> other == preferred ? other : chosen)
             .orElse(HardState.NOBODY);
     if (!state.isLeader() || transferee == HardState.NOBODY) {
       return CompletableFuture.completedFuture(transferee);

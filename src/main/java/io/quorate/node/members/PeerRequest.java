@@ -51,7 +51,11 @@ public enum PeerRequest implements CodedEnum {
   /** Asks which version of the data directory the member reads: {@link PeerFormats}. */
   FORMAT(25),
   /** Like {@link #MEMBERS}, but is answered only after a majority has confirmed a leader. */
-  CONFIRMED_MEMBERS(26);
+  CONFIRMED_MEMBERS(26),
+  /** Offers the leader to take over: {@link io.quorate.core.raft.LeaderPriority}. */
+  OFFER(32),
+  /** Asks a learner whether it is a read replica, which is not promoted automatically. */
+  READ_REPLICA(33);
 
   /** Answers requests of other members. */
   public interface Handler {
@@ -86,6 +90,11 @@ public enum PeerRequest implements CodedEnum {
     }
     EtcdException error = EtcdExceptions.of(failure);
     return out.put(1).putVarLong(error.code().number()).putText(error.text()).toBytes();
+  }
+
+  /** Whether {@code response} carries a result. */
+  static boolean hasResult(Bytes response) {
+    return response.at(0) == 0;
   }
 
   /** The result that {@code response} carries; throws the error that it carries instead. */

@@ -1,5 +1,6 @@
 package io.quorate.node.raft;
 
+import io.quorate.core.raft.LeaderPriority;
 import io.quorate.core.raft.Message;
 import io.quorate.core.raft.RaftCore;
 import io.quorate.node.apply.ApplyActor;
@@ -66,6 +67,9 @@ public sealed interface RaftCommand {
    * Begins a leadership transfer to {@code target}, if this member leads. Repeating it is harmless.
    */
   record Transfer(long target) implements RaftCommand {}
+
+  /** {@code member} offers to lead. */
+  record Offered(long member, LeaderPriority.Offer offer) implements RaftCommand {}
 
   /**
    * A whole snapshot was received.

@@ -1,5 +1,8 @@
 package io.quorate.node.raft;
 
+import io.quorate.core.raft.LeaderPriority;
+import io.quorate.node.config.NodeSettings;
+
 /**
  * Hears from the {@link RaftActor}, on its thread. The methods must not block, except where they
  * say so.
@@ -7,6 +10,15 @@ package io.quorate.node.raft;
 public interface RaftOwner {
   /** The status has changed. */
   void onStatus(RaftStatus status);
+
+  /** What this member does beyond Raft; it never changes. */
+  NodeSettings.Duties duties();
+
+  /** This member can offer {@code leader} to take over. */
+  void onOffer(long leader, LeaderPriority.Offer offer);
+
+  /** Names {@link LeaderPriority#successor}, at each tick. */
+  void onSuccessor(long member);
 
   /** This member leads, and it sent its heartbeats late. */
   void onHeartbeatLate();

@@ -8,6 +8,7 @@ import io.quorate.core.auth.AuthState;
 import io.quorate.core.auth.User;
 import io.quorate.core.mvcc.PairMeter;
 import io.quorate.core.raft.ConfChange;
+import io.quorate.core.raft.LeaderPriority;
 import io.quorate.core.raft.LogEntry;
 import io.quorate.core.raft.RaftCore;
 import io.quorate.core.raft.RoleKind;
@@ -259,6 +260,11 @@ public final class RaftRequests {
   /** Begins a leadership transfer to {@code target}, if this member leads. */
   public void transferLeadership(long target) {
     raft.accept(new RaftCommand.Transfer(target));
+  }
+
+  /** Considers the offer of {@code member} to lead, if this member leads. */
+  public void offered(long member, LeaderPriority.Offer offer) {
+    raft.accept(new RaftCommand.Offered(member, offer));
   }
 
   /**

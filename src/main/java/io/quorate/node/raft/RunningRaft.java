@@ -1,6 +1,7 @@
 package io.quorate.node.raft;
 
 import io.quorate.base.Membership;
+import io.quorate.core.raft.LeaderPriority;
 import io.quorate.core.raft.LogEntry;
 import io.quorate.core.raft.Message;
 import io.quorate.core.raft.RaftCore;
@@ -38,6 +39,7 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
   private final RequestSubmitter submitter;
   private final RemovalDetector removal;
   private final StatusReporter status;
+  private final LeaderPriority priority;
 
   /** Messages to send after the present write of the log; {@link Ready} has only one at a time. */
   private List<Message> afterPersist = List.of();
@@ -55,6 +57,7 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
     this.submitter = new RequestSubmitter(dependencies);
     this.removal = new RemovalDetector(dependencies.owner()::onRemoved);
     this.status = new StatusReporter(dependencies.owner());
+    this.priority = new LeaderPriority(raft, dependencies.owner().duties().leaderPriority());
     this.applied = actor.settings.store().meta().index();
     this.handedToApply = applied;
   }
@@ -83,6 +86,7 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
         .onMessage(RaftCommand.LinkDown.class, this::onLinkDown)
         .onMessage(RaftCommand.Ask.class, this::onAsk)
         .onMessage(RaftCommand.Transfer.class, this::onTransfer)
+        .onMessage(RaftCommand.Offered.class, this::onOffered)
         .onMessage(RaftCommand.Checkpointed.class, this::onCheckpointed)
         .onMessage(RaftCommand.SnapshotArrived.class, this::onSnapshotArrived)
         .onMessage(RaftCommand.Installed.class, this::onInstalled)
@@ -122,6 +126,14 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
           .log("transferring leadership because this member is stalled");
     }
     submitter.tick(raft, now);
+    if (dependencies.owner().duties().readReplica()) {
+      raft.forgetSilentLeader();
+    }
+    LeaderPriority.Offer offer = priority.tick();
+    if (offer != null && stalledPart == null) {
+      dependencies.owner().onOffer(raft.leader(), offer);
+    }
+    dependencies.owner().onSuccessor(priority.successor());
   }
 
   private Behavior<RaftCommand> onJournal(RaftCommand.FromJournal message) {
@@ -172,6 +184,7 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
 
   private Behavior<RaftCommand> onLinkDown(RaftCommand.LinkDown down) {
     raft.reportUnreachable(down.member());
+    priority.unreachable(down.member());
     campaignAfter(actor.earlyElection.linkDown(down.member(), down.refused(), raft));
     return processReady();
   }
@@ -188,7 +201,22 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
   }
 
   private Behavior<RaftCommand> onTransfer(RaftCommand.Transfer transfer) {
-    return raft.transferLeadership(transfer.target()) ? processReady() : this;
+    if (!raft.transferLeadership(transfer.target())) {
+      return this;
+    }
+    priority.abstain();
+    return processReady();
+  }
+
+  private Behavior<RaftCommand> onOffered(RaftCommand.Offered offered) {
+    if (!priority.offered(offered.member(), offered.offer())) {
+      return this;
+    }
+    LOG.atInfo()
+        .addKeyValue("transferee-member-id", Long.toHexString(offered.member()))
+        .addKeyValue("priority", offered.offer().priority())
+        .log("transferring leadership to a member of higher priority");
+    return processReady();
   }
 
   private Behavior<RaftCommand> onCheckpointed(RaftCommand.Checkpointed message) {

@@ -116,7 +116,8 @@ public final class EtcdServices {
     InspectService.of(kv, top).addTo(table, system);
     RequireLeaderInterceptor leader = new RequireLeaderInterceptor(node);
     node.threads().scheduleRepeatedly(LEADER_CHECK, leader::check);
-    MethodTable.Interceptor state = new MemberStateInterceptor(node.state(), node::isQuarantined);
+    MethodTable.Interceptor state =
+        new MemberStateInterceptor(node.state(), node::isQuarantined, node::isReadReplica);
     MethodTable methods =
         table
             .intercept(leader)

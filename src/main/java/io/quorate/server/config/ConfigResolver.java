@@ -285,8 +285,11 @@ public final class ConfigResolver {
         values.isTrue(FlagTable.PRE_VOTE),
         values.isTrue(FlagTable.STRICT_RECONFIG_CHECK),
         values.isTrue(FlagTable.INITIAL_ELECTION_TICK_ADVANCE),
-        values.isTrue(FlagTable.AUTO_PROMOTE),
-        values.isTrue(FlagTable.REPLACE_LOST_MEMBER));
+        new ServerConfig.Role(
+            values.isTrue(FlagTable.AUTO_PROMOTE),
+            values.isTrue(FlagTable.REPLACE_LOST_MEMBER),
+            values.number(FlagTable.LEADER_PRIORITY),
+            values.isTrue(FlagTable.READ_REPLICA)));
   }
 
   private int learnersMax() throws ConfigException {

@@ -47,6 +47,8 @@ public final class FlagTable {
   static final String INITIAL_ELECTION_TICK_ADVANCE = "initial-election-tick-advance";
   static final String AUTO_PROMOTE = "auto-promote";
   static final String REPLACE_LOST_MEMBER = "replace-lost-member";
+  static final String LEADER_PRIORITY = "leader-priority";
+  static final String READ_REPLICA = "read-replica";
   public static final String FLEET_PORT = "fleet-port";
   static final String PEER_TRUSTED_CA_FILE = "peer-trusted-ca-file";
   static final String PEER_CLIENT_CERT_AUTH = "peer-client-cert-auth";
@@ -222,6 +224,8 @@ public final class FlagTable {
       string client-cert-allowed-cn
       bool auto-promote false
       bool replace-lost-member false
+      uint32 leader-priority 0
+      bool read-replica false
       int fleet-port -1
       string discovery-method
       string discovery-service

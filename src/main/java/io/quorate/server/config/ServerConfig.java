@@ -141,9 +141,7 @@ public record ServerConfig(
    *     members than a quorum
    * @param initialElectionTickAdvance whether a member that starts waits for a leader only as long
    *     as it takes to hear from one, instead of the whole election time-out
-   * @param autoPromote whether the leader promotes a learner once it has caught up. Not in etcd
-   * @param replaceLostMember whether a member that lost its data may replace the member with the
-   *     same peer URLs. Not in etcd
+   * @param role who leads and who votes
    */
   public record Consensus(
       Duration heartbeat,
@@ -151,8 +149,19 @@ public record ServerConfig(
       boolean preVote,
       boolean strictReconfigCheck,
       boolean initialElectionTickAdvance,
-      boolean autoPromote,
-      boolean replaceLostMember) {}
+      Role role) {}
+
+  /**
+   * Who leads and who votes. None of this is in etcd.
+   *
+   * @param autoPromote whether the leader promotes a learner once it has caught up
+   * @param replaceLostMember whether a member that lost its data may replace the member with the
+   *     same peer URLs
+   * @param leaderPriority a leader hands over to a voter with a higher one
+   * @param readReplica whether this member, as a learner, stays one and serves reads
+   */
+  public record Role(
+      boolean autoPromote, boolean replaceLostMember, long leaderPriority, boolean readReplica) {}
 
   /**
    * What clients may do, and how they connect.

@@ -55,9 +55,9 @@ class HealthIndicatorTest {
 
   @Test
   void namesWhyTheClientCannotConnect() {
-    member.isLearner = true;
+    member.on(RpcMethods.MEMBER_LIST, call -> call.fail(EtcdError.NOT_SUPPORTED_FOR_LEARNER));
     try (Client client = Client.at(member.endpoint()).open()) {
-      String cause = member.endpoint() + ": it is a learner";
+      String cause = member.endpoint() + ": " + EtcdError.NOT_SUPPORTED_FOR_LEARNER.text();
       await().untilAsserted(() -> assertDown(health(client, SHORT), cause));
     }
   }

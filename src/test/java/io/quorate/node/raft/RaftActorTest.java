@@ -8,6 +8,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.Membership;
 import io.quorate.base.WaitLimit;
 import io.quorate.core.raft.ConfChange;
+import io.quorate.core.raft.LeaderPriority;
 import io.quorate.core.raft.LogEntry;
 import io.quorate.core.raft.LogPosition;
 import io.quorate.core.raft.Message;
@@ -17,6 +18,7 @@ import io.quorate.core.raft.RoleKind;
 import io.quorate.core.raft.SnapshotMeta;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.node.apply.ApplyActor;
+import io.quorate.node.config.NodeSettings;
 import io.quorate.node.request.PendingProposals;
 import io.quorate.node.request.PendingReads;
 import io.quorate.node.request.ProposalObserver;
@@ -79,6 +81,17 @@ class RaftActorTest {
 
     @Override
     public void updateMembers(List<ClusterMember> members) {}
+
+    @Override
+    public NodeSettings.Duties duties() {
+      return NodeSettings.Duties.NONE;
+    }
+
+    @Override
+    public void onOffer(long leader, LeaderPriority.Offer offer) {}
+
+    @Override
+    public void onSuccessor(long member) {}
 
     @Override
     public boolean isReachable(long member) {

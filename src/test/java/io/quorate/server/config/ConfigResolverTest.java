@@ -314,13 +314,23 @@ public class ConfigResolverTest {
   void eachConsensusFlagHasItsOwnEffect() throws Exception {
     Duration heartbeat = Duration.ofMillis(100);
     assertThat(resolve().consensus())
-        .isEqualTo(new ServerConfig.Consensus(heartbeat, 10, true, true, true, false, false));
+        .isEqualTo(
+            new ServerConfig.Consensus(
+                heartbeat, 10, true, true, true, new ServerConfig.Role(false, false, 0, false)));
+    assertThat(resolve("--leader-priority=4294967295", "--read-replica").consensus().role())
+        .isEqualTo(new ServerConfig.Role(false, false, 4_294_967_295L, true));
     assertThat(resolve("--pre-vote=false", "--auto-promote").consensus())
-        .isEqualTo(new ServerConfig.Consensus(heartbeat, 10, false, true, true, true, false));
+        .isEqualTo(
+            new ServerConfig.Consensus(
+                heartbeat, 10, false, true, true, new ServerConfig.Role(true, false, 0, false)));
     assertThat(resolve("--strict-reconfig-check=false", "--replace-lost-member").consensus())
-        .isEqualTo(new ServerConfig.Consensus(heartbeat, 10, true, false, true, false, true));
+        .isEqualTo(
+            new ServerConfig.Consensus(
+                heartbeat, 10, true, false, true, new ServerConfig.Role(false, true, 0, false)));
     assertThat(resolve("--initial-election-tick-advance=false").consensus())
-        .isEqualTo(new ServerConfig.Consensus(heartbeat, 10, true, true, false, false, false));
+        .isEqualTo(
+            new ServerConfig.Consensus(
+                heartbeat, 10, true, true, false, new ServerConfig.Role(false, false, 0, false)));
   }
 
   @Test

@@ -63,7 +63,12 @@ class YamlFileTest {
     assertThat(config.consensus())
         .isEqualTo(
             new ServerConfig.Consensus(
-                Duration.ofMillis(50), 19, false, false, false, false, true));
+                Duration.ofMillis(50),
+                19,
+                false,
+                false,
+                false,
+                new ServerConfig.Role(false, true, 0, false)));
   }
 
   @Test

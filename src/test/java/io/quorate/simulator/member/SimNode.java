@@ -61,6 +61,9 @@ public final class SimNode {
     /** The member leads a new term. */
     void elected(SimNode node);
 
+    /** Whether the member {@code id} is a read replica. */
+    boolean isReplica(long id);
+
     /** The member {@code id}, or null if there never was one. */
     @Nullable SimNode find(long id);
   }
@@ -87,6 +90,7 @@ public final class SimNode {
   private SimStore store;
   private SimLeases leases;
   private SimScrub scrub;
+  private SimSite site;
   private SoleMember soleMember = new SoleMember();
   private boolean skipsReadIndex;
   private long termBegin;
@@ -127,6 +131,10 @@ public final class SimNode {
 
   public SimLeases leases() {
     return leases;
+  }
+
+  public SimSite site() {
+    return site;
   }
 
   SimScrub scrub() {
@@ -199,7 +207,13 @@ public final class SimNode {
     if (wiped) {
       core.suspend();
     }
-    process.tick(world.swarm().tick(), () -> core.tick());
+    site = new SimSite(this, world);
+    process.tick(
+        world.swarm().tick(),
+        () -> {
+          core.tick();
+          site.tick();
+        });
     checkpoints.start();
     SimMaintenance.start(this, world);
     repair.start();
@@ -333,7 +347,7 @@ public final class SimNode {
             return;
           }
           if (read.linearizable()) {
-            linearize(serve);
+            linearize(site.counting(serve));
           } else {
             serve.run();
           }

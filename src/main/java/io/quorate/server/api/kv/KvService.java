@@ -155,6 +155,9 @@ public final class KvService implements KV {
       reader(txn).txn(txn, isSerializable(request), reply);
       return reply.stage();
     }
+    if (node.isReadReplica()) {
+      throw EtcdError.NOT_SUPPORTED_FOR_LEARNER.exception();
+    }
     shared.quota().check(QuotaCost.of(txn));
     // A waiting write keeps no decoded transaction, which is much larger than its entry.
     return write(txn, reply, result -> responses.txn((KvOpResult.Txn) result), null);

@@ -49,7 +49,9 @@ public final class EtcdHttp implements HttpRoutes {
     this.profiles = profiled ? new ProfilePages(node.threads().readerPool()) : HttpRoutes.NONE;
     this.fleet = fleet;
     this.health =
-        new HealthPaths(new NodeHealth(node.state(), node::isQuarantined, node.readAccess()));
+        new HealthPaths(
+            new NodeHealth(
+                node.state(), node::isQuarantined, node::isReadReplica, node.readAccess()));
     List<MetricsSource> counted = new ArrayList<>(sources);
     counted.add(health);
     this.metrics = new MetricsPage(node, fleet, versions, counted);

@@ -12,7 +12,7 @@ interface HealthSource {
   /** Whether the member knows a leader. */
   boolean hasLeader();
 
-  /** Whether the member is a learner. */
+  /** Whether the member is a learner that serves no clients: not a read replica. */
   boolean isLearner();
 
   /** Whether the member is quarantined: its store is damaged, and it refuses requests. */

@@ -185,6 +185,11 @@ final class MetricsPage {
             "quorate_fleet_unreachable",
             "Unreachable members in the fleet.",
             members.unreachable());
+    page.gauge("quorate_leader_priority", "The priority as a leader.", node.leaderPriority())
+        .gauge(
+            "quorate_read_replica",
+            "Whether this member is a read replica.",
+            node.isReadReplica() ? 1 : 0);
     writeInfo(page, "quorate_version", "The Quorate version.", "version", versions.quorate());
   }
 

@@ -20,9 +20,12 @@ final class NodeHealth implements HealthSource {
 
   private final MemberState state;
   private final BooleanSupplier quarantined;
+  private final BooleanSupplier replica;
   private final ReadAccess access;
 
-  NodeHealth(MemberState state, BooleanSupplier quarantined, ReadAccess access) {
+  NodeHealth(
+      MemberState state, BooleanSupplier quarantined, BooleanSupplier replica, ReadAccess access) {
+    this.replica = replica;
     this.state = state;
     this.quarantined = quarantined;
     this.access = access;
@@ -40,7 +43,7 @@ final class NodeHealth implements HealthSource {
 
   @Override
   public boolean isLearner() {
-    return state.isLearner();
+    return !replica.getAsBoolean() && state.isLearner();
   }
 
   @Override
