@@ -141,6 +141,9 @@ final class ChaosRun {
         nemesis.inject(schedule.next());
         cluster.readLogs(recorder);
       }
+      if (!cluster.sites().preferred().isEmpty()) {
+        nemesis.awaitLeaderAmong(cluster.sites().preferred());
+      }
       awaitEnoughOperations(runner, recorder);
       runner.stop();
       if (aborted.getCount() == 0) {
@@ -160,7 +163,8 @@ final class ChaosRun {
   private Clients createClients(ClusterUnderTest cluster, HistoryRecorder recorder)
       throws IOException {
     if (!options.load().isGrammar()) {
-      return new WorkloadRunner(options.workloadSettings(), cluster.endpoints(), recorder);
+      return new WorkloadRunner(
+          options.workloadSettings(), cluster.endpoints(), cluster.sites().replicas(), recorder);
     }
     Answers answers = cluster.isEtcd() ? Answers.OF_ETCD : Answers.EXACT;
     return new GrammarClients(options.workloadSettings(), cluster.endpoints(), answers, recorder);

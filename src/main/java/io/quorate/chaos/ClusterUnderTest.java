@@ -33,6 +33,11 @@ interface ClusterUnderTest extends AutoCloseable {
   /** Returns what the nemesis injects faults into, once it is prepared. */
   FaultTarget faultTarget();
 
+  /** Returns the members with a part of their own. */
+  default Sites sites() {
+    return Sites.NONE;
+  }
+
   /** Whether the members are known to be etcd's. */
   default boolean isEtcd() {
     return false;

@@ -49,6 +49,12 @@ final class RunCommand implements Callable<Integer> {
   private int members;
 
   @Option(
+      names = "--sites",
+      description =
+          "give all members but the last a higher leader priority, and add a read replica")
+  private boolean sites;
+
+  @Option(
       names = "--endpoints",
       paramLabel = "URLS",
       description = {
@@ -154,6 +160,10 @@ final class RunCommand implements Callable<Integer> {
   }
 
   private Target target() {
+    if (sites && (!endpoints.isBlank() || members < 3 || workloads.equals(GrammarClients.NAME))) {
+      throw new IllegalArgumentException(
+          "--sites needs three or more members that the harness starts, and no grammar workload");
+    }
     if (!endpoints.isBlank()) {
       return Target.External.parse(endpoints, hook);
     }
@@ -163,7 +173,7 @@ final class RunCommand implements Callable<Integer> {
     if (program.isBlank()) {
       throw new IllegalArgumentException("--program is required: the command that starts a member");
     }
-    return new Target.Local(List.of(program.strip().split(" +")), members);
+    return new Target.Local(List.of(program.strip().split(" +")), members, sites);
   }
 
   private void log(String line) {

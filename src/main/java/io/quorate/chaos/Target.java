@@ -20,9 +20,10 @@ sealed interface Target {
    * A cluster that the harness starts.
    *
    * @param command the program of a member with its first arguments
-   * @param members the number of members
+   * @param members the number of members that vote
+   * @param sites whether all but the last have a higher leader priority, and a read replica joins
    */
-  record Local(List<String> command, int members) implements Target {
+  record Local(List<String> command, int members, boolean sites) implements Target {
     /** Copies the list and checks the number. */
     public Local {
       command = List.copyOf(command);
@@ -34,6 +35,9 @@ sealed interface Target {
       Map<String, String> text = new LinkedHashMap<>();
       text.put("--program", String.join(" ", command));
       text.put("--members", Integer.toString(members));
+      if (sites) {
+        text.put("--sites", "true");
+      }
       return text;
     }
   }

@@ -39,7 +39,7 @@ class TargetTest {
           .as(text)
           .isInstanceOf(IllegalArgumentException.class);
     }
-    assertThatThrownBy(() -> new Target.Local(List.of("etcd"), 4))
+    assertThatThrownBy(() -> new Target.Local(List.of("etcd"), 4, false))
         .hasMessage("--members must be 1, 3, 5 or 7, not 4");
   }
 }

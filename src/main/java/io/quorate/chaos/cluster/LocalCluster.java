@@ -198,7 +198,11 @@ public final class LocalCluster implements AutoCloseable {
    * MemberProcess#READY_WITHIN} each.
    */
   public void startAll() throws IOException {
-    List<MemberProcess> started = members.stream().filter(member -> !member.isAlive()).toList();
+    start(members.stream().filter(member -> !member.isAlive()).toList());
+  }
+
+  /** Like {@link #startAll}, for some stopped members. */
+  public void start(List<MemberProcess> started) throws IOException {
     for (MemberProcess member : started) {
       member.launch();
     }

@@ -74,6 +74,7 @@ public final class MemberProcess implements AutoCloseable {
   private final ListenPorts ports;
   private final LaunchOptions launch;
   private final FaketimeClock clock;
+  private List<String> ownFlags = List.of();
   private String initialCluster = "";
   private String initialState = "";
   private long logOffset;
@@ -96,6 +97,11 @@ public final class MemberProcess implements AutoCloseable {
     List<String> urls = all.stream().map(each -> each.name + "=" + each.peerUrl()).toList();
     initialCluster = String.join(",", urls);
     initialState = isNew ? "new" : "existing";
+  }
+
+  /** Sets flags that only this member has, from its next start on. */
+  public void setOwnFlags(String... flags) {
+    ownFlags = List.of(flags);
   }
 
   /** Returns its name. */
@@ -175,6 +181,7 @@ public final class MemberProcess implements AutoCloseable {
       flags.addAll(List.of("--fleet-port", Integer.toString(ports.fleet())));
     }
     flags.addAll(launch.flags());
+    flags.addAll(ownFlags);
     Urls clients = new Urls(directEndpoint(), endpoint());
     Urls peers = new Urls("http://" + HOST + ":" + ports.peers(), peerUrl());
     Placement at = new Placement(name, dataDir(), clients, peers, initialCluster, initialState);

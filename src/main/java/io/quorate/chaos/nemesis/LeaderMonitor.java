@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,14 +121,15 @@ final class LeaderMonitor implements AutoCloseable {
 
   /**
    * Returns whether all these members answer, vote, follow the same leader, and have applied {@code
-   * index}. Only then the cluster tolerates the next fault.
+   * index}. Only then the cluster tolerates the next fault. The {@code replicas} must not vote.
    */
-  boolean areHealthy(List<String> all, long index) {
+  boolean areHealthy(List<String> all, Set<String> replicas, long index) {
     List<MemberStatus> answers = all.stream().map(observed::get).filter(Objects::nonNull).toList();
     return answers.size() == all.size()
         && answers.stream().map(each -> each.raft().leaderId()).distinct().count() == 1
         && answers.get(0).raft().leaderId() != 0
-        && answers.stream().noneMatch(MemberStatus::isLearner)
+        && IntStream.range(0, all.size())
+            .allMatch(i -> answers.get(i).isLearner() == replicas.contains(all.get(i)))
         && answers.stream().allMatch(each -> each.raft().appliedIndex() >= index);
   }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** A cluster that the harness started on this machine. */
@@ -47,10 +48,22 @@ public final class LocalFaultTarget extends FaultTarget {
   }
 
   private final LocalCluster cluster;
+  private final Set<String> replicas;
 
   /** Creates a target. The caller closes the cluster. */
   public LocalFaultTarget(LocalCluster cluster) {
+    this(cluster, Set.of());
+  }
+
+  /** Creates a target in which the members with these names are read replicas. */
+  public LocalFaultTarget(LocalCluster cluster, Set<String> replicas) {
     this.cluster = cluster;
+    this.replicas = Set.copyOf(replicas);
+  }
+
+  @Override
+  Set<String> replicas() {
+    return replicas;
   }
 
   LocalCluster cluster() {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
@@ -19,6 +20,9 @@ import java.util.function.Consumer;
 public final class Nemesis implements AutoCloseable {
   /** How long a cluster may take to recover after a fault has ended. */
   public static final Duration HEALTHY_WITHIN = Duration.ofSeconds(90);
+
+  /** Longer than a member abstains after a transfer, and a leader then backs off. */
+  private static final Duration PREFERRED_WITHIN = Duration.ofMinutes(8);
 
   private final FaultContext context;
   private final Consumer<String> log;
@@ -106,19 +110,34 @@ public final class Nemesis implements AutoCloseable {
     long now = context.recorder().now();
     long index = context.leaders().newestIndex();
     List<String> names = context.names();
+    Set<String> replicas = context.target().replicas();
     boolean isWell =
         context.await(
             HEALTHY_WITHIN,
             () ->
-                context.leaders().areHealthy(names, index) && context.recorder().lastWrite() > now);
+                context.leaders().areHealthy(names, replicas, index)
+                    && context.recorder().lastWrite() > now);
     if (!isWell) {
-      boolean areWell = context.leaders().areHealthy(names, index);
+      boolean areWell = context.leaders().areHealthy(names, replicas, index);
       throw new RecoveryException(
           "the cluster is not healthy "
               + HEALTHY_WITHIN.toSeconds()
               + " s after "
               + after
               + (areWell ? ": no write is answered" : ": not all members follow a leader"));
+    }
+  }
+
+  /** Waits until one of the members with the highest priority leads, or the run is stopped. */
+  public void awaitLeaderAmong(Set<String> preferred)
+      throws RecoveryException, InterruptedException {
+    if (!context.await(
+        PREFERRED_WITHIN,
+        () ->
+            context.stopped().getCount() == 0
+                || context.leaders().leader().filter(preferred::contains).isPresent())) {
+      throw new RecoveryException(
+          "no preferred member leads " + PREFERRED_WITHIN.toSeconds() + " s after the last fault");
     }
   }
 

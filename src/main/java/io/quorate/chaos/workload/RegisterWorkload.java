@@ -28,10 +28,19 @@ final class RegisterWorkload implements Workload {
     this.random = random;
   }
 
+  private String nextKey() {
+    long period = client.recorder().now() / KEYS_CHANGE_NANOS;
+    return "register/" + period + "/" + random.nextInt(KEYS_AT_A_TIME);
+  }
+
+  /** The step of a client that only reads. */
+  void read() {
+    client.invoke(Request.of(new Step.Read(nextKey())));
+  }
+
   @Override
   public void step() {
-    long period = client.recorder().now() / KEYS_CHANGE_NANOS;
-    String key = "register/" + period + "/" + random.nextInt(KEYS_AT_A_TIME);
+    String key = nextKey();
     String value = client.name() + "." + count++;
     int roll = random.nextInt(100);
     if (roll < 45) {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -49,6 +50,7 @@ public final class WorkloadRunner implements Clients {
   }
 
   private final Settings settings;
+  private final Set<String> replicas;
   private final HistoryRecorder recorder;
   private final Map<String, Client> byMember = new LinkedHashMap<>();
   private final List<RecordingWatcher> watchers = new ArrayList<>();
@@ -58,12 +60,19 @@ public final class WorkloadRunner implements Clients {
    * Creates the clients without starting them.
    *
    * @param endpoints the client URL of each member by name
+   * @param replicas the names of the read replicas among them, at which clients only read and watch
    */
   public WorkloadRunner(
-      Settings settings, Map<String, String> endpoints, HistoryRecorder recorder) {
+      Settings settings,
+      Map<String, String> endpoints,
+      Set<String> replicas,
+      HistoryRecorder recorder) {
+    this.replicas = Set.copyOf(replicas);
     this.settings = settings;
     this.recorder = recorder;
-    byMember.put(ALL, clientBuilder(List.copyOf(endpoints.values())).open());
+    Map<String, String> voters = new LinkedHashMap<>(endpoints);
+    voters.keySet().removeAll(replicas);
+    byMember.put(ALL, clientBuilder(List.copyOf(voters.values())).open());
     endpoints.forEach(
         (member, endpoint) -> byMember.put(member, clientBuilder(List.of(endpoint)).open()));
   }
@@ -93,7 +102,7 @@ public final class WorkloadRunner implements Clients {
           watch(new RecordingWatcher("watch-" + name, member, client, "", recorder));
           watch(new RecordingWatcher("watch-some-" + name, member, client, QUIET_PREFIX, recorder));
         });
-    List<String> members = List.copyOf(byMember.keySet());
+    List<String> members = byMember.keySet().stream().filter(it -> !replicas.contains(it)).toList();
     long pause =
         TimeUnit.SECONDS.toNanos(1)
             * settings.kinds().size()
@@ -110,6 +119,13 @@ public final class WorkloadRunner implements Clients {
             kind.of(recordingClient, new Random(settings.seed() * 1_000 + number++));
         threads.start(recordingClient.name(), workload, pause);
       }
+    }
+    for (String replica : replicas) {
+      Client client = Objects.requireNonNull(byMember.get(replica));
+      String name = Workload.Kind.REGISTER.label() + "-" + number++;
+      RecordingClient reader = new RecordingClient(name, replica, client, recorder);
+      Random random = new Random(settings.seed() * 1_000 + number);
+      threads.start(name, new RegisterWorkload(reader, random)::read, pause);
     }
   }
 
