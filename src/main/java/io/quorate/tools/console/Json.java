@@ -1,20 +1,22 @@
 package io.quorate.tools.console;
 
 import com.google.protobuf.ByteString;
-import io.quorate.base.Bytes;
+import io.quorate.base.RawText;
 import io.quorate.platform.html.SafeText;
 import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.own.KeySummary;
 import io.quorate.tools.ctl.text.GoJson;
-import io.quorate.tools.values.Values;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** An object for the page. Integers of 64 bits are strings, since JavaScript would round them. */
 final class Json {
   private static final int SHOWN_BYTES_MAX = 1024;
+  private static final Pattern INVISIBLE = Pattern.compile("[\\p{C}\\p{Z}\\x{fffd}&&[^ ]]");
 
   private final Map<String, Object> fields = new LinkedHashMap<>();
 
@@ -48,11 +50,22 @@ final class Json {
             .build());
   }
 
-  /** Any bytes as one line of bounded length. */
+  /** Any bytes as one line of bounded length, in the notation that bytes.js shows and reads. */
   static String shown(ByteString bytes) {
     int size = Math.min(bytes.size(), SHOWN_BYTES_MAX);
-    String line = Values.line(Bytes.wrap(bytes.substring(0, size).toByteArray()));
-    return size < bytes.size() ? line + "…" : line;
+    StringBuilder line = new StringBuilder();
+    RawText.of(bytes.substring(0, size).toByteArray())
+        .codePoints()
+        .forEach(each -> line.append(shown(each)));
+    return size < bytes.size() ? line + "…" : line.toString();
+  }
+
+  private static String shown(int codePoint) {
+    String text = Character.toString(codePoint);
+    if (INVISIBLE.matcher(text).matches()) {
+      return HexFormat.of().withPrefix("\\x").formatHex(RawText.bytes(text));
+    }
+    return codePoint == '\\' ? "\\\\" : text;
   }
 
   static String base64(ByteString bytes) {
@@ -95,6 +108,10 @@ final class Json {
   }
 
   Json number(String name, int value) {
+    return put(name, value);
+  }
+
+  Json number(String name, double value) {
     return put(name, value);
   }
 

@@ -14,7 +14,8 @@ import java.util.Optional;
 
 /**
  * Changes of one key. Each takes effect only if the key still has the {@code modRevision} that the
- * operator saw, where 0 means that it does not exist.
+ * operator saw, where 0 means that it does not exist. A key that exists keeps its lease, and one
+ * that is created has none.
  */
 final class KeyWrites {
   private KeyWrites() {}

@@ -1,8 +1,6 @@
 package io.quorate.tools.console;
 
-import com.google.protobuf.ByteString;
 import io.quorate.client.wire.RpcMethods;
-import io.quorate.proto.own.Load;
 import io.quorate.proto.own.LoadTable;
 import io.quorate.proto.own.PrefixUsage;
 import io.quorate.proto.own.SlowCall;
@@ -13,9 +11,10 @@ import io.quorate.proto.own.UsageResponse;
 import io.quorate.tools.console.Failure.Code;
 import io.quorate.tools.console.Sample.Seen;
 import io.quorate.tools.console.Sample.Up;
+import io.quorate.tools.inspect.LoadSum;
+import io.quorate.tools.inspect.LoadSum.Rate;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -31,13 +30,14 @@ final class LoadViews {
 
   private final Monitor monitor;
   private final Workers workers;
+  private final LatestScan scans;
 
   LoadViews(Monitor monitor, Workers workers) {
     this.monitor = monitor;
     this.workers = workers;
+    this.scans = new LatestScan(workers);
   }
 
-  /** Asks the members in a fixed order, so that the same one can reuse its last scan. */
   Json usage(Cluster cluster, Request request) {
     UsageRequest asked =
         UsageRequest.newBuilder()
@@ -48,12 +48,20 @@ final class LoadViews {
             .setMaxAgeMillis(request.isSet("fresh") ? 0 : USAGE_AGE_MILLIS_MAX)
             .build();
     Sample sample = monitor.latest();
+    return scans.run(() -> scan(cluster, sample, asked));
+  }
+
+  /** Asks the members in a fixed order, so that the same one can reuse its last scan. */
+  private static Json scan(Cluster cluster, Sample sample, UsageRequest asked) {
     List<Failure> failures = new ArrayList<>();
     for (Seen seen : sample.members()) {
       try {
         Link member = link(cluster, sample, seen).within(Cluster.LONG_CALL_MAX);
         return usage(member.call(RpcMethods.USAGE, asked));
       } catch (Failure e) {
+        if (Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
         failures.add(e);
       }
     }
@@ -144,38 +152,20 @@ final class LoadViews {
   }
 
   private static Json sum(List<TopResponse> tops, Function<TopResponse, LoadTable> of, int limit) {
-    Map<ByteString, Load> byName = new LinkedHashMap<>();
-    Load other = Load.getDefaultInstance();
-    for (TopResponse top : tops) {
-      of.apply(top).getRowsList().forEach(row -> byName.merge(row.getName(), row, LoadViews::add));
-      other = add(other, of.apply(top).getOther());
-    }
-    List<Load> rows = new ArrayList<>(byName.values());
-    rows.sort(
-        Comparator.comparingLong(Load::getCalls)
-            .thenComparingLong(row -> row.getRequestBytes() + row.getResponseBytes())
-            .reversed());
+    LoadSum sum = LoadSum.of(tops, of, limit);
     return new Json()
-        .objects("rows", rows.stream().limit(limit).map(LoadViews::load).toList())
-        .object("other", load(rows.stream().skip(limit).reduce(other, LoadViews::add)));
+        .objects("rows", sum.rows().stream().map(LoadViews::rate).toList())
+        .object("other", rate(sum.other()));
   }
 
-  private static Load add(Load sum, Load more) {
-    return sum.toBuilder()
-        .setCalls(sum.getCalls() + more.getCalls())
-        .setWrites(sum.getWrites() + more.getWrites())
-        .setRequestBytes(sum.getRequestBytes() + more.getRequestBytes())
-        .setResponseBytes(sum.getResponseBytes() + more.getResponseBytes())
-        .build();
-  }
-
-  private static Json load(Load load) {
+  private static Json rate(Rate rate) {
     return new Json()
-        .bytes("name", load.getName())
-        .integer("calls", load.getCalls())
-        .integer("writes", load.getWrites())
-        .integer("requestBytes", load.getRequestBytes())
-        .integer("responseBytes", load.getResponseBytes());
+        .bytes("name", rate.name())
+        .number("weight", rate.weight())
+        .number("calls", rate.calls())
+        .number("writes", rate.writes())
+        .number("requestBytes", rate.received())
+        .number("responseBytes", rate.sent());
   }
 
   private static Json slow(String member, SlowCall call) {

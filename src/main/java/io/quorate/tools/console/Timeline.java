@@ -14,6 +14,9 @@ final class Timeline {
   static final int POINTS_MAX = 450;
   static final int LEADER_CHANGES_MAX = 50;
 
+  /** A write takes extra samples, and a rate over a few milliseconds would be a spike. */
+  private static final long INTERVAL_MILLIS_MIN = 1_000;
+
   private static final List<String> SERIES =
       List.of(
           "reads",
@@ -41,6 +44,14 @@ final class Timeline {
   private StatusResponse last = StatusResponse.getDefaultInstance();
 
   synchronized void add(Sample sample) {
+    Point previous = points.peekLast();
+    if (previous == null || Math.abs(sample.millis() - previous.millis()) >= INTERVAL_MILLIS_MIN) {
+      addPoint(sample);
+    }
+    sample.newest().ifPresent(status -> noteLeader(sample.millis(), status));
+  }
+
+  private void addPoint(Sample sample) {
     Map<Long, Metrics> pages = new HashMap<>();
     Map<Long, Map<String, Double>> values = new HashMap<>();
     for (Up up : sample.up().toList()) {
@@ -64,7 +75,6 @@ final class Timeline {
     if (points.size() > POINTS_MAX) {
       points.removeFirst();
     }
-    sample.newest().ifPresent(status -> noteLeader(sample.millis(), status));
   }
 
   /** Candidates raise the term again and again, which is no change while there is no leader. */

@@ -24,7 +24,8 @@ import java.util.Optional;
  * <p>Each version names the revision before which to look for the previous one. Nothing names a
  * deletion, so while the key is absent, every revision is probed, many in one transaction. A watch
  * would need fewer requests, but etcd serves it by reading all changes of all keys since its start,
- * and blocks writes meanwhile.
+ * and blocks writes meanwhile. The history ends where such a search finds nothing within its bound,
+ * since most keys never existed before their creation.
  */
 final class HistoryWalk {
   /** The default of {@code --max-txn-ops}. */
@@ -32,12 +33,15 @@ final class HistoryWalk {
 
   private static final int PAGE_REQUESTS_MAX = 256;
 
+  private static final int SEEK_REQUESTS_MAX = 256;
+
   private final Calls calls;
   private final HistoryRequest request;
   private final HistoryResponse.Builder response = HistoryResponse.newBuilder();
   private final Page page;
   private int probesMax = TXN_PROBES_MAX;
   private int requests;
+  private boolean hasGivenUp;
 
   private HistoryWalk(Calls calls, HistoryRequest request) {
     this.calls = calls;
@@ -61,7 +65,7 @@ final class HistoryWalk {
     return response
         .setHeader(header)
         .setNext(at >= oldest ? at : 0)
-        .setCompactRevision(oldest > 1 ? oldest : 0)
+        .setCompactRevision(oldest > 1 && !hasGivenUp ? oldest : 0)
         .build();
   }
 
@@ -90,13 +94,15 @@ final class HistoryWalk {
     return pair.getModRevision() - 1;
   }
 
-  /** Goes back from a revision without the key; returns the revision at which to go on. */
+  /** Goes back from a revision without the key; returns the revision at which to go on, or 0. */
   private long seekDeletion(long absent, long oldest) {
     long at = absent;
-    while (at > oldest) {
-      if (requests++ >= PAGE_REQUESTS_MAX) {
-        return at;
+    for (int sent = 0; at > oldest; sent++) {
+      if (sent == SEEK_REQUESTS_MAX) {
+        hasGivenUp = true;
+        return 0;
       }
+      requests++;
       for (ResponseOp before : probesBefore(at, (int) Math.min(probesMax, at - oldest))) {
         if (before.getResponseRange().getCount() > 0) {
           KeyValue.Builder pair = KeyValue.newBuilder().setKey(request.getKey()).setModRevision(at);

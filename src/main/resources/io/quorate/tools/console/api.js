@@ -6,10 +6,19 @@ const QUERY_CHARACTERS_MAX = 4096;
 export const POLL_MILLIS = 2000;
 
 export const token = store(localStorage.getItem('token'));
-addEventListener('storage', () => token.set(localStorage.getItem('token')));
 
 /** The answer of /api/session, or {error}; null before the first one. */
 export const session = store(null);
+
+/** Another token is that of another console, for which no view or question of this page holds. */
+export function readToken() {
+  const stored = localStorage.getItem('token');
+  if (stored === token.get()) return;
+  if (token.get() && session.get()) location.reload();
+  else token.set(stored);
+}
+
+addEventListener('storage', readToken);
 
 /** Grows with each write and each click on Reload, which makes the views read again. */
 export const generation = store(0);

@@ -2,7 +2,7 @@
 
 const SEQUENCE =
   /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}|[^ -~]|\\/g;
-const INVISIBLE = /[\p{C}\p{Zl}\p{Zp}\ufffd]/u;
+const INVISIBLE = /[\p{C}\p{Z}\ufffd]/u;
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
 export const hex = (byte) => byte.charCodeAt(0).toString(16).padStart(2, '0');
@@ -17,7 +17,7 @@ export const b64 = (bytes) =>
 export const utf8 = (text) =>
   Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join('');
 
-/** Text for display, with \xNN for what is invisible or not UTF-8. */
+/** Text for display, with \xNN for what is invisible or not UTF-8, as in Json.shown. */
 export const shown = (bytes) =>
   bytes.replace(SEQUENCE, (sequence) => {
     const text = decoder.decode(Uint8Array.from(sequence, (byte) => byte.charCodeAt(0)));

@@ -19,16 +19,22 @@ export function ask(request) {
   question.set(request);
 }
 
-function Failed({ error }) {
-  const unknown = error.code === 'unknown' || error.code === 'gone';
-  return html`
-    <${Banner} tone=${unknown ? 'warn' : 'bad'}>
-      <p>
-        ${unknown && html`<strong>This may or may not have taken effect. </strong>`}
-        ${sentence(error.message)}
-      </p>
-    <//>`;
-}
+/** For a question whose write drops the lease that the key had. */
+export const Permanent = () => html`
+  <${Banner} tone="warn">
+    <p>
+      <strong>The key had a lease, and will no longer expire. </strong>
+      If it is part of a lock or an election, it blocks all others until it is deleted.
+    </p>
+  <//>`;
+
+const UNKNOWN = 'This may or may not have taken effect. ';
+const isUnknown = (error) => error.code === 'unknown' || error.code === 'gone';
+
+const Failed = ({ error }) => html`
+  <${Banner} tone=${isUnknown(error) ? 'warn' : 'bad'}>
+    <p>${isUnknown(error) && html`<strong>${UNKNOWN}</strong>`}${sentence(error.message)}</p>
+  <//>`;
 
 function Dialog({ request }) {
   const dialog = useRef();
@@ -50,13 +56,14 @@ function Dialog({ request }) {
       } else if (dialog.current) {
         setState({ error });
       } else {
-        notice.set(`${request.action}: ${sentence(error.message)}`);
+        const doubt = isUnknown(error) ? UNKNOWN : '';
+        notice.set(`${request.action}: ${doubt}${sentence(error.message)}`);
       }
     }
     reload();
   }
 
-  // Cancel comes first, so that it has the focus and a stray Enter writes nothing.
+  // Cancel has the focus, so that a stray Enter writes nothing.
   return html`
     <dialog ref=${dialog} aria-labelledby="question"
         onClose=${() => question.get() === request && question.set(null)}>
@@ -65,7 +72,9 @@ function Dialog({ request }) {
         ${request.text}
         ${error && html`<${Failed} error=${error} />`}
         <footer>
-          <button type="button" onClick=${close}>${busy || error ? 'Close' : 'Cancel'}</button>
+          <button type="button" autofocus onClick=${close}>
+            ${busy || error ? 'Close' : 'Cancel'}
+          </button>
           ${!error && html`
             <button class=${request.danger ? 'danger' : 'primary'} disabled=${busy}>
               ${busy ? 'Working…' : request.action}

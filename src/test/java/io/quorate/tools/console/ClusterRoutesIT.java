@@ -150,18 +150,21 @@ class ClusterRoutesIT {
       Client client = client(member);
       IntStream.range(0, 3).forEach(i -> get(client.put(i < 2 ? "/hot/a/k" : "/cold/a/k", "v")));
     }
-    JsonNode prefixes =
-        await()
-            .until(
-                () -> api.get("top", "limit", 1).get("prefixes"),
-                table -> table.at("/other/writes").asInt() == 3);
-    assertThat(texts(prefixes.get("rows"), "/name/text")).containsExactly("/hot/a/");
-    assertThat(prefixes.at("/rows/0/writes").textValue()).isEqualTo("6");
+    JsonNode all =
+        await().until(() -> api.get("top", "limit", 1), top -> writes(top, "other") >= 3);
+    assertThat(texts(all.at("/prefixes/rows"), "/name/text")).containsExactly("/hot/a/");
+    assertThat(writes(all, "rows/0")).isGreaterThanOrEqualTo(6);
     members.get(0).kill().run();
     JsonNode rest = api.get("top");
     assertThat(rest.at("/members/0/reason").asText()).isNotEmpty();
-    assertThat(rest.at("/prefixes/rows/0/writes").textValue()).isEqualTo("4");
+    assertThat(writes(rest, "rows/0")).isGreaterThanOrEqualTo(4);
     await().until(() -> api.get("usage").at("/total/keys").asText(), "2"::equals);
+  }
+
+  /** The rate of a row times the longest window, which is at least its number of writes. */
+  private static long writes(JsonNode top, String row) {
+    double seconds = top.path("windowMillis").asLong() / 1e3;
+    return Math.round(top.at("/prefixes/" + row + "/writes").asDouble() * seconds);
   }
 
   @ParameterizedTest

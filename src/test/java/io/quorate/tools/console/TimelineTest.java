@@ -29,8 +29,8 @@ class TimelineTest {
 
   private final Timeline timeline = new Timeline();
 
-  private void add(long second, long calls, long leader, long term) {
-    Metrics metrics = new Metrics(PAGE.formatted(calls, 5000 + calls), second * 1_000_000_000);
+  private void add(double second, long calls, long leader, long term) {
+    Metrics metrics = new Metrics(PAGE.formatted(calls, 5000 + calls), (long) (second * 1e9));
     StatusResponse status =
         StatusResponse.newBuilder()
             .setHeader(ResponseHeader.getDefaultInstance())
@@ -43,7 +43,7 @@ class TimelineTest {
             Endpoint.parse("member.example:1"),
             status,
             new Sample.Read(metrics, 1));
-    timeline.add(new Sample(second * 1000, List.of(up), List.of(), Optional.empty()));
+    timeline.add(new Sample((long) (second * 1000), List.of(up), List.of(), Optional.empty()));
   }
 
   private JsonNode series(long since) throws IOException {
@@ -63,6 +63,15 @@ class TimelineTest {
     assertThat(series.at("/fsyncMillis/1").asDouble()).isCloseTo(1.99, within(1e-9));
     assertThat(series.at("/fsyncMillis/2").isNull()).isTrue();
     assertThat(series(4000).get("time")).hasToString("[6.0,8.0]");
+  }
+
+  @Test
+  void derivesNoRateFromAVeryShortInterval() throws IOException {
+    add(2, 100, 1, 1);
+    add(2.01, 110, 2, 2);
+    add(4, 200, 2, 2);
+    assertThat(series(0).get("writes")).hasToString("[null,100.0]");
+    assertThat(timeline.leaderChanges()).hasSize(1);
   }
 
   @Test

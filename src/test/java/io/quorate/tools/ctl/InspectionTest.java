@@ -43,7 +43,7 @@ class InspectionTest {
     ok("put", ODD, ODD);
     try (Client client = Client.at(endpoint).open()) {
       IntStream.range(1000, 2100)
-          .mapToObj(i -> client.put(Put.of("z/" + i, "")))
+          .mapToObj(i -> client.put(Put.of("z/" + i, i == 1000 ? "k8s:enc:aescbc:v1:key1:x" : "")))
           .toList()
           .forEach(Stages::get);
     }
@@ -119,6 +119,11 @@ class InspectionTest {
   }
 
   @Test
+  void describesAValueOfKubernetesInsteadOfItsFirstBytes() {
+    assertThat(ok("history", "z/1000")).endsWith("  (encrypted by aescbc v1 with key1)\n");
+  }
+
+  @Test
   void addsUpTheSpace() {
     assertThat(ok("usage", "app/", "--limit=1"))
         .containsPattern("KEYS +LIVE +HISTORY +SHARE +PREFIX\n +2 +2.1 kB +0 B +9\\d% +app/jobs/\n")
@@ -177,6 +182,7 @@ class InspectionTest {
             "ls -i",
             "history",
             "history a --decode --keys-only",
+            "history a --decode --hex",
             "usage --depth=-1",
             "top a",
             "top --limit=0",

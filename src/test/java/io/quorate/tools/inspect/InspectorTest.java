@@ -139,16 +139,32 @@ class InspectorTest extends StoreFixture {
     long compacted = revision;
     write(Map.of("k", Optional.of("old")));
     write(Map.of("k", Optional.empty()));
-    // More revisions than one transaction probes, written at once to share their syncs.
+    // More revisions than one transaction probes.
+    writeOthers(1500);
+    write(Map.of("k", Optional.of("new")));
+    checkHistory("k", 0, compacted, 100, false);
+  }
+
+  @Test
+  void endsAHistoryFromRangesWhereTheKeyWasAbsentForLong() {
+    writeOthers(2200);
+    write(Map.of("k", Optional.of("new")));
+    for (String key : List.of("k", "never")) {
+      HistoryRequest request = HistoryRequest.newBuilder().setKey(bytes(key)).build();
+      HistoryResponse page = inspectors().get(1).history(request);
+      assertThat(page.getChangesList()).isEqualTo(changesUpTo(key, 0));
+      assertThat(page.getNext()).isZero();
+      assertThat(page.getCompactRevision()).as("not why the history ends").isZero();
+    }
+  }
+
+  /** Writes at once, to share the syncs. */
+  private void writeOthers(int revisions) {
     PutRequest other = PutRequest.newBuilder().setKey(bytes("other")).build();
-    IntStream.range(0, 3000)
+    IntStream.range(0, revisions)
         .mapToObj(i -> channel.call(RpcMethods.PUT, other, any -> any))
         .toList()
         .forEach(put -> put.join());
-    write(Map.of("k", Optional.of("new")));
-    checkHistory("k", 0, compacted, 100, false);
-    HistoryRequest request = HistoryRequest.newBuilder().setKey(bytes("k")).build();
-    assertThat(inspectors().get(1).history(request).getNext()).as("a bounded page").isPositive();
   }
 
   @Test

@@ -18,6 +18,7 @@ import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.ctl.text.GoJson;
 import io.quorate.tools.ctl.text.Typed;
 import io.quorate.tools.values.Decoded;
+import io.quorate.tools.values.Format;
 import io.quorate.tools.values.Values;
 import java.util.List;
 
@@ -30,6 +31,8 @@ final class HistoryCommand {
 
   /** The most bytes that follow the first one of a character in UTF-8. */
   private static final int CONTINUATION_BYTES_MAX = 3;
+
+  private static final ByteString KUBERNETES = ByteString.copyFromUtf8("k8s");
 
   private HistoryCommand() {}
 
@@ -52,6 +55,9 @@ final class HistoryCommand {
     if (flags.isSet("decode") && flags.isSet("keys-only")) {
       throw CommandException.badArguments(
           "`--decode` and `--keys-only` cannot be set at the same time, choose one");
+    }
+    if (flags.isSet("decode") && session.cells().isHex()) {
+      throw CommandException.badArguments("--decode is not for `--hex`");
     }
     HistoryRequest.Builder request =
         HistoryRequest.newBuilder()
@@ -120,6 +126,13 @@ final class HistoryCommand {
   }
 
   private static String preview(ByteString value, Cells cells) {
+    // These values all begin alike, and with bytes that say nothing to people.
+    if (!cells.isHex() && value.startsWith(KUBERNETES)) {
+      Decoded decoded = Values.decode(Bytes.wrap(value.toByteArray()));
+      if (decoded.format() == Format.KUBERNETES || decoded.format() == Format.ENCRYPTED) {
+        return "(" + decoded.description() + ")";
+      }
+    }
     if (value.size() <= PREVIEW_BYTES_MAX) {
       return cells.bytes(value);
     }

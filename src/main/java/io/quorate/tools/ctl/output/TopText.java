@@ -1,64 +1,35 @@
 package io.quorate.tools.ctl.output;
 
 import com.google.protobuf.ByteString;
-import io.quorate.proto.own.Load;
 import io.quorate.proto.own.LoadTable;
 import io.quorate.proto.own.SlowCall;
 import io.quorate.proto.own.TopResponse;
+import io.quorate.tools.inspect.LoadSum;
+import io.quorate.tools.inspect.LoadSum.Rate;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The tables of {@code top}. They add up rates, since members may have counted for different times.
+ * The tables of {@code top}.
  *
  * @param members the response of each member, by its endpoint
  * @param limit the most rows of a table
  */
 public record TopText(Map<String, TopResponse> members, int limit, Cells cells, Output to) {
-  /** A load for each second. */
-  private record Rate(double calls, double writes, double received, double sent) {
-    static final Rate ZERO = new Rate(0, 0, 0, 0);
-
-    static Rate of(Load load, TopResponse top) {
-      double factor = top.getWindowMillis() == 0 ? 0 : 1000.0 / top.getWindowMillis();
-      return new Rate(
-          load.getCalls() * factor,
-          load.getWrites() * factor,
-          load.getRequestBytes() * factor,
-          load.getResponseBytes() * factor);
-    }
-
-    Rate plus(Rate other) {
-      return new Rate(
-          calls + other.calls, writes + other.writes, received + other.received, sent + other.sent);
-    }
-
-    void addTo(Columns table, String name) {
-      table.add(
-          String.format(Locale.ROOT, "%.1f", calls),
-          String.format(Locale.ROOT, "%.1f", writes),
-          Cells.size(Math.round(received)),
-          Cells.size(Math.round(sent)),
-          name);
-    }
-  }
-
   /** Prints all tables that have rows. */
   public void print() {
     Columns table = table("MEMBER");
     members.forEach(
         (endpoint, top) ->
-            top.getMethods().getRowsList().stream()
-                .map(row -> Rate.of(row, top))
-                .reduce(Rate.of(top.getMethods().getOther(), top), Rate::plus)
-                .addTo(
-                    table, text(endpoint) + " (last " + Cells.millis(top.getWindowMillis()) + ")"));
+            add(
+                table,
+                LoadSum.of(List.of(top), TopResponse::getMethods, limit).total(),
+                text(endpoint) + " (last " + Cells.millis(top.getWindowMillis()) + ")"));
     table.print();
     printSum("PREFIX", TopResponse::getPrefixes, cells::bytes);
     printSum("USER", TopResponse::getUsers, Cells::name);
@@ -71,35 +42,28 @@ public record TopText(Map<String, TopResponse> members, int limit, Cells cells, 
     return new Columns(to, "CALLS/S", "WRITES/S", "RECEIVED/S", "SENT/S", title);
   }
 
+  private static void add(Columns table, Rate rate, String name) {
+    table.add(
+        String.format(Locale.ROOT, "%.1f", rate.calls()),
+        String.format(Locale.ROOT, "%.1f", rate.writes()),
+        Cells.size(Math.round(rate.received())),
+        Cells.size(Math.round(rate.sent())),
+        name);
+  }
+
   private void printSum(
       String title, Function<TopResponse, LoadTable> part, Function<ByteString, String> shown) {
-    Map<ByteString, Rate> sums = new LinkedHashMap<>();
-    Rate other = Rate.ZERO;
-    for (TopResponse top : members.values()) {
-      for (Load row : part.apply(top).getRowsList()) {
-        sums.merge(row.getName(), Rate.of(row, top), Rate::plus);
-      }
-      other = other.plus(Rate.of(part.apply(top).getOther(), top));
-    }
-    if (sums.isEmpty() && other.equals(Rate.ZERO)) {
+    LoadSum sum = LoadSum.of(members.values(), part, limit);
+    boolean hasOther = sum.other().weight() > 0;
+    if (sum.rows().isEmpty() && !hasOther) {
       return;
     }
-    Comparator<Rate> order =
-        Comparator.comparingDouble(Rate::calls)
-            .thenComparingDouble(rate -> rate.received + rate.sent);
-    List<Map.Entry<ByteString, Rate>> rows =
-        sums.entrySet().stream().sorted(Map.Entry.comparingByValue(order.reversed())).toList();
     Columns table = table(title);
-    for (int i = 0; i < rows.size(); i++) {
-      ByteString name = rows.get(i).getKey();
-      if (i < limit) {
-        rows.get(i).getValue().addTo(table, name.isEmpty() ? "(none)" : shown.apply(name));
-      } else {
-        other = other.plus(rows.get(i).getValue());
-      }
+    for (Rate row : sum.rows()) {
+      add(table, row, row.name().isEmpty() ? "(none)" : shown.apply(row.name()));
     }
-    if (!other.equals(Rate.ZERO)) {
-      other.addTo(table, "(other)");
+    if (hasOther) {
+      add(table, sum.other(), "(other)");
     }
     to.line("");
     table.print();

@@ -4,7 +4,7 @@ import { b64, shown, typed } from '/bytes.js';
 import { size } from '/format.js';
 import { Banner, Loaded } from '/ui.js';
 import { Difference } from '/views/value.js';
-import { ask } from '/writes.js';
+import { Permanent, ask } from '/writes.js';
 
 function Conflict({ lost: { seen, current }, ...secret }) {
   return html`
@@ -33,6 +33,7 @@ export function Editor({ bytes, original, prefix, onSaved, onClose, ...secret })
     const text = form.current.elements.text.value;
     const key = bytes ?? typed(form.current.elements.key.value);
     const creates = modRevision === '0';
+    const dropsLease = lost && original.lease !== '0' && (lost.current?.lease ?? '0') === '0';
     ask({
       title: creates ? 'Create this key?' : 'Save this value?',
       text: html`
@@ -40,7 +41,8 @@ export function Editor({ bytes, original, prefix, onSaved, onClose, ...secret })
         <p>
           The value of ${size(new Blob([text]).size)} is written only if the key${' '}
           ${creates ? 'does not exist' : `has not changed since revision ${modRevision}`}.
-        </p>`,
+        </p>
+        ${dropsLease && html`<${Permanent} />`}`,
       action: creates ? 'Create' : 'Save',
       path: 'put',
       body: { key: b64(key), modRevision, text },

@@ -5,7 +5,7 @@ import { size } from '/format.js';
 import { go, hrefWith } from '/route.js';
 import { Badge, Empty, Loaded, Note, Table } from '/ui.js';
 import { Difference } from '/views/value.js';
-import { ask, mayWrite } from '/writes.js';
+import { Permanent, ask, mayWrite } from '/writes.js';
 
 function restore(change, newest) {
   const modRevision = newest.deleted ? '0' : newest.modRevision;
@@ -18,7 +18,8 @@ function restore(change, newest) {
         ${newest.deleted
           ? 'still does not exist'
           : `has not changed since revision ${modRevision}`}.
-      </p>`,
+      </p>
+      ${change.lease !== '0' && newest.lease === '0' && html`<${Permanent} />`}`,
     action: 'Put back',
     path: 'restore',
     body: { key: change.key.b64, modRevision, revision: change.modRevision },

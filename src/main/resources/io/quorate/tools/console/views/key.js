@@ -80,7 +80,7 @@ export function Key({ bytes, params, separator, link }) {
   function content() {
     if (tab === 'history') return html`<${History} ...${secret} params=${params} link=${link} />`;
     if (tab === 'live') return html`<${Live} bytes=${bytes} />`;
-    if (editing) return html`<${Edit} ...${secret} onClose=${() => setEditing(false)} />`;
+    if (editing && !revision) return null;
     const missing = html`The key does not exist${revision && ` at revision ${revision}`}. Its${' '}
       <a href=${tabs[1][1]}>history</a> may have earlier values.`;
     return html`
@@ -97,6 +97,7 @@ export function Key({ bytes, params, separator, link }) {
       <//>`;
   }
 
+  // The editor is only hidden behind other tabs and revisions, so that it keeps its text.
   return html`
     <header>
       <h2>
@@ -112,5 +113,9 @@ export function Key({ bytes, params, separator, link }) {
       </div>
     </header>
     <${Tabs} label="Key" items=${tabs} />
-    ${content()}`;
+    ${content()}
+    ${editing && html`
+      <div key="draft" class="draft" style=${{ display: tab || revision ? 'none' : 'contents' }}>
+        <${Edit} ...${secret} onClose=${() => setEditing(false)} />
+      </div>`}`;
 }

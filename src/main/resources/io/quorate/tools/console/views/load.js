@@ -14,9 +14,9 @@ const HINTS = {
 const method = (name) => name.replace(/^\/[^/]*\./, '');
 const prefixLink = (name) => html`<a href=${href('keys', { prefix: raw(name) })}>${name.text}</a>`;
 
-function Ranking({ title, column, table, window, unnamed, show = (name) => name.text }) {
-  const rows = Number(table.other.calls) ? [...table.rows, table.other] : table.rows;
-  const total = rows.reduce((sum, row) => sum + Number(row.calls), 0);
+function Ranking({ title, column, table, unnamed, show = (name) => name.text }) {
+  const rows = table.other.weight ? [...table.rows, table.other] : table.rows;
+  const total = rows.reduce((sum, row) => sum + row.weight, 0);
   const label = (row) => (row !== table.other && row.name.b64
     ? show(row.name)
     : html`<span class="muted">${row === table.other ? 'all others' : unnamed}</span>`);
@@ -28,11 +28,11 @@ function Ranking({ title, column, table, window, unnamed, show = (name) => name.
             ${rows.map((row) => html`
               <tr key=${row === table.other ? 'other' : `=${row.name.b64}`}>
                 <td class="mono clip" title=${row.name?.text}>${label(row)}</td>
-                <td class="share"><${Meter} share=${row.calls / total} /></td>
-                <td class="number">${rate(row.calls / window)}</td>
-                <td class="number">${rate(row.writes / window)}</td>
-                <td class="number">${size(row.requestBytes / window)}</td>
-                <td class="number">${size(row.responseBytes / window)}</td>
+                <td class="share"><${Meter} share=${row.weight / total} /></td>
+                <td class="number">${rate(row.calls)}</td>
+                <td class="number">${rate(row.writes)}</td>
+                <td class="number">${size(row.requestBytes)}</td>
+                <td class="number">${size(row.responseBytes)}</td>
               </tr>`)}
           <//>`
         : html`<${Note}>No calls in this period.<//>`}
@@ -62,7 +62,6 @@ const SlowCall = ({ call }) => html`
   </tr>`;
 
 function Top({ top }) {
-  const window = Math.max(1, top.windowMillis / 1000);
   const columns = [
     'Time', '>Duration', 'Slowest stage', 'Method', 'Key', 'Caller', 'Member', '>In', '>Out'
   ];
@@ -72,13 +71,13 @@ function Top({ top }) {
         <p><strong>${member.name} is not included: </strong>${member.reason}</p>
       <//>`)}
     <div class="pair">
-      <${Ranking} title="By prefix" column="Prefix" table=${top.prefixes} window=${window}
+      <${Ranking} title="By prefix" column="Prefix" table=${top.prefixes}
         unnamed="no prefix" show=${prefixLink} />
-      <${Ranking} title="By method" column="Method" table=${top.methods} window=${window}
+      <${Ranking} title="By method" column="Method" table=${top.methods}
         show=${(name) => method(name.text)} />
-      <${Ranking} title="By user" column="User" table=${top.users} window=${window}
+      <${Ranking} title="By user" column="User" table=${top.users}
         unnamed="no user" />
-      <${Ranking} title="By host" column="Host" table=${top.hosts} window=${window}
+      <${Ranking} title="By host" column="Host" table=${top.hosts}
         unnamed="unknown" />
     </div>
     <${Card} title="Slow calls">

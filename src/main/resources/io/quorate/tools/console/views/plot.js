@@ -6,6 +6,7 @@ import { useWidth } from '/ui.js';
 
 const HEIGHT = 116;
 const SPAN_SECONDS_MIN = 60;
+const RECENT_POINTS = 8;
 const COLORS = ['#4c84f0', '#1aa890', '#d98b1f', '#a870e0', '#e0628c', '#7f9a2c', '#7d8899'];
 const GRID = '#8891a028';
 
@@ -29,12 +30,21 @@ function drawMarks(plot, marks) {
   ctx.restore();
 }
 
+/** The positions of the values between two gaps, through which no line runs. */
+function isolated(plot, series) {
+  const values = plot.data[series];
+  return [...values.keys()]
+    .filter((i) => values[i] != null && values[i - 1] == null && values[i + 1] == null);
+}
+
 function options({ members, format, binary }, color) {
   const axis = {
     stroke: color, font: '10px system-ui, sans-serif', ticks: { show: false }, gap: 4
   };
-  const line = (_, i) =>
-    ({ stroke: COLORS[i % COLORS.length], width: 1.5, points: { show: false } });
+  const line = (_, i) => {
+    const stroke = COLORS[i % COLORS.length];
+    return { stroke, width: 1.5, points: { show: false, filter: isolated, size: 4, fill: stroke } };
+  };
   const times = (_, ticks, _axis, _space, step) =>
     ticks.map((time) => clock(time * 1000).slice(0, step < 60 ? 8 : 5));
   return {
@@ -83,7 +93,9 @@ export function Plot(props) {
   }, look);
   useLayoutEffect(() => plot.current?.setData(data), [members]);
 
-  const at = pointed ?? data[0].length - 1;
+  // A latency has a value only where something happened, and a commit is rarer than a sample.
+  const newest = (values) =>
+    values.slice(unit === 'p99' ? -RECENT_POINTS : -1).findLast((value) => value != null);
   return html`
     <figure class="card plot ${blank ? 'blank' : ''}">
       <figcaption>
@@ -96,7 +108,7 @@ export function Plot(props) {
         ${members.map((member, i) => html`
           <li title=${member.name}>
             <${Swatch} index=${i} /><span class="unseen">${member.name}: </span>
-            ${format(data[i + 1][at])}
+            ${format(pointed == null ? newest(data[i + 1]) : data[i + 1][pointed])}
           </li>`)}
       </ul>
     </figure>`;

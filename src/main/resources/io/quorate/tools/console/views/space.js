@@ -1,6 +1,6 @@
 import { html, useState } from '/lib/preact.js';
 import { useGet } from '/api.js';
-import { b64, raw, shown } from '/bytes.js';
+import { ancestors, b64, raw, shown } from '/bytes.js';
 import { nameOf } from '/cluster.js';
 import { count, millis, plural, seconds, size } from '/format.js';
 import { href, hrefWith } from '/route.js';
@@ -16,6 +16,16 @@ const HINTS = {
 };
 
 const weightOf = (usage) => Number(usage.liveBytes) + Number(usage.historyBytes);
+
+/** A tile leaves out the levels that all groups share, such as /registry/. */
+function labelled(groups, { prefix = '', separator }) {
+  const names = groups.filter((group) => group.link && raw(group.usage.prefix) !== prefix)
+    .map((group) => group.name);
+  const shared = ancestors(names[0] ?? '', shown(separator || '/'), 1)
+    .findLast((level) => names.every((name) => name.startsWith(level) && name !== level));
+  const label = (name) => (shared && name.startsWith(shared) ? name.slice(shared.length) : name);
+  return groups.map((group) => ({ ...group, label: label(group.name) }));
+}
 
 function groupsOf({ prefixes, other }, { prefix = '', separator }) {
   const group = (usage, name, link, hue) => ({
@@ -79,7 +89,7 @@ function Usage({ usage, params }) {
       <//>
     </dl>
     <${Card} title="Space by prefix" aside=${legend}>
-      <${Treemap} items=${groups} />
+      <${Treemap} items=${labelled(groups, params)} />
       <${Note}>Sizes are those of keys and values. The database file is larger.<//>
     <//>
     <div class="pair">

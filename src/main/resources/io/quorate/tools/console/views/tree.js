@@ -13,7 +13,8 @@ const TYPING_MILLIS = 700;
 function entry(child) {
   const bytes = raw(child.prefix ?? child.key);
   const kind = child.prefix ? 'prefix' : 'key';
-  return { id: kind + bytes, kind, bytes, name: child.name ?? child.key.text, size: child.size };
+  // A match has no name, and a key that equals its prefix has an empty one.
+  return { id: kind + bytes, kind, bytes, name: child.name || child.key.text, size: child.size };
 }
 
 /** Appends pages to a level until it has `wanted` entries. */

@@ -37,7 +37,8 @@ function squarify(items, { left, top, width, height }) {
 }
 
 /**
- * An item has a `weight`, a `name`, a `detail`, a `hue`, the `hatched` share, and perhaps a `link`.
+ * An item has a `weight`, a `name`, a shorter `label`, a `detail`, a `hue`, the `hatched` share,
+ * and perhaps a `link`.
  * The table beside it has the same links for keyboards and screen readers.
  */
 export function Treemap({ items }) {
@@ -51,7 +52,7 @@ export function Treemap({ items }) {
         <a href=${item.link} tabindex="-1" title="${item.name}: ${item.detail}"
             class=${item.hue == null ? 'rest' : ''} style=${{ ...box, '--hue': item.hue ?? 0 }}>
           <i style=${{ height: percent(item.hatched) }} />
-          ${box.width > 56 && box.height > 26 && html`<b class="mono">${item.name}</b>`}
+          ${box.width > 56 && box.height > 26 && html`<b class="mono">${item.label}</b>`}
           ${box.width > 56 && box.height > 46 && html`<small>${item.detail}</small>`}
         </a>`)}
     </div>`;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page.EmulateMediaOptions;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import io.quorate.base.Bytes;
@@ -25,6 +26,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -346,6 +349,102 @@ class PageIT {
     tab.click(tab.row("Selection", "version 1"), "Put back");
     tab.confirm("Put back", "/new/é");
     assertThat(store.get(key).orElseThrow().valueText()).isEqualTo("one");
+  }
+
+  @Test
+  void doesNotCompactOnAStrayEnter() {
+    tab.button("Compact").press("Enter");
+    assertThat(tab.button("Cancel")).isFocused();
+  }
+
+  @Test
+  void warnsBeforeALeasedKeyComesBackWithoutItsLease() {
+    long lease = LEASE + 1;
+    await(client.leases().grant(lease, Duration.ofHours(1)));
+    store.put(Put.of("/lock", "holder").withLease(lease));
+    tab.open("keys?key=/lock");
+    tab.button("Edit").click();
+    tab.button("Save").click();
+    Locator dialog = tab.page.locator("dialog");
+    assertThat(dialog).not().containsText("expire");
+    await(client.leases().revoke(lease));
+    tab.answer("Save");
+    tab.shows("Nothing was written");
+    tab.button("Save").click();
+    assertThat(dialog).containsText("will no longer expire");
+    tab.answer("Cancel");
+    tab.link("History").click();
+    tab.button("Put back").click();
+    assertThat(dialog).containsText("will no longer expire");
+  }
+
+  @Test
+  void startsAnewWhenAnotherConsoleReplacesTheToken() {
+    tab.button("Compact").click();
+    // The console stands in for its successor on the same port, which takes the new token.
+    tab.page.route("**/api/*", route -> route.resume(withTheRightToken(route)));
+    var other = tab.page.context().newPage();
+    other.navigate(console.url().replaceAll("#.*", "icon.svg"));
+    other.evaluate("localStorage.setItem('token', 'another')");
+    assertThat(tab.page.locator("dialog")).hasCount(0);
+    tab.shows("Members");
+  }
+
+  private Route.ResumeOptions withTheRightToken(Route route) {
+    var headers = new HashMap<>(route.request().headers());
+    headers.put("authorization", "Bearer " + console.url().replaceAll(".*token=", ""));
+    return new Route.ResumeOptions().setHeaders(headers);
+  }
+
+  @Test
+  void keepsAnEditWhileTheHistoryIsRead() {
+    long first = store.put("/draft", "first").revision();
+    store.put("/draft", "second");
+    tab.open("keys?key=/draft");
+    tab.button("Edit").click();
+    Locator text = tab.find(AriaRole.TEXTBOX, "New value");
+    text.fill("mine");
+    tab.link("History").click();
+    tab.link(Long.toString(first)).click();
+    assertThat(tab.value()).hasText("first");
+    assertThat(text).isHidden();
+    tab.link("Value").click();
+    assertThat(text).hasValue("mine");
+  }
+
+  @Test
+  void reportsAnUnknownOutcomeAfterItsDialogWasClosed() {
+    List<Route> held = new ArrayList<>();
+    tab.page.route("**/api/delete", held::add);
+    tab.open("keys?key=/app/config");
+    tab.button("Delete").click();
+    tab.answer("Delete");
+    tab.page.waitForCondition(() -> !held.isEmpty());
+    tab.answer("Close");
+    assertThat(tab.page.locator("dialog")).hasCount(0);
+    String lost = "{\"error\":{\"code\":\"unknown\",\"message\":\"no response in time\"}}";
+    held.get(0).fulfill(new Route.FulfillOptions().setBody(lost));
+    assertThat(tab.page.locator(".notice")).containsText("may or may not have taken effect");
+  }
+
+  @Test
+  void findsAKeyByTheTextThatItShows() {
+    store.put("/marks/a\n\u202e\u00a0\\ \"é", "v");
+    String shown = "/marks/a\\x0a\\xe2\\x80\\xae\\xc2\\xa0\\\\ \"é";
+    tab.open("keys");
+    tab.find(AriaRole.SEARCHBOX, "Search keys").fill(shown);
+    tab.press("Enter");
+    assertThat(tab.page.locator(".tree .key .name")).hasText(shown);
+    tab.page.locator(".tree .key").click();
+    assertThat(tab.page.locator(".path")).hasText(shown);
+  }
+
+  @Test
+  void namesAKeyThatEqualsItsPrefix() {
+    store.put("/routes/", "init_dir");
+    tab.open("keys?prefix=/routes/");
+    tab.item("/routes/").click();
+    assertThat(tab.value()).hasText("init_dir");
   }
 
   @Test
