@@ -67,8 +67,13 @@ public record KeyListing(Bytes prefix, Bytes from, long revision, PageLimits lim
         if (work >= limits.work()) {
           return new Page(items, key, scanned);
         }
-        work += PageLimits.workOf(key.size());
+        int passed = view.passedRows();
         RevisionRow row = view.newestUpTo(newest, at);
+        work += PageLimits.workOf(key.size()) + (view.passedRows() - passed) * PageLimits.workOf(0);
+        if (row != null && newest.main() > at) {
+          // Earlier versions are read with their values.
+          work += row.kv().value().size();
+        }
         if (row == null || row.isTombstone()) {
           continue;
         }

@@ -44,6 +44,11 @@ public final class StoreView {
     }
   }
 
+  /** How many rows the reads of this view have passed. It may overflow. */
+  int passedRows() {
+    return passedRows;
+  }
+
   /** The newest revision. */
   public long revision() {
     return memtables.revision();

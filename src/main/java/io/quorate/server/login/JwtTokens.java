@@ -7,8 +7,10 @@ import io.quorate.node.config.StartException;
 import io.quorate.server.config.LoginSettings.Tokens;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
@@ -25,11 +27,14 @@ import org.jspecify.annotations.Nullable;
  * JSON web tokens (RFC 7519) with the claims of etcd: {@code username}, {@code revision} and {@code
  * exp}. Whoever has the private key can issue them. They stay valid until they expire, but their
  * revision is old after any change of users and roles. Members remember the tokens that they have
- * verified, since a signature costs more than most requests.
+ * checked, valid or not, since a signature costs more than most requests.
  */
 final class JwtTokens implements TokenProvider {
   /** The most verified tokens that are remembered; a further one replaces the least used. */
   static final int VERIFIED_MAX = 10_000;
+
+  /** The most invalid tokens that are remembered. They never displace a verified one. */
+  private static final int INVALID_MAX = 256;
 
   private static final String USERNAME = "username";
   private static final String REVISION = "revision";
@@ -37,20 +42,14 @@ final class JwtTokens implements TokenProvider {
   /** Three parts in Base64 for URLs, without padding (RFC 7515, section 2). */
   private static final Pattern COMPACT = Pattern.compile("[\\w-]++\\.[\\w-]++\\.[\\w-]++");
 
-  private record Verified(AuthInfo user, long endMillis) {}
+  private record Verified(AuthInfo user, long beginMillis, long endMillis) {}
 
   private final JwtKeys keys;
   private final Duration ttl;
   private final Clock clock;
-  private final Map<String, Verified> verified =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Verified> eldest) {
-          return size() > VERIFIED_MAX;
-        }
-      };
+  // Both are guarded by verified.
+  private final Map<String, Verified> verified = recent(VERIFIED_MAX);
+  private final Set<String> invalid = Collections.newSetFromMap(recent(INVALID_MAX));
 
   JwtTokens(JwtKeys keys, Duration ttl, Clock clock) {
     this.keys = keys;
@@ -101,24 +100,43 @@ final class JwtTokens implements TokenProvider {
 
   @Override
   public @Nullable AuthInfo verify(String token, long revision) {
+    Verified known = check(token);
     long now = clock.millis();
-    synchronized (verified) {
-      Verified known = verified.get(token);
-      if (known != null && now < known.endMillis()) {
-        return known.user();
-      }
-    }
-    Verified read = read(token, now);
-    if (read == null) {
-      return null;
-    }
-    synchronized (verified) {
-      verified.put(token, read);
-    }
-    return read.user();
+    return known == null || now < known.beginMillis() || now >= known.endMillis()
+        ? null
+        : known.user();
   }
 
-  private @Nullable Verified read(String token, long now) {
+  private @Nullable Verified check(String token) {
+    synchronized (verified) {
+      Verified known = verified.get(token);
+      if (known != null || invalid.contains(token)) {
+        return known;
+      }
+    }
+    Verified read = read(token);
+    synchronized (verified) {
+      if (read == null) {
+        invalid.add(token);
+      } else {
+        verified.put(token, read);
+      }
+    }
+    return read;
+  }
+
+  private static <V> Map<String, V> recent(int sizeMax) {
+    return new LinkedHashMap<>(16, 0.75f, true) {
+      private static final long serialVersionUID = 1;
+
+      @Override
+      protected boolean removeEldestEntry(Map.Entry<String, V> eldest) {
+        return size() > sizeMax;
+      }
+    };
+  }
+
+  private @Nullable Verified read(String token) {
     if (!COMPACT.matcher(token).matches()) {
       return null;
     }
@@ -136,9 +154,9 @@ final class JwtTokens implements TokenProvider {
       Number revision = claims.getClaimValue(REVISION, Number.class);
       long begin = millis(claims, "nbf", Long.MIN_VALUE);
       long end = millis(claims, "exp", Long.MAX_VALUE);
-      return username == null || revision == null || now < begin || now >= end
+      return username == null || revision == null
           ? null
-          : new Verified(new AuthInfo(username, revision.longValue()), end);
+          : new Verified(new AuthInfo(username, revision.longValue()), begin, end);
     } catch (InvalidJwtException | MalformedClaimException e) {
       return null;
     }

@@ -60,6 +60,18 @@ class InspectionBoundsTest {
   }
 
   @Test
+  void aPageAtAnOldRevisionCountsTheLaterVersions() {
+    put("a");
+    put("b");
+    long old = store.store().revision();
+    for (int i = 0; i < 20; i++) {
+      put("a");
+    }
+    KeyListing listing = new KeyListing(Bytes.EMPTY, Bytes.EMPTY, old, SMALL);
+    assertThat(store.inView(view -> listing.children(view, SLASH)).next().utf8()).isEqualTo("b");
+  }
+
+  @Test
   void aPageOfHistoryCountsValuesThatItLeavesOut() {
     Bytes large = Bytes.wrap(new byte[(int) SMALL.work()]);
     store.write(new KvOp.Put(SLASH, large, 0, false, false, false));

@@ -11,6 +11,7 @@ import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.PageLimits;
 import io.quorate.core.mvcc.SpaceUsage;
 import io.quorate.core.mvcc.StoreView;
+import io.quorate.net.grpc.CallStages.Stage;
 import io.quorate.net.grpc.pekko.Call;
 import io.quorate.net.grpc.pekko.GrpcService;
 import io.quorate.node.Node;
@@ -125,6 +126,7 @@ public final class InspectService implements Inspect {
             separator(request.getSeparator()),
             limit(request.getDepth(), 1, USAGE_DEPTH_MAX));
     int limit = limit(request.getLimit(), USAGE_ITEMS_DEFAULT, UsageScanner.ITEMS_MAX);
+    call.context().stages().enter(Stage.READING);
     return node.usage()
         .usage(query, request.getMaxAgeMillis(), call::isDone)
         .thenCompose(
@@ -146,6 +148,7 @@ public final class InspectService implements Inspect {
     ReadAccess access =
         node.readAccess()
             .subjectTo(shared.authenticator().permission(call.context(), KvOp.Range.of(keys)));
+    call.context().stages().enter(Stage.READ_INDEX);
     return access
         .requests()
         .readIndex()
@@ -154,6 +157,7 @@ public final class InspectService implements Inspect {
               if (call.isDone()) {
                 throw EtcdError.CANCELED.exception();
               }
+              call.context().stages().enter(Stage.READING);
               return send(access.read(read));
             },
             access.readerPool());

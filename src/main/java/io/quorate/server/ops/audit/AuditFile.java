@@ -44,10 +44,10 @@ final class AuditFile {
   private final Counter written = new Counter();
   private final Counter dropped = new Counter();
 
-  // Guarded by this: the queue, and the number of lines that are missing after it.
+  // Guarded by this: the queue, and the number of lines that were dropped since it began.
   private List<byte[]> queue = new ArrayList<>();
   private int queueBytes;
-  private long missingAfterQueue;
+  private long missingInQueue;
 
   // Guarded by writing, which no call waits for.
   private final Object writing = new Object();
@@ -95,8 +95,7 @@ final class AuditFile {
 
   /** Queues or drops {@code line}, and never blocks. */
   synchronized void add(byte[] line) {
-    // Once a line is missing, so are all until the next flush, which puts the mark in their place.
-    if (missingAfterQueue > 0 || queueBytes + line.length > QUEUE_BYTES_MAX) {
+    if (queueBytes + line.length > QUEUE_BYTES_MAX) {
       drop();
     } else {
       queue.add(line);
@@ -104,9 +103,18 @@ final class AuditFile {
     }
   }
 
+  /** As {@link #add}, but only into half of the queue, since anybody can cause refusals. */
+  synchronized void addRefusal(byte[] line) {
+    if (queueBytes + line.length > QUEUE_BYTES_MAX / 2) {
+      drop();
+    } else {
+      add(line);
+    }
+  }
+
   /** Counts a line as missing. */
   synchronized void drop() {
-    missingAfterQueue++;
+    missingInQueue++;
     dropped.increment();
   }
 
@@ -117,10 +125,10 @@ final class AuditFile {
       long missing;
       synchronized (this) {
         lines = queue;
-        missing = missingAfterQueue;
+        missing = missingInQueue;
         queue = new ArrayList<>();
         queueBytes = 0;
-        missingAfterQueue = 0;
+        missingInQueue = 0;
       }
       int done = 0;
       try {

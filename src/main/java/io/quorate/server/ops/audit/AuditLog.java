@@ -22,10 +22,13 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -43,9 +46,6 @@ public final class AuditLog implements MetricsSource {
 
   /** How long a stop waits for the disk. */
   private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
-
-  /** One writes, while the other compresses and deletes old files. */
-  private static final int THREADS = 2;
 
   /** The number of the header in all responses that have one. */
   private static final int HEADER = 1;
@@ -72,33 +72,43 @@ public final class AuditLog implements MetricsSource {
   private final boolean reads;
   private final List<ByteString> excluded;
   private final AuditFile file;
-  private final ScheduledExecutorService threads;
+  private final ScheduledExecutorService writer;
 
-  private AuditLog(AuditSettings settings, AuditFile file, ScheduledExecutorService threads) {
+  private AuditLog(AuditSettings settings, AuditFile file, ScheduledExecutorService writer) {
     this.reads = settings.reads();
     this.excluded = settings.excludedKeys().stream().map(ByteString::copyFromUtf8).toList();
     this.file = file;
-    this.threads = threads;
+    this.writer = writer;
   }
 
   /** Opens or creates the file; a member that cannot do so does not start. */
   public static AuditLog open(AuditSettings settings) throws StartException {
-    ScheduledExecutorService threads = Executors.newScheduledThreadPool(THREADS, AuditLog::daemon);
+    ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor(AuditLog::daemon);
+    // Compression must not delay the writer. This thread ends when it is idle.
+    Executor cleaner =
+        new ThreadPoolExecutor(
+            0,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(1),
+            AuditLog::daemon,
+            new ThreadPoolExecutor.DiscardPolicy());
     RotatedFiles old =
-        new RotatedFiles(settings.file(), settings.rotation(), Clock.systemUTC(), threads);
+        new RotatedFiles(settings.file(), settings.rotation(), Clock.systemUTC(), cleaner);
     AuditFile file = new AuditFile(settings.file(), settings.rotation().bytesMax(), old);
     try {
       file.prepare();
     } catch (IOException e) {
-      threads.shutdown();
+      writer.shutdown();
       throw new StartException(
           "cannot open the audit log " + settings.file() + ": " + FileErrors.reason(e), e);
     }
     long millis = WRITE_INTERVAL.toMillis();
     var unused =
-        threads.scheduleWithFixedDelay(
+        writer.scheduleWithFixedDelay(
             () -> file.flush(false), millis, millis, TimeUnit.MILLISECONDS);
-    return new AuditLog(settings, file, threads);
+    return new AuditLog(settings, file, writer);
   }
 
   private static Thread daemon(Runnable task) {
@@ -120,9 +130,9 @@ public final class AuditLog implements MetricsSource {
 
   /** Writes and syncs what is queued, for at most {@link #CLOSE_MAX}. Call it once. */
   public CompletionStage<Void> close() {
-    return CompletableFuture.runAsync(() -> file.flush(true), threads)
+    return CompletableFuture.runAsync(() -> file.flush(true), writer)
         .completeOnTimeout(null, CLOSE_MAX.toMillis(), TimeUnit.MILLISECONDS)
-        .thenRun(threads::shutdown);
+        .thenRun(writer::shutdown);
   }
 
   boolean covers(Subject subject, Outcome outcome) {
@@ -132,7 +142,9 @@ public final class AuditLog implements MetricsSource {
   void add(Request request, String user, Result result) {
     try {
       AuditLine line = line(request, user, result);
-      if (result.outcome() == Outcome.REFUSED || !line.isWithin(excluded)) {
+      if (result.outcome() == Outcome.REFUSED) {
+        file.addRefusal(line.finish());
+      } else if (!line.isWithin(excluded)) {
         file.add(line.finish());
       }
     } catch (RuntimeException e) {

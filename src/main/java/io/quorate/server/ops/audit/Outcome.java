@@ -24,7 +24,11 @@ enum Outcome {
           EtcdError.UNHEALTHY.text(),
           QuarantinedException.REFUSAL,
           MemberState.NOT_CAUGHT_UP,
-          AuthRequests.noPassword().text());
+          AuthRequests.noPassword().text(),
+          "election: not leader",
+          "election: no leader",
+          "\"leader\" field must be provided",
+          "bcrypt: password length exceeds 72 bytes");
 
   /** How the errors for requests that cannot be decoded begin. */
   private static final String MALFORMED = "grpc: ";

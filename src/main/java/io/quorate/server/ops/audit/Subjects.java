@@ -281,7 +281,7 @@ final class Subjects {
       case "Lock" ->
           operation(LockRequest.parser(), r -> Operation.write("lock", r.getName(), r.getLease()));
       case "Unlock" ->
-          operation(UnlockRequest.parser(), r -> Operation.write("delete", r.getKey(), 0));
+          operation(UnlockRequest.parser(), r -> Operation.write("unlock", r.getKey(), 0));
       case "Campaign" ->
           operation(
               CampaignRequest.parser(),
@@ -292,7 +292,7 @@ final class Subjects {
               r -> Operation.write("put", r.getLeader().getKey(), r.getLeader().getLease()));
       case "Resign" ->
           operation(
-              ResignRequest.parser(), r -> Operation.write("delete", r.getLeader().getKey(), 0));
+              ResignRequest.parser(), r -> Operation.write("resign", r.getLeader().getKey(), 0));
       case "Leader", "Observe" -> read(LeaderRequest.parser(), "leader", LeaderRequest::getName);
       default -> CHANGE;
     };

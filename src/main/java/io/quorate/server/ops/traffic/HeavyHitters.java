@@ -59,7 +59,7 @@ final class HeavyHitters<N extends Comparable<N>> {
     }
   }
 
-  /** The {@code limit} names with the most calls in all of {@code parts}, and the rest. */
+  /** The {@code limit} heaviest names in all of {@code parts}, and the rest. */
   static <N extends Comparable<N>> LoadTable table(
       List<HeavyHitters<N>> parts, int limit, Function<N, ByteString> encoded) {
     Map<N, Tally> sums = new HashMap<>();
@@ -69,12 +69,11 @@ final class HeavyHitters<N extends Comparable<N>> {
       part.rows.forEach(
           (name, row) -> sums.computeIfAbsent(name, none -> new Tally()).add(row.tally()));
     }
-    Comparator<Tally> byLoad = Comparator.comparingLong(Tally::calls);
     List<Map.Entry<N, Tally>> sorted =
         sums.entrySet().stream()
             .sorted(
                 Map.Entry.<N, Tally>comparingByValue(
-                        byLoad.thenComparingLong(Tally::weight).reversed())
+                        Comparator.comparingLong(Tally::weight).reversed())
                     .thenComparing(Map.Entry.comparingByKey()))
             .toList();
     LoadTable.Builder table = LoadTable.newBuilder();

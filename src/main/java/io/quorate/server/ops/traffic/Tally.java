@@ -29,10 +29,6 @@ final class Tally {
     responseBytes += more.responseBytes;
   }
 
-  long calls() {
-    return calls;
-  }
-
   /** Calls and bytes in one number, since either can be what loads a member. */
   long weight() {
     return calls * CALL_BYTES + requestBytes + responseBytes;

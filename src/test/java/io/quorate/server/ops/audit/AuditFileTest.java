@@ -58,7 +58,7 @@ class AuditFileTest {
     byte[] line = line(0);
     IntStream.range(0, room).forEach(i -> file.add(line));
     file.add(new byte[LINE_BYTES + 1]);
-    file.add(line(1));
+    file.add(new byte[LINE_BYTES + 1]);
     file.flush(false);
     file.add(line(2));
     file.flush(false);
@@ -68,6 +68,21 @@ class AuditFileTest {
     assertThat(lines.get(room)).matches("\\{\"ts\":\"[-0-9T:]{19}\\.\\d{6}Z\",\"dropped\":2}");
     assertThat(file.dropped().value()).isEqualTo(2);
     assertThat(file.written().value()).isEqualTo(room + 1);
+  }
+
+  @Test
+  void refusalsLeaveRoomForOtherLines() throws IOException {
+    Path path = dir.resolve("a.log");
+    AuditFile file = open(path, Long.MAX_VALUE);
+    int lines = AuditFile.QUEUE_BYTES_MAX / LINE_BYTES;
+    byte[] refusal = line(0);
+    IntStream.range(0, lines).forEach(i -> file.addRefusal(refusal));
+    file.add(line(1));
+    file.flush(false);
+
+    List<String> written = Files.readAllLines(path);
+    assertThat(written.get(lines / 2)).isEqualTo(text(1));
+    assertThat(written.get(lines / 2 + 1)).endsWith("\"dropped\":" + lines / 2 + "}");
   }
 
   @Test

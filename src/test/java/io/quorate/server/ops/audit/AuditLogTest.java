@@ -184,6 +184,7 @@ class AuditLogTest {
     gateway("election/proclaim", leader + ",'value':'%s'}", "e", "e/a", SECRET);
     gateway("election/leader", "{'name':'%s'}", "e");
     gateway("election/resign", leader + "}", "e", "e/a");
+    gateway("election/proclaim", leader + "}", "e", "e/a");
 
     assertThat(summaries())
         .containsExactly(
@@ -191,13 +192,14 @@ class AuditLogTest {
             "Put ok {revision:2,writes:[{op:put,key:json}]}",
             "Put ok {revision:3,writes:[{op:put,key:web}]}",
             "Lock ok {revision:4,writes:[{op:lock,key:l,lease:a}]}",
-            "Unlock ok {revision:5,writes:[{op:delete,key:l/a}]}",
+            "Unlock ok {revision:5,writes:[{op:unlock,key:l/a}]}",
             "Lock refused {error:etcdserver: requested lease not found,"
                 + "writes:[{op:lock,key:l,lease:b}]}",
             "Campaign ok {revision:6,writes:[{op:campaign,key:e,lease:a}]}",
             "Proclaim ok {revision:7,writes:[{op:put,key:e/a,lease:a}]}",
             "Leader ok {revision:7,reads:[{op:leader,key:e}]}",
-            "Resign ok {revision:8,writes:[{op:delete,key:e/a}]}");
+            "Resign ok {revision:8,writes:[{op:resign,key:e/a}]}",
+            "Proclaim refused {error:election: not leader,writes:[{op:put,key:e/a,lease:a}]}");
   }
 
   @Test

@@ -46,9 +46,8 @@ class LoadWindowTest {
     LoadTable table = window.report(Integer.MAX_VALUE, at(0)).getPrefixes();
     assertThat(names(table))
         .hasSizeLessThanOrEqualTo(HeavyHitters.NAMES_MAX)
-        .startsWith("heavy")
-        .contains("watched");
-    assertThat(table.getRows(0).getCalls()).isBetween(900L, 1000L);
+        .startsWith("watched", "heavy");
+    assertThat(table.getRows(1).getCalls()).isBetween(900L, 1000L);
     long inRows = table.getRowsList().stream().mapToLong(Load::getCalls).sum();
     assertThat(inRows + table.getOther().getCalls())
         .isEqualTo(100_000 + 10 * HeavyHitters.NAMES_MAX);

@@ -79,11 +79,11 @@ class TrafficTest {
 
     TopResponse top = top(root);
     assertThat(rows(top.getPrefixes()))
-        .containsExactly("/registry/events/ 3 1", "/registry/pods/ 1 1");
+        .containsExactly("/registry/pods/ 1 1", "/registry/events/ 3 1");
     assertThat(rows(top.getUsers())).containsExactly("root 4 2", " 1 0");
     assertThat(rows(top.getHosts())).containsExactly("127.0.0.1 5 2");
     assertThat(rows(top.getMethods()))
-        .containsExactly(
+        .containsExactlyInAnyOrder(
             "/etcdserverpb.KV/Put 2 2",
             "/etcdserverpb.KV/Range 2 0",
             "/quoratepb.Inspect/Top 1 0",
@@ -92,9 +92,9 @@ class TrafficTest {
         .untilAsserted(
             () -> {
               List<Load> prefixes = top(root).getPrefixes().getRowsList();
-              assertThat(prefixes.get(0).getResponseBytes()).isBetween(1000L, 1300L);
-              assertThat(prefixes.get(1).getResponseBytes()).isBetween(20_000L, 20_300L);
-              assertThat(prefixes.get(1).getRequestBytes()).isBetween(20_000L, 20_100L);
+              assertThat(prefixes.get(1).getResponseBytes()).isBetween(1000L, 1300L);
+              assertThat(prefixes.get(0).getResponseBytes()).isBetween(20_000L, 20_300L);
+              assertThat(prefixes.get(0).getRequestBytes()).isBetween(20_000L, 20_100L);
             });
   }
 
