@@ -278,6 +278,7 @@ final class Layers {
                   "proto",
                   "client",
                   "net.dns",
+                  "tools.inspect",
                   "tools.values",
                   "tools.cli")),
           Map.entry(

@@ -3,6 +3,7 @@ package io.quorate.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
@@ -183,6 +184,7 @@ class QuotaTest {
           }
         };
     log.start();
+    logger.setLevel(Level.INFO);
     logger.addAppender(log);
     try {
       start();

@@ -205,7 +205,8 @@ class OfflineToolsTest {
       assertThat(run("dump", what, data, "--decode", "-w=json")).isZero();
       assertThat(out.toString())
           .contains(
-              ",\"decoded\":[{\"format\":\"text\",\"description\":\"text\",\"text\":\"value\"}]}\n");
+              ",\"decoded\":[{\"format\":\"text\",\"description\":\"text\","
+                  + "\"text\":\"value\"}]}\n");
     }
   }
 

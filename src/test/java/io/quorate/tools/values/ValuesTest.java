@@ -147,8 +147,8 @@ class ValuesTest {
   @Test
   void aParserOfYamlReadsBackAnyString() {
     String[] parts =
-        ("a|1|0|.|-|+|e|_|:| |  |#|\n|\n\n|\t|\r|\"|'|\\|{|[|,|?|&|*|!|>|%|@|~|=|<<|yes|null|0x|.inf"
-                + "|---|...|2026-01-02|T03:04:05Z|\u0085|\u2028|\u00a0|\033|ä|🙂")
+        ("a|1|0|.|-|+|e|_|:| |  |#|\n|\n\n|\t|\r|\"|'|\\|{|[|,|?|&|*|!|>|%|@|~|=|<<|yes|null|0x"
+                + "|.inf|---|...|2026-01-02|T03:04:05Z|\u0085|\u2028|\u00a0|\033|ä|🙂")
             .split("\\|");
     Random random = new Random(1);
     org.yaml.snakeyaml.Yaml parser = new org.yaml.snakeyaml.Yaml();
