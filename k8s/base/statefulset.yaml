@@ -27,7 +27,8 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests:
-            # Twice the quota, since a received snapshot lies beside the old store, and the log.
+            # Four times the quota. To fill the quota, a member may need 480 MiB more; see
+            # docs/operate/sizing.md#disk. The size cannot be changed in an existing StatefulSet.
             storage: 16Gi
   template:
     metadata:

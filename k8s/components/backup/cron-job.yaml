@@ -71,6 +71,7 @@ spec:
                   memory: 1Gi
               securityContext:
                 allowPrivilegeEscalation: false
+                privileged: false
                 readOnlyRootFilesystem: true
                 capabilities:
                   drop: [ALL]

@@ -58,7 +58,7 @@ public final class StubKubernetes implements AutoCloseable {
     server.start();
   }
 
-  /** Sets the response for {@code path}, which includes the query. */
+  /** Sets the response for {@code path}, which includes the query. Null is a refusal. */
   public void answers(String path, Supplier<String> json) {
     answers.put(path, json);
   }
@@ -87,14 +87,14 @@ public final class StubKubernetes implements AutoCloseable {
   private void answer(HttpExchange call) throws IOException {
     try (call) {
       String token = call.getRequestHeaders().getFirst("Authorization");
-      Supplier<String> json = answers.get(call.getRequestURI().toString());
+      String json = answers.getOrDefault(call.getRequestURI().toString(), () -> null).get();
       if (!("Bearer " + TOKEN).equals(token)) {
         send(call, 401, "{\"kind\":\"Status\",\"message\":\"Unauthorized\"}");
       } else if (json == null) {
         send(call, 403, "{\"kind\":\"Status\",\"message\":\"forbidden\"}");
       } else {
         asked.incrementAndGet();
-        send(call, 200, json.get());
+        send(call, 200, json);
       }
     }
   }

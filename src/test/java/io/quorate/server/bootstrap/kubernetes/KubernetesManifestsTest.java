@@ -1,5 +1,7 @@
 package io.quorate.server.bootstrap.kubernetes;
 
+import static io.quorate.server.bootstrap.kubernetes.Node.documents;
+import static io.quorate.server.bootstrap.kubernetes.Node.present;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.BadValueException;
@@ -7,7 +9,6 @@ import io.quorate.server.Version;
 import io.quorate.server.config.Flag;
 import io.quorate.server.config.FlagTable;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,13 +20,9 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
 
 /**
  * Checks that the manifests are consistent with each other and with the program. Only an API server
@@ -41,68 +38,6 @@ class KubernetesManifestsTest {
   private final Node pod = set.at("spec", "template", "spec");
   private final Node container = pod.at("containers").items().get(0);
   private final Map<String, String> flags = flags(container);
-
-  /** A value of a YAML document, with its path for error messages. */
-  private record Node(String path, Object value) {
-    Node at(String... keys) {
-      Node node = this;
-      for (String key : keys) {
-        node = present(node.find(key), node.path + "." + key);
-      }
-      return node;
-    }
-
-    @Nullable Node find(String key) {
-      Object found = value instanceof Map<?, ?> map ? map.get(key) : null;
-      return found == null ? null : new Node(path + "." + key, found);
-    }
-
-    List<Node> items() {
-      List<Node> items = new ArrayList<>();
-      assertThat(value).as(path).isInstanceOf(List.class);
-      for (Object item : (List<?>) value) {
-        items.add(new Node(path + "[" + items.size() + "]", item));
-      }
-      return items;
-    }
-
-    String text() {
-      return String.valueOf(value);
-    }
-
-    int number() {
-      assertThat(value).as(path).isInstanceOf(Integer.class);
-      return (Integer) value;
-    }
-
-    /** The item whose {@code key} is {@code wanted}. */
-    Node item(String key, String wanted) {
-      List<Node> found =
-          items().stream().filter(item -> item.at(key).text().equals(wanted)).toList();
-      assertThat(found).as(path + " with " + key + " " + wanted).hasSize(1);
-      return found.get(0);
-    }
-  }
-
-  private static <T> T present(@Nullable T value, String what) {
-    if (value == null) {
-      throw new AssertionError(what + " is missing");
-    }
-    return value;
-  }
-
-  private static List<Node> documents(Path file) {
-    List<Node> documents = new ArrayList<>();
-    try {
-      Yaml yaml = new Yaml(new SafeConstructor(new LoaderOptions()));
-      for (Object document : yaml.loadAll(Files.readString(file))) {
-        documents.add(new Node(file.toString(), document));
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return documents;
-  }
 
   private static List<Node> base() {
     return documents(BASE.resolve("kustomization.yaml")).get(0).at("resources").items().stream()
@@ -356,6 +291,11 @@ class KubernetesManifestsTest {
       Node image = images.item("name", container.at("image").text());
       assertThat(image.at("newTag").text()).isEqualTo(Version.QUORATE);
     }
+    Node chart = documents(Helm.CHART.resolve("Chart.yaml")).get(0);
+    assertThat(chart.at("version").text()).isEqualTo(Version.QUORATE);
+    assertThat(chart.at("appVersion").text()).isEqualTo(Version.QUORATE);
+    Node compose = documents(Path.of("compose.yaml")).get(0);
+    assertThat(compose.at("x-member", "image").text()).isEqualTo("quorate:" + Version.QUORATE);
     String jib = Files.readString(K8S.resolve("image/pom.xml"));
     String docker = Files.readString(Path.of("Dockerfile"));
     int user = pod.at("securityContext", "runAsUser").number();
@@ -367,7 +307,10 @@ class KubernetesManifestsTest {
   @Test
   void everyFileIsYaml() throws IOException {
     try (Stream<Path> files = Files.walk(K8S)) {
-      List<Path> yaml = files.filter(file -> file.toString().endsWith(".yaml")).toList();
+      List<Path> yaml =
+          files
+              .filter(file -> file.toString().endsWith(".yaml") && !file.startsWith(Helm.CHART))
+              .toList();
       assertThat(yaml).hasSizeGreaterThan(10);
       yaml.forEach(file -> documents(file).forEach(node -> node.at("kind")));
     }

@@ -1,5 +1,7 @@
 package io.quorate.server.bootstrap.kubernetes;
 
+import static io.quorate.server.bootstrap.kubernetes.Helm.failed;
+import static io.quorate.server.bootstrap.kubernetes.Helm.passed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.chaos.ChaosMain;
@@ -15,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -290,6 +293,31 @@ class StatefulSetIT {
     set.scale(2);
     set.awaitReady();
     awaitNames("quorate-0", "quorate-1");
+  }
+
+  @Test
+  void passwordJobOfTheChartLocksNobodyOut() throws Exception {
+    String values = "replicaCount=1,tls.mode=none,auth.rbac.create=true,auth.rbac.existingSecret=s";
+    List<Node> chart = new Helm(folder).template("--set", values);
+    Node test = Node.only(chart, "Pod").at("spec");
+    Node password = Node.only(chart, "Job").at("spec", "template", "spec");
+    Containers pods = set.containers();
+    set.apply(chart);
+    set.awaitReady();
+    pods.putSecret("s", Map.of("password", "from a file\n"));
+    assertThat(failed(pods.run(password))).contains("has a line feed");
+
+    // As an interrupted job with another password leaves it.
+    Map<String, String> odd = Map.of("password", "-n a:b \\t'\"$(c) $HOME %s *");
+    pods.putSecret("s", odd);
+    passed(pods.ctl(test, "user", "add", "root:earlier"));
+    passed(pods.run(password));
+    pods.putSecret("s", Map.of("password", "wrong"));
+    assertThat(failed(pods.run(password))).contains("another root password");
+    failed(pods.run(test));
+
+    pods.putSecret("s", odd);
+    assertThat(passed(pods.run(test))).contains("is healthy", "Status: true");
   }
 
   /** Waits, since a member publishes its name a moment after it became a voter. */

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates the controller of a StatefulSet with parallel pod management, and the kubelet. Pods are
- * processes with the flags of {@code k8s/base}. Each keeps its name and volume, but has a new peer
- * address after each start. The kubelet restarts a process that exits. A deleted pod gets SIGTERM
- * and the grace period of the manifest. For one thread.
+ * processes with the flags of {@code k8s/base}, or as the chart renders them. Each keeps its name
+ * and volume, but has a new peer address after each start. The kubelet restarts a process that
+ * exits. A deleted pod gets SIGTERM and the grace period of the manifest. For one thread.
  */
 final class StatefulSetSimulator implements AutoCloseable {
   static final String SET = "quorate";
@@ -45,10 +45,13 @@ final class StatefulSetSimulator implements AutoCloseable {
   private final List<String> command;
   private final StubKubernetes api;
   private final Path hosts;
+  private final Containers containers;
   private final TreeMap<Integer, Pod> pods = new TreeMap<>();
   private final Map<String, String> addresses = new TreeMap<>();
   private final AtomicInteger addressesGiven = new AtomicInteger();
   private volatile int replicas;
+  private volatile @Nullable Node template;
+  private volatile boolean exists = true;
 
   /** Creates a set without pods. */
   StatefulSetSimulator(Path folder, List<String> command) throws Exception {
@@ -56,9 +59,31 @@ final class StatefulSetSimulator implements AutoCloseable {
     this.command = List.copyOf(command);
     this.api = new StubKubernetes(folder.resolve("kubernetes"));
     this.hosts = folder.resolve("hosts");
+    this.containers = new Containers(folder, hosts);
     api.answers(
         "/apis/apps/v1/namespaces/" + StubKubernetes.NAMESPACE + "/statefulsets/quorate",
-        () -> "{\"kind\":\"StatefulSet\",\"spec\":{\"replicas\":" + replicas + "}}");
+        () ->
+            exists ? "{\"kind\":\"StatefulSet\",\"spec\":{\"replicas\":" + replicas + "}}" : null);
+  }
+
+  /** Applies a rendered chart, whose pods replace the built-in ones. Keeps all volumes. */
+  void apply(List<Node> objects) {
+    containers.createSecrets(objects);
+    Node spec = Node.only(objects, "StatefulSet").at("spec");
+    template = spec.at("template", "spec");
+    exists = true;
+    scale(spec.at("replicas").number(), false);
+  }
+
+  /** Deletes the StatefulSet and then its pods, like {@code helm uninstall}. */
+  void uninstall() {
+    exists = false;
+    scale(0, false);
+  }
+
+  /** Runs other pods, for which the service leads to the first member. */
+  Containers containers() {
+    return containers;
   }
 
   /** Scales like {@code kubectl scale}. Deletes surplus pods together, with their volumes. */
@@ -167,7 +192,7 @@ final class StatefulSetSimulator implements AutoCloseable {
 
   /** The client endpoint of a pod, which never changes. */
   static String endpoint(int ordinal) {
-    return "127.0.7." + (1 + ordinal) + ":2379";
+    return "127.0.7." + (1 + ordinal) + ":" + Containers.port(2379);
   }
 
   void awaitReady() {
@@ -185,11 +210,14 @@ final class StatefulSetSimulator implements AutoCloseable {
     }
   }
 
-  private static boolean isReady(int ordinal) {
+  private boolean isReady(int ordinal) {
+    Node pod = template;
+    String url =
+        pod == null
+            ? "http://" + endpoint(ordinal) + "/readyz"
+            : Containers.readinessUrl(pod, pods.get(ordinal).address);
     try {
-      HttpURLConnection asked =
-          (HttpURLConnection)
-              URI.create("http://" + endpoint(ordinal) + "/readyz").toURL().openConnection();
+      HttpURLConnection asked = (HttpURLConnection) URI.create(url).toURL().openConnection();
       asked.setConnectTimeout(HTTP_MILLIS_MAX);
       asked.setReadTimeout(HTTP_MILLIS_MAX);
       return asked.getResponseCode() == OK;
@@ -221,6 +249,9 @@ final class StatefulSetSimulator implements AutoCloseable {
     StringBuilder lines = new StringBuilder("127.0.0.1 localhost\n");
     addresses.forEach(
         (name, at) -> lines.append(at).append(' ').append(name + "." + DOMAIN).append('\n'));
+    if (addresses.containsKey(SET + "-0")) {
+      lines.append(addresses.get(SET + "-0") + " " + SET + "\n");
+    }
     try {
       Path next = Files.writeString(folder.resolve("hosts.next"), lines);
       Files.move(next, hosts, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -244,6 +275,7 @@ final class StatefulSetSimulator implements AutoCloseable {
     private final Thread kubelet;
     private final CountDownLatch unwanted = new CountDownLatch(1);
     private volatile @Nullable Process process;
+    private volatile String address = nextAddress();
 
     Pod(int ordinal) {
       this.ordinal = ordinal;
@@ -255,9 +287,9 @@ final class StatefulSetSimulator implements AutoCloseable {
     private void live() {
       try {
         do {
-          String address = "127.0.8." + (1 + addressesGiven.getAndIncrement() % ADDRESSES);
+          address = nextAddress();
           publish(name, address);
-          Process started = start(address);
+          Process started = start();
           process = started;
           if (unwanted.getCount() == 0) {
             started.destroy();
@@ -272,7 +304,22 @@ final class StatefulSetSimulator implements AutoCloseable {
       }
     }
 
-    private Process start(String address) throws IOException {
+    private String nextAddress() {
+      return "127.0.8." + (1 + addressesGiven.getAndIncrement() % ADDRESSES);
+    }
+
+    private Process start() throws IOException {
+      Node pod = template;
+      List<String> line =
+          pod == null ? builtIn() : containers.member(pod, name, address, volume(ordinal), api);
+      File log = logFile(ordinal).toFile();
+      return new ProcessBuilder(line)
+          .redirectErrorStream(true)
+          .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
+          .start();
+    }
+
+    private List<String> builtIn() {
       List<String> line = new ArrayList<>(List.of("env"));
       List<String> options = new ArrayList<>(api.properties());
       options.add("-Djdk.net.hosts.file=" + hosts);
@@ -286,15 +333,11 @@ final class StatefulSetSimulator implements AutoCloseable {
               "--data-dir=" + volume(ordinal).resolve("data"),
               "--listen-client-urls=http://" + endpoint(ordinal),
               "--advertise-client-urls=http://" + endpoint(ordinal),
-              "--listen-peer-urls=http://" + address + ":2380",
-              "--initial-advertise-peer-urls=http://" + host + ":2380",
+              "--listen-peer-urls=http://" + address + ":" + Containers.port(2380),
+              "--initial-advertise-peer-urls=http://" + host + ":" + Containers.port(2380),
               "--stateful-set=" + SET,
               "--replace-lost-member"));
-      File log = logFile(ordinal).toFile();
-      return new ProcessBuilder(line)
-          .redirectErrorStream(true)
-          .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
-          .start();
+      return line;
     }
 
     void askToStop() {

@@ -1,0 +1,92 @@
+{{- /* Two CAs, so that no client can connect as a member. The wildcard fits any number of pods. */ -}}
+{{- $name := include "quorate.name" . }}
+{{- $service := printf "%s.%s.svc" $name .Release.Namespace }}
+{{- $pods := printf "*.%s-peers.%s.svc" $name .Release.Namespace }}
+{{- $domain := print "." .Values.clusterDomain }}
+{{- $client := dict "id" "client" "cn" "quorate" "usages" (list "server auth") "ips" (list "127.0.0.1") "names" (list "localhost" $name $service (print $service $domain) $pods (print $pods $domain)) }}
+{{- $user := dict "id" "user" "cn" "quorate-user" "usages" (list "client auth") "ips" list "names" list }}
+{{- $peer := dict "id" "peer" "cn" "quorate-peer" "usages" (list "server auth" "client auth") "ips" list "names" (list $pods) }}
+{{- $authorities := dict "client" (list $client $user) "peer" (list $peer) }}
+
+{{- if eq .Values.tls.mode "generated" }}
+{{- $days := 3650 }}
+{{- range $authority, $certificates := $authorities }}
+{{- $found := list }}
+{{- range $certificates }}
+{{- $secret := include "quorate.tlsSecret" (list $ .id) }}
+{{- if lookup "v1" "Secret" $.Release.Namespace $secret }}{{ $found = append $found $secret }}{{ end }}
+{{- end }}
+{{- if not $found }}
+{{- /* The key of the CA is stored nowhere. */}}
+{{- $ca := genCA (printf "quorate-%s-ca" $authority) $days }}
+{{- range $certificates }}
+{{- $issued := genSignedCert .cn .ips .names $days $ca }}
+---
+{{ include "quorate.secretOnce" (list $ (include "quorate.tlsSecret" (list $ .id))) }}
+type: kubernetes.io/tls
+data:
+  ca.crt: {{ b64enc $ca.Cert }}
+  tls.crt: {{ b64enc $issued.Cert }}
+  tls.key: {{ b64enc $issued.Key }}
+{{- end }}
+{{- else if lt (len $found) (len $certificates) }}
+{{- fail (printf "only %s is left of the secrets of the client CA; restore the other, or delete this one too and give all clients new certificates" (first $found)) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- if eq .Values.tls.mode "certManager" }}
+---
+apiVersion: cert-manager.io/v1
+kind: Issuer
+metadata:
+  {{- include "quorate.metadata" (list . "-self-signed") | nindent 2 }}
+spec:
+  selfSigned: {}
+{{- range $authority, $certificates := $authorities }}
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  {{- include "quorate.metadata" (list $ (printf "-%s-ca" $authority)) | nindent 2 }}
+spec:
+  isCA: true
+  commonName: quorate-{{ $authority }}-ca
+  secretName: {{ $name }}-{{ $authority }}-ca
+  duration: 87600h
+  privateKey:
+    algorithm: ECDSA
+  issuerRef:
+    name: {{ $name }}-self-signed
+---
+apiVersion: cert-manager.io/v1
+kind: Issuer
+metadata:
+  {{- include "quorate.metadata" (list $ (print "-" $authority)) | nindent 2 }}
+spec:
+  ca:
+    secretName: {{ $name }}-{{ $authority }}-ca
+{{- range $certificates }}
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  {{- include "quorate.metadata" (list $ (printf "-%s-tls" .id)) | nindent 2 }}
+spec:
+  commonName: {{ .cn }}
+  secretName: {{ include "quorate.tlsSecret" (list $ .id) | quote }}
+  privateKey:
+    algorithm: ECDSA
+    rotationPolicy: Always
+  usages: {{ prepend .usages "digital signature" | toJson }}
+  {{- with .names }}
+  dnsNames: {{ toJson . }}
+  {{- end }}
+  {{- with .ips }}
+  ipAddresses: {{ toJson . }}
+  {{- end }}
+  issuerRef:
+    name: {{ $name }}-{{ $authority }}
+{{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,17 @@
+{{- $script := "quorate ctl \"$@\" endpoint health --cluster" }}
+{{- if .Values.auth.rbac.create }}
+{{- $script = print $script " && quorate ctl \"$@\" auth status | grep 'Status: true'" }}
+{{- end -}}
+# Passes if every member can read with a majority, and the cluster demands the password, if any.
+apiVersion: v1
+kind: Pod
+metadata:
+  name: {{ include "quorate.name" . }}-test
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    # Not that of the members, which services select.
+    app.kubernetes.io/name: {{ include "quorate.name" . }}-test
+  annotations:
+    helm.sh/hook: test
+spec:
+  {{- include "quorate.script" (list . "test" $script) | nindent 2 }}

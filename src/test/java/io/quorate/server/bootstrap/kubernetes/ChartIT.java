@@ -1,0 +1,291 @@
+package io.quorate.server.bootstrap.kubernetes;
+
+import static io.quorate.server.bootstrap.kubernetes.Helm.failed;
+import static io.quorate.server.bootstrap.kubernetes.Helm.passed;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.testkit.ProgramRunner.Result;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.yaml.snakeyaml.Yaml;
+
+/** Installs the chart in a real kube-apiserver. {@link StatefulSetIT} runs its pods. */
+@Tag("clusters")
+class ChartIT {
+  private static final String CHART = Helm.CHART.toString();
+  private static final String PASSWORD = "--set=auth.rbac.create=true";
+  private static final String EXTRAS =
+      "backup.enabled=true,metrics.enabled=true,metrics.prometheusRule.enabled=true,"
+          + "metrics.dashboard.enabled=true,metrics.labels.release=prometheus";
+  private static final String KINDS =
+      "statefulsets,services,serviceaccounts,roles,rolebindings,poddisruptionbudgets,cronjobs,"
+          + "networkpolicies,configmaps,issuers,certificates,servicemonitors,prometheusrules";
+  private static final String COMPLETE =
+      """
+      {"status": {"startTime": "2020-01-01T00:00:00Z", "completionTime": "2020-01-01T00:00:01Z",
+        "succeeded": 1, "conditions": [{"type": "SuccessCriteriaMet", "status": "True"},
+          {"type": "Complete", "status": "True"}]}}
+      """;
+  private static final AtomicInteger NAMESPACES = new AtomicInteger();
+
+  private static Helm programs;
+  private static ApiServer server;
+
+  private final String namespace = "test-" + NAMESPACES.incrementAndGet();
+
+  @BeforeAll
+  static void start(@TempDir Path folder) throws Exception {
+    List.of("helm", "kubectl").forEach(Helm::program);
+    programs = new Helm(folder);
+    server = new ApiServer(programs);
+    server.prepare();
+  }
+
+  @AfterAll
+  static void stop() {
+    if (server != null) {
+      server.close();
+    }
+  }
+
+  @BeforeEach
+  void createNamespace() throws IOException {
+    String restricted = "pod-security.kubernetes.io/enforce: restricted";
+    passed(
+        apply(
+            "{apiVersion: v1, kind: Namespace, metadata: {name: %s, labels: {%s}}}"
+                .formatted(namespace, restricted)));
+  }
+
+  private Result run(String program, String... words) {
+    return programs.run(
+        program,
+        Stream.concat(Stream.of(words), Stream.of("--namespace=" + namespace))
+            .toArray(String[]::new));
+  }
+
+  private Result apply(String yaml) throws IOException {
+    Path file = Files.writeString(programs.home().resolve("apply.yaml"), yaml);
+    return run("kubectl", "apply", "-f", file.toString());
+  }
+
+  /** Runs Helm, and completes its jobs in place of the controller. */
+  private Result helm(String... words) {
+    CompletableFuture<Result> helm = CompletableFuture.supplyAsync(() -> run("helm", words));
+    Awaitility.await("helm")
+        .atMost(Helm.WITHIN)
+        .until(
+            () -> {
+              passed(run("kubectl", "get", "jobs", "-o", "name"))
+                  .lines()
+                  .forEach(
+                      job -> run("kubectl", "patch", job, "--subresource=status", "-p", COMPLETE));
+              return helm.isDone();
+            });
+    assertThat(helm.join().output()).doesNotContain("would violate", "unknown field");
+    return helm.join();
+  }
+
+  private List<Node> get(String kinds) {
+    return Helm.objects(run("kubectl", "get", kinds, "-o", "yaml")).get(0).items("items");
+  }
+
+  /** The contents of all secrets but Helm's own. */
+  private Map<String, Object> secrets() {
+    Map<String, Object> secrets = new TreeMap<>();
+    get("secrets").forEach(each -> secrets.put(each.name(), each.at("data").value()));
+    secrets.keySet().removeIf(name -> name.startsWith("sh.helm."));
+    return secrets;
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "replicaCount=3",
+        "replicaCount=1,tls.mode=none,networkPolicy.enabled=false," + EXTRAS,
+        "replicaCount=5,tls.mode=certManager,auth.rbac.create=true," + EXTRAS,
+        "tls.mode=existing,tls.peerSecret=mine,auth.rbac.create=true,auth.rbac.existingSecret=s,"
+            + "backup.enabled=true,backup.serviceAccountName=s3,persistence.storageClass=-,"
+            + "nodeSelector.disk=ssd,tolerations[0].operator=Exists,podLabels.a=b,"
+            + "podAnnotations.a=b,podSecurityContext.runAsUser=null,image.pullSecrets[0]=pull,"
+            + "extraEnvVars[0].name=QUORATE_JAVA_OPTS,extraEnvVars[0].value=-Da=b"
+      })
+  void installsUpgradesAndUninstalls(String values) {
+    passed(run("helm", "lint", "--strict", CHART, "--set", values));
+    passed(helm("install", "a", CHART, "--set", values));
+    Map<String, Object> secrets = secrets();
+    passed(helm("upgrade", "a", CHART, "--reuse-values", "--set=image.tag=next,heap=256m"));
+    Node pod = Node.only(get(KINDS), "StatefulSet").at("spec", "template", "spec");
+    assertThat(Containers.container(pod).at("image").text()).isEqualTo("quorate:next");
+    String account =
+        "--as=system:serviceaccount:" + namespace + ":" + pod.at("serviceAccountName").text();
+    passed(run("kubectl", "get", "statefulset/a-quorate", account));
+    passed(run("helm", "uninstall", "a"));
+    assertThat(get(KINDS)).isEmpty();
+    assertThat(secrets()).isEqualTo(secrets);
+  }
+
+  @Test
+  void secretsAreCreatedOnceAndNeverReplaced() throws IOException {
+    passed(helm("install", "a", CHART, PASSWORD));
+    assertThat(secrets()).hasSize(4);
+    // As after "user passwd root".
+    passed(
+        run(
+            "kubectl",
+            "patch",
+            "secret/a-quorate-root",
+            "-p",
+            "{\"stringData\":{\"password\":\"new\"}}"));
+    Map<String, Object> secrets = secrets();
+    passed(
+        helm("upgrade", "a", CHART, PASSWORD, "--set=replicaCount=5,auth.rbac.rootPassword=new"));
+    assertThat(failed(helm("upgrade", "a", CHART, PASSWORD, "--set=auth.rbac.rootPassword=other")))
+        .contains("differs from the secret");
+    assertThat(failed(helm("upgrade", "a", CHART, "--reset-values"))).contains("auth disable");
+    passed(run("helm", "rollback", "a", "1"));
+    passed(run("helm", "uninstall", "a"));
+    passed(helm("install", "b", CHART, PASSWORD, "--set=fullnameOverride=a-quorate"));
+    assertThat(secrets()).isEqualTo(secrets);
+
+    passed(run("kubectl", "delete", "secret/a-quorate-user-tls"));
+    assertThat(failed(helm("upgrade", "b", CHART))).contains("only a-quorate-client-tls is left");
+    passed(run("kubectl", "delete", "secret/a-quorate-client-tls"));
+    passed(helm("upgrade", "b", CHART));
+    assertThat(secrets())
+        .containsOnlyKeys(secrets.keySet())
+        .containsEntry("a-quorate-peer-tls", secrets.get("a-quorate-peer-tls"));
+  }
+
+  @Test
+  void secondRenderingWithoutAClusterCannotReplaceSecrets() throws IOException {
+    passed(apply(rendered(PASSWORD)));
+    Map<String, Object> secrets = secrets();
+    assertThat(failed(apply(rendered(PASSWORD)))).contains("immutable");
+    passed(apply(rendered(PASSWORD + ",tls.mode=existing,auth.rbac.existingSecret=quorate-root")));
+    assertThat(secrets()).hasSize(4).isEqualTo(secrets);
+    // The API server refuses this too.
+    assertThat(failed(apply(rendered("--set=tls.mode=none"))))
+        .contains("updates to statefulset spec");
+  }
+
+  private String rendered(String flag) {
+    List<Node> objects = programs.template("--namespace=" + namespace, "--skip-tests", flag);
+    return new Yaml().dumpAll(objects.stream().map(Node::value).iterator());
+  }
+
+  @Test
+  void keptVolumesKeepTheirScheme() throws IOException {
+    passed(helm("install", "a", CHART, "--set=tls.mode=none"));
+    Node claim = get("statefulsets").get(0).at("spec").items("volumeClaimTemplates").get(0);
+    passed(apply(new Yaml().dump(claim.value()).replace("name: data", "name: data-a-quorate-0")));
+    passed(run("helm", "uninstall", "a"));
+    assertThat(failed(helm("install", "a", CHART))).contains("have http URLs");
+    passed(helm("install", "a", CHART, "--set=tls.mode=none"));
+  }
+
+  @Test
+  void upgradeThatForgetsTheNameStartsNoEmptyCluster() {
+    passed(helm("install", "a", CHART, "--set=fullnameOverride=store"));
+    assertThat(failed(helm("upgrade", "a", CHART, "--set=heap=1g")))
+        .contains("set fullnameOverride=store");
+    assertThat(get("statefulsets")).map(Node::name).containsExactly("store");
+  }
+
+  @Test
+  void volumesGrowAfterTheStatefulSetIsDeleted() {
+    passed(helm("install", "a", CHART));
+    failed(helm("upgrade", "a", CHART, "--set=persistence.size=32Gi"));
+    passed(run("kubectl", "delete", "statefulset/a-quorate"));
+    passed(helm("upgrade", "a", CHART, "--set=persistence.size=32Gi"));
+    assertThat(get("statefulsets").get(0).text()).contains("storage=32Gi");
+  }
+
+  @Test
+  void releasesWithLongNamesShareANamespace() {
+    for (String end : List.of("1", "2")) {
+      passed(helm("install", "a.b" + "c".repeat(49) + end, CHART, PASSWORD, "--set", EXTRAS));
+    }
+    assertThat(get("statefulsets"))
+        .map(set -> set.at("spec", "selector").value())
+        .hasSize(2)
+        .doesNotHaveDuplicates();
+    assertThat(secrets()).hasSize(8);
+  }
+
+  @Test
+  void helmTestWaitsForItsPod() {
+    passed(helm("install", "a", CHART));
+    CompletableFuture<Result> test = CompletableFuture.supplyAsync(() -> run("helm", "test", "a"));
+    String succeed = "--patch={\"status\":{\"phase\":\"Succeeded\"}}";
+    String[] patch = {"patch", "pod/a-quorate-test", "--subresource=status", succeed};
+    Awaitility.await("the pod")
+        .atMost(Helm.WITHIN)
+        .until(() -> test.isDone() || run("kubectl", patch).exit() == 0);
+    assertThat(passed(test.join())).contains("a-quorate-test", "Succeeded");
+  }
+
+  @Test
+  void packageIsASubchartWithAliasesAndGlobalValues(@TempDir Path parent) throws IOException {
+    passed(run("helm", "package", CHART, "--destination", parent.resolve("charts").toString()));
+    Files.writeString(
+        parent.resolve("Chart.yaml"),
+        """
+        apiVersion: v2
+        name: shop
+        version: 1.0.0
+        dependencies:
+          - {name: quorate, version: "*", alias: etcd, condition: etcd.enabled}
+          - {name: quorate, version: "*", alias: Lock_Store}
+        """);
+    Files.writeString(
+        parent.resolve("values.yaml"),
+        """
+        global:
+          imageRegistry: registry.example
+          imagePullSecrets: [one, {name: two}]
+          storageClass: fast
+          other: 1
+        etcd: {enabled: true, auth: {rbac: {create: true}}}
+        Lock_Store:
+          replicaCount: 1
+          metrics: {prometheusRule: {enabled: true}, dashboard: {enabled: true}}
+        """);
+    passed(helm("install", "shop", parent.toString()));
+    Map<String, Object> secrets = secrets();
+    passed(helm("upgrade", "shop", parent.toString(), "--set=etcd.replicaCount=5"));
+    List<Node> sets = get("statefulsets");
+    assertThat(sets).map(Node::name).containsExactly("shop-etcd", "shop-lock-store");
+    assertThat(sets)
+        .allSatisfy(
+            set ->
+                assertThat(set.text())
+                    .contains(
+                        "image=registry.example/quorate:",
+                        "[{name=one}, {name=two}]",
+                        "storageClassName=fast"));
+    assertThat(get("prometheusrules").get(0).text()).contains("QuorateNoLeader");
+    assertThat(get("configmaps").get(0).text()).contains("etcd_server_has_leader");
+    assertThat(failed(helm("upgrade", "shop", parent.toString(), "--set=etcd.nameOverride=kv")))
+        .contains("set fullnameOverride=shop-etcd");
+    passed(run("helm", "uninstall", "shop"));
+    assertThat(get(KINDS)).isEmpty();
+    assertThat(secrets()).hasSize(7).isEqualTo(secrets);
+  }
+}

@@ -1,0 +1,91 @@
+package io.quorate.server.bootstrap.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorate.net.discovery.StubKubernetes;
+import io.quorate.testkit.ProgramRunner;
+import io.quorate.testkit.ProgramRunner.Result;
+import io.quorate.testkit.Servers;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Runs Helm and the programs around it, from the folder in {@code QUORATE_KUBERNETES} or from PATH.
+ * Skips the test if one is missing. They get an empty environment with their own home, so that they
+ * know no cluster of the user.
+ */
+record Helm(Path home) {
+  static final Path CHART = Path.of("k8s", "chart");
+  static final Duration WITHIN = Duration.ofMinutes(3);
+
+  static Path program(String name) {
+    Optional<Path> found =
+        Optional.ofNullable(System.getenv("QUORATE_KUBERNETES"))
+            .map(folder -> Path.of(folder, name).toAbsolutePath())
+            .filter(Files::isExecutable)
+            .or(() -> Servers.onPath(name));
+    if (found.isEmpty()) {
+      Servers.printSkipped("a test of k8s", name + " is neither in QUORATE_KUBERNETES nor on PATH");
+    }
+    assumeTrue(found.isPresent());
+    return found.get();
+  }
+
+  /** The objects of the release "quorate", rendered without a cluster. */
+  List<Node> template(String... flags) {
+    List<String> line = new ArrayList<>(List.of("template", "quorate", CHART.toString()));
+    line.addAll(List.of("--namespace", StubKubernetes.NAMESPACE, "--kube-version", "1.27.0"));
+    line.addAll(List.of(flags));
+    return objects(run("helm", line.toArray(String[]::new)));
+  }
+
+  Result run(String program, String... arguments) {
+    List<String> line = new ArrayList<>(List.of("env", "-i", "HOME=" + home));
+    line.add("KUBECONFIG=" + home.resolve("kubeconfig"));
+    line.add("DOCKER_HOST=unix://" + home.resolve("no-engine"));
+    line.add(program(program).toString());
+    line.addAll(List.of(arguments));
+    return execute(line, home);
+  }
+
+  /** Runs a command in the checkout, with its output in a new file in {@code folder}. */
+  static Result execute(List<String> line, Path folder) {
+    try {
+      Path output = Files.createTempFile(folder, "output", ".txt");
+      return ProgramRunner.run(line, Path.of("."), output, "", WITHIN);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** The YAML that a program printed, without Helm's notice of each link that it follows. */
+  static List<Node> objects(Result result) {
+    return Node.documents(
+        "output",
+        passed(result)
+            .lines()
+            .filter(line -> !line.contains("found symbolic link"))
+            .collect(Collectors.joining("\n")));
+  }
+
+  static String passed(Result result) {
+    assertThat(result.exit()).as(result.output()).isZero();
+    return result.output();
+  }
+
+  static String failed(Result result) {
+    assertThat(result.exit()).as(result.output()).isNotZero();
+    return result.output();
+  }
+}
