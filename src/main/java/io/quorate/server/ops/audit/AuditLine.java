@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.base.GoText;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.temporal.ChronoField;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -36,7 +37,7 @@ final class AuditLine {
     json.append("{\"ts\":\"").append(secondOf(now));
     // The leading 1 keeps the zeros, and then becomes the point.
     int point = json.length();
-    json.append(MILLION + now.getNano() / 1000).append("Z\"").setCharAt(point, '.');
+    json.append(MILLION + now.get(ChronoField.MICRO_OF_SECOND)).append("Z\"").setCharAt(point, '.');
   }
 
   private static String secondOf(Instant now) {
