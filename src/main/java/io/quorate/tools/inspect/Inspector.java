@@ -59,7 +59,7 @@ public final class Inspector {
    * @throws ClientException.Refused with {@code UNIMPLEMENTED} if the member lacks the service
    */
   public UsageResponse usage(UsageRequest request) {
-    return callOr(RpcMethods.USAGE, request, same -> unsupported("usage"));
+    return callOr(RpcMethods.USAGE, request, unsupported("usage"));
   }
 
   /**
@@ -68,7 +68,7 @@ public final class Inspector {
    * @throws ClientException.Refused with {@code UNIMPLEMENTED} if the member lacks the service
    */
   public TopResponse top(TopRequest request) {
-    return callOr(RpcMethods.TOP, request, same -> unsupported("top"));
+    return callOr(RpcMethods.TOP, request, unsupported("top"));
   }
 
   /** Asks the service each time, since members differ during an upgrade or a migration. */
@@ -84,9 +84,11 @@ public final class Inspector {
     }
   }
 
-  private static <A> A unsupported(String what) {
-    throw new ClientException.Refused(
-        Code.UNIMPLEMENTED,
-        what + " is not available: the member is etcd or an older release of Quorate");
+  private static <Q, A> Function<Q, A> unsupported(String what) {
+    return request -> {
+      throw new ClientException.Refused(
+          Code.UNIMPLEMENTED,
+          what + " is not available: the member is etcd or an older release of Quorate");
+    };
   }
 }
