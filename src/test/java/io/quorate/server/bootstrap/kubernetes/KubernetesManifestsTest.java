@@ -296,11 +296,11 @@ class KubernetesManifestsTest {
     assertThat(chart.at("appVersion").text()).isEqualTo(Version.QUORATE);
     Node compose = documents(Path.of("compose.yaml")).get(0);
     assertThat(compose.at("x-member", "image").text()).isEqualTo("quorate:" + Version.QUORATE);
-    String jib = Files.readString(K8S.resolve("image/pom.xml"));
+    String build = Files.readString(K8S.resolve("image/build"));
     String docker = Files.readString(Path.of("Dockerfile"));
     int user = pod.at("securityContext", "runAsUser").number();
     String both = user + ":" + pod.at("securityContext", "runAsGroup").number();
-    assertThat(jib).contains("<user>" + both + "</user>");
+    assertThat(build).contains("\"User\":\"" + both + "\"");
     assertThat(docker).contains("\nUSER " + both + "\n");
   }
 
