@@ -1315,6 +1315,25 @@
       <id>packages</id>
       <build>
         <plugins>
+          <!-- First, or Maven would run the plugins above it before the jars are there. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>control</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <ant antfile="src/packages/artifacts.xml" target="control"/>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-assembly-plugin</artifactId>
@@ -1338,56 +1357,70 @@
               </execution>
             </executions>
           </plugin>
+          <!-- The same files for each architecture for which they contain LMDB. -->
           <plugin>
             <groupId>org.vafer</groupId>
             <artifactId>jdeb</artifactId>
             <version>1.14</version>
+            <configuration>
+              <attach>false</attach>
+              <dataSet>
+                <data>
+                  <type>archive</type>
+                  <src>${packages}/quorate-${project.version}.tar.gz</src>
+                  <mapper>
+                    <type>perm</type>
+                    <strip>1</strip>
+                    <prefix>/usr/share/quorate</prefix>
+                  </mapper>
+                </data>
+                <data>
+                  <type>link</type>
+                  <linkName>/usr/bin/quorate</linkName>
+                  <linkTarget>../share/quorate/bin/quorate</linkTarget>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>src/packages/copyright</src>
+                  <dst>/usr/share/doc/quorate/copyright</dst>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>src/packages/quorate.service</src>
+                  <dst>/usr/lib/systemd/system/quorate.service</dst>
+                </data>
+                <data>
+                  <type>directory</type>
+                  <src>conf</src>
+                  <conffile>true</conffile>
+                  <mapper>
+                    <type>perm</type>
+                    <prefix>/etc/quorate</prefix>
+                  </mapper>
+                </data>
+              </dataSet>
+            </configuration>
             <executions>
               <execution>
-                <id>deb</id>
+                <id>amd64</id>
                 <phase>package</phase>
                 <goals>
                   <goal>jdeb</goal>
                 </goals>
                 <configuration>
-                  <controlDir>src/packages/deb</controlDir>
-                  <deb>${packages}/quorate_${project.version}_all.deb</deb>
-                  <attach>false</attach>
-                  <dataSet>
-                    <data>
-                      <type>archive</type>
-                      <src>${packages}/quorate-${project.version}.tar.gz</src>
-                      <mapper>
-                        <type>perm</type>
-                        <strip>1</strip>
-                        <prefix>/usr/share/quorate</prefix>
-                      </mapper>
-                    </data>
-                    <data>
-                      <type>link</type>
-                      <linkName>/usr/bin/quorate</linkName>
-                      <linkTarget>../share/quorate/bin/quorate</linkTarget>
-                    </data>
-                    <data>
-                      <type>file</type>
-                      <src>src/packages/copyright</src>
-                      <dst>/usr/share/doc/quorate/copyright</dst>
-                    </data>
-                    <data>
-                      <type>file</type>
-                      <src>src/packages/quorate.service</src>
-                      <dst>/usr/lib/systemd/system/quorate.service</dst>
-                    </data>
-                    <data>
-                      <type>directory</type>
-                      <src>conf</src>
-                      <conffile>true</conffile>
-                      <mapper>
-                        <type>perm</type>
-                        <prefix>/etc/quorate</prefix>
-                      </mapper>
-                    </data>
-                  </dataSet>
+                  <controlDir>${build.folder}/deb/amd64</controlDir>
+                  <deb>${packages}/quorate_${project.version}_amd64.deb</deb>
+                </configuration>
+              </execution>
+              <execution>
+                <id>arm64</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>jdeb</goal>
+                </goals>
+                <configuration>
+                  <controlDir>${build.folder}/deb/arm64</controlDir>
+                  <deb>${packages}/quorate_${project.version}_arm64.deb</deb>
                 </configuration>
               </execution>
             </executions>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- What accompanies the classes of both artifacts. pom.xml calls these targets. -->
+<!-- What accompanies the classes in the artifacts and packages. pom.xml calls these targets. -->
 <project name="artifacts">
   <property name="classes" location="${project.build.outputDirectory}"/>
   <property name="client" location="${project.build.directory}/client"/>
@@ -74,5 +74,22 @@
       <fileset dir="${classes}" includes="META-INF/LICENSE META-INF/NOTICE META-INF/proto/*"/>
     </jar>
     <documentation api="server.api" title="Quorate" jar="${project.build.directory}/quorate-javadoc.jar"/>
+  </target>
+
+  <macrodef name="control">
+    <attribute name="architecture"/>
+    <sequential>
+      <copy todir="${project.build.directory}/deb/@{architecture}" overwrite="true">
+        <fileset dir="src/packages/deb"/>
+        <filterset>
+          <filter token="architecture" value="@{architecture}"/>
+        </filterset>
+      </copy>
+    </sequential>
+  </macrodef>
+
+  <target name="control" description="The control files of the Debian packages">
+    <control architecture="amd64"/>
+    <control architecture="arm64"/>
   </target>
 </project>

@@ -1,0 +1,123 @@
+package io.quorate.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorate.testkit.Servers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/** How {@code bin/release} refuses and fails. {@code compat/release} tests what it builds. */
+@EnabledOnOs(OS.LINUX)
+class ReleaseTest extends LauncherTree {
+  private static final String COMMIT =
+      "git add -A && git -c user.name=a -c user.email=a commit -qma";
+
+  private Path parent;
+  private Path folder;
+
+  @BeforeEach
+  void commitTree() throws Exception {
+    assumeTrue(Servers.onPath("git").isPresent(), "skipped: bin/release, since git is not on PATH");
+    parent = Files.createDirectory(temp.resolve("all releases")).toRealPath();
+    folder = parent.resolve("this one");
+    script(home.resolve("bin/release"), Files.readString(Path.of("bin/release")));
+    script(home.resolve("k8s/image/root"), "#!/bin/sh\n");
+    script(
+        tools.resolve("helm"), "#!/bin/sh\nfor last; do :; done\necho chart > \"$last/a.tgz\"\n");
+    script(tools.resolve("jq"), "#!/bin/sh\n");
+    script(tools.resolve("mvn"), "#!/bin/sh\necho BUILD FAILURE in *\nexit 1\n");
+    Files.writeString(home.resolve(".gitignore"), "target/\nignored\n");
+    writePom("1.2.3");
+    shell("git init -q && " + COMMIT);
+  }
+
+  private void writePom(String version) throws IOException {
+    Files.writeString(
+        home.resolve("pom.xml"),
+        "<version>" + version + "</version>\n<etcd.version>3.7.3</etcd.version>\n");
+  }
+
+  private static Map<String, String> path(Object first) {
+    return Map.of("PATH", first + ":" + System.getenv("PATH"));
+  }
+
+  private void shell(String command) throws Exception {
+    Run run = run(path(tools), "sh", "-c", "cd \"$0\" && " + command, home.toString());
+    assertThat(run.exitCode()).as(run.err()).isZero();
+  }
+
+  private Run release(Map<String, String> env) throws Exception {
+    return run(env, home.resolve("bin/release").toString(), "all releases/this one");
+  }
+
+  private void assertRefused(Map<String, String> env, String why) throws Exception {
+    List<Path> before = written();
+    Run run = release(env);
+    assertThat(run.exitCode()).isEqualTo(1);
+    assertThat(run.err()).hasLineCount(1).contains(why);
+    assertThat(written()).isEqualTo(before);
+  }
+
+  private List<Path> written() throws IOException {
+    try (Stream<Path> files = Files.walk(parent)) {
+      return files.skip(1).sorted().toList();
+    }
+  }
+
+  @Test
+  void refusesChangedAndNewFiles() throws Exception {
+    writePom("1.2.4");
+    assertRefused(path(tools), "not committed");
+    shell("git checkout -q . && git config status.showUntrackedFiles no && touch new");
+    assertRefused(path(tools), "not committed");
+  }
+
+  @Test
+  void namesMissingProgram() throws Exception {
+    for (String program : List.of("bash", "dirname", "git", "realpath")) {
+      Files.createSymbolicLink(tools.resolve(program), Servers.onPath(program).orElseThrow());
+    }
+    Files.delete(tools.resolve("helm"));
+    assertRefused(Map.of("PATH", tools.toString()), "helm is not found");
+  }
+
+  @Test
+  void refusesVersionThatArtifactsSpellDifferently() throws Exception {
+    writePom("1.2.3-SNAPSHOT");
+    shell(COMMIT);
+    assertRefused(path(tools), "the version 1.2.3-SNAPSHOT is not like 1.2.3");
+  }
+
+  @Test
+  void keepsExistingFolder() throws Exception {
+    Files.writeString(Files.createDirectory(folder).resolve("mine"), "");
+    assertRefused(path(tools), folder + " exists");
+  }
+
+  @Test
+  void buildsOnlyWhatIsCommittedAndLeavesNothingAfterFailure() throws Exception {
+    Files.writeString(home.resolve("ignored"), "");
+    Run run = release(path(tools));
+    assertThat(run.exitCode()).isEqualTo(1);
+    assertThat(run.err()).contains("stopped while building the archive", "target/release.log");
+    assertThat(home.resolve("target/release.log"))
+        .hasContent("BUILD FAILURE in bin conf k8s pom.xml");
+    assertThat(written()).isEmpty();
+  }
+
+  @Test
+  void leavesNothingWhenItIsStopped() throws Exception {
+    script(tools.resolve("mvn"), "#!/bin/sh\nkill $PPID\n");
+    assertThat(release(path(tools)).exitCode()).isEqualTo(143);
+    assertThat(written()).isEmpty();
+  }
+}
