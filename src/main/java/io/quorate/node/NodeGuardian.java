@@ -381,8 +381,13 @@ final class NodeGuardian {
       }
 
       @Override
-      public NodeSettings.Duties duties() {
-        return node.settings().peers().duties();
+      public long leaderPriority() {
+        return node.leaderPriority();
+      }
+
+      @Override
+      public boolean isReadReplica() {
+        return node.settings().peers().duties().readReplica();
       }
 
       @Override

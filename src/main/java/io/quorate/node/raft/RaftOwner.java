@@ -1,7 +1,6 @@
 package io.quorate.node.raft;
 
 import io.quorate.core.raft.LeaderPriority;
-import io.quorate.node.config.NodeSettings;
 
 /**
  * Hears from the {@link RaftActor}, on its thread. The methods must not block, except where they
@@ -11,8 +10,11 @@ public interface RaftOwner {
   /** The status has changed. */
   void onStatus(RaftStatus status);
 
-  /** What this member does beyond Raft; it never changes. */
-  NodeSettings.Duties duties();
+  /** This member's {@link LeaderPriority}; it never changes. */
+  long leaderPriority();
+
+  /** Whether this member serves reads while it is a learner. */
+  boolean isReadReplica();
 
   /** This member can offer {@code leader} to take over. */
   void onOffer(long leader, LeaderPriority.Offer offer);

@@ -57,7 +57,7 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
     this.submitter = new RequestSubmitter(dependencies);
     this.removal = new RemovalDetector(dependencies.owner()::onRemoved);
     this.status = new StatusReporter(dependencies.owner());
-    this.priority = new LeaderPriority(raft, dependencies.owner().duties().leaderPriority());
+    this.priority = new LeaderPriority(raft, dependencies.owner().leaderPriority());
     this.applied = actor.settings.store().meta().index();
     this.handedToApply = applied;
   }
@@ -126,7 +126,7 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
           .log("transferring leadership because this member is stalled");
     }
     submitter.tick(raft, now);
-    if (dependencies.owner().duties().readReplica()) {
+    if (dependencies.owner().isReadReplica()) {
       raft.forgetSilentLeader();
     }
     LeaderPriority.Offer offer = priority.tick();

@@ -18,7 +18,6 @@ import io.quorate.core.raft.RoleKind;
 import io.quorate.core.raft.SnapshotMeta;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.node.apply.ApplyActor;
-import io.quorate.node.config.NodeSettings;
 import io.quorate.node.request.PendingProposals;
 import io.quorate.node.request.PendingReads;
 import io.quorate.node.request.ProposalObserver;
@@ -83,8 +82,13 @@ class RaftActorTest {
     public void updateMembers(List<ClusterMember> members) {}
 
     @Override
-    public NodeSettings.Duties duties() {
-      return NodeSettings.Duties.NONE;
+    public long leaderPriority() {
+      return 0;
+    }
+
+    @Override
+    public boolean isReadReplica() {
+      return false;
     }
 
     @Override

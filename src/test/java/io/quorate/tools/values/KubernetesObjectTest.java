@@ -23,7 +23,7 @@ class KubernetesObjectTest {
 
   private static List<Recorded> recorded() {
     try {
-      String file = Files.readString(Path.of("compat/recorded/kubernetes-values.txt"), UTF_8);
+      String file = Files.readString(Path.of("compat/kubernetes/values.txt"), UTF_8);
       return List.of(file.split("\n=== ", -1)).stream()
           .skip(1)
           .map(part -> part.split("\n", 2))
