@@ -6,6 +6,7 @@ import io.quorate.tools.ctl.doctor.Facts.Visit;
 import io.quorate.tools.ctl.doctor.Roster.Down;
 import io.quorate.tools.ctl.doctor.Roster.Up;
 import io.quorate.tools.ctl.session.MemberMetrics.Sample;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -38,7 +39,8 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
         findings.problem(
             Fault.NO_ACCESS,
             visit.endpoint() + " denies access: " + visit.last().status().reason(),
-            "Run the doctor with the --user and password, or the --cert and --key, of a user.");
+            "Run the doctor with the --user and password of a user, or with a --cert and --key"
+                + " that members accept.");
       }
     }
     for (Visit visit : roster.strangers()) {
@@ -51,7 +53,7 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
   }
 
   private static boolean isDenied(Visit visit) {
-    return visit.last().status() instanceof Answer.Denied<?>;
+    return visit.last().isDenied();
   }
 
   private void reportDown(Down member) {
@@ -112,6 +114,20 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
 
   private void checkFollows(Up member) {
     Look look = member.last();
+    Optional<Up> leader = leaderBehind(member);
+    if (leader.isPresent()) {
+      findings.problem(
+          Fault.DIFFERENT_CLUSTERS,
+          "%s has no leader and has committed %.0f entries, but the leader %s only %.0f"
+              .formatted(
+                  member.name(),
+                  look.committed(),
+                  leader.get().name(),
+                  leader.get().last().committed()),
+          "Delete nothing, and stop the clients. The others may have started with empty disks and"
+              + " formed a new cluster, so that only this member has the old data. Read its log.");
+      return;
+    }
     if (!look.hasLeader()) {
       findings.problem(
           Fault.MEMBER_ISOLATED,
@@ -124,7 +140,11 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
     }
     // Under load, a member is always a little behind, but not behind the earlier look.
     double committed =
-        roster.up().stream().mapToDouble(other -> other.first().committed()).max().orElse(0);
+        roster.up().stream()
+            .filter(other -> leaderBehind(other).isEmpty())
+            .mapToDouble(other -> other.first().committed())
+            .max()
+            .orElse(0);
     String remedy =
         "Run the doctor again: a member that catches up needs only time. Otherwise check its"
             + " disk, processor and network, and its log.";
@@ -141,7 +161,19 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
     }
   }
 
-  /** A member does not know how often it has started, but the others have lost it each time. */
+  /** A lasting leader has all that its cluster has committed, so this one leads another. */
+  private Optional<Up> leaderBehind(Up member) {
+    return roster.up().stream()
+        .filter(other -> !member.last().hasLeader())
+        .filter(other -> other.first().isLeader() && other.last().isLeader())
+        .filter(leader -> leader.last().committed() < member.first().committed())
+        .findFirst();
+  }
+
+  /**
+   * A member does not know how often it has started, but the others have lost it each time. One
+   * that has lost it more often than the rest may have been cut off itself.
+   */
   private void checkRestarts(Up member) {
     double uptime = member.last().uptimeSeconds();
     double losses =
@@ -150,7 +182,8 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
             .flatMap(o -> o.last().samples("etcd_network_disconnected_peers_total").stream())
             .filter(link -> link.label("Remote").equals(member.id()))
             .mapToDouble(Sample::value)
-            .max()
+            .filter(count -> count > 0)
+            .min()
             .orElse(0);
     if (uptime < RECENT_START_SECONDS_MAX && losses > 0) {
       findings.add(
@@ -160,7 +193,7 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
               .formatted(
                   member.name(), span(uptime), losses > 1 ? (long) losses + " times" : "once"),
           "Unless you restarted it, read its log before the start: look for a lack of memory, a"
-              + " full disk or a failed liveness probe.");
+              + " full disk or a failed liveness probe. A network fault also counts as a loss.");
     }
   }
 

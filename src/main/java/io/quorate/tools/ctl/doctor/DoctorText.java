@@ -79,6 +79,8 @@ record DoctorText(Roster roster, Findings findings) {
       return "no leader";
     } else if (look.isLeader()) {
       return "leader";
+    } else if (look.isReplica()) {
+      return "replica";
     }
     return look.isLearner() ? "learner" : "follower";
   }

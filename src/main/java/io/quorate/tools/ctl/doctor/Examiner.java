@@ -135,11 +135,11 @@ final class Examiner implements AutoCloseable {
     }
     var members = call(channel, RpcMethods.MEMBER_LIST, MemberListRequest.getDefaultInstance());
     CompletableFuture<Look> first = look(endpoint, channel, Optional.empty());
-    // A learner and a member without a status have no list, and the call would only be retried.
+    // A mere learner and a member without a status have no list; the call would only be retried.
     var unused =
         first.thenAccept(
             look -> {
-              if (look.status().value().isEmpty() || look.isLearner()) {
+              if (look.status().value().isEmpty() || (look.isLearner() && !look.isReplica())) {
                 members.complete(new Missing<>("it has no member list"));
               }
             });
@@ -244,7 +244,7 @@ final class Examiner implements AutoCloseable {
             .filter(line -> serves(line.first().join()))
             .min(Comparator.comparing(line -> !line.first().join().isLeader()));
     if (asked.isEmpty()) {
-      return CompletableFuture.completedFuture(new Missing<>("there is no leader"));
+      return CompletableFuture.completedFuture(new Missing<>("no voter with a leader responds"));
     }
     return call(
             asked.get().channel(), RpcMethods.AUTH_STATUS, AuthStatusRequest.getDefaultInstance())

@@ -5,7 +5,7 @@ import java.util.Locale;
 /** The kinds of findings, in the order of the report. Those with an alert have its name. */
 enum Fault {
   NO_ACCESS("NoAccess", "security.md#users-and-permissions"),
-  DIFFERENT_CLUSTERS("DifferentClusters", "runbook.md#first-steps"),
+  DIFFERENT_CLUSTERS("DifferentClusters", "runbook.md#different-clusters"),
   NO_LEADER("QuorateNoLeader"),
   CORRUPTION("QuorateCorruption"),
   QUOTA_FULL("QuorateQuotaFull"),

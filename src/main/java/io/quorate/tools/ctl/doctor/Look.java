@@ -6,6 +6,7 @@ import io.quorate.tools.ctl.session.MemberMetrics.Sample;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
+import java.util.regex.Pattern;
 
 /**
  * An endpoint at one moment. Either source may be missing: a Unix socket has no metrics, and the
@@ -13,6 +14,10 @@ import java.util.function.ToDoubleFunction;
  */
 record Look(Answer<StatusResponse> status, Answer<Scrape> scrape) {
   private static final MemberMetrics NONE = new MemberMetrics("");
+
+  /** How a channel says that a server has rejected the client's certificate, or wants one. */
+  private static final Pattern REJECTED =
+      Pattern.compile("TLS handshake failed: it (requires a|does not accept the) client cert");
 
   /**
    * A page of metrics. Times are milliseconds since 1970.
@@ -55,6 +60,11 @@ record Look(Answer<StatusResponse> status, Answer<Scrape> scrape) {
     return status.value().map(field::applyAsDouble).orElseGet(() -> value(metric));
   }
 
+  /** Whether the member runs, but rejects the doctor's login or certificate. */
+  boolean isDenied() {
+    return status instanceof Answer.Denied<?> || REJECTED.matcher(status.reason()).find();
+  }
+
   boolean hasLeader() {
     return either(known -> known.getLeader() == 0 ? 0 : 1, "etcd_server_has_leader") > 0;
   }
@@ -68,6 +78,10 @@ record Look(Answer<StatusResponse> status, Answer<Scrape> scrape) {
 
   boolean isLearner() {
     return either(known -> known.getIsLearner() ? 1 : 0, "etcd_server_is_learner") > 0;
+  }
+
+  boolean isReplica() {
+    return isLearner() && value("quorate_read_replica") > 0;
   }
 
   boolean isQuarantined() {

@@ -28,6 +28,10 @@ record MemberChecks(Up member, Findings findings) {
   /** The budgets that stay full until clients release something. */
   private static final List<String> LASTING = List.of("watches", "leases", "users");
 
+  private static final String REPAIR =
+      "Save a snapshot first. Then stop, verify and repair one member at a time, and run"
+          + " \"quorate ctl alarm disarm\".";
+
   void run() {
     checkAlarms();
     checkQuota();
@@ -65,11 +69,7 @@ record MemberChecks(Up member, Findings findings) {
 
   private void checkAlarms() {
     if (member.last().hasAlarm("CORRUPT")) {
-      findings.problem(
-          Fault.CORRUPTION,
-          "the CORRUPT alarm is raised, so writes fail",
-          "Save a snapshot first. Then stop, verify and repair one member at a time, and run"
-              + " \"quorate ctl alarm disarm\".");
+      findings.problem(Fault.CORRUPTION, "the CORRUPT alarm is raised, so writes fail", REPAIR);
     }
     if (member.last().hasAlarm("NOSPACE")) {
       findings.problem(
@@ -146,7 +146,9 @@ record MemberChecks(Up member, Findings findings) {
       findings.problem(
           Fault.CORRUPTION,
           member.name() + " has found a damaged row",
-          "Bring all members up, so that it can repair itself, and read its log.");
+          member.last().hasAlarm("CORRUPT")
+              ? REPAIR
+              : "Bring all members up, so that it can repair itself, and read its log.");
     } else if (value("quorate_repairs_total") > 0) {
       findings.advice(
           Fault.MEMBER_QUARANTINED,

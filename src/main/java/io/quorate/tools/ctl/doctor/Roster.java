@@ -117,7 +117,7 @@ record Roster(List<Up> up, List<Down> down, List<Visit> strangers) {
         .forEach(id -> up.add(new Up(id, id, best(id, visits).orElseThrow())));
     visits.stream()
         .filter(visit -> visit.last().id().isEmpty())
-        .filter(visit -> !(visit.last().status() instanceof Answer.Denied<?>))
+        .filter(visit -> !visit.last().isDenied())
         .forEach(v -> down.add(new Down(v.endpoint().toString(), "", v.last().status().reason())));
     if (down.isEmpty()) {
       up.stream()

@@ -27,6 +27,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -121,6 +122,46 @@ class DoctorIT {
         url,
         trust,
         SOON);
+  }
+
+  @Test
+  void learnsTheMembersFromAReadReplica() throws IOException {
+    create("quorate", 2);
+    ServerProcess voter = servers.get(0);
+    servers.set(0, voter.withFlags(List.of("--initial-cluster=m1=" + voter.peerUrl())));
+    List<String> flags = List.of("--initial-cluster-state=existing", "--read-replica");
+    ServerProcess replica = servers.get(1).withFlags(flags);
+    servers.set(1, replica);
+    servers.get(0).start();
+    String peer = "--peer-urls=" + replica.peerUrl();
+    ok(ctl(voter.endpoint(), "member", "add", "m2", "--learner", peer));
+    replica.start();
+    assertThat(until(finds(), replica.endpoint()).text())
+        .contains("leader Quorate", "replica Quorate", "ADVICE NoPassword")
+        .doesNotContain("no member list");
+  }
+
+  @Test
+  void doesNotTakeARejectedCertificateForAnOutage() throws IOException {
+    TestAuthority authority = new TestAuthority("ca");
+    KeyFiles own = authority.issue(folder.resolve("tls"), "server", "127.0.0.1");
+    KeyFiles foreign = new TestAuthority("ca").issue(folder.resolve("other"), "me", "127.0.0.1");
+    Path ca = authority.writeTo(folder.resolve("ca.pem"));
+    create(
+        "quorate",
+        1,
+        "--cert-file",
+        own.certificate().toString(),
+        "--key-file=" + own.key(),
+        "--trusted-ca-file=" + ca);
+    ServerProcess.startAll(servers);
+    String url = servers.get(0).clientUrl();
+    var denied = finds("NoAccess", "QuorateCertificateExpiring");
+    until(denied, url, "--cacert=" + ca, SOON);
+    String[] flags = {
+      "--cacert=" + ca, "--cert=" + foreign.certificate(), "--key=" + foreign.key(), SOON
+    };
+    assertThat(until(denied, url, flags).text()).contains("certificate CN=me");
   }
 
   @ParameterizedTest
