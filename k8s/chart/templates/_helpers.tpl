@@ -129,6 +129,9 @@ containers:
       - {{ index . 1 }}
     args:
       {{- include "quorate.connect" $ | nindent 6 }}
+      # On a busy node, the first TLS handshake of a JVM takes longer than the defaults allow.
+      - --dial-timeout=30s
+      - --command-timeout=30s
     {{- if $.Values.auth.rbac.create }}
     env:
       {{- include "quorate.login" $ | nindent 6 }}

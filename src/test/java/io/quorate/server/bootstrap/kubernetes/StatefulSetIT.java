@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -296,6 +297,71 @@ class StatefulSetIT {
   }
 
   @Test
+  void chartKeepsDataAndPasswordThroughScalingAndReinstall() throws Exception {
+    Helm helm = new Helm(folder);
+    String values = "tls.mode=none,auth.rbac.create=true,replicaCount=";
+    List<Node> chart = helm.template("--set", values + 3);
+    Node test = Node.only(chart, "Pod").at("spec");
+    Node password = Node.only(chart, "Job").at("spec", "template", "spec");
+    Containers pods = set.containers();
+    set.apply(chart);
+    set.awaitReady();
+    assertThat(pods.run(test).exit()).as("the test before the password is set").isNotZero();
+    assertThat(passed(pods.run(password))).contains("Authentication Enabled");
+    passed(pods.ctl(test, "put", "a", "of three"));
+
+    set.apply(helm.template("--set", values + 5));
+    set.awaitReady();
+    assertThat(passed(pods.run(password))).contains("Status: true").doesNotContain("Enabled");
+    passed(pods.ctl(test, "put", "b", "of five"));
+    String members = passed(pods.ctl(test, "member", "list")).replaceAll(",.*", "");
+    assertThat(members).hasLineCount(5);
+
+    set.apply(helm.template("--set", values + 0));
+    assertThat(set.pids()).isEmpty();
+    set.apply(helm.template("--set", values + 5));
+    set.awaitReady();
+    set.uninstall();
+    set.apply(helm.template("--set", values + 5));
+    set.awaitReady();
+    assertThat(passed(pods.ctl(test, "get", "", "--prefix")))
+        .isEqualTo("a\nof three\nb\nof five\n");
+    assertThat(passed(pods.ctl(test, "member", "list")).replaceAll(",.*", "")).isEqualTo(members);
+    awaitHealthy(test, 5);
+
+    set.apply(helm.template("--set", values + 3));
+    assertThat(passed(pods.ctl(test, "member", "list"))).hasLineCount(3);
+  }
+
+  @Test
+  void chartGrowsFromOneMemberWithItsCertificatesAndBacksUp() throws Exception {
+    Helm helm = new Helm(folder);
+    String values = "auth.rbac.create=true,backup.enabled=true,replicaCount=";
+    List<Node> chart = helm.template("--set", values + 1);
+    Node test = Node.only(chart, "Pod").at("spec");
+    Containers pods = set.containers();
+    set.apply(chart);
+    set.awaitReady();
+    passed(pods.run(Node.only(chart, "Job").at("spec", "template", "spec")));
+    passed(pods.ctl(test, "put", "a", "of one"));
+
+    set.apply(helm.template("--set", values + 3));
+    set.awaitReady();
+    awaitHealthy(test, 3);
+    assertThat(passed(pods.ctl(test, "get", "a"))).isEqualTo("a\nof one\n");
+
+    Path target = Files.createDirectory(folder.resolve("backups"));
+    String key = Base64.getEncoder().encodeToString(new byte[32]);
+    pods.putSecret(
+        "quorate-backup",
+        Map.of("target", target.toString(), "endpoint", "", "key", key, "credentials", ""));
+    passed(
+        pods.run(
+            Node.only(chart, "CronJob").at("spec", "jobTemplate", "spec", "template", "spec")));
+    assertThat(target).isNotEmptyDirectory();
+  }
+
+  @Test
   void passwordJobOfTheChartLocksNobodyOut() throws Exception {
     String values = "replicaCount=1,tls.mode=none,auth.rbac.create=true,auth.rbac.existingSecret=s";
     List<Node> chart = new Helm(folder).template("--set", values);
@@ -318,6 +384,17 @@ class StatefulSetIT {
 
     pods.putSecret("s", odd);
     assertThat(passed(pods.run(test))).contains("is healthy", "Status: true");
+  }
+
+  /** Repeats {@code helm test}, since a member publishes its URLs after it has joined. */
+  private void awaitHealthy(Node test, int members) {
+    Awaitility.await("helm test")
+        .atMost(WITHIN)
+        .untilAsserted(
+            () ->
+                assertThat(passed(set.containers().run(test)).lines())
+                    .filteredOn(line -> line.contains("is healthy"))
+                    .hasSize(members));
   }
 
   /** Waits, since a member publishes its name a moment after it became a voter. */
