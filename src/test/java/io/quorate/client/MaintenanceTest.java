@@ -144,7 +144,7 @@ class MaintenanceTest {
 
   @Test
   void statusIsReadFromLearner() {
-    one.isLearner = true;
+    one.on(RpcMethods.MEMBER_LIST, call -> call.fail(EtcdError.NOT_SUPPORTED_FOR_LEARNER));
     try (Client other = open(one)) {
       await().until(() -> one.count(RpcMethods.MEMBER_LIST) >= 2);
       assertThat(Await.result(other.maintenance().status()).memberId()).isEqualTo(one.id());
