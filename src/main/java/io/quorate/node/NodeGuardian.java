@@ -42,7 +42,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.Terminated;
@@ -324,7 +323,6 @@ final class NodeGuardian {
   }
 
   private RaftOwner owner(LessorPromotion promotion) {
-    ActorSystem<Void> system = context.getSystem();
     Duration delay = node.settings().timing().electionTimeout().multipliedBy(REMOVED_TIMEOUTS);
     return new RaftOwner() {
       @Override
@@ -364,10 +362,7 @@ final class NodeGuardian {
 
       @Override
       public void onRemoved() {
-        system
-            .scheduler()
-            .scheduleOnce(
-                delay, () -> node.fail(MemberGoneException.removed()), system.executionContext());
+        node.threads().schedule(delay, () -> node.fail(MemberGoneException.removed()));
       }
 
       @Override
