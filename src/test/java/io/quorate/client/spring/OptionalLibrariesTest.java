@@ -23,6 +23,12 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Runs programs in class loaders that lack the optional libraries. */
 class OptionalLibrariesTest {
+  /**
+   * Keeps the loaders reachable. If one were collected, its copy of Netty's native library would
+   * unregister the native methods of the Netty that all other tests use.
+   */
+  private static final List<ClassLoader> LOADERS = new ArrayList<>();
+
   private static final String METRICS_AND_TRACES = "micrometer-core|opentelemetry-.*";
 
   @AutoClose private final FakeGrpcMember member = new FakeGrpcMember(new FakeStore());
@@ -38,6 +44,7 @@ class OptionalLibrariesTest {
     // Not closed, since threads that are ending may still load classes.
     ClassLoader loader =
         new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+    LOADERS.add(loader);
     assertThatThrownBy(() -> loader.loadClass("io.micrometer.core.instrument.MeterRegistry"))
         .isInstanceOf(ClassNotFoundException.class);
     Constructor<?> constructor = loader.loadClass(program.getName()).getDeclaredConstructor();
