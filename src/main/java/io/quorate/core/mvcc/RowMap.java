@@ -1,6 +1,7 @@
 package io.quorate.core.mvcc;
 
 import io.quorate.base.Bytes;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,14 +16,22 @@ final class RowMap {
   /** One version of the map; null is the empty one. */
   static final class Node {
     private final long owner;
+    // The key of the row. Reaching it through the row would cost three more cache misses.
+    private final byte[] key;
     private RevisionRow row;
     private @Nullable Node left;
     private @Nullable Node right;
     private int height;
 
     private Node(
-        long owner, RevisionRow row, @Nullable Node left, @Nullable Node right, int height) {
+        long owner,
+        byte[] key,
+        RevisionRow row,
+        @Nullable Node left,
+        @Nullable Node right,
+        int height) {
       this.owner = owner;
+      this.key = key;
       this.row = row;
       this.left = left;
       this.right = right;
@@ -59,7 +68,7 @@ final class RowMap {
   static @Nullable RevisionRow get(@Nullable Node version, Bytes key) {
     Node node = version;
     while (node != null) {
-      int order = key.compareTo(node.row.key());
+      int order = compare(key, node);
       if (order == 0) {
         return node.row;
       }
@@ -71,10 +80,10 @@ final class RowMap {
   private Node put(@Nullable Node node, RevisionRow row) {
     if (node == null) {
       size++;
-      return new Node(owner, row, null, null, 1);
+      return new Node(owner, row.key().unsafeArray(), row, null, null, 1);
     }
     Node own = editable(node);
-    int order = row.key().compareTo(own.row.key());
+    int order = compare(row.key(), own);
     if (order == 0) {
       own.row = row;
       return own;
@@ -87,10 +96,14 @@ final class RowMap {
     return balance(own);
   }
 
+  private static int compare(Bytes key, Node node) {
+    return Arrays.compareUnsigned(key.unsafeArray(), node.key);
+  }
+
   private Node editable(Node node) {
     return node.owner == owner
         ? node
-        : new Node(owner, node.row, node.left, node.right, node.height);
+        : new Node(owner, node.key, node.row, node.left, node.right, node.height);
   }
 
   private Node balance(Node node) {
@@ -155,7 +168,7 @@ final class RowMap {
       this.descending = descending;
       Node node = version;
       while (node != null) {
-        if (bound == null || (node.row.key().compareTo(bound) >= 0) != descending) {
+        if (bound == null || (compare(bound, node) <= 0) != descending) {
           path[depth++] = node;
           node = earlier(node);
         } else {
