@@ -354,6 +354,14 @@ public final class RaftCore {
     log.compact(index);
   }
 
+  /**
+   * Frees the memory of applied entries that no follower is known to need. They stay in the log,
+   * and are read from the {@link LogSource} if one needs them after all.
+   */
+  public void releaseEntries() {
+    log.release(progress().stream().mapToLong(Progress::match).min().orElse(Long.MAX_VALUE));
+  }
+
   /** Returns the work since the last call; {@link Ready#isEmpty} if there is none. */
   public Ready ready() {
     role.flush();

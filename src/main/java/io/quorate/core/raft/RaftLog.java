@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class RaftLog {
   private static final long NONE = Long.MAX_VALUE;
 
+  /** {@link #release} keeps this part of the tail's limit, for followers after an election. */
+  private static final int RELEASED_TAIL_DIVISOR = 16;
+
   private final LogSource source;
   private final long tailBytesMax;
   private final TermRuns terms = new TermRuns();
@@ -356,6 +359,11 @@ public final class RaftLog {
   /** Whether the log has an unapplied membership change up to {@code index}. */
   boolean hasUnappliedConfChange(long index) {
     return confChanges.hasUpTo(index);
+  }
+
+  /** Drops applied entries up to {@code index} from memory, except the newest ones. */
+  void release(long index) {
+    tail.evict(tailBytesMax / RELEASED_TAIL_DIVISOR, Math.min(index, applied));
   }
 
   /** Discards everything up to {@code index}, which is applied. */

@@ -227,6 +227,9 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
         raft.compact(to);
         actor.logWriter.compactTo(to);
       }
+      if (actor.source.canRead()) {
+        raft.releaseEntries();
+      }
     }
     return this;
   }

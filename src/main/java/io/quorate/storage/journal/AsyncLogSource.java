@@ -48,6 +48,11 @@ public final class AsyncLogSource implements LogSource {
     this.onFailure = onFailure;
   }
 
+  /** Whether the journal's plugin can read old entries at all. */
+  public boolean canRead() {
+    return reader.get() != null;
+  }
+
   @Override
   public List<LogEntry> entries(long from, long to, long bytesMax) {
     List<LogEntry> held = chunk;

@@ -83,5 +83,6 @@ final class SimCheckpoints {
       node.disk().compactTo(index);
       core.compact(index);
     }
+    core.releaseEntries();
   }
 }
