@@ -15,12 +15,10 @@ import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.members.PeerFormats;
 import io.quorate.node.members.PeerRequest;
 import io.quorate.node.members.VersionMonitor;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Answers the requests of other members. Any thread. */
@@ -62,10 +60,8 @@ final class NodeRequestHandler implements PeerRequest.Handler {
       answer = CompletableFuture.failedFuture(e);
     }
     // A request that cannot be answered now must not stay open for ever.
-    Duration within = node.settings().requestTimeout();
-    return answer
-        .toCompletableFuture()
-        .orTimeout(within.toMillis(), TimeUnit.MILLISECONDS)
+    return node.threads()
+        .withTimeout(answer.toCompletableFuture(), node.settings().requestTimeout())
         .handle(PeerRequest::wrap);
   }
 

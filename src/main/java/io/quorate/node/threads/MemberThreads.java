@@ -2,7 +2,9 @@ package io.quorate.node.threads;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -39,6 +41,20 @@ public final class MemberThreads implements Executor {
   /** Runs {@code task} once, after {@code delay}. */
   public void schedule(Duration delay, Runnable task) {
     system().scheduler().scheduleOnce(delay, task, system().executionContext());
+  }
+
+  /**
+   * Fails {@code future} with a {@link TimeoutException} after {@code timeout}. {@link
+   * CompletableFuture#orTimeout} would wake a thread to start the timer, and again to cancel it.
+   */
+  public <T> CompletionStage<T> withTimeout(CompletableFuture<T> future, Duration timeout) {
+    if (!future.isDone()) {
+      Runnable fail = () -> future.completeExceptionally(new TimeoutException());
+      Cancellable timer =
+          system().scheduler().scheduleOnce(timeout, fail, system().executionContext());
+      var unused = future.whenComplete((result, failure) -> timer.cancel());
+    }
+    return future;
   }
 
   /** Runs {@code task} again and again, with a pause of {@code interval} before each run. */
