@@ -13,18 +13,12 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcServer {
   private final HttpServer server;
   private final RequestDispatcher.ServerState shared;
-  private final Cancellable sweeper;
   private final ActorSystem system;
   private @Nullable CompletionStage<Void> stopped;
 
-  private GrpcServer(
-      HttpServer server,
-      RequestDispatcher.ServerState shared,
-      Cancellable sweeper,
-      ActorSystem system) {
+  private GrpcServer(HttpServer server, RequestDispatcher.ServerState shared, ActorSystem system) {
     this.server = server;
     this.shared = shared;
-    this.sweeper = sweeper;
     this.system = system;
   }
 
@@ -40,21 +34,13 @@ public final class GrpcServer {
       HttpRoutes routes,
       GrpcLimits limits)
       throws IOException {
-    RequestDispatcher.ServerState shared = new RequestDispatcher.ServerState(limits);
+    Duration sweep = Duration.ofMillis(PendingCalls.SWEEP_MILLIS);
+    PendingCalls pending =
+        new PendingCalls(task -> system.scheduler().scheduleOnce(sweep, task, system.dispatcher()));
+    RequestDispatcher.ServerState shared = new RequestDispatcher.ServerState(limits, pending);
     RequestDispatcher dispatcher = new RequestDispatcher(methods, routes, shared);
     HttpServer server = HttpServer.bind(system, at, dispatcher, limits.connections());
-    return new GrpcServer(server, shared, sweep(system, shared), system);
-  }
-
-  private static Cancellable sweep(ActorSystem system, RequestDispatcher.ServerState shared) {
-    Duration interval = Duration.ofMillis(PendingCalls.SWEEP_MILLIS);
-    return system
-        .scheduler()
-        .scheduleWithFixedDelay(
-            interval,
-            interval,
-            () -> shared.pending().sweep(System.nanoTime()),
-            system.dispatcher());
+    return new GrpcServer(server, shared, system);
   }
 
   /** The address that the server listens at. */
@@ -97,7 +83,6 @@ public final class GrpcServer {
         .handle(
             (done, error) -> {
               stopPending.cancel();
-              sweeper.cancel();
               shared.stopStreams();
               shared.pending().stop();
               return null;

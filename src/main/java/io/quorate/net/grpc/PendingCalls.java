@@ -2,15 +2,17 @@ package io.quorate.net.grpc;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The calls that wait for something. Every {@link #SWEEP_MILLIS} a sweep tells each of them the
- * time, so that none waits for ever. A call that is answered before its handler returns is never
- * added. The linked lists have striped locks: adding and removing cost tens of nanoseconds, and a
- * sweep is linear in the number of calls.
+ * The calls that wait for something. While there are any, a sweep every {@link #SWEEP_MILLIS} tells
+ * each of them the time, so that none waits for ever. A call that is answered before its handler
+ * returns is never added. The linked lists have striped locks: adding and removing cost tens of
+ * nanoseconds, and a sweep is linear in the number of calls.
  */
 final class PendingCalls {
   static final long SWEEP_MILLIS = 50;
@@ -44,7 +46,14 @@ final class PendingCalls {
 
   private final Stripe[] stripes = new Stripe[STRIPES];
 
-  PendingCalls() {
+  private final AtomicBoolean sweepScheduled = new AtomicBoolean();
+  private final Executor timer;
+
+  /**
+   * @param timer runs a task after {@link #SWEEP_MILLIS}
+   */
+  PendingCalls(Executor timer) {
+    this.timer = timer;
     for (int i = 0; i < STRIPES; i++) {
       stripes[i] = new Stripe();
     }
@@ -63,6 +72,22 @@ final class PendingCalls {
         stripe.head.previous = entry;
       }
       stripe.head = entry;
+    }
+    scheduleSweep();
+  }
+
+  private void scheduleSweep() {
+    if (!sweepScheduled.get() && sweepScheduled.compareAndSet(false, true)) {
+      timer.execute(this::sweepAndReschedule);
+    }
+  }
+
+  private void sweepAndReschedule() {
+    sweep(System.nanoTime());
+    // First, so that a call that is added meanwhile is either counted or schedules a sweep itself.
+    sweepScheduled.set(false);
+    if (size() > 0) {
+      scheduleSweep();
     }
   }
 

@@ -27,12 +27,13 @@ final class RequestDispatcher implements HttpHandler {
     private static final Logger LOG = FieldLogger.of(RequestDispatcher.class);
 
     private final GrpcLimits limits;
-    private final PendingCalls pending = new PendingCalls();
+    private final PendingCalls pending;
     private final Set<StreamingServerCall> streams = ConcurrentHashMap.newKeySet();
     private volatile boolean stopping;
 
-    ServerState(GrpcLimits limits) {
+    ServerState(GrpcLimits limits, PendingCalls pending) {
       this.limits = limits;
+      this.pending = pending;
     }
 
     GrpcLimits limits() {

@@ -18,7 +18,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 
 /**
@@ -58,10 +57,10 @@ final class ScrubRunner implements MetricsSource {
   private volatile long revisionReached;
   private volatile long passedSeconds;
   private volatile boolean urgent;
+
+  // Each tick is scheduled when the previous one has ended, so one thread at a time uses these.
   private int idle;
   private boolean reported;
-  // The thread that has set it owns the step of the scrub, and the two fields above.
-  private final AtomicBoolean running = new AtomicBoolean();
 
   ScrubRunner(CorruptionChecker checker, Scrub scrub, LmdbStore disk, MemberThreads threads) {
     this.checker = checker;
@@ -71,7 +70,7 @@ final class ScrubRunner implements MetricsSource {
   }
 
   void start() {
-    threads.scheduleRepeatedly(STEP_EVERY, this::tick);
+    scheduleTick();
   }
 
   /** Begins the next pass without the usual pause; false if that was requested already. */
@@ -125,25 +124,27 @@ final class ScrubRunner implements MetricsSource {
     return (int) Math.min(SLOW_STEPS_MAX, took.toNanos() * PAUSE_FACTOR / STEP_EVERY.toNanos());
   }
 
-  /** Starts a step on the reader pool, since the shared threads must not wait for the disk. */
-  private void tick() {
-    if (!running.compareAndSet(false, true)) {
-      return;
-    }
-    if (urgent && scrub.isBetweenPasses()) {
-      urgent = false;
-      idle = Math.min(idle, AGAIN_STEPS);
-    }
-    if (idle > 0) {
-      idle--;
-    } else if (!checker.isQuarantined()) {
-      threads.readerPool().execute(this::step);
-      return;
-    }
-    running.set(false);
+  /** Sleeps through the steps to skip, but ticks often enough to notice {@link #hurry}. */
+  private void scheduleTick() {
+    int skipped = Math.min(idle, AGAIN_STEPS);
+    idle -= skipped;
+    threads.schedule(
+        STEP_EVERY.multipliedBy(skipped + 1L),
+        () -> tick().whenComplete((done, failure) -> scheduleTick()));
   }
 
-  private void step() {
+  /** Starts a step on the reader pool, since the shared threads must not wait for the disk. */
+  private CompletionStage<?> tick() {
+    if (urgent && scrub.isBetweenPasses()) {
+      urgent = false;
+      idle = 0;
+    }
+    return idle > 0 || checker.isQuarantined()
+        ? CompletableFuture.completedStage(false)
+        : CompletableFuture.supplyAsync(this::step, threads.readerPool()).thenCompose(done -> done);
+  }
+
+  private CompletionStage<Void> step() {
     long begin = System.nanoTime();
     Scrub.Question question;
     try (DiskView view = disk.openView()) {
@@ -152,15 +153,14 @@ final class ScrubRunner implements MetricsSource {
       // The store was closed, or replaced by a snapshot.
       LOG.debug("a step of the scrub failed", e);
       idle = AGAIN_STEPS;
-      running.set(false);
-      return;
+      return CompletableFuture.failedStage(e);
     }
     idle = stepsSkippedAfter(Duration.ofNanos(System.nanoTime() - begin));
     CompletionStage<Map<Long, Answer>> answers =
         question == null
             ? CompletableFuture.completedStage(Map.of())
             : checker.askOthers(PeerRequest.SCRUB, question.encode());
-    answers.thenAccept(this::judge).whenComplete((done, failure) -> running.set(false));
+    return answers.thenAccept(this::judge);
   }
 
   private void judge(Map<Long, Answer> answers) {

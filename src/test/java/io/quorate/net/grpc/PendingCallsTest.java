@@ -7,7 +7,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PendingCallsTest {
-  private final PendingCalls calls = new PendingCalls();
+  private final List<Runnable> scheduled = new ArrayList<>();
+  private final PendingCalls calls = new PendingCalls(scheduled::add);
   private final List<Long> ticks = new ArrayList<>();
 
   private final class Call extends PendingCalls.Entry {
@@ -42,6 +43,22 @@ class PendingCallsTest {
     calls.remove(all.get(1));
     calls.sweep(2);
     assertThat(ticks).containsExactly(1L, 1L, 1L, 2L, 2L);
+  }
+
+  @Test
+  void sweepsOnlyWhileACallWaits() {
+    assertThat(scheduled).isEmpty();
+    calls.add(new Call());
+    calls.add(new Call());
+    assertThat(scheduled).hasSize(1);
+    scheduled.remove(0).run();
+    assertThat(ticks).hasSize(2);
+    assertThat(scheduled).hasSize(1);
+    calls.stop();
+    scheduled.remove(0).run();
+    assertThat(scheduled).isEmpty();
+    calls.add(new Call());
+    assertThat(scheduled).hasSize(1);
   }
 
   @Test

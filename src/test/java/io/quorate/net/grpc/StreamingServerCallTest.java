@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** What a handler sees when several events of its stream are concurrent. */
 class StreamingServerCallTest {
   private final RequestDispatcher.ServerState shared =
-      new RequestDispatcher.ServerState(GrpcLimits.defaults());
+      new RequestDispatcher.ServerState(GrpcLimits.defaults(), new PendingCalls(sweep -> {}));
   private final List<String> events = new ArrayList<>();
 
   private StreamingServerCall open(Runnable duringMessage) {
