@@ -97,13 +97,25 @@ class LauncherSettingsTest extends LauncherTree {
   void initialHeapIsAtMostTheMaximumHeap() throws Exception {
     makeJar();
     String java = jdk("jdk", "17").toString();
+    String initial = "-XX:InitialHeapSize=64m";
     Map<String, String> starts =
         Map.of(
-            "8M", "8M", "48m", "48m", "64m", "64m", "100m", "64m", "1g", "64m", "9000k", "9000k");
+            "8M",
+            "-Xms8M",
+            "48m",
+            "-Xms48m",
+            "9000k",
+            "-Xms9000k",
+            "64m",
+            initial,
+            "100m",
+            initial,
+            "1g",
+            initial);
     for (Map.Entry<String, String> start : starts.entrySet()) {
       Map<String, String> env = Map.of("QUORATE_JAVA", java, "QUORATE_HEAP", start.getKey());
       assertThat(run(env, launcher.toString(), "serve").out().lines())
-          .contains("-Xms" + start.getValue(), "-Xmx" + start.getKey());
+          .contains(start.getValue(), "-Xmx" + start.getKey());
     }
   }
 
