@@ -41,11 +41,13 @@ import io.quorate.platform.pekko.ApplicationConf;
 import io.quorate.storage.lmdb.CorruptStoreException;
 import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -73,6 +75,9 @@ public final class Node implements MemberFacts {
       this(proposals, logins, version -> {});
     }
   }
+
+  /** How long a stop waits for its checkpoint, which a large entry or a snapshot may delay. */
+  private static final Duration LAST_CHECKPOINT_MAX = Duration.ofSeconds(2);
 
   private final NodeSettings settings;
   private final Listeners listeners;
@@ -414,11 +419,17 @@ public final class Node implements MemberFacts {
   }
 
   /**
-   * Transfers leadership and stops; completes when the store is closed. The data on disk is
-   * complete at any time.
+   * Transfers leadership, writes a checkpoint and stops; completes when the store is closed. The
+   * data on disk is complete at any time: the checkpoint only spares the next start a replay.
    */
   public CompletionStage<Void> stop() {
-    return cluster.close().thenCompose(closed -> kill());
+    return cluster.close().thenCompose(closed -> lastCheckpoint()).thenCompose(done -> kill());
+  }
+
+  private CompletionStage<?> lastCheckpoint() {
+    return CompletableFuture.anyOf(
+            maintenance.checkpoint().toCompletableFuture(), failed().toCompletableFuture())
+        .completeOnTimeout(false, LAST_CHECKPOINT_MAX.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Stops without a leadership transfer: other members see the same as when the process ends. */

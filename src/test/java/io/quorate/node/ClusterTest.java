@@ -58,6 +58,15 @@ class ClusterTest extends InProcessCluster {
   }
 
   @Test
+  void cleanStopLeavesNothingToReplay() throws IOException {
+    bootstrap(1);
+    put(leader(), "a", "1");
+    long revision = leader().revision();
+    stop(1);
+    assertThat(start(1, List.of(), false).meta().revision()).isEqualTo(revision);
+  }
+
+  @Test
   void logsInEtcdsWordsThatARestartedMemberReachesAnother() throws IOException {
     bootstrap(2);
     long restarted = follower().memberId();
