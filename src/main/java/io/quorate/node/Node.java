@@ -217,7 +217,8 @@ public final class Node implements MemberFacts {
         compactionHold,
         maintenance::checkpointBehindCompaction,
         new SnapshotRoom(space::usableBytes, settings.space().freeBytesMin() / 2, System::nanoTime),
-        corruptionChecker::snapshotReceived);
+        corruptionChecker::snapshotReceived,
+        this::requestCount);
   }
 
   StoreMeta meta() {
@@ -319,6 +320,11 @@ public final class Node implements MemberFacts {
         cluster.peerMetrics(),
         corruptionChecker,
         new SettingsMetrics(settings, diskSpace));
+  }
+
+  /** A number that grows with each write to the cluster, and with each read at this member. */
+  public long requestCount() {
+    return state.status().commit() + metrics.ranges();
   }
 
   /** The threads and timers of the member's actor system. */

@@ -255,7 +255,8 @@ final class NodeGuardian {
             node.metrics().installing(false);
             apply.join().tell(new ApplyActor.StoreReplaced());
           }
-        });
+        },
+        node::requestCount);
   }
 
   private Behavior<RaftCommand> raftActor(

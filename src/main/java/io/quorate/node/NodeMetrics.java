@@ -187,6 +187,11 @@ public final class NodeMetrics implements MetricsSource, MemberChanges.Promotion
     ranges.increment();
   }
 
+  /** The number of ranges so far. */
+  long ranges() {
+    return ranges.value();
+  }
+
   // ---- leases
 
   /** Counts a lease that this member, as leader, has renewed. */

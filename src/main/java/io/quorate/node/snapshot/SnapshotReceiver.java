@@ -7,7 +7,6 @@ import io.quorate.base.EtcdException;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftCommand;
-import io.quorate.node.threads.BulkWorkThrottle;
 import io.quorate.node.threads.Dispatchers;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.node.threads.RelayPool;
@@ -124,10 +123,9 @@ public final class SnapshotReceiver {
           new IllegalStateException("another snapshot is being received"));
     }
     Incoming incoming = new Incoming(header);
-    BulkWorkThrottle throttle = BulkWorkThrottle.ofProcessor(threads.system());
     return chunks
-        .mapAsync(1, fragment -> throttle.run(() -> incoming.take(fragment)))
-        .concatLazy(Source.unfoldAsync(incoming, content -> throttle.run(content::writeKeys)))
+        .map(incoming::take)
+        .concatLazy(Source.unfold(incoming, Incoming::writeKeys))
         .withAttributes(ActorAttributes.dispatcher(Dispatchers.READERS_PATH))
         .runWith(Sink.ignore(), threads.system())
         .handleAsync((done, failure) -> incoming.end(failure), threads.readerPool());

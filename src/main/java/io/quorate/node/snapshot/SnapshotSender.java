@@ -116,7 +116,7 @@ public final class SnapshotSender {
         reader.resumed());
     Source<Bytes, ?> chunks =
         Source.unfoldAsync(
-                BulkWorkThrottle.ofProcessor(threads.system()),
+                BulkWorkThrottle.ofProcessor(store.requests(), threads.system()),
                 throttle -> next(reader, throttle, request.term()))
             .mapConcat(ChunkFragments::split)
             .withAttributes(ActorAttributes.dispatcher(Dispatchers.READERS_PATH));

@@ -3,6 +3,7 @@ package io.quorate.node.snapshot;
 import io.quorate.node.store.CompactionHold;
 import io.quorate.storage.lmdb.LmdbStore;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -13,10 +14,12 @@ import java.util.function.Supplier;
  * @param checkpoint forces a checkpoint; completes when no earlier compaction step is running
  * @param room tells whether the disk can take a received snapshot
  * @param onReceived is called when a snapshot is complete, before it is installed
+ * @param requests changes with each request, to which the sending of a snapshot yields
  */
 public record SnapshotStore(
     LmdbStore disk,
     CompactionHold holds,
     Supplier<? extends CompletionStage<?>> checkpoint,
     SnapshotRoom room,
-    Runnable onReceived) {}
+    Runnable onReceived,
+    LongSupplier requests) {}

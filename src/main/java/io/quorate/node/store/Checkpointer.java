@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -76,6 +77,7 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
    * @param onRemoved is told of each step of a compaction
    * @param onMemtableWritten is told the bytes of the rows on disk after a checkpoint
    * @param installation is told when the store is replaced
+   * @param requests changes with each request, to which a defragmentation yields
    */
   public record Dependencies(
       CompactionHold hold,
@@ -83,7 +85,8 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
       LongConsumer onWritten,
       CompactionListener onRemoved,
       LongConsumer onMemtableWritten,
-      InstallListener installation) {}
+      InstallListener installation,
+      LongSupplier requests) {}
 
   /** Hears when the store is replaced. */
   public interface InstallListener {
@@ -272,7 +275,8 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
 
   private CompletionStage<Path> beginCopy() {
     try {
-      return ThrottledCopy.run(store.beginDefragmentation(), getContext().getSystem());
+      return ThrottledCopy.run(
+          store.beginDefragmentation(), dependencies.requests(), getContext().getSystem());
     } catch (IOException | RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -26,11 +27,12 @@ public final class ThrottledCopy {
   }
 
   /** Runs {@code copy} on the threads of {@code system}; completes with its directory. */
-  public static CompletionStage<Path> run(StoreCopy copy, ActorSystem<?> system) {
+  public static CompletionStage<Path> run(
+      StoreCopy copy, LongSupplier requests, ActorSystem<?> system) {
     ThrottledCopy task =
         new ThrottledCopy(
             copy,
-            BulkWorkThrottle.ofDisk(system),
+            BulkWorkThrottle.ofDisk(requests, system),
             system.dispatchers().lookup(Dispatchers.readers()));
     task.readerPool.execute(task::next);
     return task.result;

@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * Throttles bulk work, so that writes keep the processor or the disk: after a step comes a pause
  * that is as long as the step took, or longer. Work for a processor counts only the time of its
  * thread on one, and not how long it waits for the disk; it has no pauses while processors are
- * idle. For one step at a time.
+ * idle. No work pauses while the member serves no requests. For one step at a time.
  */
 public final class BulkWorkThrottle {
   /** Work for a processor takes at most the processors divided by this, and half of one. */
@@ -66,31 +66,41 @@ public final class BulkWorkThrottle {
     return Math.max(1, SHARE_DIVISOR / processors - 1);
   }
 
-  /** A throttle of work that needs a processor, with the timer of {@code system}. */
-  public static BulkWorkThrottle ofProcessor(ActorSystem<?> system) {
+  /**
+   * A throttle of work that needs a processor, with the timer of {@code system}.
+   *
+   * @param requests a number that changes with each request that the member serves
+   */
+  public static BulkWorkThrottle ofProcessor(LongSupplier requests, ActorSystem<?> system) {
     int busyFactor = processorPauseFactor(Runtime.getRuntime().availableProcessors());
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     return of(
         () -> IdleProcessors.OF_MACHINE.getAsBoolean() ? 0 : busyFactor,
         Duration.ZERO,
         threads::getCurrentThreadCpuTime,
+        requests,
         system);
   }
 
-  /** A throttle of work that syncs a file in each step, with the timer of {@code system}. */
-  public static BulkWorkThrottle ofDisk(ActorSystem<?> system) {
-    return of(() -> DISK_PAUSE_FACTOR, DISK_GRACE, System::nanoTime, system);
+  /** Like {@link #ofProcessor}, for work that syncs a file in each step. */
+  public static BulkWorkThrottle ofDisk(LongSupplier requests, ActorSystem<?> system) {
+    return of(() -> DISK_PAUSE_FACTOR, DISK_GRACE, System::nanoTime, requests, system);
   }
 
-  /** A throttle of work that reads a file in each step, with the timer of {@code system}. */
-  public static BulkWorkThrottle ofDiskReads(ActorSystem<?> system) {
-    return of(() -> READ_PAUSE_FACTOR, Duration.ZERO, System::nanoTime, system);
+  /** Like {@link #ofProcessor}, for work that reads a file in each step. */
+  public static BulkWorkThrottle ofDiskReads(LongSupplier requests, ActorSystem<?> system) {
+    return of(() -> READ_PAUSE_FACTOR, Duration.ZERO, System::nanoTime, requests, system);
   }
 
   private static BulkWorkThrottle of(
-      IntSupplier pauseFactor, Duration grace, LongSupplier nanoTime, ActorSystem<?> system) {
+      IntSupplier pauseFactor,
+      Duration grace,
+      LongSupplier nanoTime,
+      LongSupplier requests,
+      ActorSystem<?> system) {
+    RecentRequests serving = new RecentRequests(requests, System::nanoTime);
     return new BulkWorkThrottle(
-        pauseFactor,
+        () -> serving.getAsBoolean() ? pauseFactor.getAsInt() : 0,
         grace,
         nanoTime,
         (pause, task) -> system.scheduler().scheduleOnce(pause, task, system.executionContext()));

@@ -102,7 +102,7 @@ final class MaintenanceService implements Maintenance {
   public Source<SnapshotResponse, NotUsed> snapshot(SnapshotRequest request) {
     return SnapshotParts.source(
         node.maintenance()::openSnapshot,
-        BulkWorkThrottle.ofDiskReads(node.threads().system()),
+        BulkWorkThrottle.ofDiskReads(node::requestCount, node.threads().system()),
         () -> authenticator.requester(context).checkRoot(node.state().auth()),
         node.readAccess().metrics()::snapshotSent,
         storageVersion());

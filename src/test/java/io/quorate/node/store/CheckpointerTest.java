@@ -46,7 +46,8 @@ class CheckpointerTest {
           public void done() {
             heard.add("installed");
           }
-        });
+        },
+        () -> 0);
   }
 
   @Test
