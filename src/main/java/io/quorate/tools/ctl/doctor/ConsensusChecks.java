@@ -35,7 +35,7 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
       findings.skip("other members", "there is no member list; name all of them in --endpoints");
     }
     for (Visit visit : facts.visits()) {
-      if (isDenied(visit) && !roster.strangers().contains(visit)) {
+      if (visit.last().isDenied() && !roster.strangers().contains(visit)) {
         findings.problem(
             Fault.NO_ACCESS,
             visit.endpoint() + " denies access: " + visit.last().status().reason(),
@@ -50,10 +50,6 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
           "Correct --endpoints. If it should be a member, it was removed or has formed its own"
               + " cluster: keep clients away from it.");
     }
-  }
-
-  private static boolean isDenied(Visit visit) {
-    return visit.last().isDenied();
   }
 
   private void reportDown(Down member) {
@@ -82,7 +78,7 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
   private void reportNoLeader() {
     if (roster.up().isEmpty()) {
       findings.skip("the health of members", "no member has reported its state");
-      if (facts.visits().stream().noneMatch(ConsensusChecks::isDenied)) {
+      if (facts.visits().stream().noneMatch(visit -> visit.last().isDenied())) {
         findings.problem(
             Fault.NO_LEADER,
             "no member responds",
@@ -135,7 +131,7 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
           "Check the network to and from its peer URL, its peer certificate and its log.");
       return;
     }
-    if (look.isQuarantined() || isDenied(member.visit())) {
+    if (look.isQuarantined() || member.visit().last().isDenied()) {
       return;
     }
     // Under load, a member is always a little behind, but not behind the earlier look.
@@ -163,8 +159,10 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
 
   /** A lasting leader has all that its cluster has committed, so this one leads another. */
   private Optional<Up> leaderBehind(Up member) {
+    if (member.last().hasLeader()) {
+      return Optional.empty();
+    }
     return roster.up().stream()
-        .filter(other -> !member.last().hasLeader())
         .filter(other -> other.first().isLeader() && other.last().isLeader())
         .filter(leader -> leader.last().committed() < member.first().committed())
         .findFirst();
