@@ -146,6 +146,15 @@ class InspectorTest extends StoreFixture {
   }
 
   @Test
+  void reportsADeletionAtTheCompactRevisionUnlessItNeedsRanges() {
+    write(Map.of("k", Optional.of("old")));
+    write(Map.of("k", Optional.empty()));
+    long compacted = compact(revision);
+    write(Map.of("k", Optional.of("new")));
+    checkHistory("k", 0, compacted, 100, false);
+  }
+
+  @Test
   void endsAHistoryFromRangesWhereTheKeyWasAbsentForLong() {
     writeOthers(2200);
     write(Map.of("k", Optional.of("new")));
@@ -261,19 +270,30 @@ class InspectorTest extends StoreFixture {
     }
   }
 
-  private void checkHistory(String key, long at, long compacted, int limit, boolean isKeysOnly) {
+  /** The changes up to {@code at} that outlast a compaction, and deletions since a revision. */
+  private List<KeyChange> history(
+      String key, long at, long compacted, long deletionsFrom, boolean isKeysOnly) {
     List<KeyChange> expected = new ArrayList<>();
     for (KeyChange change : changesUpTo(key, at)) {
-      boolean isOld = change.getKv().getModRevision() <= compacted;
-      if (!(isOld && change.getDeleted())) {
+      long written = change.getKv().getModRevision();
+      if (!change.getDeleted() || written >= deletionsFrom) {
         KeyValue.Builder pair = change.getKv().toBuilder();
         expected.add(change.toBuilder().setKv(isKeysOnly ? pair.clearValue() : pair).build());
       }
-      if (isOld) {
+      if (written <= compacted) {
         break;
       }
     }
-    for (Inspector inspector : inspectors()) {
+    return expected;
+  }
+
+  private void checkHistory(String key, long at, long compacted, int limit, boolean isKeysOnly) {
+    List<Inspector> inspectors = inspectors();
+    for (Inspector inspector : inspectors) {
+      // A deletion at the compact revision is kept, but no range can read the revision before it.
+      boolean hasService = inspector.equals(inspectors.get(0)) && !usesEtcd();
+      List<KeyChange> expected =
+          history(key, at, compacted, hasService ? compacted : compacted + 1, isKeysOnly);
       HistoryRequest.Builder request = HistoryRequest.newBuilder().setKey(bytes(key));
       request.setRevision(at).setLimit(limit).setKeysOnly(isKeysOnly);
       List<KeyChange> all = new ArrayList<>();
