@@ -60,7 +60,10 @@ class InstallIT {
     Path repository = folder.resolve("client-repository");
     String options = "MAVEN_OPTS=-Dmaven.repo.local=" + repository;
     Path tree = Path.of("").toAbsolutePath();
-    run(INSTALL_WITHIN, folder, List.of("env", options, tree + "/bin/quorate", "install-client"));
+    // The JDK of this build, since compilers differ in the synthetic classes that they generate.
+    String java = "QUORATE_JAVA=" + System.getProperty("java.home");
+    String launcher = tree + "/bin/quorate";
+    run(INSTALL_WITHIN, folder, List.of("env", options, java, launcher, "install-client"));
     assertIsComplete(repository, "quorate-client");
     assertThat(entries(installed(repository, "quorate-client", "-javadoc.jar")))
         .noneMatch(name -> name.startsWith("io/quorate/embedded"));
