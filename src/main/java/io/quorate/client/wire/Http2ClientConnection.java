@@ -56,6 +56,7 @@ final class Http2ClientConnection {
   private boolean isClosed;
   private int unflushed;
   private long lastReadNanos = System.nanoTime();
+  private boolean isPingUnanswered;
 
   /** Is told the state of the connection, on its event loop. */
   interface Listener {
@@ -92,6 +93,7 @@ final class Http2ClientConnection {
     public void channelRead(ChannelHandlerContext ctx, Object message) {
       isReading = true;
       lastReadNanos = System.nanoTime();
+      isPingUnanswered = false;
       ctx.fireChannelRead(message);
     }
 
@@ -410,9 +412,15 @@ final class Http2ClientConnection {
     if (ctx == null || isClosed || exchanges.isEmpty() || !isSilentFor(silentNanos)) {
       return false;
     }
+    isPingUnanswered = true;
     var unused = http2.encoder().writePing(ctx, false, 0, ctx.newPromise());
     flushNow();
     return true;
+  }
+
+  /** Whether the server has sent nothing since the last ping. */
+  boolean isPingUnanswered() {
+    return isPingUnanswered;
   }
 
   boolean isSilentFor(long nanos) {

@@ -237,7 +237,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
   }
 
   private static void enforceTimeout(Http2ClientConnection watched) {
-    if (watched.isSilentFor(TimeUnit.MILLISECONDS.toNanos(PING_MILLIS_MAX))) {
+    if (watched.isPingUnanswered()) {
       watched.close("it does not respond to pings");
     }
   }
