@@ -181,9 +181,13 @@ class NodeMetricsTest extends InProcessCluster {
     String link =
         String.format("{Local=\"%x\",Remote=\"%x\"}", leader.memberId(), follower.memberId());
     assertThat(of(atLeader, "etcd_network_active_peers" + link)).isEqualTo(1);
+    String failures = "etcd_network_peer_sent_failures_total" + to;
+    String disconnections = "etcd_network_disconnected_peers_total" + link;
+    // Messages also fail before the follower has started.
+    double failuresBefore = of(atLeader, failures);
     stop(follower.memberId());
-    await().until(() -> of(atLeader, "etcd_network_peer_sent_failures_total" + to) > 0);
+    await().until(() -> of(atLeader, failures) > failuresBefore);
+    await().untilAsserted(() -> assertThat(of(atLeader, disconnections)).isEqualTo(1));
     assertThat(of(atLeader, "etcd_network_active_peers" + link)).isZero();
-    assertThat(of(atLeader, "etcd_network_disconnected_peers_total" + link)).isEqualTo(1);
   }
 }

@@ -102,6 +102,23 @@ final class Dialler {
       closedHere = true;
       kill.shutdown();
     }
+
+    /** Closes the connection unless {@link #hasHeard}. If this returns true, it never opens. */
+    synchronized boolean closeIfSilent() {
+      if (heard) {
+        return false;
+      }
+      close();
+      return true;
+    }
+
+    /** Closing takes effect asynchronously, so a response may still arrive afterwards. */
+    private synchronized void accept() {
+      if (closedHere) {
+        throw closedBeforeOpen();
+      }
+      accepted = true;
+    }
   }
 
   /**
@@ -117,7 +134,7 @@ final class Dialler {
                 1,
                 first -> {
                   responseCheck.check(preface.receiver(), readResponse(first));
-                  attempt.accepted = true;
+                  attempt.accept();
                   return Frames.split(preface.type().payloadBytesMax()).via(then.get());
                 })
             .prepend(Source.single(Frames.of(preface.encode())))
@@ -210,9 +227,11 @@ final class Dialler {
       return dialAny(urls.subList(1, urls.size()), preface, then);
     }
     return CompletableFuture.failedFuture(
-        error == null
-            ? new LinkException(LinkException.Reason.UNREACHABLE, "closed before it was open")
-            : failure(LinkException.Reason.UNREACHABLE, error));
+        error == null ? closedBeforeOpen() : failure(LinkException.Reason.UNREACHABLE, error));
+  }
+
+  private static LinkException closedBeforeOpen() {
+    return new LinkException(LinkException.Reason.UNREACHABLE, "closed before it was open");
   }
 
   private static LinkException failure(LinkException.Reason reason, Throwable error) {

@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import javax.net.ssl.SSLException;
 import org.apache.pekko.NotUsed;
@@ -40,14 +41,20 @@ final class PeerAcceptor {
   private final Map<Long, Set<InboundConnection>> connections = new HashMap<>();
   // Connections without a preface, the oldest first: new ones, and those with HTTP requests.
   private final Set<InboundConnection> handshaking = new LinkedHashSet<>();
+  private final AtomicLong accepted = new AtomicLong();
   private int transfers;
   private volatile @Nullable HttpFlow http;
 
   /** An accepted connection. */
   private static final class InboundConnection {
     private final SharedKillSwitch kill = KillSwitches.shared("inbound");
+    private final long sequence;
     private @Nullable Preface preface;
     private PeerTraffic traffic = new PeerTraffic();
+
+    InboundConnection(long sequence) {
+      this.sequence = sequence;
+    }
   }
 
   /**
@@ -73,7 +80,7 @@ final class PeerAcceptor {
   /** The flow that serves a connection from {@code address}. */
   Flow<ByteString, ByteString, NotUsed> accept(String address) {
     HttpFlow served = http;
-    InboundConnection inbound = new InboundConnection();
+    InboundConnection inbound = new InboundConnection(accepted.incrementAndGet());
     limitHandshakes(address, inbound);
     Flow<ByteString, ByteString, NotUsed> flow =
         Flow.of(ByteString.class)
@@ -191,8 +198,10 @@ final class PeerAcceptor {
       Set<InboundConnection> ofSender =
           connections.computeIfAbsent(preface.sender(), id -> new HashSet<>());
       if (preface.type() == ConnectionType.RAFT) {
+        // The preface of an abandoned connection may be read after that of its replacement.
         ofSender.stream()
             .filter(PeerAcceptor::isRaftConnection)
+            .filter(other -> other.sequence < inbound.sequence)
             .forEach(old -> old.kill.shutdown());
       }
       ofSender.add(inbound);

@@ -160,9 +160,8 @@ final class PeerLink {
       attempt();
       return true;
     }
-    if (state instanceof Trying trying && !answering && !trying.attempt().hasHeard()) {
-      answering = true;
-      trying.attempt().close(); // onEnded dials again
+    if (state instanceof Trying trying && !answering && trying.attempt().closeIfSilent()) {
+      answering = true; // onEnded dials again
       return true;
     }
     return false;
@@ -264,7 +263,8 @@ final class PeerLink {
       }
       return;
     }
-    refusalLifetime = attempt.hasHeard() ? urls.size() : Math.max(0, refusalLifetime - 1);
+    boolean rejected = attempt.hasHeard() && !attempt.wasClosedHere();
+    refusalLifetime = rejected ? urls.size() : Math.max(0, refusalLifetime - 1);
     if (urlsToProbe > 0) {
       boolean refused = Dialler.isConnectionRefused(error);
       urlsToProbe--;

@@ -330,6 +330,41 @@ class PeerTransportTest {
   }
 
   @Test
+  void aLatePrefaceOfAnOldConnectionDoesNotReplaceTheNewOne() throws Exception {
+    Preface raft = new Preface(ConnectionType.RAFT, TestPeer.CLUSTER, 2, 1);
+    try (TestPeer a = new TestPeer(system, 1);
+        Socket abandoned = RawPeerSocket.open(a);
+        Socket current = RawPeerSocket.open(a, raft)) {
+      RawPeerSocket.write(abandoned, raft.encode());
+      abandoned.shutdownOutput();
+      RawPeerSocket.awaitEnd(abandoned);
+      RawPeerSocket.write(current, MessageCodec.encode(heartbeat(2, 1, 7)));
+      await().untilAsserted(() -> assertThat(a.messages).containsExactly(heartbeat(2, 1, 7)));
+    }
+  }
+
+  @Test
+  void membersThatDialEachOtherAtOnceReportNoDisconnection() {
+    for (int round = 0; round < 200; round++) {
+      try (TestPeer a = new TestPeer(system, 1);
+          TestPeer b = new TestPeer(system, 2)) {
+        a.links.connect(2, List.of(b.url()));
+        b.links.connect(1, List.of(a.url()));
+        await()
+            .pollInterval(Duration.ofMillis(1))
+            .until(
+                () -> {
+                  a.links.send(heartbeat(1, 2, 1));
+                  b.links.send(heartbeat(2, 1, 1));
+                  return !a.messages.isEmpty() && !b.messages.isEmpty();
+                });
+        assertThat(a.links.metrics().of(2).disconnects.value()).isZero();
+        assertThat(b.links.metrics().of(1).disconnects.value()).isZero();
+      }
+    }
+  }
+
+  @Test
   void closesAConnectionAfterForeignOrMalformedMessages() throws Exception {
     Bytes foreign = MessageCodec.encode(heartbeat(3, 1, 1));
     Bytes misdirected = MessageCodec.encode(heartbeat(2, 4, 1));
