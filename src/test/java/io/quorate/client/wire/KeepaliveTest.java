@@ -42,8 +42,10 @@ class KeepaliveTest extends StoreFixture {
     try {
       channels.forEach(channel -> channel.open(channel.stream(RpcMethods.WATCH, new Quiet())));
       await().until(() -> opened.get() == CHANNELS);
-      await().pollDelay(FIRST_PING).until(() -> true);
-      assertThat(ended).isEmpty();
+      await()
+          .during(FIRST_PING)
+          .atMost(FIRST_PING.plus(WaitLimit.MAX))
+          .untilAsserted(() -> assertThat(ended).isEmpty());
     } finally {
       channels.forEach(GrpcChannel::close);
     }
