@@ -27,6 +27,7 @@ class ReleasedEntriesTest {
   private final RaftCore second = members.get(1).core();
   private final RaftCore third = members.get(2).core();
   private long cutOff;
+  private boolean snapshotSent;
 
   private SimMember member(long id) {
     SnapshotMeta base = new SnapshotMeta(1, 1, Membership.of(Set.of(1L, 2L, 3L)));
@@ -53,6 +54,7 @@ class ReleasedEntriesTest {
       }
       for (Message next = network.poll(); next != null; next = network.poll()) {
         if (next.to() != cutOff && next.from() != cutOff) {
+          snapshotSent |= next instanceof Message.InstallSnapshot;
           members.get((int) next.to() - 1).core().step(next);
         }
       }
@@ -91,5 +93,6 @@ class ReleasedEntriesTest {
     second.campaign();
     settle();
     assertThat(third.log().applied()).isGreaterThan(first.log().last());
+    assertThat(snapshotSent).isFalse();
   }
 }
