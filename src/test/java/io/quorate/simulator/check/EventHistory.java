@@ -7,6 +7,7 @@ import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.watch.WatchRequest;
 import io.quorate.proto.etcd.KeyValue;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -85,21 +86,26 @@ public final class EventHistory {
   public List<Change> expected(WatchRequest watch, long revision, List<Change> received) {
     List<Change> all = revisions.getOrDefault(revision, List.of());
     List<Change> expected = new ArrayList<>();
-    for (int i = 0; i < all.size(); i++) {
+    // Two deletions of one key are equal, so events are matched by position. Matching starts at
+    // the end, because the last write of a key is never lost.
+    for (int i = all.size() - 1; i >= 0; i--) {
       Change change = all.get(i);
       boolean filtered =
           change.kv().isTombstone() ? watch.options().noDelete() : watch.options().noPut();
       if (filtered || !watch.range().contains(change.kv().key())) {
         continue;
       }
+      int position = received.size() - 1 - expected.size();
+      Change actual = position < 0 ? null : received.get(position);
       Change bare = new Change(change.kv(), null);
       boolean mayBeBare = !watch.options().prevKv() || compactions.ceiling(revision) != null;
-      Change seen = mayBeBare && received.contains(bare) ? bare : change;
+      Change seen = mayBeBare && bare.equals(actual) ? bare : change;
       boolean mayBeLost = compactions.contains(revision) && isSuperseded(all, i);
-      if (!mayBeLost || received.contains(seen)) {
+      if (!mayBeLost || seen.equals(actual)) {
         expected.add(seen);
       }
     }
+    Collections.reverse(expected);
     return expected;
   }
 
