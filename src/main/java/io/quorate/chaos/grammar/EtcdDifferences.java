@@ -10,6 +10,7 @@ import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.TxnRequest;
+import io.quorate.proto.etcd.WatchCreateRequest;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,6 +22,9 @@ public final class EtcdDifferences {
   /** The pairs in the first chunk of etcd's {@code RangeStream}. */
   private static final int FIRST_CHUNK_PAIRS = 10;
 
+  /** etcd may send responses with this ID before it confirms the creation of the watch. */
+  private static final long PROGRESS_WATCH_ID = -1;
+
   private EtcdDifferences() {}
 
   /** Whether {@code call} is such a call in the state {@code store}, which stays as it is. */
@@ -31,8 +35,8 @@ public final class EtcdDifferences {
               || readsAtNegativeRevision(store.chosen((TxnRequest) call.request()))
               || keepsPartOfDeletedKey(store.chosen((TxnRequest) call.request()));
       case RANGE_STREAM -> sortsSeveralChunks((RangeRequest) call.request(), store);
-      case COMPACT ->
-          !recreated(((CompactionRequest) call.request()).getRevision(), store).isEmpty();
+      case COMPACT -> keepsOtherRows(((CompactionRequest) call.request()).getRevision(), store);
+      case WATCH -> ((WatchCreateRequest) call.request()).getWatchId() == PROGRESS_WATCH_ID;
       case HASH_KV -> hashesOtherRows(((HashKVRequest) call.request()).getRevision(), store);
       default -> false;
     };
@@ -67,6 +71,13 @@ public final class EtcdDifferences {
       }
     }
     return false;
+  }
+
+  /** A compaction in etcd keeps a key's first deletion at its revision, not the last write. */
+  private static boolean keepsOtherRows(long revision, ReferenceStore store) {
+    return !recreated(revision, store).isEmpty()
+        || store.log().superseded(revision).stream()
+            .anyMatch(write -> write.kv().getVersion() == 0);
   }
 
   /**
