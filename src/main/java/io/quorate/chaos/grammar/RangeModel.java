@@ -5,6 +5,7 @@ import io.quorate.proto.etcd.Compare;
 import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeResponse;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
@@ -44,11 +45,35 @@ final class RangeModel {
             .filter(kv -> passes(range, kv))
             .sorted(descends ? ascending.reversed() : ascending)
             .toList();
-    sorted.stream()
-        .limit(limit)
-        .map(kv -> range.getKeysOnly() ? kv.toBuilder().clearValue().build() : kv)
-        .forEach(response::addKvs);
+    sorted.stream().limit(limit).map(kv -> project(range, kv)).forEach(response::addKvs);
     return response.setMore(sorted.size() > limit);
+  }
+
+  /**
+   * The possible results, in key order, of a stream that has {@code read} one pair beyond its
+   * limit. The last chunk is sorted with that pair and drops its highest one. The server chooses
+   * where that chunk starts.
+   */
+  static List<List<KeyValue>> streamed(RangeRequest range, List<KeyValue> read) {
+    Comparator<KeyValue> order = order(range.getSortTarget());
+    List<KeyValue> dropped = new ArrayList<>();
+    KeyValue highest = read.get(read.size() - 1);
+    for (int start = read.size() - 2; start >= 0; start--) {
+      if (order.compare(read.get(start), highest) > 0) {
+        highest = read.get(start);
+      }
+      dropped.add(highest);
+    }
+    return dropped.stream()
+        .distinct()
+        .map(
+            drop ->
+                read.stream().filter(kv -> !kv.equals(drop)).map(kv -> project(range, kv)).toList())
+        .toList();
+  }
+
+  private static KeyValue project(RangeRequest range, KeyValue kv) {
+    return range.getKeysOnly() ? kv.toBuilder().clearValue().build() : kv;
   }
 
   static Comparator<KeyValue> order(RangeRequest.SortTarget target) {

@@ -109,7 +109,7 @@ public final class ReferenceStore {
     }
     return switch (call.method()) {
       case RANGE -> one(() -> range((RangeRequest) request));
-      case RANGE_STREAM -> one(() -> rangeStream((RangeRequest) request));
+      case RANGE_STREAM -> rangeStream((RangeRequest) request);
       case PUT -> one(() -> put((PutRequest) request));
       case DELETE_RANGE -> one(() -> deleteRange((DeleteRangeRequest) request));
       case TXN -> one(() -> txn((TxnRequest) request));
@@ -187,7 +187,21 @@ public final class ReferenceStore {
     return RangeModel.respond(range, pairs).setHeader(header()).build();
   }
 
-  private RangeResponse rangeStream(RangeRequest range) {
+  private List<Answer> rangeStream(RangeRequest range) {
+    List<Answer> byKey = one(() -> streamByKey(range));
+    if (!(byKey.get(0) instanceof Answer.Response answer
+        && answer.message() instanceof RangeResponse response
+        && response.getMore())) {
+      return byKey;
+    }
+    RangeRequest read = range.toBuilder().setLimit(range.getLimit() + 1).clearKeysOnly().build();
+    return RangeModel.streamed(range, streamByKey(read).getKvsList()).stream()
+        .<Answer>map(
+            kvs -> new Answer.Response(response.toBuilder().clearKvs().addAllKvs(kvs).build()))
+        .toList();
+  }
+
+  private RangeResponse streamByKey(RangeRequest range) {
     RequestChecks.rangeStream(range);
     return range(range.toBuilder().clearSortTarget().build());
   }
