@@ -22,8 +22,11 @@ public final class FormatVersions {
   /** A data directory whose log has entries that name their requester, or an incarnation. */
   public static final int DATA_DIR_WITH_REQUESTERS = 3;
 
+  /** A data directory whose log has times. */
+  public static final int DATA_DIR_WITH_TIMES = 4;
+
   /** The latest version of the data directory. */
-  public static final int DATA_DIR_LATEST = DATA_DIR_WITH_REQUESTERS;
+  public static final int DATA_DIR_LATEST = DATA_DIR_WITH_TIMES;
 
   /** The metadata of a store. */
   public static final int STORE = 2;
@@ -36,6 +39,12 @@ public final class FormatVersions {
    * would take for applied. Only the checkpoints in the middle of a large entry have this version.
    */
   public static final int STORE_UNFINISHED = 4;
+
+  /**
+   * The metadata of a store with times, to which earlier releases would add revisions without one.
+   * Its last byte says whether a transaction is unfinished.
+   */
+  public static final int STORE_WITH_TIMES = 5;
 
   /** A command in the log. */
   public static final int COMMAND = 1;
@@ -74,7 +83,7 @@ public final class FormatVersions {
    * The first release of Quorate that reads all of these. Data directories and stores in a later
    * version than the first name it, so that an earlier release can say which one to start.
    */
-  public static final String READER = "0.1.0";
+  public static final String READER = "0.2.0";
 
   private static final String ONLY_KNOWS = ", but this version only knows formats up to ";
 

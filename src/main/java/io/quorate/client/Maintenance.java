@@ -106,6 +106,7 @@ public final class Maintenance {
    * @param fingerprints the hashes of this history
    * @param largestRevisionBytes an estimate of the heap that the largest of these revisions takes
    * @param auth the current users and roles, with the hashes of passwords
+   * @param times the times of these revisions, as far as they are known
    */
   public record Proof(
       long revision,
@@ -113,7 +114,26 @@ public final class Maintenance {
       long compactRevision,
       Fingerprints fingerprints,
       long largestRevisionBytes,
-      Bytes auth) {
+      Bytes auth,
+      Bytes times) {
+    /** A history without times. */
+    public Proof(
+        long revision,
+        long appliedIndex,
+        long compactRevision,
+        Fingerprints fingerprints,
+        long largestRevisionBytes,
+        Bytes auth) {
+      this(
+          revision,
+          appliedIndex,
+          compactRevision,
+          fingerprints,
+          largestRevisionBytes,
+          auth,
+          Bytes.EMPTY);
+    }
+
     /**
      * The hashes of a history.
      *
@@ -228,7 +248,8 @@ public final class Maintenance {
             Bytes.wrap(response.getEnd().toByteArray()),
             Bytes.wrap(response.getChanges().toByteArray())),
         response.getLargestRevisionBytes(),
-        Bytes.wrap(response.getAuth().toByteArray()));
+        Bytes.wrap(response.getAuth().toByteArray()),
+        Bytes.wrap(response.getTimes().toByteArray()));
   }
 
   /** Lists the active alarms; linearizable. */

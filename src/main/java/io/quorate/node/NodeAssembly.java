@@ -1,11 +1,13 @@
 package io.quorate.node;
 
 import com.typesafe.config.Config;
+import io.quorate.base.FormatVersions;
 import io.quorate.core.lease.LeaseLimits;
 import io.quorate.core.lease.LessorPromotion;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.MemtableView;
+import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.raft.ConfChange;
 import io.quorate.core.raft.LeaderPriority;
 import io.quorate.core.raft.RaftConfig;
@@ -27,6 +29,7 @@ import io.quorate.node.lease.LeaseActor;
 import io.quorate.node.lease.LeasePort;
 import io.quorate.node.members.MemberGoneException;
 import io.quorate.node.members.NodeCluster;
+import io.quorate.node.members.PeerCapabilities;
 import io.quorate.node.members.VersionMonitor;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftActor;
@@ -391,6 +394,9 @@ final class NodeAssembly {
       actors.noSpaceAlarm().tell(new NoSpaceAlarmActor.Grown());
     }
     cluster.updateMembers(state.members());
+    if (!next.members().equals(before.members())) {
+      cluster.capabilities().refresh();
+    }
   }
 
   private Behavior<RaftCommand> raftActor(StoreMeta meta) {
@@ -437,6 +443,14 @@ final class NodeAssembly {
 
   /** Passes what the {@link RaftActor} reports to the other parts. */
   private final class RaftEvents implements RaftOwner, LessorPromotion.Listener {
+    @Override
+    public long timeToLog() {
+      PeerCapabilities peers = cluster.capabilities();
+      return state.summary().hasTimes() || peers.areKnownToRead(FormatVersions.DATA_DIR_WITH_TIMES)
+          ? peers.unixSeconds()
+          : RevisionTimes.UNKNOWN;
+    }
+
     private final LessorPromotion promotion = new LessorPromotion(this);
     private final Duration electionTimeout = settings.timing().electionTimeout();
 

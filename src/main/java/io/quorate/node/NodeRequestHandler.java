@@ -14,7 +14,6 @@ import io.quorate.node.lease.LeaseActor;
 import io.quorate.node.lease.LeaseTimeToLive;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.members.NodeCluster;
-import io.quorate.node.members.PeerCapabilities;
 import io.quorate.node.members.PeerRequest;
 import io.quorate.node.members.VersionMonitor;
 import io.quorate.node.raft.MemberState;
@@ -62,7 +61,7 @@ record NodeRequestHandler(
             case REPLACE -> cluster.changes().replace(request, from != 0);
             case JOIN -> cluster.changes().join(request, from != 0);
             case VERSION -> CompletableFuture.completedFuture(VersionMonitor.answer());
-            case FORMAT -> CompletableFuture.completedFuture(PeerCapabilities.answer());
+            case FORMAT -> CompletableFuture.completedFuture(cluster.capabilities().answer());
             case OFFER -> offered(from, request);
             case READ_REPLICA -> CompletableFuture.completedFuture(readReplica());
             case DISK_ROOM -> CompletableFuture.completedFuture(diskRoom());

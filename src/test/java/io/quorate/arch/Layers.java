@@ -284,10 +284,13 @@ final class Layers {
           Map.entry("tools.cli", Set.of("base", "platform.files")),
           Map.entry("tools.values", Set.of("base")),
           Map.entry("tools.inspect", Set.of("base", "proto", "client")),
+          Map.entry("tools.revert", Set.of("base", "client", "tools.inspect", "tools.values")),
           Map.entry(
               "tools.ctl",
               Set.of(
                   "base",
+                  "tools.revert",
+                  "tools.utl",
                   "platform.files",
                   "tools.backup",
                   "platform.process",
@@ -302,6 +305,7 @@ final class Layers {
               "tools.console",
               Set.of(
                   "base",
+                  "tools.revert",
                   "platform.html",
                   "platform.process",
                   "proto",
@@ -315,6 +319,7 @@ final class Layers {
               "tools.backup",
               Set.of(
                   "base",
+                  "tools.revert",
                   "platform.files",
                   "client",
                   "core.mvcc",
@@ -357,6 +362,7 @@ final class Layers {
               "tools.utl",
               Set.of(
                   "base",
+                  "tools.revert",
                   "platform.process",
                   "platform.files",
                   "client",

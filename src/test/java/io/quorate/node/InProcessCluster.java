@@ -15,11 +15,13 @@ import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.net.peer.PeerTransport;
 import io.quorate.net.tls.TlsContext;
+import io.quorate.node.config.Host;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.members.MembersClient;
 import io.quorate.platform.files.Volume;
 import io.quorate.platform.freeports.FreePorts;
 import io.quorate.platform.pekko.TemporarySystem;
+import io.quorate.platform.time.Clock;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -66,6 +68,9 @@ abstract class InProcessCluster {
 
   /** The priorities with which members start, where these are not 0. */
   final TreeMap<Long, Long> priorities = new TreeMap<>();
+
+  /** How far the clocks of members are ahead, where they are. */
+  final ConcurrentSkipListMap<Long, Duration> skews = new ConcurrentSkipListMap<>();
 
   /** The ports on which members listen, where these differ from their URLs. */
   final TreeMap<Long, Integer> listens = new TreeMap<>();
@@ -124,6 +129,7 @@ abstract class InProcessCluster {
     Path folder = dir.resolve("m" + id);
     Node node =
         Node.start(
+            host(id),
             new NodeSettings(
                 new NodeSettings.Cluster(CLUSTER, known, joins, forcesNew),
                 self,
@@ -145,9 +151,31 @@ abstract class InProcessCluster {
                 new NodeSettings.Elections(true, true, priorities.getOrDefault(id, 0L)),
                 new NodeSettings.Membership(
                     strictReconfigCheck, 1, autoPromote, replaceLost, false, admitted)),
+            Node.Listeners.NONE,
             ConfigFactory.defaultOverrides());
     nodes.put(id, node);
     return node;
+  }
+
+  private Host host(long id) {
+    Clock skewed =
+        new Clock() {
+          @Override
+          public long nanoTime() {
+            return System.nanoTime();
+          }
+
+          @Override
+          public long unixMillis() {
+            return System.currentTimeMillis() + skews.getOrDefault(id, Duration.ZERO).toMillis();
+          }
+        };
+    return new Host() {
+      @Override
+      public Clock clock() {
+        return skewed;
+      }
+    };
   }
 
   /** Publishes the client URLs of {@code id}, as a process does when it is ready. */

@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.Client;
-import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.testkit.ClusterLoad;
-import io.quorate.testkit.EtcdClient;
-import io.quorate.testkit.GrpcCalls;
+import io.quorate.testkit.ProgramRunner;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,8 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Replaces the program of three members one after the other, from an earlier release to this one
- * and back, under the load of clients. Once there are users, the earlier release refuses the data.
+ * Replaces the program of three members one after the other, under the load of clients: two of them
+ * from an earlier release to this one and back, and then all. After that, the earlier release
+ * refuses the data.
  */
 @Tag("clusters")
 class UpgradeIT {
@@ -46,23 +45,25 @@ class UpgradeIT {
     try {
       ServerProcess.startAll(servers);
       try (ClusterLoad load = new ClusterLoad(servers, Servers.intProperty("compat.seed", 1))) {
-        replaceEach(servers, Servers.underTest(), load);
-        replaceEach(servers, released.get(), load);
-        replaceEach(servers, Servers.underTest(), load);
+        replace(servers, List.of(0, 1), Servers.underTest(), load);
+        // The restart leaves an upgraded member as the leader.
+        replace(servers, List.of(2, 0, 1), released.get(), load);
+        replace(servers, List.of(0, 1, 2), Servers.underTest(), load);
         System.out.println("upgrade, downgrade and upgrade: " + load.finish());
       }
-      Path identity = servers.get(0).dataDir().resolve("member/identity");
-      boolean knowsFormat = Files.readString(identity).startsWith("format=3\n");
-      useNewFormats(servers);
+      addUser(servers);
       for (ServerProcess server : servers) {
         server.terminate();
-        if (!knowsFormat) {
-          assertThatThrownBy(() -> server.withCommand(released.get()).start())
-              .hasMessageContaining("has format 3, but this version only knows formats up to");
-        }
+        assertThatThrownBy(() -> server.withCommand(released.get()).start())
+            .hasMessageContaining("has format 4, but this version only knows formats up to");
       }
       ServerProcess.startAll(servers);
       assertThat(users(servers)).containsExactly("somebody");
+      for (ServerProcess server : servers) {
+        assertThat(refusalOfAnEarlyTime(server))
+            .contains("is unknown: times begin at")
+            .isEqualTo(refusalOfAnEarlyTime(servers.get(0)));
+      }
     } catch (RuntimeException | AssertionError e) {
       throw new AssertionError(e.getMessage() + "\n" + ServerProcess.logTails(servers), e);
     } finally {
@@ -70,9 +71,9 @@ class UpgradeIT {
     }
   }
 
-  private static void replaceEach(
-      List<ServerProcess> servers, List<String> program, ClusterLoad load) {
-    for (int i = 0; i < MEMBERS; i++) {
+  private static void replace(
+      List<ServerProcess> servers, List<Integer> which, List<String> program, ClusterLoad load) {
+    for (int i : which) {
       String when = "before member " + i + " becomes " + program.get(0);
       load.await(OPERATIONS_BETWEEN, when);
       servers.get(i).terminate();
@@ -82,17 +83,22 @@ class UpgradeIT {
     load.await(OPERATIONS_BETWEEN, "with " + program.get(0));
   }
 
-  private static void useNewFormats(List<ServerProcess> servers) {
+  private static void addUser(List<ServerProcess> servers) {
     try (Client client = Client.at(servers.get(0).endpoint()).open()) {
       client.auth().addUserWithoutPassword("somebody").toCompletableFuture().join();
     }
-    // A compaction names its requester, which no release reads.
-    try (EtcdClient client = new EtcdClient(servers.get(0).endpoint())) {
-      long revision = GrpcCalls.range(servers.get(0), "any", false).getHeader().getRevision();
-      client.call(EtcdClient.COMPACT, CompactionRequest.newBuilder().setRevision(revision).build());
-    }
-    // Each member has applied both, so they are in the log of each.
+    // Each member has applied it, so it is in the log of each.
     users(servers);
+  }
+
+  /** What {@code server} says about a time before the upgrade. */
+  private String refusalOfAnEarlyTime(ServerProcess server) throws Exception {
+    String program = Path.of("bin/quorate").toAbsolutePath().toString();
+    List<String> command =
+        List.of(
+            program, "ctl", "--endpoints=" + server.endpoint(), "ls", "--time=2020-01-01 12:00");
+    return ProgramRunner.run(command, folder, folder.resolve("ctl"), "", Duration.ofMinutes(1))
+        .output();
   }
 
   /** The users that every member knows. */

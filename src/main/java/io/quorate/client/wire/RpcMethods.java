@@ -92,6 +92,8 @@ import io.quorate.proto.own.HistoryRequest;
 import io.quorate.proto.own.HistoryResponse;
 import io.quorate.proto.own.ProofRequest;
 import io.quorate.proto.own.ProofResponse;
+import io.quorate.proto.own.RevisionAtRequest;
+import io.quorate.proto.own.RevisionAtResponse;
 import io.quorate.proto.own.SearchRequest;
 import io.quorate.proto.own.SearchResponse;
 import io.quorate.proto.own.TopRequest;
@@ -202,6 +204,9 @@ public final class RpcMethods {
       RpcMethod.of("quoratepb.Inspect/Search", Idempotency.IDEMPOTENT, SearchResponse.parser());
   public static final RpcMethod<HistoryRequest, HistoryResponse> HISTORY =
       RpcMethod.of("quoratepb.Inspect/History", Idempotency.IDEMPOTENT, HistoryResponse.parser());
+  public static final RpcMethod<RevisionAtRequest, RevisionAtResponse> REVISION_AT =
+      RpcMethod.of(
+          "quoratepb.Inspect/RevisionAt", Idempotency.IDEMPOTENT, RevisionAtResponse.parser());
   public static final RpcMethod<UsageRequest, UsageResponse> USAGE =
       RpcMethod.of("quoratepb.Inspect/Usage", Idempotency.SERIALIZABLE, UsageResponse.parser());
   public static final RpcMethod<TopRequest, TopResponse> TOP =

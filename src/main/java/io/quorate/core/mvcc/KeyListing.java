@@ -14,8 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param prefix empty for all keys
  * @param from the key at which the page begins; it may lie outside the prefix
  * @param revision at which revision, 0 or less for the newest
+ * @param withDeleted whether to list the tombstones that are not compacted
  */
-public record KeyListing(Bytes prefix, Bytes from, long revision, PageLimits limits) {
+public record KeyListing(
+    Bytes prefix, Bytes from, long revision, boolean withDeleted, PageLimits limits) {
   /**
    * A key, or the common prefix of one or more keys.
    *
@@ -74,7 +76,7 @@ public record KeyListing(Bytes prefix, Bytes from, long revision, PageLimits lim
           // Earlier versions are read with their values.
           work += row.kv().value().size();
         }
-        if (row == null || row.isTombstone()) {
+        if (row == null || (row.isTombstone() && (!withDeleted || row.main() < view.compacted()))) {
           continue;
         }
         if (selects.test(key)) {
@@ -85,7 +87,8 @@ public record KeyListing(Bytes prefix, Bytes from, long revision, PageLimits lim
             return new Page(items, key, scanned);
           }
           if (common == BytePattern.ABSENT) {
-            items.add(new Item(name, view.sized(row)));
+            items.add(
+                new Item(name, row.isTombstone() ? new SizedPair(row.kv(), 0) : view.sized(row)));
           } else {
             items.add(new Item(name, null));
             scan.skipTo(KeyRange.prefix(name).to());

@@ -29,10 +29,8 @@ public record KeyValueHash(int hash, long compactRevision, long revision) {
             0,
             Long.MAX_VALUE,
             KvStore.NEVER_COMPACTED,
-            null,
-            RowsByRevision.Snapshot.EMPTY,
-            null,
-            RowsByRevision.Snapshot.EMPTY);
+            MemtableView.Layer.EMPTY,
+            MemtableView.Layer.EMPTY);
     return new Hasher(new StoreView(none, disk), compactRevision, revision, true).run();
   }
 

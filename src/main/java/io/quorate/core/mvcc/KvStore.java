@@ -64,10 +64,8 @@ public final class KvStore {
         epoch,
         revision,
         compacted,
-        activeMemtable.keys().root(),
-        activeMemtable.byRevision().snapshot(),
-        below == null ? null : below.keys().root(),
-        below == null ? RowsByRevision.Snapshot.EMPTY : below.byRevision().snapshot());
+        activeMemtable.layer(),
+        below == null ? MemtableView.Layer.EMPTY : below.layer());
   }
 
   /** The newest revision. */

@@ -18,6 +18,7 @@ public final class Memtable {
   private final RowsByRevision byRevision = new RowsByRevision();
   private final EnumMap<SystemTable, TreeMap<Bytes, @Nullable Bytes>> tables =
       new EnumMap<>(SystemTable.class);
+  private RevisionTimes.@Nullable Row newestTime;
   private long heapBytes;
   private long countedBytes;
 
@@ -39,6 +40,17 @@ public final class Memtable {
     changesOf(table).put(key, value);
     heapBytes +=
         RevisionRow.HEAP_OVERHEAD_BYTES + key.size() + (value == null ? 0 : Heap.sizeOf(value));
+  }
+
+  /** Sets a row of {@link SystemTable#TIME}, and shows it to readers. */
+  void putTime(Bytes key, long first, long unixSeconds, long since) {
+    newestTime = new RevisionTimes.Row(first, unixSeconds, since, newestTime);
+    putTable(SystemTable.TIME, key, newestTime.encode());
+  }
+
+  /** What readers see of this memtable. */
+  MemtableView.Layer layer() {
+    return new MemtableView.Layer(keys.root(), byRevision.snapshot(), newestTime);
   }
 
   RowMap keys() {

@@ -14,29 +14,34 @@ import org.jspecify.annotations.Nullable;
  * complete. Readers skip these like any other row above the revision that they read.
  */
 public final class MemtableView {
+  /** A snapshot of one memtable. */
+  record Layer(
+      RowMap.@Nullable Node keys,
+      RowsByRevision.Snapshot byRevision,
+      RevisionTimes.@Nullable Row newestTime) {
+    static final Layer EMPTY = new Layer(null, RowsByRevision.Snapshot.EMPTY, null);
+
+    RevisionTimes.@Nullable Row timeOf(long revision) {
+      RevisionTimes.Row row = newestTime;
+      while (row != null && row.first() > revision) {
+        row = row.older();
+      }
+      return row;
+    }
+  }
+
   private final long epoch;
   private final long revision;
   private final long compacted;
-  private final RowMap.@Nullable Node active;
-  private final RowsByRevision.Snapshot activeByRevision;
-  private final RowMap.@Nullable Node immutable;
-  private final RowsByRevision.Snapshot immutableByRevision;
+  private final Layer active;
+  private final Layer immutable;
 
-  MemtableView(
-      long epoch,
-      long revision,
-      long compacted,
-      RowMap.@Nullable Node active,
-      RowsByRevision.Snapshot activeByRevision,
-      RowMap.@Nullable Node immutable,
-      RowsByRevision.Snapshot immutableByRevision) {
+  MemtableView(long epoch, long revision, long compacted, Layer active, Layer immutable) {
     this.epoch = epoch;
     this.revision = revision;
     this.compacted = compacted;
     this.active = active;
-    this.activeByRevision = activeByRevision;
     this.immutable = immutable;
-    this.immutableByRevision = immutableByRevision;
   }
 
   /** Changes whenever the disk may hold other revisions. */
@@ -59,28 +64,34 @@ public final class MemtableView {
    * counted}. A checkpoint has all rows of a memtable or none.
    */
   public long keysAddedAfter(Revision counted) {
-    return (long) immutableByRevision.keysAddedAfter(counted)
-        + activeByRevision.keysAddedAfter(counted);
+    return (long) immutable.byRevision.keysAddedAfter(counted)
+        + active.byRevision.keysAddedAfter(counted);
   }
 
   /** The newest row of {@code key} in memory, or null. */
   @Nullable RevisionRow newest(Bytes key) {
-    RevisionRow row = RowMap.get(active, key);
-    return row != null ? row : RowMap.get(immutable, key);
+    RevisionRow row = RowMap.get(active.keys, key);
+    return row != null ? row : RowMap.get(immutable.keys, key);
   }
 
   /** The row of a revision, or null when it is not in memory. */
   @Nullable RevisionRow at(Revision revision) {
-    RevisionRow row = activeByRevision.find(revision);
-    return row != null ? row : immutableByRevision.find(revision);
+    RevisionRow row = active.byRevision.find(revision);
+    return row != null ? row : immutable.byRevision.find(revision);
+  }
+
+  /** The last time in memory that was set at or before {@code revision}, or null. */
+  RevisionTimes.@Nullable Row timeOf(long revision) {
+    RevisionTimes.Row row = active.timeOf(revision);
+    return row != null ? row : immutable.timeOf(revision);
   }
 
   RowMap.Cursor active(KeyRange range, boolean descending) {
-    return cursor(active, range, descending);
+    return cursor(active.keys, range, descending);
   }
 
   RowMap.Cursor immutable(KeyRange range, boolean descending) {
-    return cursor(immutable, range, descending);
+    return cursor(immutable.keys, range, descending);
   }
 
   private static RowMap.Cursor cursor(
@@ -91,18 +102,18 @@ public final class MemtableView {
   }
 
   RowsByRevision.Snapshot activeByRevision() {
-    return activeByRevision;
+    return active.byRevision;
   }
 
   RowsByRevision.Snapshot immutableByRevision() {
-    return immutableByRevision;
+    return immutable.byRevision;
   }
 
   /** The revision of the first row in memory; null if there is none. */
   @Nullable Revision first() {
-    if (immutableByRevision.size() > 0) {
-      return immutableByRevision.get(0).revision();
+    if (immutable.byRevision.size() > 0) {
+      return immutable.byRevision.get(0).revision();
     }
-    return activeByRevision.size() > 0 ? activeByRevision.get(0).revision() : null;
+    return active.byRevision.size() > 0 ? active.byRevision.get(0).revision() : null;
   }
 }

@@ -183,6 +183,10 @@ public final class StoreView {
     }
   }
 
+  MemtableView memtables() {
+    return memtables;
+  }
+
   DiskView disk() {
     return disk;
   }

@@ -15,7 +15,9 @@ public enum SystemTable implements CodedEnum {
   /** Single values by name. */
   META(5),
   /** Users, roles, and whether authentication is enabled; empty until there is a user or role. */
-  AUTH(6);
+  AUTH(6),
+  /** Revision (8 bytes) to its time; see {@link RevisionTimes}. */
+  TIME(7);
 
   private final int code;
 

@@ -124,6 +124,7 @@ public final class CommandCodec {
           ((StateMachineCommand.SetClusterVersion) command).version().writeTo(out);
       case DOWNGRADE ->
           ClusterVersion.writeOptional(out, ((StateMachineCommand.SetDowngrade) command).target());
+      case TIME -> out.putVarLong(((StateMachineCommand.SetTime) command).unixSeconds());
       case AUTH -> ((StateMachineCommand.ChangeAuth) command).change().encode(out);
       case LOGIN -> {
         StateMachineCommand.Login login = (StateMachineCommand.Login) command;
@@ -142,8 +143,24 @@ public final class CommandCodec {
 
   /** The command in {@code bytes} if it grants or revokes a lease; others are not decoded. */
   public static @Nullable StateMachineCommand decodeIfOfLease(Bytes bytes) {
+    int kind = clientKindOf(bytes);
+    return kind == StateMachineCommand.Kind.LEASE_GRANT.code()
+            || kind == StateMachineCommand.Kind.LEASE_REVOKE.code()
+        ? decode(bytes).command()
+        : null;
+  }
+
+  /** Whether the command in {@code bytes} is of a kind that can make a revision. */
+  public static boolean mayWriteKeys(Bytes bytes) {
+    int kind = clientKindOf(bytes);
+    return kind == StateMachineCommand.Kind.WRITE.code()
+        || kind == StateMachineCommand.Kind.LEASE_REVOKE.code();
+  }
+
+  /** The code of the kind of a command; 0 for one that names a requester. */
+  private static int clientKindOf(Bytes bytes) {
     if (bytes.size() <= KIND_AT || bytes.at(0) > FormatVersions.COMMAND_WITH_CLIENT) {
-      return null;
+      return 0;
     }
     ByteReader in = new ByteReader(bytes);
     int version = in.get();
@@ -153,11 +170,7 @@ public final class CommandCodec {
       in.getBytes();
       in.getVarLong();
     }
-    int kind = in.get();
-    return kind == StateMachineCommand.Kind.LEASE_GRANT.code()
-            || kind == StateMachineCommand.Kind.LEASE_REVOKE.code()
-        ? decode(bytes).command()
-        : null;
+    return in.get();
   }
 
   /** The version of the data directory that a log with the command in {@code bytes} needs. */
@@ -212,6 +225,7 @@ public final class CommandCodec {
               in.getBoolean());
       case PUBLISH -> new StateMachineCommand.Publish(getMember(in));
       case FIRST_PUBLISH -> new StateMachineCommand.FirstPublish(getMember(in), in.getLong());
+      case TIME -> new StateMachineCommand.SetTime(in.getVarLong());
       case AUTH -> new StateMachineCommand.ChangeAuth(AuthChange.decode(in));
       case LOGIN -> new StateMachineCommand.Login(in.getText(), in.getText());
       case CLUSTER_VERSION -> new StateMachineCommand.SetClusterVersion(ClusterVersion.read(in));

@@ -7,6 +7,7 @@ import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.Memtable;
 import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.mvcc.StoreView;
 import io.quorate.core.mvcc.WriteLimits;
 import io.quorate.core.mvcc.WriteTxn;
@@ -69,6 +70,11 @@ public final class HistoryReplay {
         .filter(lease -> lease.remainingTtl() != 0)
         .toList()
         .forEach(lease -> setLease(lease.id(), lease.ttl()));
+  }
+
+  /** See {@link RevisionTimes#stamp}. */
+  public void setTime(long unixSeconds) {
+    RevisionTimes.stamp(store, unixSeconds);
   }
 
   /** Moves the compact revision up to {@code revision}, which exists. */

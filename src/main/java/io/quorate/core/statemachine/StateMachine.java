@@ -15,6 +15,7 @@ import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.Memtable;
 import io.quorate.core.mvcc.MemtableView;
 import io.quorate.core.mvcc.PairMeter;
+import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.mvcc.WriteLimits;
 import io.quorate.core.mvcc.WrittenRevision;
@@ -93,6 +94,7 @@ public final class StateMachine {
   private final Applier backendApplier;
   private Applier applier;
   private Membership membership;
+  private boolean hasTimes;
   private long appliedIndex;
   private long appliedTerm;
   private long appliedDigest;
@@ -124,6 +126,7 @@ public final class StateMachine {
     this.members = new MemberTable(disk, store);
     this.versions = new VersionTable(disk, store);
     this.auth = new AuthTable(disk, store);
+    this.hasTimes = RevisionTimes.existOn(disk);
     this.applier = chooseApplier();
   }
 
@@ -299,6 +302,11 @@ public final class StateMachine {
       case DOWNGRADE ->
           change(
               versions.get().withDowngrade(((StateMachineCommand.SetDowngrade) command).target()));
+      case TIME -> {
+        RevisionTimes.stamp(store, ((StateMachineCommand.SetTime) command).unixSeconds());
+        hasTimes = true;
+        yield new CommandResponse.Done(store.revision());
+      }
       case AUTH -> changeAuth(((StateMachineCommand.ChangeAuth) command).change());
       case LOGIN -> login((StateMachineCommand.Login) command);
     };
@@ -377,6 +385,11 @@ public final class StateMachine {
   /** The version that the cluster uses, and that of a downgrade. */
   public ClusterVersions versions() {
     return versions.get();
+  }
+
+  /** Whether the store has times, which all members can therefore read. */
+  public boolean hasTimes() {
+    return hasTimes;
   }
 
   /** The membership as of the last applied entry. */

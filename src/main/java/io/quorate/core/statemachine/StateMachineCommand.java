@@ -24,7 +24,8 @@ public sealed interface StateMachineCommand {
     LOGIN(9, FormatVersions.DATA_DIR_WITH_USERS),
     CLUSTER_VERSION(16, FormatVersions.DATA_DIR_WITH_USERS),
     DOWNGRADE(17, FormatVersions.DATA_DIR_WITH_USERS),
-    FIRST_PUBLISH(18, FormatVersions.DATA_DIR_WITH_REQUESTERS);
+    FIRST_PUBLISH(18, FormatVersions.DATA_DIR_WITH_REQUESTERS),
+    TIME(19, FormatVersions.DATA_DIR_WITH_TIMES);
 
     private final int code;
     private final int dataDirVersion;
@@ -150,6 +151,14 @@ public sealed interface StateMachineCommand {
     @Override
     public Kind kind() {
       return Kind.FIRST_PUBLISH;
+    }
+  }
+
+  /** Gives the following revisions a time, in seconds since 1970. */
+  record SetTime(long unixSeconds) implements StateMachineCommand {
+    @Override
+    public Kind kind() {
+      return Kind.TIME;
     }
   }
 

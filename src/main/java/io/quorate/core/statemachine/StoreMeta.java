@@ -31,10 +31,13 @@ public record StoreMeta(
    *
    * @param withUsers whether the store has users or roles
    * @param unfinished whether the store has rows above {@link #revision}
+   * @param withTimes whether the store has times of revisions
    */
-  public Bytes encode(boolean withUsers, boolean unfinished) {
+  public Bytes encode(boolean withUsers, boolean unfinished, boolean withTimes) {
     ByteWriter out = new ByteWriter(96);
-    if (unfinished) {
+    if (withTimes) {
+      out.put(FormatVersions.STORE_WITH_TIMES).putText(FormatVersions.READER);
+    } else if (unfinished) {
       out.put(FormatVersions.STORE_UNFINISHED).putText(FormatVersions.READER);
     } else if (withUsers) {
       out.put(FormatVersions.STORE_WITH_USERS).putText(FormatVersions.READER);
@@ -47,12 +50,15 @@ public record StoreMeta(
     putIds(out, membership.outgoing());
     putIds(out, membership.learners());
     putIds(out, membership.learnersNext());
-    return out.put(membership.autoLeave()).toBytes();
+    out.put(membership.autoLeave());
+    return (withTimes ? out.put(unfinished) : out).toBytes();
   }
 
   /** Whether {@code bytes}, a result of {@link #encode}, say that there are unfinished rows. */
   public static boolean isUnfinished(Bytes bytes) {
-    return bytes.at(0) == FormatVersions.STORE_UNFINISHED;
+    return bytes.at(0) == FormatVersions.STORE_WITH_TIMES
+        ? bytes.at(bytes.size() - 1) != 0
+        : bytes.at(0) == FormatVersions.STORE_UNFINISHED;
   }
 
   /** Decodes the result of {@link #encode}; {@link IllegalArgumentException} for anything else. */
@@ -61,9 +67,9 @@ public record StoreMeta(
     int version = in.get();
     // All later versions begin like this one.
     String reader = version >= FormatVersions.STORE_WITH_USERS ? in.getText() : "";
-    if (version < FormatVersions.STORE || version > FormatVersions.STORE_UNFINISHED) {
+    if (version < FormatVersions.STORE || version > FormatVersions.STORE_WITH_TIMES) {
       throw new IllegalArgumentException(
-          "store " + FormatVersions.refusal(version, FormatVersions.STORE_UNFINISHED, reader));
+          "store " + FormatVersions.refusal(version, FormatVersions.STORE_WITH_TIMES, reader));
     }
     return new StoreMeta(
         in.getLong(),

@@ -364,6 +364,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
                 machine.incarnation(),
                 new StateSummary.Alarms(machine.alarms(), machine.alarmsByQuota()),
                 machine.versions(),
+                machine.hasTimes(),
                 machine.countedBytes(),
                 machine.appliedIndex()));
   }

@@ -9,16 +9,21 @@ import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.threads.MemberThreads;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The latest version of the data directory that each other member reads, and the heap that it has,
  * so that this one proposes no entry at which another would stop. A member is asked once for each
  * connection, since it may have started with another release or heap. One that is down counts with
  * its last answer, and one that has never answered with the first version. Any thread.
+ *
+ * <p>An answer also has the member's clock, from which the time of the cluster follows. A member is
+ * asked again while its clock differs from this one's, since either may have been set.
  */
 public final class PeerCapabilities {
   /** How often new connections are looked for. */
@@ -29,9 +34,24 @@ public final class PeerCapabilities {
 
   private static final long UNREPORTED = 0;
 
-  private record Answer(int version, long heapBytes, long askedNanos) {
+  /** Clocks that differ by more are compared again, at most once in {@link #CLOCK_AGE_MAX}. */
+  private static final long CLOCK_SKEW_MILLIS_MAX = 1_000;
+
+  private static final Duration CLOCK_AGE_MAX = Duration.ofSeconds(10);
+
+  /** A clock that was read so long after the question says too little. */
+  private static final Duration CLOCK_DELAY_MAX = Duration.ofMillis(500);
+
+  private record Answer(int version, long heapBytes, long unixMillis, long askedNanos) {
     Answer outdated() {
-      return new Answer(FormatVersions.DATA_DIR, heapBytes, askedNanos);
+      return new Answer(FormatVersions.DATA_DIR, heapBytes, unixMillis, askedNanos);
+    }
+
+    /** What the member's clock shows now, or {@code otherwise} if that is not known. */
+    long unixMillisAt(long nowNanos, long otherwise) {
+      return unixMillis == UNREPORTED
+          ? otherwise
+          : unixMillis + TimeUnit.NANOSECONDS.toMillis(nowNanos - askedNanos);
     }
   }
 
@@ -46,17 +66,18 @@ public final class PeerCapabilities {
     this.cluster = cluster;
   }
 
-  /** What a member answers to {@link PeerRequest#FORMAT}. Earlier releases omit the heap. */
-  public static Bytes answer() {
-    return new ByteWriter(16)
+  /** What a member answers to {@link PeerRequest#FORMAT}. Earlier releases say less. */
+  public Bytes answer() {
+    return new ByteWriter(24)
         .putVarLong(FormatVersions.DATA_DIR_LATEST)
         .putVarLong(Heap.MAX_BYTES)
+        .putVarLong(threads.clock().unixMillis())
         .toBytes();
   }
 
   /** Asks the members while they are up, so that their answers are known when they are down. */
   void start() {
-    threads.scheduleRepeatedly(ASK_EVERY, () -> allRead(FormatVersions.DATA_DIR));
+    threads.scheduleRepeatedly(ASK_EVERY, this::refresh);
   }
 
   /**
@@ -74,6 +95,42 @@ public final class PeerCapabilities {
       }
     }
     return smallest;
+  }
+
+  /**
+   * The time of the cluster, in seconds since 1970: the median of the members' clocks, or the
+   * earlier of two medians. So a leader with a wrong clock is outvoted.
+   */
+  public long unixSeconds() {
+    long own = threads.clock().unixMillis();
+    long now = threads.clock().nanoTime();
+    List<ClusterMember> members = state.members();
+    long[] clocks = new long[Math.max(1, members.size())];
+    Arrays.fill(clocks, own);
+    for (int i = 0; i < members.size(); i++) {
+      Answer known = answers.get(members.get(i).id());
+      clocks[i] = known == null ? own : known.unixMillisAt(now, own);
+    }
+    Arrays.sort(clocks);
+    long median = clocks[(clocks.length - 1) / 2];
+    // Estimates are off by the time that the question took, and age.
+    return (Math.abs(median - own) > CLOCK_SKEW_MILLIS_MAX ? median : own) / 1000;
+  }
+
+  /** Whether all members have answered that they read {@code version}; asks nobody. */
+  public boolean areKnownToRead(int version) {
+    for (ClusterMember member : state.members()) {
+      Answer known = answers.get(member.id());
+      if (member.id() != state.memberId() && (known == null || known.version() < version)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Asks at once those whose answer is missing, such as a member that has just started. */
+  public void refresh() {
+    var unused = allRead(FormatVersions.DATA_DIR);
   }
 
   /** Whether all members read {@code version} of the data directory; never fails. */
@@ -94,9 +151,7 @@ public final class PeerCapabilities {
   private CompletionStage<Integer> versionOf(long member) {
     long now = threads.clock().nanoTime();
     Answer known = answers.get(member);
-    if (known != null
-        && (!cluster.isReachable(member)
-            || cluster.connectedFor(member).toNanos() >= now - known.askedNanos())) {
+    if (known != null && (!cluster.isReachable(member) || isCurrent(known, member, now))) {
       return CompletableFuture.completedFuture(known.version());
     }
     return cluster
@@ -105,14 +160,36 @@ public final class PeerCapabilities {
             (answer, failure) -> {
               if (failure != null) {
                 // An earlier release does not know the request. A slow member keeps its heap.
-                answers.computeIfPresent(member, (id, old) -> old.outdated());
-                return FormatVersions.DATA_DIR;
+                Answer kept =
+                    answers.computeIfPresent(
+                        member,
+                        (id, old) ->
+                            isOfConnection(old, id, threads.clock().nanoTime())
+                                ? old
+                                : old.outdated());
+                return kept == null ? FormatVersions.DATA_DIR : kept.version();
               }
               ByteReader in = new ByteReader(answer);
               int version = in.getVarInt();
               long heap = in.isAtEnd() ? UNREPORTED : in.getVarLong();
-              answers.put(member, new Answer(version, heap, now));
+              boolean isLate = threads.clock().nanoTime() - now > CLOCK_DELAY_MAX.toNanos();
+              long clock = in.isAtEnd() || isLate ? UNREPORTED : in.getVarLong();
+              answers.put(member, new Answer(version, heap, clock, now));
               return version;
             });
+  }
+
+  private boolean isCurrent(Answer known, long member, long nowNanos) {
+    long age = nowNanos - known.askedNanos();
+    long own = threads.clock().unixMillis();
+    boolean isClockInDoubt =
+        known.version() >= FormatVersions.DATA_DIR_WITH_TIMES
+            && Math.abs(known.unixMillisAt(nowNanos, UNREPORTED) - own) > CLOCK_SKEW_MILLIS_MAX;
+    return isOfConnection(known, member, nowNanos)
+        && !(isClockInDoubt && age > CLOCK_AGE_MAX.toNanos());
+  }
+
+  private boolean isOfConnection(Answer known, long member, long nowNanos) {
+    return cluster.connectedFor(member).toNanos() >= nowNanos - known.askedNanos();
   }
 }

@@ -54,6 +54,7 @@ public final class MemberState {
             incarnation,
             new StateSummary.Alarms(List.of(), List.of()),
             ClusterVersions.INITIAL,
+            false,
             0,
             appliedIndex);
   }

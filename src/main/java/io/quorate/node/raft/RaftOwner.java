@@ -41,4 +41,7 @@ public interface RaftOwner {
    * @throws java.io.UncheckedIOException if the version cannot be written
    */
   void raiseDataDir(int version);
+
+  /** The time of the cluster in seconds since 1970; 0 while a member may be unable to read it. */
+  long timeToLog();
 }

@@ -43,12 +43,14 @@ final class RequestSubmitter {
   private final RaftTransport transport;
   private final SoleMember soleMember = new SoleMember();
   private final LeaseRevocations revocations;
+  private final TimeStamper stamper;
   private int readTicks;
   private boolean refused;
   // The end of the log at the last call of noteAppended.
   private long noted = Long.MAX_VALUE;
 
-  RequestSubmitter(RaftActor.Dependencies dependencies) {
+  RequestSubmitter(RaftActor.Dependencies dependencies, TimeStamper stamper) {
+    this.stamper = stamper;
     this.inbox = dependencies.inbox();
     this.proposals = dependencies.proposals();
     this.reads = dependencies.reads();
@@ -167,7 +169,9 @@ final class RequestSubmitter {
   /** Proposes {@code commands}; false if the leader takes none at the moment. */
   private boolean propose(RaftCore raft, List<RaftInbox.Proposal> commands) {
     commands.forEach(proposal -> proposals.submitted(proposal.id(), raft.term()));
-    ProposeResult result = raft.propose(commands.stream().map(RaftInbox.Proposal::data).toList());
+    ProposeResult result =
+        raft.propose(
+            stamper.stamped(raft, commands.stream().map(RaftInbox.Proposal::data).toList()));
     if (result == ProposeResult.TRANSFERRING || result == ProposeResult.TOO_MANY_BYTES) {
       // They wait for the end of the transfer, or until earlier entries are applied.
       commands.forEach(proposal -> proposals.notSubmitted(proposal.id()));

@@ -39,6 +39,7 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
   private final RaftActor.Dependencies dependencies;
   private final StallDetector stalls;
   private final SnapshotInstall snapshots;
+  private final TimeStamper stamper;
   private final RequestSubmitter submitter;
   private final RemovalDetector removal;
   private final StatusReporter status;
@@ -59,7 +60,8 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
     this.dependencies = actor.dependencies;
     this.stalls = actor.stalls;
     this.snapshots = actor.snapshots;
-    this.submitter = new RequestSubmitter(dependencies);
+    this.stamper = new TimeStamper(dependencies.owner());
+    this.submitter = new RequestSubmitter(dependencies, stamper);
     this.removal = new RemovalDetector(dependencies.owner()::onRemoved);
     this.status = new StatusReporter(dependencies.owner());
     this.priority = new LeaderPriority(raft, actor.settings.leaderPriority());
@@ -215,7 +217,7 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
         && raft.membership().voters().contains(reply.from())) {
       stalls.acknowledged(reply.index(), clock.nanoTime());
     }
-    raft.step(received.message());
+    raft.step(stamper.stamped(raft, received.message()));
     return processReady();
   }
 

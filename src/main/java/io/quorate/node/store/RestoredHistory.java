@@ -59,6 +59,11 @@ public final class RestoredHistory implements AutoCloseable {
     replay.setLease(id, ttl);
   }
 
+  /** Gives the next revisions a time, in seconds since 1970; 0 if it is unknown. */
+  public void setTime(long unixSeconds) {
+    replay.setTime(unixSeconds);
+  }
+
   /** Gives all leases their full time to live. */
   public void renewLeases() {
     replay.renewLeases();

@@ -33,6 +33,7 @@ public final class AdmissionControl implements MetricsSource {
   static final String CHILDREN = "/quoratepb.Inspect/Children";
   static final String SEARCH = "/quoratepb.Inspect/Search";
   static final String HISTORY = "/quoratepb.Inspect/History";
+  static final String REVISION_AT = "/quoratepb.Inspect/RevisionAt";
 
   /** How often {@link #sweep} is to be called. */
   public static final Duration SWEEP = Duration.ofMillis(500);
@@ -135,7 +136,7 @@ public final class AdmissionControl implements MetricsSource {
                 longRanges,
                 ranges,
                 flows);
-        case CHILDREN, HISTORY -> counted(path, next, shortRanges);
+        case CHILDREN, HISTORY, REVISION_AT -> counted(path, next, shortRanges);
         case SEARCH -> counted(path, next, longRanges);
         case PUT, TXN ->
             new GatedMethod(path, next, writes, bytes -> bytes + WRITE_OVERHEAD_BYTES, flows);

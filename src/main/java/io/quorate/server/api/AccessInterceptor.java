@@ -46,6 +46,7 @@ final class AccessInterceptor implements MethodTable.Interceptor {
           Map.entry("/etcdserverpb.Maintenance/MoveLeader", Need.ROOT),
           Map.entry("/etcdserverpb.Maintenance/Downgrade", Need.ROOT),
           Map.entry("/" + Backup.name + "/Proof", Need.ROOT),
+          Map.entry("/" + Inspect.name + "/RevisionAt", Need.LOGIN),
           Map.entry("/" + Inspect.name + "/Usage", Need.ROOT),
           Map.entry("/" + Inspect.name + "/Top", Need.ROOT));
 

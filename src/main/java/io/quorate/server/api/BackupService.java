@@ -9,7 +9,9 @@ import io.quorate.core.auth.AuthCodec;
 import io.quorate.core.auth.AuthState;
 import io.quorate.core.mvcc.Fingerprint;
 import io.quorate.core.mvcc.HistoryProof;
+import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.mvcc.StoreView;
+import io.quorate.core.mvcc.TimeMark;
 import io.quorate.net.grpc.pekko.Call;
 import io.quorate.net.grpc.pekko.GrpcService;
 import io.quorate.node.MemberFacts;
@@ -25,6 +27,7 @@ import io.quorate.proto.own.ProofResponse;
 import io.quorate.server.api.common.Authenticator;
 import io.quorate.server.api.common.CallTurns;
 import io.quorate.server.api.common.ResponseHeaderCodec;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -39,6 +42,8 @@ record BackupService(
     CallTurns scans,
     Call call)
     implements Backup {
+  /** More than a day of seconds. Earlier revisions of a longer history get no time. */
+  private static final int TIME_MARKS_MAX = 100_000;
 
   /** The service of {@code node}, whose {@code scans} admits the reads of the whole store. */
   static GrpcService<Backup> of(Node node, Authenticator authenticator, CallTurns scans) {
@@ -90,6 +95,8 @@ record BackupService(
       return response.setRevision(view.revision()).build();
     }
     HistoryProof proof = prover.prove(view, request.getAfter(), expected, request.getTo());
+    List<TimeMark> times =
+        new RevisionTimes(view).marks(request.getAfter(), proof.revision(), TIME_MARKS_MAX);
     return response
         .setRevision(proof.revision())
         .setStart(wrap(proof.start().encode()))
@@ -97,6 +104,7 @@ record BackupService(
         .setChanges(wrap(proof.changes().encode()))
         .setLargestRevisionBytes(proof.largestRevisionBytes())
         .setCompactRevision(view.compacted())
+        .setTimes(wrap(TimeMark.encode(times)))
         .setAuth(wrap(AuthCodec.encode(auth)))
         .build();
   }

@@ -53,7 +53,10 @@ final class LmdbWriter {
     putMeta(
         txn,
         MetaRows.STATE,
-        state.encode(hasRows(txn, SystemTable.AUTH), hasRowsAbove(txn, state.revision())));
+        state.encode(
+            hasRows(txn, SystemTable.AUTH),
+            hasRowsAbove(txn, state.revision()),
+            hasRows(txn, SystemTable.TIME)));
   }
 
   private boolean hasRowsAbove(Txn<ByteBuffer> txn, long revision) {

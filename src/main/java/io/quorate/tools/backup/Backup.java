@@ -4,6 +4,7 @@ import io.quorate.client.Maintenance;
 import io.quorate.core.auth.AuthCodec;
 import io.quorate.core.auth.AuthState;
 import io.quorate.core.mvcc.Fingerprint;
+import io.quorate.core.mvcc.TimeMark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Clock;
@@ -39,7 +40,6 @@ public final class Backup {
   private final Duration baseEvery;
   private final Clock clock;
   private final Consumer<String> notes;
-  private final Moments moments = new Moments();
 
   /** A base that was added. */
   private record Base(BackupPart part, PartHead head) {}
@@ -65,12 +65,6 @@ public final class Backup {
     this.notes = notes;
   }
 
-  /** Notes the present revision, so that this moment can be restored. Blocks; any thread. */
-  public void noteMoment() throws BackupException {
-    long revision = cluster.revision();
-    moments.add(new HistoryRecord.Moment(clock.millis(), revision));
-  }
-
   /** Deletes the backups of the cluster that {@code kept} does not keep. Blocks. */
   public void deleteObsolete(Retention kept) throws IOException {
     Instant now = clock.instant();
@@ -91,7 +85,6 @@ public final class Backup {
     if (added.isBase() && isOvertaken(added, parts)) {
       added = follow(new Chain(added, List.of(), Optional.empty()), added.time());
     }
-    moments.drop(added.revision());
     return added;
   }
 
@@ -147,14 +140,15 @@ public final class Backup {
     files.write(
         part,
         new PartHead(
-            start, Fingerprint.decode(proof.fingerprints().end()), proof.compactRevision(), auth),
+            start,
+            Fingerprint.decode(proof.fingerprints().end()),
+            proof.compactRevision(),
+            auth,
+            TimeMark.decode(proof.times())),
         out -> {
           Fingerprint written = cluster.writeChanges(part.after(), part.revision(), out);
           if (!written.encode().equals(proof.fingerprints().changes())) {
             throw new BackupException.Discontinued("the history changed while it was being read");
-          }
-          for (HistoryRecord.Moment moment : moments.upTo(part.revision())) {
-            PartReader.write(moment.encode(), out);
           }
         });
     verify(part);

@@ -10,6 +10,7 @@ import io.quorate.storage.lmdb.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -83,7 +84,7 @@ public final class BaseSaver {
     return new Saved(
         meta.revision(),
         meta.appliedIndex(),
-        new PartHead(keys, keys, meta.compacted(), StateMachine.authOn(disk)));
+        new PartHead(keys, keys, meta.compacted(), StateMachine.authOn(disk), List.of()));
   }
 
   private Optional<String> fault(Saved saved, long revision, long index) throws BackupException {

@@ -7,9 +7,13 @@ import io.quorate.core.mvcc.Fingerprint;
 import io.quorate.core.mvcc.HistoryProof;
 import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.mvcc.RevisionTimes;
+import io.quorate.core.mvcc.TimeMark;
 import io.quorate.node.store.RestoredHistory;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -125,6 +129,8 @@ final class ChainReplay {
   }
 
   private void write(PartReader changes) throws IOException {
+    Deque<TimeMark> times = new ArrayDeque<>(changes.head().map(PartHead::times).orElse(List.of()));
+    long first = history.revision() + 1;
     List<MvccKeyValue> pairs = new ArrayList<>();
     // The record of a lease may come several revisions before its first write.
     Map<Long, Long> announced = new TreeMap<>();
@@ -139,6 +145,11 @@ final class ChainReplay {
         if (!pairs.isEmpty() && pairs.get(0).modRevision() != pair.modRevision()) {
           history.write(pairs);
           pairs = new ArrayList<>();
+        }
+        if (!times.isEmpty() && times.element().revision() == pair.modRevision()) {
+          history.setTime(times.remove().unixSeconds());
+        } else if (pairs.isEmpty() && pair.modRevision() == first) {
+          history.setTime(RevisionTimes.UNKNOWN);
         }
         Long ttl = announced.remove(pair.lease());
         if (ttl != null) {

@@ -11,7 +11,7 @@ import io.quorate.core.mvcc.MvccKeyValue;
  * <pre>
  * 1 | key | value | create, mod revision, version | lease (8)    a write; version 0 for a deletion
  * 2 | lease (8) | TTL                                            before the first write with it
- * 3 | time | revision                                            in order
+ * 3 | time | revision                                            in order; by earlier releases
  * </pre>
  */
 sealed interface HistoryRecord {

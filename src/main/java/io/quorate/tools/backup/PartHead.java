@@ -6,20 +6,26 @@ import io.quorate.base.Bytes;
 import io.quorate.core.auth.AuthCodec;
 import io.quorate.core.auth.AuthState;
 import io.quorate.core.mvcc.Fingerprint;
+import io.quorate.core.mvcc.TimeMark;
+import java.util.List;
 
 /**
  * The first record of a part: the states between which it lies.
  *
  * <pre>
- * 4 | start | end | compact revision (8) | users and roles, see {@link AuthCodec}
+ * 4 | start | end | compact revision (8) | users and roles, see {@link AuthCodec} [| times]
  * </pre>
+ *
+ * <p>Earlier releases neither write nor read the times.
  *
  * @param start the keys that the part follows; for a base the same as {@code end}
  * @param end the keys at its last revision
  * @param compacted the revision of the cluster's last compaction; -1 for none
  * @param auth the users and roles when it was made
+ * @param times those of its changes, as far as they are known
  */
-record PartHead(Fingerprint start, Fingerprint end, long compacted, AuthState auth) {
+record PartHead(
+    Fingerprint start, Fingerprint end, long compacted, AuthState auth, List<TimeMark> times) {
   /** The kind of this record, which no {@link HistoryRecord} has. */
   private static final int KIND = 4;
 
@@ -30,6 +36,7 @@ record PartHead(Fingerprint start, Fingerprint end, long compacted, AuthState au
         .putBytes(end.encode())
         .putLong(compacted)
         .putBytes(AuthCodec.encode(auth))
+        .putBytes(TimeMark.encode(times))
         .toBytes();
   }
 
@@ -44,6 +51,7 @@ record PartHead(Fingerprint start, Fingerprint end, long compacted, AuthState au
         Fingerprint.decode(in.getBytes()),
         Fingerprint.decode(in.getBytes()),
         in.getLong(),
-        AuthCodec.decode(in.getBytes()));
+        AuthCodec.decode(in.getBytes()),
+        in.isAtEnd() ? List.of() : TimeMark.decode(in.getBytes()));
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.tools.backup;
 
+import io.quorate.core.mvcc.TimeMark;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Comparator;
@@ -103,6 +104,13 @@ public record RestorePoint(Chain chain, long revision, BackupPart before) {
       throws IOException {
     long revision = 0;
     try (PartReader changes = files.read(part)) {
+      List<TimeMark> marks = changes.head().map(PartHead::times).orElse(List.of());
+      for (int i = 0; i < marks.size() && marks.get(i).unixSeconds() < moment.getEpochSecond(); ) {
+        revision = ++i < marks.size() ? marks.get(i).revision() - 1 : part.revision();
+      }
+      if (!marks.isEmpty()) {
+        return revision;
+      }
       for (var next = changes.next(); next.isPresent(); next = changes.next()) {
         if (next.get() instanceof HistoryRecord.Moment noted
             && noted.millis() <= moment.toEpochMilli()) {

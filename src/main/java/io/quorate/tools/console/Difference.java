@@ -3,16 +3,16 @@ package io.quorate.tools.console;
 import com.google.protobuf.ByteString;
 import io.quorate.base.SafeText;
 import io.quorate.proto.etcd.KeyValue;
-import io.quorate.tools.console.LineDiff.Line;
 import io.quorate.tools.values.Decoded;
 import io.quorate.tools.values.Format;
+import io.quorate.tools.values.LineDiff;
+import io.quorate.tools.values.LineDiff.Line;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** The difference of two revisions of a key. */
 final class Difference {
-  private static final int CONTEXT_LINES = 3;
   private static final int COMPARED_LINES_MAX = 100_000;
   private static final int SHOWN_LINES_MAX = 2_000;
   private static final int LINE_CHARS_MAX = 2_000;
@@ -64,7 +64,7 @@ final class Difference {
     boolean isCut = isInputCut;
     int skipped = 0;
     for (int at = 0; at < all.size(); at++) {
-      if (!isNearChange(all, at)) {
+      if (!LineDiff.isNearChange(all, at)) {
         skipped++;
       } else if (shown.size() + (skipped > 0 ? 2 : 1) > SHOWN_LINES_MAX) {
         isCut = true;
@@ -82,13 +82,6 @@ final class Difference {
         .number("removed", (int) all.stream().filter(line -> line.op() == '-').count())
         .flag("truncated", isCut)
         .objects("lines", shown);
-  }
-
-  private static boolean isNearChange(List<Line> all, int at) {
-    return all
-        .subList(Math.max(0, at - CONTEXT_LINES), Math.min(all.size(), at + CONTEXT_LINES + 1))
-        .stream()
-        .anyMatch(line -> line.op() != ' ');
   }
 
   private static Json line(Line line) {

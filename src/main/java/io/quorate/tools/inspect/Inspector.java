@@ -10,13 +10,18 @@ import io.quorate.proto.own.ChildrenRequest;
 import io.quorate.proto.own.ChildrenResponse;
 import io.quorate.proto.own.HistoryRequest;
 import io.quorate.proto.own.HistoryResponse;
+import io.quorate.proto.own.RevisionAtRequest;
+import io.quorate.proto.own.RevisionAtResponse;
 import io.quorate.proto.own.SearchRequest;
 import io.quorate.proto.own.SearchResponse;
 import io.quorate.proto.own.TopRequest;
 import io.quorate.proto.own.TopResponse;
 import io.quorate.proto.own.UsageRequest;
 import io.quorate.proto.own.UsageResponse;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The calls of {@code inspect.proto}, for Quorate and for etcd. Thread-safe. All methods block, and
@@ -51,6 +56,64 @@ public final class Inspector {
   /** One page of the changes of a key, newest first. */
   public HistoryResponse history(HistoryRequest request) {
     return callOr(RpcMethods.HISTORY, request, same -> HistoryWalk.page(calls, same));
+  }
+
+  /**
+   * The time that {@code typed} names, in seconds since 1970; see {@link TimeText#parse}. A
+   * relative time counts from the cluster's clock, since revisions have its times.
+   *
+   * @throws BadPointException if it is invalid, ambiguous or in the future
+   */
+  public long time(String typed, ZoneId zone) {
+    Supplier<Instant> now = () -> Instant.ofEpochSecond(findRevision(0).getNowUnixSeconds());
+    long time = TimeText.parse(typed, zone, now).getEpochSecond();
+    long present = now.get().getEpochSecond();
+    if (time > present) {
+      throw new BadPointException(
+          "time %s is in the future, since the cluster's clock shows %s; check the time zone"
+              .formatted(TimeText.of(time), TimeText.of(present)));
+    }
+    return time;
+  }
+
+  /**
+   * The revision of the store at the end of a second.
+   *
+   * @throws BadPointException if it is compacted or unknown
+   */
+  public long revisionAt(long unixSeconds) {
+    RevisionAtResponse found = findRevision(unixSeconds);
+    long first = found.getFirstRevision();
+    if (found.getRevision() > 0) {
+      return found.getRevision();
+    }
+    if (found.getCompactRevision() == 0 && (first == 2 || found.getHeader().getRevision() == 1)) {
+      // The store was still empty.
+      return 1;
+    }
+    if (first == 0) {
+      throw new BadPointException(
+          "no revision has a time yet: times begin with the first write after all members have"
+              + " been upgraded; give a revision instead");
+    }
+    throw new BadPointException(
+        (first == found.getCompactRevision()
+                ? "time %s is compacted: the history begins at %s (revision %d); give a later time,"
+                    + " or use a backup"
+                : "the revision of time %s is unknown: times begin at %s (revision %d); give a"
+                    + " revision instead")
+            .formatted(TimeText.of(unixSeconds), TimeText.of(found.getFirstUnixSeconds()), first));
+  }
+
+  private RevisionAtResponse findRevision(long unixSeconds) {
+    return callOr(
+        RpcMethods.REVISION_AT,
+        RevisionAtRequest.newBuilder().setUnixSeconds(unixSeconds).build(),
+        request -> {
+          throw new BadPointException(
+              "revisions have no time: the member is etcd or an older release of Quorate; give a"
+                  + " revision instead");
+        });
   }
 
   /**

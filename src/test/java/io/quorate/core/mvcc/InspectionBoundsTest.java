@@ -27,7 +27,7 @@ class InspectionBoundsTest {
 
   private KeyListing.Page firstLevel() {
     return store.inView(
-        view -> new KeyListing(Bytes.EMPTY, Bytes.EMPTY, 0, SMALL).children(view, SLASH));
+        view -> new KeyListing(Bytes.EMPTY, Bytes.EMPTY, 0, false, SMALL).children(view, SLASH));
   }
 
   private void compactAll() {
@@ -67,7 +67,7 @@ class InspectionBoundsTest {
     for (int i = 0; i < 20; i++) {
       put("a");
     }
-    KeyListing listing = new KeyListing(Bytes.EMPTY, Bytes.EMPTY, old, SMALL);
+    KeyListing listing = new KeyListing(Bytes.EMPTY, Bytes.EMPTY, old, false, SMALL);
     assertThat(store.inView(view -> listing.children(view, SLASH)).next().utf8()).isEqualTo("b");
   }
 

@@ -162,7 +162,7 @@ class InspectionModelTest {
     List<Item> items = new ArrayList<>();
     Bytes next = bytes(from);
     do {
-      KeyListing listing = new KeyListing(bytes(prefix), next, asked, limits);
+      KeyListing listing = new KeyListing(bytes(prefix), next, asked, false, limits);
       KeyListing.Page page = store.inView(view -> read.apply(listing, view));
       assertThat(page.items()).isEqualTo(cut(page.items(), limits, item -> item.name().size()));
       assertThat(page.next().isEmpty() || page.next().compareTo(next) > 0).isTrue();

@@ -277,10 +277,10 @@ class CommandCodecTest {
             new TreeSet<>(Set.of(5L)),
             true);
     StoreMeta meta = new StoreMeta(1, 2, 3, -1, 4, members);
-    assertThat(StoreMeta.decode(meta.encode(false, false))).isEqualTo(meta);
-    assertThat(StoreMeta.decode(meta.encode(true, false))).isEqualTo(meta);
-    assertThat(StoreMeta.decode(meta.encode(false, true))).isEqualTo(meta);
-    byte[] later = meta.encode(true, false).toArray();
+    assertThat(StoreMeta.decode(meta.encode(false, false, false))).isEqualTo(meta);
+    assertThat(StoreMeta.decode(meta.encode(true, false, false))).isEqualTo(meta);
+    assertThat(StoreMeta.decode(meta.encode(false, true, false))).isEqualTo(meta);
+    byte[] later = meta.encode(true, false, false).toArray();
     later[0] = 5;
     assertThatThrownBy(() -> StoreMeta.decode(Bytes.wrap(later)))
         .isInstanceOf(IllegalArgumentException.class)

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -136,8 +137,12 @@ final class StateMachineHarness implements AutoCloseable {
   }
 
   KvOpResult.Range range(KvOp.Range range) {
+    return read(view -> RangeReader.execute(view, range));
+  }
+
+  <T> T read(Function<StoreView, T> reader) {
     try (DiskView view = disk.openView()) {
-      return RangeReader.execute(new StoreView(machine.memtables(), view), range);
+      return reader.apply(new StoreView(machine.memtables(), view));
     }
   }
 

@@ -21,6 +21,7 @@ class MemberStateTest {
             0,
             new StateSummary.Alarms(List.of(), List.of()),
             ClusterVersions.INITIAL,
+            false,
             StateMachine.EMPTY_STORE_BYTES + storedBytes,
             0));
     return state.isBlank();

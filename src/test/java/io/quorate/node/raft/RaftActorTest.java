@@ -75,6 +75,11 @@ class RaftActorTest {
 
   /** Records what the actor sends and reports. */
   private static final class Surroundings implements RaftTransport, RaftOwner {
+    @Override
+    public long timeToLog() {
+      return 0;
+    }
+
     final List<Message> sent = new CopyOnWriteArrayList<>();
     final CompletableFuture<Void> suspended = new CompletableFuture<>();
     final CompletableFuture<Throwable> failure = new CompletableFuture<>();

@@ -128,6 +128,7 @@ class NoSpaceAlarmActorTest {
         0,
         new StateSummary.Alarms(alarms, alarms),
         ClusterVersions.INITIAL,
+        false,
         countedBytes,
         1);
   }

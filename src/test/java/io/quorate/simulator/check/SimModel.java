@@ -114,6 +114,10 @@ public final class SimModel {
 
   /** A member writes a command to its log; it is a member's own if no client has proposed it. */
   void logged(Bytes data) {
+    if (CommandCodec.proposalId(data) == 0) {
+      // The leader's time, which nobody has proposed.
+      return;
+    }
     proposals.computeIfAbsent(
         CommandCodec.proposalId(data),
         id -> {

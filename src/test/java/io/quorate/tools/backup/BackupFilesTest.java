@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.auth.AuthState;
 import io.quorate.core.mvcc.Fingerprint;
+import io.quorate.core.mvcc.TimeMark;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +30,12 @@ class BackupFilesTest {
   private static final BackupPart OTHER = BackupPart.base(1, 3, Instant.EPOCH);
 
   private static final PartHead HEAD =
-      new PartHead(new Fingerprint(1, 2), new Fingerprint(3, 4), 5, AuthState.INITIAL);
+      new PartHead(
+          new Fingerprint(1, 2),
+          new Fingerprint(3, 4),
+          5,
+          AuthState.INITIAL,
+          List.of(new TimeMark(6, 7), new TimeMark(9, 8)));
 
   /** Three chunks, of which the last one is short. */
   private static final int CONTENT_BYTES = 2 * SealedOutput.CHUNK_BYTES + 1000;

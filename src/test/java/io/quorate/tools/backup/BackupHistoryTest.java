@@ -53,7 +53,7 @@ class BackupHistoryTest extends BackupFixture {
     files()
         .write(
             lost,
-            new PartHead(head.end(), end, -1, head.auth()),
+            new PartHead(head.end(), end, -1, head.auth(), List.of()),
             out -> PartReader.write(new HistoryRecord.Write(pair.apply(value)).encode(), out));
     return lost;
   }
@@ -95,7 +95,7 @@ class BackupHistoryTest extends BackupFixture {
     files()
         .write(
             base,
-            new PartHead(Fingerprint.EMPTY, Fingerprint.EMPTY, -1, AuthState.INITIAL),
+            new PartHead(Fingerprint.EMPTY, Fingerprint.EMPTY, -1, AuthState.INITIAL, List.of()),
             out -> Files.copy(temp.resolve("snapshot.db"), out));
     assertThat(run("backup", "verify", "--target=" + backups)).isEqualTo(1);
     assertThat(text.toString()).contains("differ from the fingerprint in " + base.name());

@@ -20,11 +20,9 @@ import io.quorate.storage.lmdb.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -166,64 +164,40 @@ class BackupTest extends BackupFixture {
     assertThat(rows(restore(between), Long.MAX_VALUE)).isEqualTo(rows(source(), between));
   }
 
-  /** Time passes only when the test says so. */
-  private static final class ManualClock extends Clock {
-    private Instant now = Instant.parse("2026-12-24T12:00:00Z");
-
-    void advance() {
-      now = now.plusSeconds(10);
-    }
-
-    @Override
-    public Instant instant() {
-      return now;
-    }
-
-    @Override
-    public ZoneId getZone() {
-      return ZoneOffset.UTC;
-    }
-
-    @Override
-    public Clock withZone(ZoneId zone) {
-      return this;
-    }
+  /** Returns the beginning of a second in which nothing has been written yet. */
+  private static Instant nextSecond() {
+    Instant next = Instant.now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
+    await().until(() -> !Instant.now().isBefore(next));
+    return next;
   }
 
   @Test
-  void findsTheRevisionOfAMoment() throws Exception {
-    ManualClock clock = new ManualClock();
-    BackupFiles files = files();
-    Backup backup = backup(this::save, clock);
+  void findsTheRevisionOfAMomentAndRestoresTheTimes() throws Exception {
     final long base = put("a", "1");
-    final Instant begin = clock.instant();
-    backup.run();
-    clock.advance();
-    long second = put("a", "2");
-    backup.noteMoment();
-    clock.advance();
+    backUp();
+    final Instant first = nextSecond();
+    final long second = put("a", "2");
+    final Instant between = nextSecond();
     long third = put("a", "3");
-    backup.noteMoment();
-    clock.advance();
-    backup.run();
+    Instant last = nextSecond();
+    backUp();
 
+    BackupFiles files = files();
     List<Chain> chains = Chain.of(files.list());
-    assertThat(RestorePoint.ofMoment(files, chains, begin.plusSeconds(9)).revision())
-        .isEqualTo(base);
-    assertThat(RestorePoint.ofMoment(files, chains, begin.plusSeconds(10)).revision())
-        .isEqualTo(second);
-    assertThat(RestorePoint.ofMoment(files, chains, begin.plusSeconds(19)).revision())
-        .isEqualTo(second);
-    assertThat(RestorePoint.ofMoment(files, chains, begin.plusSeconds(30)).revision())
-        .isEqualTo(third);
+    assertThat(RestorePoint.ofMoment(files, chains, first).revision()).isEqualTo(base);
+    assertThat(RestorePoint.ofMoment(files, chains, between).revision()).isEqualTo(second);
+    assertThat(RestorePoint.ofMoment(files, chains, last).revision()).isEqualTo(third);
+    assertThat(table(restore(third), SystemTable.TIME))
+        .hasSizeGreaterThanOrEqualTo(3)
+        .isEqualTo(table(source(), SystemTable.TIME));
     refused(
-        "the last backup is from 2026-12-24T12:00:30Z, before 2026-12-24T12:00:31Z",
+        "the last backup is from " + last().time() + ", before 2226-12-24T12:00:31Z",
         "backup",
         "restore",
         "--target=" + backups,
-        "--time=2026-12-24T12:00:31Z");
-    assertThatThrownBy(() -> RestorePoint.ofMoment(files, chains, begin.minusSeconds(1)))
-        .hasMessage("the first backup is from 2026-12-24T12:00:00Z, after 2026-12-24T11:59:59Z");
+        "--time=2226-12-24T12:00:31Z");
+    assertThatThrownBy(() -> RestorePoint.ofMoment(files, chains, Instant.EPOCH))
+        .hasMessageMatching("the first backup is from .*, after 1970-01-01T00:00:00Z");
   }
 
   @Test

@@ -103,19 +103,22 @@ class InspectionTest {
 
   @Test
   void listsTheHistory() {
-    assertThat(ok("history", "app/config"))
+    assertThat(ok("history", "app/config").replaceAll(" +(20..-\\S+|TIME)", "  TIME"))
         .isEqualTo(
             """
-            REVISION  VERSION  SIZE  LEASE  VALUE
-                   4        1   7 B      -  {"a":2}
-                   3        -     -      -  (deleted)
-                   2        1   7 B      -  {"a":1}
+            REVISION  TIME  VERSION  SIZE  LEASE  VALUE
+                   4  TIME        1   7 B      -  {"a":2}
+                   3  TIME        -     -      -  (deleted)
+                   2  TIME        1   7 B      -  {"a":1}
             """);
     assertThat(ok("history", "app/jobs/1")).endsWith("  " + "x".repeat(59) + "…\n");
     assertThat(ok("history", "app/config", "--decode", "--limit=1"))
         .endsWith("JSON\n    {\n      \"a\": 2\n    }\n\n");
     assertThat(ok("history", "app/config", "--rev=3", "--keys-only", "-w", "json"))
-        .contains("\"mod_revision\":3},\"deleted\":true}", "\"version\":1},\"value_bytes\":7}]}");
+        .contains(
+            "\"mod_revision\":3},\"deleted\":true,\"unix_seconds\":",
+            "\"version\":1},\"value_bytes\":7,");
+    assertThat(run(endpoint, "history", "none").err()).isEqualTo("The key has no history.\n");
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.KeyHistory;
 import io.quorate.core.mvcc.KeyListing;
 import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.mvcc.SizedPair;
 import io.quorate.core.mvcc.SpaceUsage;
 import io.quorate.node.space.UsageScanner;
@@ -24,30 +25,34 @@ import java.util.Objects;
 final class InspectResponses {
   private InspectResponses() {}
 
-  static ChildrenResponse children(ResponseHeader header, KeyListing.Page page) {
+  static ChildrenResponse children(
+      ResponseHeader header, KeyListing.Page page, RevisionTimes times) {
     ChildrenResponse.Builder response = ChildrenResponse.newBuilder().setHeader(header);
     for (KeyListing.Item item : page.items()) {
       SizedPair pair = item.pair();
       Child.Builder child = Child.newBuilder();
       response.addChildren(
-          pair == null ? child.setPrefix(wrap(item.name())) : child.setKey(summary(pair)));
+          pair == null ? child.setPrefix(wrap(item.name())) : child.setKey(summary(pair, times)));
     }
     return response.setNext(wrap(page.next())).build();
   }
 
-  static SearchResponse search(ResponseHeader header, KeyListing.Page page) {
+  static SearchResponse search(ResponseHeader header, KeyListing.Page page, RevisionTimes times) {
     SearchResponse.Builder response = SearchResponse.newBuilder().setHeader(header);
-    page.items().forEach(item -> response.addKeys(summary(Objects.requireNonNull(item.pair()))));
+    page.items()
+        .forEach(item -> response.addKeys(summary(Objects.requireNonNull(item.pair()), times)));
     return response.setNext(wrap(page.next())).setScanned(page.scanned()).build();
   }
 
-  static HistoryResponse history(ResponseHeader header, KeyHistory page, long compacted) {
+  static HistoryResponse history(
+      ResponseHeader header, KeyHistory page, long compacted, RevisionTimes times) {
     HistoryResponse.Builder response = HistoryResponse.newBuilder().setHeader(header);
     for (SizedPair change : page.changes()) {
       response.addChanges(
           KeyChange.newBuilder()
               .setKv(KvResponses.message(change.kv()))
               .setDeleted(change.kv().isTombstone())
+              .setUnixSeconds(times.secondsOf(change.kv().modRevision()))
               .setValueBytes(change.valueBytes()));
     }
     return response.setNext(page.next()).setCompactRevision(Math.max(0, compacted)).build();
@@ -75,7 +80,11 @@ final class InspectResponses {
         .build();
   }
 
-  private static KeySummary summary(SizedPair pair) {
+  private static KeySummary.Builder summary(SizedPair pair, RevisionTimes times) {
+    return summary(pair).setUnixSeconds(times.secondsOf(pair.kv().modRevision()));
+  }
+
+  private static KeySummary.Builder summary(SizedPair pair) {
     MvccKeyValue kv = pair.kv();
     return KeySummary.newBuilder()
         .setKey(wrap(kv.key()))
@@ -84,7 +93,7 @@ final class InspectResponses {
         .setVersion(kv.version())
         .setLease(kv.lease())
         .setValueBytes(pair.valueBytes())
-        .build();
+        .setDeleted(kv.isTombstone());
   }
 
   private static ByteString wrap(Bytes bytes) {

@@ -10,6 +10,7 @@ import io.quorate.core.mvcc.KeyListing;
 import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.PageLimits;
+import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.mvcc.SpaceUsage;
 import io.quorate.core.mvcc.StoreView;
 import io.quorate.net.grpc.CallStages.Stage;
@@ -26,6 +27,8 @@ import io.quorate.proto.own.HistoryRequest;
 import io.quorate.proto.own.HistoryResponse;
 import io.quorate.proto.own.Inspect;
 import io.quorate.proto.own.InspectHandlerFactory;
+import io.quorate.proto.own.RevisionAtRequest;
+import io.quorate.proto.own.RevisionAtResponse;
 import io.quorate.proto.own.SearchRequest;
 import io.quorate.proto.own.SearchResponse;
 import io.quorate.proto.own.TopRequest;
@@ -82,25 +85,40 @@ public final class InspectService implements Inspect {
   @Override
   public CompletionStage<ChildrenResponse> children(ChildrenRequest request) {
     KeyListing listing =
-        listing(request.getPrefix(), request.getFrom(), request.getRevision(), request.getLimit());
+        listing(
+            request.getPrefix(),
+            request.getFrom(),
+            request.getRevision(),
+            request.getWithDeleted(),
+            request.getLimit());
     Bytes separator = separator(request.getSeparator());
     return read(
         KeyRange.prefix(listing.prefix()),
         view ->
-            InspectResponses.children(header(view.revision()), listing.children(view, separator)));
+            InspectResponses.children(
+                header(view.revision()),
+                listing.children(view, separator),
+                new RevisionTimes(view)));
   }
 
   @Override
   public CompletionStage<SearchResponse> search(SearchRequest request) {
     KeyListing listing =
-        listing(request.getPrefix(), request.getFrom(), request.getRevision(), request.getLimit());
+        listing(
+            request.getPrefix(),
+            request.getFrom(),
+            request.getRevision(),
+            request.getWithDeleted(),
+            request.getLimit());
     Bytes part = bytes(request.getPart());
     boolean ignoresCase = request.getIgnoreCase();
     return read(
         KeyRange.prefix(listing.prefix()),
         view ->
             InspectResponses.search(
-                header(view.revision()), listing.search(view, part, ignoresCase)));
+                header(view.revision()),
+                listing.search(view, part, ignoresCase),
+                new RevisionTimes(view)));
   }
 
   @Override
@@ -116,7 +134,28 @@ public final class InspectService implements Inspect {
             InspectResponses.history(
                 header(view.revision()),
                 KeyHistory.read(view, key, request.getRevision(), !request.getKeysOnly(), limits),
-                view.compacted()));
+                view.compacted(),
+                new RevisionTimes(view)));
+  }
+
+  @Override
+  public CompletionStage<RevisionAtResponse> revisionAt(RevisionAtRequest request) {
+    return read(
+        node.readAccess(call.context().holder()),
+        view -> {
+          RevisionTimes times = new RevisionTimes(view);
+          return RevisionAtResponse.newBuilder()
+              .setHeader(header(view.revision()))
+              .setRevision(times.lastAt(request.getUnixSeconds()))
+              .setFirstRevision(times.firstKnown())
+              .setFirstUnixSeconds(times.secondsOf(times.firstKnown()))
+              .setCompactRevision(Math.max(0, view.compacted()))
+              .setNowUnixSeconds(
+                  Math.max(
+                      node.cluster().capabilities().unixSeconds(),
+                      times.secondsOf(view.revision())))
+              .build();
+        });
   }
 
   @Override
@@ -146,9 +185,14 @@ public final class InspectService implements Inspect {
 
   /** Responds with a linearizable read, if the client may read all of {@code keys}. */
   private <T extends Message> CompletionStage<T> read(KeyRange keys, Function<StoreView, T> read) {
-    ReadAccess access =
+    return read(
         node.readAccess(call.context().holder())
-            .subjectTo(shared.authenticator().permission(call.context(), KvOp.Range.of(keys)));
+            .subjectTo(shared.authenticator().permission(call.context(), KvOp.Range.of(keys))),
+        read);
+  }
+
+  private <T extends Message> CompletionStage<T> read(
+      ReadAccess access, Function<StoreView, T> read) {
     call.context().stages().enter(Stage.READ_INDEX);
     return access
         .requests()
@@ -176,8 +220,9 @@ public final class InspectService implements Inspect {
     return ResponseHeaderCodec.message(node, revision);
   }
 
-  private static KeyListing listing(ByteString prefix, ByteString from, long revision, long limit) {
-    return new KeyListing(bytes(prefix), bytes(from), revision, page(limit));
+  private static KeyListing listing(
+      ByteString prefix, ByteString from, long revision, boolean withDeleted, long limit) {
+    return new KeyListing(bytes(prefix), bytes(from), revision, withDeleted, page(limit));
   }
 
   private static PageLimits page(long limit) {

@@ -305,7 +305,7 @@ final class Subjects {
       case "Search" -> read(SearchRequest.parser(), "search", SearchRequest::getPrefix);
       case "History" -> read(HistoryRequest.parser(), "history", HistoryRequest::getKey);
       case "Usage" -> read(UsageRequest.parser(), "usage", UsageRequest::getPrefix);
-      case "Top" -> READ;
+      case "RevisionAt", "Top" -> READ;
       default -> CHANGE;
     };
   }

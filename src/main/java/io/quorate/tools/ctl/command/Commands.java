@@ -4,6 +4,7 @@ import io.quorate.tools.ctl.doctor.DoctorCommand;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.CommandLine;
 import io.quorate.tools.ctl.session.GlobalFlags;
+import io.quorate.tools.ctl.undo.RevertCommand;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -38,7 +39,8 @@ public final class Commands {
           "options",
           "help");
 
-  private static final List<String> ADDED = List.of("ls", "history", "usage", "top", "doctor");
+  private static final List<String> ADDED =
+      List.of("ls", "history", "revert", "usage", "top", "doctor");
 
   private Commands() {}
 
@@ -78,6 +80,7 @@ public final class Commands {
       case "move-leader" -> MaintenanceCommands.moveLeader();
       case "options" -> InfoCommands.options();
       case "put" -> PutCommand.command().withKeys();
+      case "revert" -> RevertCommand.command().withKeys();
       case "role" -> RoleCommands.command();
       case "snapshot" -> SnapshotCommand.command();
       case "top" -> TopCommand.command();

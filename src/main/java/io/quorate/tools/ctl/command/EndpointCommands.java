@@ -18,10 +18,12 @@ import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import io.quorate.tools.cli.Table;
 import io.quorate.tools.ctl.flags.Flag;
+import io.quorate.tools.ctl.flags.Flags;
 import io.quorate.tools.ctl.output.Fields;
 import io.quorate.tools.ctl.output.Report;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
+import io.quorate.tools.ctl.session.RevisionFlags;
 import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.ctl.text.GoJson;
 import java.util.ArrayList;
@@ -52,7 +54,8 @@ final class EndpointCommands {
               "hashkv",
               "Prints the hash of all keys with their history",
               EndpointCommands::hashKv,
-              Flag.number("rev", "last revision to include; 0 for the latest one"));
+              Flag.number("rev", "last revision to include; 0 for the latest one"),
+              RevisionFlags.TIME);
       case "health" ->
           Command.of(
               "health",
@@ -273,8 +276,12 @@ final class EndpointCommands {
 
   private static void hashKv(Session session, List<String> arguments) {
     List<String> failures = new ArrayList<>();
-    HashKVRequest request =
-        HashKVRequest.newBuilder().setRevision(session.flags().number("rev")).build();
+    Flags flags = session.flags();
+    long revision =
+        RevisionFlags.hasTime(flags)
+            ? RevisionFlags.last(flags, session.connect())
+            : flags.number("rev");
+    HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
     List<Answer<HashKVResponse>> answers =
         ask(session, "hash", failures, connection -> connection.call(RpcMethods.HASH_KV, request));
     session.print(

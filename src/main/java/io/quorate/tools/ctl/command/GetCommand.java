@@ -17,6 +17,7 @@ import io.quorate.tools.ctl.output.KeyValueText;
 import io.quorate.tools.ctl.output.Report;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
+import io.quorate.tools.ctl.session.RevisionFlags;
 import io.quorate.tools.ctl.session.Session;
 import java.util.List;
 import java.util.Locale;
@@ -48,7 +49,8 @@ final class GetCommand {
         Flag.isSet("print-value-only", "print only values with the simple output format"),
         Flag.number("rev", "revision to read at; 0 for the latest one"),
         Flag.text("sort-by", "CREATE, KEY, MODIFY, VALUE or VERSION"),
-        Flag.isSet("stream", "stream the keys in chunks, using RangeStream"));
+        Flag.isSet("stream", "stream the keys in chunks, using RangeStream"),
+        RevisionFlags.TIME);
   }
 
   private static void run(Session session, List<String> arguments) {
@@ -57,6 +59,7 @@ final class GetCommand {
     boolean isValueOnly = flags.isSet("print-value-only");
     KeyValueText text = text(session, isValueOnly);
     Connection connection = session.connect();
+    request = atTime(request, flags, connection);
     RangeResponse response =
         flags.isSet("stream")
             ? RangeStream.read(connection, request, session.connector().timeout())
@@ -68,6 +71,13 @@ final class GetCommand {
       throw CommandException.badArguments("print-value-only is only for `--write-out=simple`");
     }
     session.print(report(response, text));
+  }
+
+  /** {@code request} at the revision of {@code --time}, if that is given. */
+  static RangeRequest atTime(RangeRequest request, Flags flags, Connection connection) {
+    return RevisionFlags.hasTime(flags)
+        ? request.toBuilder().setRevision(RevisionFlags.last(flags, connection)).build()
+        : request;
   }
 
   /** How a command with {@link #DECODE} prints keys for people. */

@@ -14,6 +14,7 @@ import io.quorate.tools.ctl.output.Columns;
 import io.quorate.tools.ctl.output.JsonPages;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
+import io.quorate.tools.ctl.session.RevisionFlags;
 import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.ctl.text.GoJson;
 import io.quorate.tools.ctl.text.Typed;
@@ -44,7 +45,8 @@ final class HistoryCommand {
         Flag.isSet("decode", "print whole values in a readable form"),
         Flag.isSet("keys-only", "leave out the values"),
         Flag.number("limit", "maximum number of changes; 0 for all"),
-        Flag.number("rev", "newest revision to list; 0 for the latest one"));
+        Flag.number("rev", "newest revision to list; 0 for the latest one"),
+        RevisionFlags.TIME);
   }
 
   private static void run(Session session, List<String> arguments) {
@@ -67,8 +69,13 @@ final class HistoryCommand {
     long left = ListCommand.count(flags, "limit") == 0 ? Long.MAX_VALUE : flags.number("limit");
     boolean isJson = session.format().isJsonInsteadOfColumns();
     JsonPages json = new JsonPages(session.out(), "changes");
-    Columns table = new Columns(session.out(), "REVISION", "VERSION", "SIZE", "LEASE", "VALUE");
+    Columns table =
+        new Columns(session.out(), "REVISION", "TIME", "VERSION", "SIZE", "LEASE", "VALUE");
     Connection connection = session.connect();
+    if (RevisionFlags.hasTime(flags)) {
+      request.setRevision(RevisionFlags.last(flags, connection));
+    }
+    long limit = left;
     HistoryResponse page;
     do {
       request.setLimit(Math.min(left, PAGE_ROWS_MAX));
@@ -89,6 +96,8 @@ final class HistoryCommand {
       session
           .err()
           .line("The history before revision " + page.getCompactRevision() + " is compacted.");
+    } else if (left == limit) {
+      session.err().line("The key has no history.");
     }
   }
 
@@ -104,12 +113,14 @@ final class HistoryCommand {
   private static void add(KeyChange change, Columns table, Session session) {
     KeyValue pair = change.getKv();
     String revision = Long.toString(pair.getModRevision());
+    String time = Cells.time(change.getUnixSeconds());
     if (change.getDeleted()) {
-      table.add(revision, Cells.NONE, Cells.NONE, Cells.NONE, "(deleted)");
+      table.add(revision, time, Cells.NONE, Cells.NONE, Cells.NONE, "(deleted)");
       return;
     }
     table.add(
         revision,
+        time,
         Long.toString(pair.getVersion()),
         Cells.size(change.getValueBytes()),
         Cells.lease(pair.getLease()),

@@ -15,6 +15,7 @@ import io.quorate.tools.ctl.output.Columns;
 import io.quorate.tools.ctl.output.JsonPages;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
+import io.quorate.tools.ctl.session.RevisionFlags;
 import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.ctl.text.GoJson;
 import io.quorate.tools.ctl.text.Typed;
@@ -34,13 +35,15 @@ final class ListCommand {
         "ls [options] [prefix]",
         "Lists one level of the key tree, or searches for keys",
         ListCommand::run,
+        Flag.isSet("deleted", "also list keys that were deleted since the last compaction"),
         Flag.isSet("ignore-case", "let ASCII letters of --search match in either case")
             .orLetter("i"),
         Flag.number("limit", "maximum number of rows; 0 for all"),
         Flag.isSet("long", "print size, version, revisions and lease").orLetter("l"),
         Flag.number("rev", "revision to read at; 0 for the latest one"),
         Flag.text("search", "list the keys of all levels that contain this after the prefix"),
-        SEPARATOR);
+        SEPARATOR,
+        RevisionFlags.TIME);
   }
 
   /** The optional argument of a command. */
@@ -75,6 +78,7 @@ final class ListCommand {
         ChildrenRequest.newBuilder()
             .setPrefix(prefix("ls", arguments))
             .setSeparator(separator(flags))
+            .setWithDeleted(flags.isSet("deleted"))
             .setRevision(count(flags, "rev"));
     long left = count(flags, "limit") == 0 ? Long.MAX_VALUE : flags.number("limit");
     boolean isJson = session.format().isJsonInsteadOfColumns();
@@ -82,6 +86,9 @@ final class ListCommand {
     Columns table =
         new Columns(session.out(), "SIZE", "VERSION", "CREATED", "MODIFIED", "LEASE", "KEY");
     Connection connection = session.connect();
+    if (RevisionFlags.hasTime(flags)) {
+      request.setRevision(RevisionFlags.last(flags, connection));
+    }
     do {
       request.setLimit(Math.min(left, PAGE_ROWS_MAX));
       ChildrenResponse page = connection.inspect(on -> page(on, request.build(), flags));
@@ -113,6 +120,7 @@ final class ListCommand {
                 .setPrefix(request.getPrefix())
                 .setPart(ByteString.copyFrom(flags.bytes("search").unsafeArray()))
                 .setIgnoreCase(flags.isSet("ignore-case"))
+                .setWithDeleted(request.getWithDeleted())
                 .setFrom(request.getFrom())
                 .setLimit(request.getLimit())
                 .setRevision(request.getRevision())
@@ -125,9 +133,14 @@ final class ListCommand {
   private static void print(Child child, Columns table, Session session) {
     KeySummary key = child.getKey();
     String name = session.cells().bytes(child.hasKey() ? key.getKey() : child.getPrefix());
+    if (key.getDeleted()) {
+      name +=
+          " (deleted at revision %d, %s)"
+              .formatted(key.getModRevision(), Cells.time(key.getUnixSeconds()));
+    }
     if (!session.flags().isSet("long")) {
       session.out().line(name);
-    } else if (child.hasKey()) {
+    } else if (child.hasKey() && !key.getDeleted()) {
       table.add(
           Cells.size(key.getValueBytes()),
           Long.toString(key.getVersion()),

@@ -18,6 +18,7 @@ import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.flags.Flags;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
+import io.quorate.tools.ctl.session.RevisionFlags;
 import io.quorate.tools.ctl.session.Session;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +70,8 @@ final class MirrorCommand {
             "maximum number of keys in a transaction"),
         Flag.isSet("no-dest-prefix", "remove the prefix from the copies"),
         Flag.text("prefix", "copy only keys with this prefix"),
-        Flag.number("rev", "copy only the changes from this revision on"));
+        Flag.number("rev", "copy only the changes from this revision on"),
+        RevisionFlags.TIME);
   }
 
   private static void run(Session session, List<String> arguments) {
@@ -84,7 +86,7 @@ final class MirrorCommand {
     Connection source = session.connect();
     MirrorCommand mirror =
         new MirrorCommand(flags, session.connector().connectToDestination(arguments.get(0)));
-    long revision = flags.number("rev");
+    long revision = RevisionFlags.first(flags, source);
     Watch all = Watch.prefix(flags.text("prefix"));
     Items<WatchSignal> signals = new Items<>();
     source.client().watch(revision > 1 ? all.at(revision) : all.withList()).subscribe(signals);

@@ -42,8 +42,14 @@ final class TxnCommand {
     Connection connection = session.connect();
     TxnRequest.Builder request = TxnRequest.newBuilder();
     read(session, "compares:", line -> request.addCompare(Comparison.parse(line)));
-    read(session, "success requests (get, put, del):", line -> request.addSuccess(requestOp(line)));
-    read(session, "failure requests (get, put, del):", line -> request.addFailure(requestOp(line)));
+    read(
+        session,
+        "success requests (get, put, del):",
+        line -> request.addSuccess(requestOp(line, connection)));
+    read(
+        session,
+        "failure requests (get, put, del):",
+        line -> request.addFailure(requestOp(line, connection)));
     TxnResponse response = connection.call(RpcMethods.TXN, request.build());
     session.print(
         Report.of(response)
@@ -68,7 +74,7 @@ final class TxnCommand {
     }
   }
 
-  private static RequestOp requestOp(String line) {
+  private static RequestOp requestOp(String line, Connection connection) {
     List<String> words = Words.of(line);
     if (words.size() < 2) {
       throw new CommandException(Exit.INVALID_INPUT, "invalid txn compare request: " + line);
@@ -87,7 +93,11 @@ final class TxnCommand {
     return switch (found.command().name()) {
       case "del" ->
           op.setRequestDeleteRange(DeleteCommand.request(found.flags(), arguments)).build();
-      case "get" -> op.setRequestRange(GetCommand.request(found.flags(), arguments)).build();
+      case "get" ->
+          op.setRequestRange(
+                  GetCommand.atTime(
+                      GetCommand.request(found.flags(), arguments), found.flags(), connection))
+              .build();
       // The rest of the input belongs to the transaction, so it cannot be the value.
       default ->
           op.setRequestPut(PutCommand.request(found.flags(), arguments, () -> new byte[0])).build();

@@ -14,6 +14,7 @@ import io.quorate.tools.ctl.output.KeyValueText;
 import io.quorate.tools.ctl.output.Report;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
+import io.quorate.tools.ctl.session.RevisionFlags;
 import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.ctl.text.GoJson;
 import io.quorate.tools.ctl.text.Typed;
@@ -32,7 +33,8 @@ final class WatchCommand {
           Flag.isSet("prefix", "watch all keys with this prefix"),
           Flag.isSet("prev-kv", "also print the previous key-value pair"),
           Flag.isSet("progress-notify", "print periodic progress notifications"),
-          Flag.number("rev", "first revision to print; 0 for the next one"));
+          Flag.number("rev", "first revision to print; 0 for the next one"),
+          RevisionFlags.TIME);
 
   private WatchCommand() {}
 
@@ -62,8 +64,14 @@ final class WatchCommand {
     Target target = target(session.flags(), arguments, keys);
     KeyValueText text = GetCommand.text(session, false);
     Connection connection = session.connect();
-    print(session, text, WatchFeed.open(connection.channel(), target.request()), target.program());
+    print(session, text, open(connection, target, session.flags()), target.program());
     throw new CommandException(Exit.INTERRUPTED, "watch is canceled by the server");
+  }
+
+  private static WatchFeed open(Connection connection, Target target, Flags flags) {
+    long start = Math.max(0, RevisionFlags.first(flags, connection));
+    return WatchFeed.open(
+        connection.channel(), target.request().toBuilder().setStartRevision(start).build());
   }
 
   private static List<String> keysOfVariables(Map<String, String> variables) {
@@ -104,7 +112,6 @@ final class WatchCommand {
         WatchCreateRequest.newBuilder()
             .setKey(range.key())
             .setRangeEnd(range.end())
-            .setStartRevision(Math.max(0, flags.number("rev")))
             .setPrevKv(flags.isSet("prev-kv"))
             .setProgressNotify(flags.isSet("progress-notify"))
             .build(),
@@ -131,7 +138,7 @@ final class WatchCommand {
       } else {
         Flags flags = new Flags(FLAGS);
         Target target = target(flags, flags.parse(words.subList(1, words.size())), variables);
-        WatchFeed feed = WatchFeed.open(connection.channel(), target.request());
+        WatchFeed feed = open(connection, target, flags);
         feeds.add(feed);
         startPrinting(session, text, feed, target.program());
       }

@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class Flags {
   private final Map<String, Flag> defined = new TreeMap<>();
   private final Map<String, String> given = new HashMap<>();
+  private Set<String> parsed = Set.of();
   private int beforeDash = -1;
 
   /** Defines flags. */
@@ -84,6 +86,7 @@ public final class Flags {
         others.add(argument);
       }
     }
+    parsed = Set.copyOf(given.keySet());
     return others;
   }
 
@@ -163,6 +166,11 @@ public final class Flags {
   /** Whether the flag was given, or a variable for it. */
   public boolean isGiven(String name) {
     return given.containsKey(name);
+  }
+
+  /** Whether the flag was given, and not by a variable. */
+  public boolean isOnCommandLine(String name) {
+    return parsed.contains(name);
   }
 
   /** The value of a text, or of any other flag as it was given; refused unless it is UTF-8. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
 import io.quorate.base.GoDuration;
 import io.quorate.tools.cli.HumanBytes;
+import io.quorate.tools.inspect.TimeText;
 import io.quorate.tools.values.Values;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +36,11 @@ public record Cells(boolean isHex) {
   /** The id of a lease, as {@code lease} takes it. */
   public static String lease(long id) {
     return id == 0 ? NONE : Long.toHexString(id);
+  }
+
+  /** The time of a revision; 0 if it is not known. */
+  public static String time(long unixSeconds) {
+    return unixSeconds == 0 ? "unknown" : TimeText.of(unixSeconds);
   }
 
   /** A duration. */

@@ -12,6 +12,7 @@ import io.quorate.client.wire.RpcMethod;
 import io.quorate.client.wire.TlsFiles;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
+import io.quorate.tools.inspect.BadPointException;
 import io.quorate.tools.inspect.Inspector;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -137,6 +138,8 @@ public final class Connection implements AutoCloseable {
   public <T> T inspect(Function<Inspector, T> call) {
     try {
       return call.apply(new Inspector(channel));
+    } catch (BadPointException e) {
+      throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
     } catch (ClientException.Unavailable e) {
       log.warn("no response in time", "error", String.valueOf(e.getMessage()));
       throw new CommandException(Exit.ERROR, DEADLINE, e);

@@ -130,7 +130,6 @@ public final class BackupCommand implements Callable<Integer> {
         new BackupSchedule(
             pause,
             () -> backUpOrReconnect(backup, clients, kept),
-            backup::noteMoment,
             failure -> print(err, "Error: " + failure))) {
       schedule.await();
     } catch (ExecutionException e) {

@@ -100,22 +100,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
     if (time.isEmpty()) {
       return RestorePoint.endOf(chains.get(chains.size() - 1));
     }
-    Instant moment = moment(time.get());
-    Instant end = RestorePoint.end(chains);
-    // A named backup may be the last one before the next base, and so before the moment.
-    if (moment.isAfter(end) && !cluster.isNamed()) {
-      throw new BackupException("the last backup is from " + end + ", before " + moment);
-    }
-    RestorePoint point = RestorePoint.ofMoment(files, chains, moment);
-    Instant last = point.chain().last().time();
-    if (moment.isAfter(last)) {
-      spec.commandLine()
-          .getErr()
-          .println(
-              "Warning: no backup covers %s; the last one before it is from %s"
-                  .formatted(moment, last));
-    }
-    return point;
+    return cluster.at(files, chains, moment(time.get()), spec.commandLine().getErr()::println);
   }
 
   private static Instant moment(String text) throws BackupException {

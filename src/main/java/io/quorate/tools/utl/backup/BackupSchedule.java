@@ -10,31 +10,21 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/**
- * Repeats backups at a fixed rate, and notes a moment each second between them and during them. A
- * failure is reported, and the next backup makes up for it.
- */
+/** Repeats backups at a fixed rate. A failure is reported, and the next backup makes up for it. */
 final class BackupSchedule implements AutoCloseable {
-  private static final long MOMENT_SECONDS = 1;
-
   /** Something that may fail. */
   interface Task {
     void run() throws IOException;
   }
 
-  private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
+  private final ScheduledExecutorService threads = Executors.newSingleThreadScheduledExecutor();
   private final ScheduledFuture<?> backups;
-  private final ScheduledFuture<?> moments;
 
   /** Begins at once; {@code failures} gets a line for each failed backup. */
-  BackupSchedule(Duration every, Task backup, Task noteMoment, Consumer<String> failures) {
+  BackupSchedule(Duration every, Task backup, Consumer<String> failures) {
     backups =
         threads.scheduleAtFixedRate(
             () -> attempt(backup, failures), 0, every.toMillis(), TimeUnit.MILLISECONDS);
-    // Without a leader there is no moment to note, and the next backup reports that.
-    moments =
-        threads.scheduleAtFixedRate(
-            () -> attempt(noteMoment, failure -> {}), 0, MOMENT_SECONDS, TimeUnit.SECONDS);
   }
 
   private void attempt(Task task, Consumer<String> failures) {
@@ -63,7 +53,6 @@ final class BackupSchedule implements AutoCloseable {
   @Override
   public void close() {
     threads.shutdownNow();
-    moments.cancel(true);
     backups.cancel(true);
     // The interrupt that led here must not end the wait.
     boolean isInterrupted = Thread.interrupted();

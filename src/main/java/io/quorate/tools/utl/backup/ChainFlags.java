@@ -4,11 +4,14 @@ import io.quorate.tools.backup.BackupException;
 import io.quorate.tools.backup.BackupFiles;
 import io.quorate.tools.backup.BackupPart;
 import io.quorate.tools.backup.Chain;
+import io.quorate.tools.backup.RestorePoint;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import picocli.CommandLine.Option;
 
 /** Chooses the backups of one cluster, or one backup. */
@@ -36,6 +39,24 @@ final class ChainFlags {
   List<Chain> chains(BackupFiles files) throws IOException {
     List<BackupPart> parts = files.list();
     return backup.isPresent() ? List.of(named(backup.get(), parts)) : ofCluster(parts);
+  }
+
+  /** The state of {@code chains} at {@code moment}; {@code warnings} hears of a gap before it. */
+  RestorePoint at(BackupFiles files, List<Chain> chains, Instant moment, Consumer<String> warnings)
+      throws IOException {
+    Instant end = RestorePoint.end(chains);
+    // A named backup may be the last one before the next base, and so before the moment.
+    if (moment.isAfter(end) && !isNamed()) {
+      throw new BackupException("the last backup is from " + end + ", before " + moment);
+    }
+    RestorePoint point = RestorePoint.ofMoment(files, chains, moment);
+    Instant last = point.chain().last().time();
+    if (moment.isAfter(last)) {
+      warnings.accept(
+          "Warning: no backup covers %s; the last one before it is from %s"
+              .formatted(moment, last));
+    }
+    return point;
   }
 
   private Chain named(String name, List<BackupPart> parts) throws BackupException {

@@ -1,4 +1,4 @@
-package io.quorate.tools.console;
+package io.quorate.tools.values;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -9,9 +9,11 @@ import java.util.List;
  * The difference of two lists of lines, by the algorithm of Myers, "An O(ND) Difference Algorithm
  * and Its Variations".
  */
-final class LineDiff {
+public final class LineDiff {
   /** Bounds time and memory. Beyond it, all between the common beginning and end is replaced. */
   static final int EDITS_MAX = 1_000;
+
+  private static final int CONTEXT_LINES = 3;
 
   /**
    * A line.
@@ -21,12 +23,12 @@ final class LineDiff {
    * @param from how many lines of the first list precede it
    * @param to how many lines of the second list precede it
    */
-  record Line(char op, int from, int to, String text) {}
+  public record Line(char op, int from, int to, String text) {}
 
   private LineDiff() {}
 
   /** All lines of both lists, in order. */
-  static List<Line> of(List<String> a, List<String> b) {
+  public static List<Line> of(List<String> a, List<String> b) {
     int head = common(a, b, 0, 0);
     int tail = 0;
     while (head + tail < Math.min(a.size(), b.size())
@@ -47,6 +49,14 @@ final class LineDiff {
       to += op == '-' ? 0 : 1;
     }
     return lines;
+  }
+
+  /** Whether the line at {@code at} differs, or is context for one that does. */
+  public static boolean isNearChange(List<Line> all, int at) {
+    return all
+        .subList(Math.max(0, at - CONTEXT_LINES), Math.min(all.size(), at + CONTEXT_LINES + 1))
+        .stream()
+        .anyMatch(line -> line.op() != ' ');
   }
 
   private static int common(List<String> a, List<String> b, int x, int y) {

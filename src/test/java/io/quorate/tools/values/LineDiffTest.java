@@ -1,8 +1,8 @@
-package io.quorate.tools.console;
+package io.quorate.tools.values;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.tools.console.LineDiff.Line;
+import io.quorate.tools.values.LineDiff.Line;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;

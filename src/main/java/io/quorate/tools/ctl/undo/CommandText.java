@@ -1,0 +1,76 @@
+package io.quorate.tools.ctl.undo;
+
+import io.quorate.base.GoText;
+import io.quorate.base.RawText;
+import io.quorate.tools.ctl.flags.Flag;
+import io.quorate.tools.ctl.flags.Flags;
+import io.quorate.tools.ctl.session.GlobalFlags;
+import io.quorate.tools.revert.RevertWriter;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** The commands that a revert proposes, ready for a shell and without secrets. */
+record CommandText(Flags flags, List<String> arguments) {
+  private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_@%+=:,./-]+");
+  private static final Set<String> SECRETS = Set.of("password", "auth-jwt-token");
+
+  /** Writes what a preview at revision {@code previewed} has shown. */
+  String apply(String point, long previewed) {
+    List<String> words = new ArrayList<>(List.of(point, "--unchanged-since=" + previewed));
+    words.addAll(given(List.of(BackupFlags.TARGET)));
+    words.addAll(given(BackupFlags.OTHERS));
+    words.addAll(flags.isSet("exact") ? List.of("--exact", "--yes") : List.of("--yes"));
+    return of(words);
+  }
+
+  /** Previews the reversal of a revert. */
+  String undo(RevertWriter.Span span) {
+    return of(List.of("--rev=" + span.before(), "--unchanged-since=" + span.after(), "--exact"));
+  }
+
+  private String of(List<String> options) {
+    List<String> words = new ArrayList<>(List.of("quorate", "ctl"));
+    words.addAll(given(GlobalFlags.ALL));
+    words.add("revert");
+    boolean isLikeFlag = arguments.stream().anyMatch(key -> key.startsWith("-"));
+    if (!isLikeFlag) {
+      words.addAll(arguments);
+    }
+    if (flags.isSet("prefix")) {
+      words.add("--prefix");
+    } else if (flags.isGiven("namespace")) {
+      words.add("--namespace=" + flags.text("namespace"));
+    }
+    words.addAll(options);
+    if (isLikeFlag) {
+      words.add("--");
+      words.addAll(arguments);
+    }
+    return String.join(" ", words.stream().map(CommandText::quote).toList());
+  }
+
+  /** Those on the command line: a flag beside its variable would be refused. */
+  private List<String> given(List<Flag> wanted) {
+    List<String> words = new ArrayList<>();
+    for (Flag flag : wanted) {
+      String name = flag.name();
+      if (flags.isOnCommandLine(name) && !SECRETS.contains(name)) {
+        String value = flags.text(name);
+        words.add("--" + name + "=" + (name.equals("user") ? value.split(":", 2)[0] : value));
+      }
+    }
+    return words;
+  }
+
+  private static String quote(String word) {
+    if (PLAIN.matcher(word).matches()) {
+      return word;
+    }
+    return word.codePoints().allMatch(GoText::isPrintable)
+        ? "'" + word.replace("'", "'\\''") + "'"
+        : "$'" + HexFormat.of().withPrefix("\\x").formatHex(RawText.bytes(word)) + "'";
+  }
+}

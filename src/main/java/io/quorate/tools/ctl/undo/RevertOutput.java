@@ -1,0 +1,205 @@
+package io.quorate.tools.ctl.undo;
+
+import com.google.protobuf.ByteString;
+import io.quorate.base.Bytes;
+import io.quorate.client.KeyValue;
+import io.quorate.tools.cli.ProgressLine;
+import io.quorate.tools.ctl.output.Output;
+import io.quorate.tools.ctl.session.Session;
+import io.quorate.tools.ctl.text.GoJson;
+import io.quorate.tools.revert.Step;
+import io.quorate.tools.revert.Tally;
+import io.quorate.tools.values.LineDiff;
+import io.quorate.tools.values.Values;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What {@code revert} prints: a line for each key, counts, and the next command. As JSON, each of
+ * these is an object on a line of its own. Progress goes to standard error.
+ */
+final class RevertOutput {
+  /** A terminal has one line of progress; a log gets a new one each time. */
+  private static final Duration PROGRESS_EVERY =
+      Duration.ofMillis(ProgressLine.isTerminal() ? 100 : 5_000);
+
+  private static final String ERASE_LINE = "\r\033[K";
+  private static final String ROW = "%-9s  %-13s  ";
+
+  private final Session session;
+  private final Output out;
+  private final boolean isJson;
+  private final long limit;
+  private final Tally planned = new Tally();
+  private final Tally written = new Tally();
+  private long shownNanos = System.nanoTime();
+  private boolean hasProgressLine;
+
+  RevertOutput(Session session) {
+    this.session = session;
+    this.out = session.out();
+    this.isJson = session.format().isJsonInsteadOfColumns();
+    long given = session.flags().number("limit");
+    this.limit = given == 0 ? Long.MAX_VALUE : given;
+  }
+
+  void note(String text) {
+    clearProgress();
+    session.err().line(text).flush();
+  }
+
+  void planned(Step step) {
+    if (planned.add(step) <= limit) {
+      list(step);
+      if (session.flags().isSet("diff") && !isJson) {
+        diff(step);
+      }
+    }
+    if (isProgressDue()) {
+      progress("Comparing: %d keys to write".formatted(planned.writes()));
+    }
+  }
+
+  /** Returns the number of keys to write. */
+  long endPreview(long past, long present) {
+    clearProgress();
+    if (isJson) {
+      GoJson json = counts("planned", planned).name("revision").raw(Long.toString(past));
+      out.line(json.name("unchanged_since").raw(Long.toString(present)).end('}').toString());
+    } else {
+      out.print(planned.counts().isEmpty() ? "" : "\n")
+          .line("Revision %d compared with revision %d:".formatted(past, present));
+      count(planned);
+      if (planned.counts().values().stream().anyMatch(count -> count > limit)) {
+        out.line("Up to %d keys of each kind are listed; --limit=0 lists all.".formatted(limit));
+      }
+    }
+    out.flush();
+    return planned.writes();
+  }
+
+  /** Ends with the {@code command} that writes; empty if there is nothing to write. */
+  void endWithoutWrites(String command) {
+    if (!isJson && planned.counts().keySet().stream().anyMatch(RevertOutput::needsExact)) {
+      out.line("--exact also reverts the keys that were changed or created since.");
+    }
+    if (!command.isEmpty()) {
+      propose("apply", "Nothing was written. To apply this preview:", command);
+    } else if (!isJson) {
+      out.line(planned.counts().isEmpty() ? "No key differs." : "There is nothing to write.");
+    }
+  }
+
+  private static boolean needsExact(Step.Kind kind) {
+    return kind == Step.Kind.CHANGED || kind == Step.Kind.CREATED;
+  }
+
+  void written(Step step) {
+    if (written.add(step) <= limit && !step.kind().writes()) {
+      list(step);
+    }
+    if (isProgressDue()) {
+      progress("Writing: %d of %d keys".formatted(written.writes(), planned.writes()));
+    }
+  }
+
+  /** Ends with the {@code command} that undoes the writes; empty if there was none. */
+  void endWrites(String command) {
+    clearProgress();
+    if (isJson) {
+      out.line(counts("written", written).end('}').toString());
+    } else {
+      out.line("Wrote %d of %d keys.".formatted(written.writes(), planned.writes()));
+      if (written.writes() < planned.writes()) {
+        count(written);
+      }
+    }
+    if (written.writes() > 0) {
+      propose("undo", "To preview undoing this:", command);
+    }
+  }
+
+  boolean hasSkipped(Step.Kind kind) {
+    return written.counts().containsKey(kind);
+  }
+
+  private void list(Step step) {
+    clearProgress();
+    Step.Kind kind = step.kind();
+    byte[] key = step.key().unsafeArray();
+    if (isJson) {
+      GoJson json = kind(new GoJson(), kind).name("key");
+      out.line(json.string(Base64.getEncoder().encodeToString(key)).end('}').toString());
+    } else {
+      out.print(ROW.formatted(kind.action(), kind.reason()))
+          .line(session.cells().bytes(ByteString.copyFrom(key)));
+    }
+  }
+
+  /** From the present value to the earlier one. */
+  private void diff(Step step) {
+    List<LineDiff.Line> all = LineDiff.of(lines(step.present()), lines(step.past()));
+    for (int at = 0; at < all.size(); at++) {
+      if (LineDiff.isNearChange(all, at)) {
+        out.line("    " + all.get(at).op() + " " + all.get(at).text());
+      } else if (at > 0 && LineDiff.isNearChange(all, at - 1)) {
+        out.line("      ...");
+      }
+    }
+  }
+
+  private static List<String> lines(Optional<KeyValue> pair) {
+    return Values.decode(pair.map(KeyValue::value).orElse(Bytes.EMPTY)).text().lines().toList();
+  }
+
+  private void count(Tally tally) {
+    tally
+        .counts()
+        .forEach(
+            (kind, count) ->
+                out.line("%9d  %-9s  %s".formatted(count, kind.action(), kind.reason())));
+  }
+
+  private static GoJson counts(String name, Tally tally) {
+    GoJson json = new GoJson().begin('{').name(name).begin('[');
+    tally
+        .counts()
+        .forEach((kind, count) -> kind(json, kind).name("keys").raw(Long.toString(count)).end('}'));
+    return json.end(']');
+  }
+
+  private static GoJson kind(GoJson json, Step.Kind kind) {
+    return json.begin('{')
+        .name("action")
+        .string(kind.action())
+        .name("reason")
+        .string(kind.reason());
+  }
+
+  private void propose(String name, String sentence, String command) {
+    out.line(
+        isJson
+            ? new GoJson().begin('{').name(name).string(command).end('}').toString()
+            : sentence + "\n  " + command);
+  }
+
+  private boolean isProgressDue() {
+    return System.nanoTime() - shownNanos >= PROGRESS_EVERY.toNanos();
+  }
+
+  private void progress(String text) {
+    out.flush();
+    shownNanos = System.nanoTime();
+    hasProgressLine = ProgressLine.isTerminal();
+    session.err().print(hasProgressLine ? ERASE_LINE + text : text + "\n").flush();
+  }
+
+  private void clearProgress() {
+    if (hasProgressLine) {
+      session.err().print(ERASE_LINE).flush();
+      hasProgressLine = false;
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package io.quorate.tools.revert;
+
+import io.quorate.client.Client;
+import io.quorate.client.Interval;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Range;
+import io.quorate.client.blocking.BlockingClient;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * The differences between two states of some keys. It keeps none of them, but reads both states
+ * each time. For one thread.
+ */
+public final class RevertPlan {
+  /** The most leases whose state is remembered. */
+  private static final int LEASES_MAX = 10_000;
+
+  private final Client client;
+  private final KeyState past;
+  private final KeyState present;
+  private final List<Interval> keys;
+  private final boolean isExact;
+  private final Map<Long, Boolean> livingLeases = new HashMap<>();
+
+  /**
+   * A plan that writes nothing by itself.
+   *
+   * @param keys disjoint intervals, in the order in which they are to be written
+   * @param isExact whether keys that were changed or created since are reverted, too
+   */
+  public RevertPlan(
+      Client client, KeyState past, KeyState present, List<Interval> keys, boolean isExact) {
+    this.client = client;
+    this.past = past;
+    this.present = present;
+    this.keys = List.copyOf(keys);
+    this.isExact = isExact;
+  }
+
+  /** Passes a step for each key that differs to {@code steps}. Blocks. */
+  public void forEach(Consumer<Step> steps) {
+    for (Interval interval : keys) {
+      try (Stream<KeyValue> then = past.read(interval, Range.Parts.ALL);
+          Stream<KeyValue> now = present.read(interval, Range.Parts.ALL)) {
+        join(then.iterator(), now.iterator(), steps);
+      }
+    }
+  }
+
+  private void join(Iterator<KeyValue> olds, Iterator<KeyValue> news, Consumer<Step> steps) {
+    Optional<KeyValue> then = next(olds);
+    Optional<KeyValue> now = next(news);
+    while (then.isPresent() || now.isPresent()) {
+      int order =
+          then.isEmpty() ? 1 : now.isEmpty() ? -1 : then.get().key().compareTo(now.get().key());
+      if (order > 0) {
+        Step.Kind kind = isExact ? Step.Kind.DELETE : Step.Kind.CREATED;
+        steps.accept(new Step(kind, now.orElseThrow().key(), Optional.empty(), now));
+      } else {
+        compare(then.orElseThrow(), order == 0 ? now : Optional.empty(), steps);
+      }
+      then = order <= 0 ? next(olds) : then;
+      now = order >= 0 ? next(news) : now;
+    }
+  }
+
+  private static Optional<KeyValue> next(Iterator<KeyValue> pairs) {
+    return pairs.hasNext() ? Optional.of(pairs.next()) : Optional.empty();
+  }
+
+  private void compare(KeyValue then, Optional<KeyValue> now, Consumer<Step> steps) {
+    if (now.filter(kv -> kv.lease() == then.lease() && kv.value().equals(then.value())).isEmpty()) {
+      steps.accept(new Step(kindOf(then, now.isPresent()), then.key(), Optional.of(then), now));
+    }
+  }
+
+  private Step.Kind kindOf(KeyValue then, boolean exists) {
+    if (exists && !isExact) {
+      return Step.Kind.CHANGED;
+    }
+    if (then.lease() != 0 && !lives(then.lease())) {
+      return Step.Kind.LEASE_ENDED;
+    }
+    return exists ? Step.Kind.OVERWRITE : Step.Kind.RESTORE;
+  }
+
+  private boolean lives(long lease) {
+    if (livingLeases.size() >= LEASES_MAX) {
+      livingLeases.clear();
+    }
+    return livingLeases.computeIfAbsent(
+        lease,
+        id ->
+            Retries.call(() -> BlockingClient.await(client.leases().timeToLive(id, false)))
+                .exists());
+  }
+}

@@ -1,0 +1,120 @@
+package io.quorate.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.base.FormatVersions;
+import io.quorate.core.mvcc.RevisionTimes;
+import io.quorate.node.members.PeerCapabilities;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** The times of revisions in a cluster whose clocks are wrong. */
+class ClusterTimeTest extends InProcessCluster {
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  private static long now() {
+    return Instant.now().getEpochSecond();
+  }
+
+  /** Those of all revisions but the first. */
+  private static List<Long> times(Node node) {
+    readIndex(node);
+    return node.store()
+        .read(
+            view ->
+                LongStream.rangeClosed(2, view.revision())
+                    .mapToObj(new RevisionTimes(view)::secondsOf)
+                    .toList());
+  }
+
+  /** Waits until all members know all versions, and agree on the right time. */
+  private void awaitAgreement() {
+    for (Node node : nodes.values()) {
+      PeerCapabilities peers = node.cluster().capabilities();
+      await()
+          .until(
+              () ->
+                  peers.areKnownToRead(FormatVersions.DATA_DIR_WITH_TIMES)
+                      && Math.abs(peers.unixSeconds() - now()) <= 1);
+    }
+  }
+
+  @Test
+  void leadersWhoseClocksAreAnHourOffAreOutvoted() throws IOException {
+    skews.put(2L, HOUR);
+    skews.put(3L, HOUR.negated());
+    bootstrap(3);
+    awaitAgreement();
+    for (long leader = 1; leader <= 3; leader++) {
+      moveLeader(leader);
+      for (Node through : nodes.values()) {
+        long last = now();
+        await().until(() -> now() > last);
+        long before = now();
+        put(through, "a", "1");
+        List<Long> times = times(through);
+        assertThat(times.get(times.size() - 1)).isBetween(before - 1, now() + 1);
+      }
+    }
+    List<Long> times = times(leader());
+    assertThat(times).hasSize(9).isSorted();
+    assertThat(nodes.values()).allSatisfy(node -> assertThat(times(node)).isEqualTo(times));
+  }
+
+  @Test
+  void timeStandsStillWhenAllClocksAreSetBack() throws IOException {
+    bootstrap(1);
+    put(leader(), "a", "1");
+    skews.put(1L, HOUR.negated());
+    put(leader(), "a", "2");
+    skews.put(1L, HOUR);
+    put(leader(), "a", "3");
+    List<Long> times = times(leader());
+    assertThat(times.get(1)).isEqualTo(times.get(0));
+    assertThat(times.get(2)).isGreaterThanOrEqualTo(times.get(0) + HOUR.toSeconds());
+  }
+
+  @Test
+  void timesSurviveDefragmentationRestartAndASnapshot() throws IOException {
+    bootstrap(1);
+    for (int hours = 0; hours < 3; hours++) {
+      skews.put(1L, HOUR.multipliedBy(hours));
+      put(leader(), "a", "1");
+    }
+    List<Long> times = times(leader());
+    assertThat(times).doesNotHaveDuplicates().doesNotContain(RevisionTimes.UNKNOWN);
+    join(leader().maintenance().defragment());
+    stop(1);
+    assertThat(times(start(1, List.of(members.get(1L)), false))).isEqualTo(times);
+
+    members.put(2L, member(2, true));
+    add(members.get(2L));
+    Node learner = start(2, new ArrayList<>(members.values()), true);
+    await().until(() -> learner.revision() == 4);
+    assertThat(times(learner)).isEqualTo(times);
+  }
+
+  @Test
+  void nothingIsLoggedWithoutWritesOrBeforeAllMembersHaveAnswered() throws IOException {
+    for (long id = 1; id <= 3; id++) {
+      members.put(id, member(id, false));
+    }
+    start(1, new ArrayList<>(members.values()), false);
+    start(2, new ArrayList<>(members.values()), false);
+    put(leader(), "a", "1");
+    start(3, new ArrayList<>(members.values()), false);
+    awaitAgreement();
+    publish(3);
+    assertThat(nodes.get(3L).state().summary().hasTimes()).isFalse();
+
+    put(leader(), "a", "2");
+    assertThat(times(leader()).get(0)).isEqualTo(RevisionTimes.UNKNOWN);
+    assertThat(times(leader()).get(1)).isPositive();
+  }
+}

@@ -1,0 +1,321 @@
+package io.quorate.tools.ctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.client.Client;
+import io.quorate.client.Delete;
+import io.quorate.client.Interval;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Put;
+import io.quorate.client.Range;
+import io.quorate.client.blocking.BlockingClient;
+import io.quorate.embedded.Quorate;
+import io.quorate.embedded.QuorateOptions;
+import io.quorate.testkit.Stages;
+import io.quorate.tools.ctl.flags.Flag;
+import io.quorate.tools.ctl.output.Output;
+import io.quorate.tools.ctl.session.Session.Standard;
+import io.quorate.tools.ctl.undo.RevertCommand;
+import io.quorate.tools.utl.UtlMain;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code revert} and {@code --time}, at a member with low limits. Each test has its own prefix. */
+class RevertTest {
+  private static final int REQUEST_BYTES_MAX = 10_000;
+
+  private static Quorate server;
+  private static String endpoint;
+  private static BlockingClient client;
+
+  @TempDir Path temp;
+
+  private record Result(int exit, String out, String err) {
+    /** The arguments of the command that the output proposes last. */
+    String proposed() {
+      return out.substring(out.lastIndexOf("quorate ctl ") + "quorate ctl ".length()).strip();
+    }
+  }
+
+  @BeforeAll
+  static void start() {
+    server =
+        Quorate.start(
+            QuorateOptions.defaults()
+                .withFlags("--max-txn-ops=12", "--max-request-bytes=" + REQUEST_BYTES_MAX));
+    endpoint = server.endpoints().get(0).toString();
+    client = Client.at(endpoint).open().blocking();
+  }
+
+  @AfterAll
+  static void stop() {
+    client.async().close();
+    server.close();
+  }
+
+  private static Result run(String... arguments) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    Map<String, String> variables = Map.of("ETCDCTL_ENDPOINTS", endpoint);
+    int exit =
+        CtlMain.execute(
+            new Standard(
+                InputStream.nullInputStream(), new Output(out), new Output(err), variables),
+            arguments);
+    return new Result(
+        exit, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+  }
+
+  private static Result ok(String line) {
+    Result result = run(line.split(" ", -1));
+    assertThat(result.exit()).as(result.err()).isZero();
+    return result;
+  }
+
+  private static String refusal(String line) {
+    Result result = run(line.split(" ", -1));
+    assertThat(result.exit()).as(result.out()).isNotZero();
+    return result.err();
+  }
+
+  /** Writes pairs of the form {@code key=value}; returns the last revision. */
+  private static long put(String... pairs) {
+    long revision = 0;
+    for (String pair : pairs) {
+      String[] parts = pair.split("=", 2);
+      revision = client.put(parts[0], parts[1]).revision();
+    }
+    return revision;
+  }
+
+  private static long delete(String prefix) {
+    return client.delete(Delete.of(Interval.prefix(prefix))).revision();
+  }
+
+  private static List<KeyValue> read(String prefix) {
+    return client.range(Range.prefix(prefix)).kvs();
+  }
+
+  private static List<String> pairs(String prefix) {
+    return read(prefix).stream().map(kv -> kv.keyText() + "=" + kv.valueText()).toList();
+  }
+
+  /** Returns a second that ends after all writes so far, and before all later ones. */
+  private static Instant endSecond() {
+    Instant second = Instant.ofEpochSecond(Instant.now().getEpochSecond());
+    await().until(() -> Instant.now().getEpochSecond() > second.getEpochSecond());
+    return second;
+  }
+
+  @Test
+  void previewsThenRestoresOnlyMissingKeysAndCanBeUndone() {
+    long then = put("a/1=old", "a/2=old", "a/3=old");
+    client.delete("a/1");
+    long now = put("a/2=hotfix", "a/4=new");
+
+    Result preview = ok("revert a/ --prefix --diff --rev=" + then);
+    assertThat(preview.out())
+        .isEqualTo(
+            """
+            restore    missing        a/1
+                + old
+            keep       changed since  a/2
+                - hotfix
+                + old
+            keep       created since  a/4
+                - new
+
+            Revision %1$d compared with revision %2$d:
+                    1  restore    missing
+                    1  keep       changed since
+                    1  keep       created since
+            --exact also reverts the keys that were changed or created since.
+            Nothing was written. To apply this preview:
+              quorate ctl revert a/ --prefix --rev=%1$d --unchanged-since=%2$d --yes
+            """
+                .formatted(then, now));
+    assertThat(client.range(Range.of("a")).revision()).isEqualTo(now);
+
+    Result applied = ok(preview.proposed());
+    assertThat(pairs("a/")).containsExactly("a/1=old", "a/2=hotfix", "a/3=old", "a/4=new");
+    put("a/5=later");
+    ok(ok(applied.proposed()).proposed());
+    assertThat(pairs("a/")).containsExactly("a/2=hotfix", "a/3=old", "a/4=new", "a/5=later");
+  }
+
+  @Test
+  void exactLeavesAloneWhatWasWrittenSinceThePreview() {
+    long then = put("b/1=old", "b/2=old", "b/3=old", "b/4=old");
+    client.delete("b/1");
+    put("b/2=bad", "b/3=bad", "b/4=bad", "b/5=bad", "b/6=bad");
+    String command = ok("revert b/ --prefix --exact --rev=" + then).proposed();
+    put("b/1=new", "b/2=new", "b/5=new");
+    client.delete("b/3");
+
+    assertThat(ok(command).out()).contains("Wrote 2 of 6 keys.", "written since the preview  b/3");
+    assertThat(pairs("b/")).containsExactly("b/1=new", "b/2=new", "b/4=old", "b/5=new");
+  }
+
+  @Test
+  void keepsALivingLeaseAndOmitsKeysOfAnEndedOne() {
+    long living = Stages.get(client.async().leases().grant(Duration.ofHours(1)));
+    long ended = Stages.get(client.async().leases().grant(Duration.ofHours(1)));
+    client.put(Put.of("c/living", "1").withLease(living));
+    long then = client.put(Put.of("c/ended", "1").withLease(ended)).revision();
+    delete("c/");
+    Stages.get(client.async().leases().revoke(ended));
+
+    assertThat(ok("revert c/ --prefix --yes --rev=" + then).out())
+        .contains("skip       lease ended    c/ended", "Wrote 1 of 1 keys.");
+    assertThat(read("c/")).extracting(KeyValue::lease).containsExactly(living);
+  }
+
+  @Test
+  void adaptsToTheLimitsOfTheClusterAndWritesNothingTwice() {
+    put(
+        IntStream.range(100, 300)
+            .mapToObj(i -> "d/" + i + "=" + "v".repeat(i))
+            .toArray(String[]::new));
+    long then = put("d/large=" + "v".repeat(REQUEST_BYTES_MAX - 40));
+    List<String> before = pairs("d/");
+    delete("d/");
+    String command = ok("revert d/ --prefix --rev=" + then).proposed();
+
+    for (int run = 0; run < 2; run++) {
+      assertThat(refusal(command)).endsWith("raise --max-request-bytes\n");
+      assertThat(pairs("d/")).isEqualTo(before.subList(0, 200));
+    }
+    assertThat(read("d/")).extracting(KeyValue::version).containsOnly(1L);
+  }
+
+  @Test
+  void takesATimeWhereverItTakesARevision() {
+    long then = put("e/1=old");
+    String time = " --time=" + endSecond();
+    long deletion = delete("e/");
+
+    assertThat(ok("get e/1" + time).out()).isEqualTo("e/1\nold\n");
+    assertThat(ok("ls e/" + time).out()).isEqualTo("e/1\n");
+    assertThat(ok("history e/1" + time).out()).doesNotContain("deleted");
+    assertThat(ok("endpoint hashkv" + time)).isEqualTo(ok("endpoint hashkv --rev=" + then));
+    assertThat(ok("ls e/").out()).isEmpty();
+    assertThat(ok("ls e/ --deleted").out())
+        .startsWith("e/1 (deleted at revision " + deletion + ", 2");
+    assertThat(run("get", "e/1", "--time", "0s ago")).isEqualTo(new Result(0, "", ""));
+    assertThat(refusal("get e/1 --time=2226-01-01T00:00:00Z")).hasLineCount(1).contains("future");
+    assertThat(refusal("get e/1 --rev=2" + time)).contains("choose one");
+    ok("revert e/1 --yes" + time);
+    assertThat(pairs("e/")).containsExactly("e/1=old");
+  }
+
+  @Test
+  void readsACompactedStateFromBackups() throws IOException {
+    Path backups = Files.createDirectory(temp.resolve("backups"));
+    Path work = Files.createDirectory(temp.resolve("work"));
+    Path key = Files.writeString(temp.resolve("key"), "A".repeat(43) + "=\n");
+    String flags = " --encryption-key-file=" + key + " --work-dir=" + work;
+    put("f/1=base");
+    utl("backup --endpoints=" + endpoint + " --target=" + backups + flags);
+    put(
+        IntStream.range(0, 150)
+            .mapToObj(i -> "f/k" + i + "=" + "v".repeat(9_000))
+            .toArray(String[]::new));
+    List<String> before = pairs("f/");
+    String command = "revert f/ --prefix --time=" + endSecond();
+    long deletion = delete("f/");
+    utl("backup --endpoints=" + endpoint + " --target=" + backups + flags);
+    client.compact(deletion, true);
+
+    assertThat(refusal(command)).hasLineCount(1).contains("is compacted", "use a backup");
+    assertThat(refusal(command + flags)).contains("is only for --backup");
+    ok(ok(command + " --backup=" + backups + flags).proposed());
+    assertThat(pairs("f/")).isEqualTo(before);
+    assertThat(work).isEmptyDirectory();
+  }
+
+  private static String utl(String line) {
+    StringWriter text = new StringWriter();
+    PrintWriter both = new PrintWriter(text);
+    assertThat(UtlMain.execute(both, both, line.split(" ", -1))).as("%s", text).isZero();
+    return text.toString();
+  }
+
+  @Test
+  void hasTheFlagsOfBackupsThatUtlHas() {
+    List<String> flags =
+        Pattern.compile("(?<=--)(s3-[a-z0-9-]+|encryption-key-file|work-dir|cluster-id)")
+            .matcher(utl("backup restore --help"))
+            .results()
+            .map(MatchResult::group)
+            .toList();
+    assertThat(RevertCommand.command().flags()).extracting(Flag::name).containsAll(flags);
+  }
+
+  @Test
+  void selectsANamespaceWithOwnersFirst() {
+    List<String> inside =
+        List.of(
+            "/k/namespaces/shop",
+            "/k/example.com/parcels/shop/p",
+            "/k/deployments/shop/web",
+            "/k/services/specs/shop/web",
+            "/k/replicasets/shop/web-1",
+            "/k/pods/shop/web-1-a",
+            "/k/secrets/shop/s",
+            "/k/services/endpoints/shop/web");
+    inside.forEach(key -> put(key + "={}"));
+    long then =
+        put(
+            "/k/events/shop/e=",
+            "/k/namespaces/shop2=",
+            "/k/pods/shop2/p=",
+            "/k/pods/other/shop=",
+            "/k/clusterroles/shop=",
+            "/k/example.com/shop/clusterwide=",
+            "/k/example.com/parcels/shop=");
+    String command = "revert /k --namespace=shop --rev=";
+    long terminating = put("/k/namespaces/shop={\"metadata\":{\"deletionTimestamp\":\"x\"}}");
+    assertThat(refusal(command + then)).contains("is still being deleted");
+    long gone = delete("/k/");
+    assertThat(refusal(command + terminating)).contains("was already being deleted");
+    assertThat(refusal(command + gone)).contains("did not exist");
+    assertThat(refusal("revert --namespace=a/b --rev=1")).contains("not a valid name");
+
+    assertThat(ok(command + then + " --yes").out().lines().takeWhile(line -> !line.isEmpty()))
+        .map(line -> line.substring(line.indexOf('/')))
+        .isEqualTo(inside);
+    assertThat(read("/k/")).hasSameSizeAs(inside);
+  }
+
+  @Test
+  void proposesCommandsForAShellAndWithoutPasswords() {
+    long then = put("-g it's/1=1", "g\n/1=1");
+    delete("-g");
+    delete("g");
+    assertThat(
+            run("revert", "--prefix", "--rev=" + then, "--user=me:secret", "--", "-g it's")
+                .proposed())
+        .startsWith("--user=me revert --prefix")
+        .endsWith(" --yes -- '-g it'\\''s'");
+    assertThat(run("revert", "g\n", "--prefix", "--rev=" + then).out())
+        .contains("  g\\n/1\n", "revert $'\\x67\\x0a' --prefix");
+  }
+}
