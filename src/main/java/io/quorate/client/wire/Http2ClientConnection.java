@@ -163,7 +163,7 @@ final class Http2ClientConnection {
     close(
         context == null
             ? "no address of it accepted a connection in time"
-            : "it sent no HTTP/2 SETTINGS in time");
+            : "it accepts connections but does not answer");
   }
 
   boolean isClosed() {

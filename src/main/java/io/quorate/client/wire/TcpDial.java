@@ -15,6 +15,7 @@ import io.netty.channel.unix.DomainSocketAddress;
 import io.quorate.base.Dialling;
 import java.io.FileNotFoundException;
 import java.net.SocketAddress;
+import java.net.SocketException;
 import java.net.UnixDomainSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import jdk.net.ExtendedSocketOptions;
 
 /**
@@ -29,6 +31,9 @@ import jdk.net.ExtendedSocketOptions;
  * Dialling}. The address may also be a Unix domain socket. Confined to its event loop.
  */
 final class TcpDial {
+  /** How Netty's epoll begins a message, as in "connect(..) failed with error(-111): ". */
+  private static final Pattern SYSTEM_CALL = Pattern.compile("^\\w+\\(\\.\\.\\) failed[^:]*: ");
+
   private final EventLoop loop;
   private final Class<? extends Channel> type;
   private final Consumer<Channel> onConnected;
@@ -92,11 +97,8 @@ final class TcpDial {
       onConnected.accept(attempt.channel());
       return;
     }
-    // Netty's epoll gives no message for a socket that does not exist.
-    reasons.add(
-        attempt.cause() instanceof FileNotFoundException
-            ? "No such file or directory"
-            : String.valueOf(attempt.cause().getMessage()));
+    boolean hasOthers = !reasons.isEmpty() || !pending.isEmpty() || !untried.isEmpty();
+    reasons.add(reason(attempt.cause(), hasOthers));
     if (pending.isEmpty() && untried.isEmpty()) {
       onFailed.accept(String.join(", ", reasons));
     } else {
@@ -136,5 +138,16 @@ final class TcpDial {
     return bootstrap
         .option(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), idle)
         .option(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), interval);
+  }
+
+  /** The words of the operating system. Netty wraps them in an exception that adds the address. */
+  private static String reason(Throwable failure, boolean withAddress) {
+    // Netty's epoll gives no message for a socket that does not exist.
+    if (failure instanceof FileNotFoundException) {
+      return "No such file or directory";
+    }
+    Throwable own =
+        !withAddress && failure.getCause() instanceof SocketException cause ? cause : failure;
+    return SYSTEM_CALL.matcher(String.valueOf(own.getMessage())).replaceFirst("");
   }
 }
