@@ -6,6 +6,7 @@ import io.quorate.base.RawText;
 import io.quorate.client.Client;
 import io.quorate.client.Put;
 import io.quorate.embedded.Quorate;
+import io.quorate.platform.freeports.FreePorts;
 import io.quorate.testkit.Stages;
 import io.quorate.tools.ctl.output.Output;
 import io.quorate.tools.ctl.session.Session.Standard;
@@ -133,6 +134,7 @@ class InspectionTest {
         .containsPattern("\n +1 +17 B +\\d+ B +\\d% +\\(other\\)\n +3 .* 100% +\\(total\\)\n")
         .containsPattern("LARGEST KEYS\n2.1 kB +1 +app/jobs/1\n")
         .contains(" ago at revision 1107; it took ");
+    assertThat(ok("usage", "app/jobs/")).contains("app/jobs/ (keys at this level)\n");
     assertThat(ok("usage", "--depth=2", "-w", "json")).contains("\"total\":{\"keys\":1104,");
   }
 
@@ -173,6 +175,16 @@ class InspectionTest {
         assertThat(result.err()).contains(address, "context deadline exceeded");
       }
     }
+  }
+
+  @Test
+  void namesARangeOfAllKeysAndADeadMember() throws Exception {
+    ok("top", "--window=0s");
+    ok("get", "", "--prefix", "--limit=1");
+    String dead = "http://127.0.0.1:" + FreePorts.find(1).get(0);
+    Result result = run(endpoint + "," + dead, "top", "--window=0s", "--limit=100");
+    assertThat(result.out()).contains("  (all keys)\n");
+    assertThat(result.err()).contains(dead + ": Connection refused").hasLineCount(1);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.quorate.tools.ctl.command;
 
+import com.google.protobuf.ByteString;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.own.KeySummary;
@@ -50,7 +51,7 @@ final class UsageCommand {
     if (isJson) {
       session.out().line(GoJson.of(usage));
     } else {
-      print(usage, session);
+      print(usage, request.getPrefix(), session);
     }
   }
 
@@ -69,11 +70,12 @@ final class UsageCommand {
     return connection;
   }
 
-  private static void print(UsageResponse usage, Session session) {
+  private static void print(UsageResponse usage, ByteString asked, Session session) {
     Columns groups = new Columns(session.out(), "KEYS", "LIVE", "HISTORY", "SHARE", "PREFIX");
     for (PrefixUsage group : usage.getPrefixesList()) {
       String prefix = session.cells().bytes(group.getPrefix());
-      add(groups, group, usage, prefix.isEmpty() ? "(no prefix)" : prefix);
+      String level = group.getPrefix().equals(asked) ? " (keys at this level)" : "";
+      add(groups, group, usage, prefix.isEmpty() ? "(no prefix)" : prefix + level);
     }
     if (bytes(usage.getOther()) > 0) {
       add(groups, usage.getOther(), usage, "(other)");

@@ -31,11 +31,16 @@ public record TopText(Map<String, TopResponse> members, int limit, Cells cells, 
                 LoadSum.of(List.of(top), TopResponse::getMethods, limit).total(),
                 text(endpoint) + " (last " + Cells.millis(top.getWindowMillis()) + ")"));
     table.print();
-    printSum("PREFIX", TopResponse::getPrefixes, cells::bytes);
+    printSum("PREFIX", TopResponse::getPrefixes, this::prefix);
     printSum("USER", TopResponse::getUsers, Cells::name);
     printSum("HOST", TopResponse::getHosts, Cells::name);
     printSum("METHOD", TopResponse::getMethods, Cells::name);
     printSlowCalls();
+  }
+
+  /** A range of all keys, such as that of a backup, begins at the key of one zero byte. */
+  private String prefix(ByteString name) {
+    return name.size() == 1 && name.byteAt(0) == 0 ? "(all keys)" : cells.bytes(name);
   }
 
   private Columns table(String title) {

@@ -5,6 +5,7 @@ import io.quorate.base.EtcdError;
 import io.quorate.client.Client;
 import io.quorate.client.ClientBuilder;
 import io.quorate.client.ClientException;
+import io.quorate.client.ConnectionState;
 import io.quorate.client.wire.ChannelSettings;
 import io.quorate.client.wire.ChannelSettings.Credentials;
 import io.quorate.client.wire.GrpcChannel;
@@ -141,6 +142,9 @@ public final class Connection implements AutoCloseable {
     } catch (BadPointException e) {
       throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
     } catch (ClientException.Unavailable e) {
+      if (channel.states().current().status() == ConnectionState.Status.UNAVAILABLE) {
+        throw new CommandException(Exit.ERROR, channel.describeFailures(), e);
+      }
       log.warn("no response in time", "error", String.valueOf(e.getMessage()));
       throw new CommandException(Exit.ERROR, DEADLINE, e);
     } catch (ClientException e) {

@@ -12,7 +12,11 @@ const HINTS = {
 };
 
 const method = (name) => name.replace(/^\/[^/]*\./, '');
-const prefixLink = (name) => html`<a href=${href('keys', { prefix: raw(name) })}>${name.text}</a>`;
+
+/** A range of all keys begins at the key of one zero byte. */
+const prefixLink = (name) => (raw(name) === '\0'
+  ? html`<span class="muted">all keys, as for a backup</span>`
+  : html`<a href=${href('keys', { prefix: raw(name) })}>${name.text}</a>`);
 
 function Ranking({ title, column, table, unnamed, show = (name) => name.text }) {
   const rows = table.other.weight ? [...table.rows, table.other] : table.rows;
