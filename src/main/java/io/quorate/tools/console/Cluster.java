@@ -65,6 +65,10 @@ final class Cluster implements AutoCloseable {
     return target.settings().endpoints();
   }
 
+  Target target() {
+    return target;
+  }
+
   TlsFiles tls() {
     return target.tls();
   }

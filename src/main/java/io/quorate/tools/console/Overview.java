@@ -9,13 +9,17 @@ import io.quorate.tools.console.Sample.Seen;
 import io.quorate.tools.console.Sample.Unread;
 import io.quorate.tools.console.Sample.Up;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** The members and their health. */
 final class Overview {
+  private static final Pattern ALARM = Pattern.compile("^.*alarm:(\\w+).*");
+
   private Overview() {}
 
-  static Json of(Monitor monitor, Request request) {
+  static Json of(Monitor monitor, Checkups checkups, Cluster cluster, Request request) {
     long since = request.integer("since", 0);
     Sample sample = monitor.latest();
     Json json =
@@ -32,6 +36,13 @@ final class Overview {
     if (sample.leader() != 0) {
       json.id("leader", sample.leader());
     }
+    sample
+        .up()
+        .max(Comparator.comparingDouble(Up::quotaShare))
+        .ifPresent(up -> json.id("fullest", up.member().getID()));
+    checkups
+        .of(cluster, sample, request.isSet("examine"))
+        .ifPresent(checkup -> json.object("checkup", checkup));
     List<Json> members = new ArrayList<>();
     for (Seen seen : sample.members()) {
       Json series = monitor.timeline().series(seen.member().getID(), since, sample.millis());
@@ -68,6 +79,8 @@ final class Overview {
     } else if (seen instanceof Up up) {
       addMetrics(json, up);
       addStatus(json, sample, up.status());
+      addSize(json, "quota", (double) up.quotaBytes());
+      json.integer("counted", up.countedBytes()).labels("errors", errors(sample, up));
     }
     return json;
   }
@@ -92,11 +105,16 @@ final class Overview {
         .integer("revision", status.getHeader().getRevision())
         .integer("lag", applied - status.getRaftAppliedIndex())
         .integer("dbSize", status.getDbSize())
-        .integer("dbSizeInUse", status.getDbSizeInUse())
-        .labels("errors", status.getErrorsList());
-    if (status.getDbSizeQuota() > 0) {
-      json.integer("quota", status.getDbSizeQuota());
-    }
+        .integer("dbSizeInUse", status.getDbSizeInUse());
+  }
+
+  /** Every status repeats the alarms of the cluster. They count only if the list has failed. */
+  private static List<String> errors(Sample sample, Up up) {
+    return up.status().getErrorsList().stream()
+        .filter(error -> sample.alarms().isEmpty() || !ALARM.matcher(error).matches())
+        .map(error -> ALARM.matcher(error).replaceFirst("the $1 alarm is raised"))
+        .distinct()
+        .toList();
   }
 
   private static void addMetrics(Json json, Up up) {
@@ -110,8 +128,6 @@ final class Overview {
       addSize(json, "heapUsed", read.heapBytes());
       addSize(json, "heapMax", metrics.value(Metrics.HEAP_MAX));
       addSize(json, "resident", metrics.value(Metrics.RESIDENT));
-      // Before 3.6 the status has no quota.
-      addSize(json, "quota", metrics.value(Metrics.QUOTA));
     }
   }
 

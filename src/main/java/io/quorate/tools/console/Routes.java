@@ -38,11 +38,15 @@ final class Routes implements HttpHandler {
     this.guard = guard;
     this.login = login;
     LoadViews load = new LoadViews(monitor, workers);
+    Checkups checkups = new Checkups(workers);
     Upkeep upkeep = new Upkeep(monitor);
     add(Kind.READ, "session", (cluster, request) -> login.session());
     add(Kind.LOGIN, "login", (cluster, request) -> login.logIn(request));
     add(Kind.LOGIN, "logout", (cluster, request) -> login.logOut());
-    add(Kind.READ, "overview", (cluster, request) -> Overview.of(monitor, request));
+    add(
+        Kind.READ,
+        "overview",
+        (cluster, request) -> Overview.of(monitor, checkups, cluster, request));
     add(Kind.READ, "tree", KeyViews::tree);
     add(Kind.READ, "search", KeyViews::search);
     add(Kind.READ, "value", KeyViews::value);

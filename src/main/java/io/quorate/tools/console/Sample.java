@@ -29,7 +29,23 @@ record Sample(
 
   /** A member that has reported its status at an endpoint. */
   record Up(Member member, Endpoint endpoint, StatusResponse status, Scrape scrape)
-      implements Seen {}
+      implements Seen {
+    /** The quota; 0 if there is none. Before 3.6 the status does not have it. */
+    long quotaBytes() {
+      double metric = scrape instanceof Read read ? read.metrics().value(Metrics.QUOTA) : 0;
+      return metric > 0 ? (long) metric : Math.max(0, status.getDbSizeQuota());
+    }
+
+    /** What the quota limits: the size in use for Quorate, and that of the file for etcd. */
+    long countedBytes() {
+      boolean isEtcd = scrape instanceof Read read && read.metrics().quorateVersion().isEmpty();
+      return isEtcd ? status.getDbSize() : status.getDbSizeInUse();
+    }
+
+    double quotaShare() {
+      return quotaBytes() > 0 ? (double) countedBytes() / quotaBytes() : 0;
+    }
+  }
 
   /** The metrics of a member, or why there are none. */
   sealed interface Scrape {}

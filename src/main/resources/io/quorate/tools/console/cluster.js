@@ -1,8 +1,13 @@
 // The state of the cluster, which the header and the overview share.
 import { POLL_MILLIS, get, readSession, session } from '/api.js';
+import { plural } from '/format.js';
+import { route } from '/route.js';
 import { store } from '/store.js';
 
 const POINTS_MAX = 450;
+
+/** The limit of the alert QuorateQuotaNearlyFull. */
+export const QUOTA_SHARE_MAX = 0.8;
 
 /** {data} with the whole series of each member; beside an {error}, the data is the last known. */
 export const cluster = store({});
@@ -17,7 +22,8 @@ function joined(earlier, series) {
 
 async function read(last) {
   const ids = (overview) => overview.members.map((member) => member.id).join();
-  const data = await get('overview', { since: last?.time });
+  const examine = route.get().view === 'overview';
+  const data = await get('overview', { since: last?.time, examine });
   if (!last) return data;
   if (ids(data) !== ids(last)) return read();
   data.members.forEach((member, i) => {
@@ -50,6 +56,10 @@ export const nameOf = (id) =>
 /** A member that refuses to tell its status is not down. */
 export const isDown = (member) => member.reasonCode === 'unavailable';
 
+export const fullest = (data) => data.members.find((member) => member.id === data.fullest);
+
+export const quotaShare = (member) => (member?.quota ? member.counted / member.quota : 0);
+
 /** A tone and a few words for the state of the whole cluster. */
 export function health({ data, error }) {
   if (error) return ['bad', 'Disconnected'];
@@ -60,5 +70,9 @@ export function health({ data, error }) {
   if (!data.members.some((member) => member.up)) return ['', 'Status unknown'];
   if (!data.leader) return ['bad', 'No leader'];
   if (data.alarms.length) return ['bad', `Alarm ${data.alarms[0].type}`];
-  return down ? ['warn', `${down} of ${data.members.length} down`] : ['good', 'Healthy'];
+  if (down) return ['warn', `${down} of ${data.members.length} down`];
+  const share = quotaShare(fullest(data));
+  if (share > QUOTA_SHARE_MAX) return ['warn', `${Math.round(100 * share)}% full`];
+  const problems = data.checkup?.findings?.filter((finding) => finding.problem).length;
+  return problems ? ['warn', plural(problems, 'problem')] : ['good', 'Healthy'];
 }

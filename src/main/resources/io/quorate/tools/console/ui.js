@@ -31,6 +31,9 @@ export const Banner = ({ tone, children }) =>
 
 export const Note = ({ children }) => html`<p class="note">${children}</p>`;
 
+/** Names a section of the manual, which the console does not serve. */
+export const Manual = ({ at }) => html`<span class="wrap">See <code>${at}</code>.</span>`;
+
 export const Card = ({ title, aside, children }) => html`
   <section class="card" aria-label=${title}>
     <header><h2>${title}</h2>${aside}</header>

@@ -35,6 +35,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -167,6 +168,30 @@ class ClusterRoutesIT {
     return Math.round(top.at("/prefixes/" + row + "/writes").asDouble() * seconds);
   }
 
+  /** Waits until the doctor has a finding of this name, and returns all of them. */
+  private static String findings(ApiClient api, String name) {
+    return await()
+        .until(
+            () -> api.get("overview", "examine", 1).at("/checkup/findings").toString(),
+            all -> all.contains(name));
+  }
+
+  @Test
+  void namesTheMemberThatIsClosestToItsOwnQuota() throws IOException {
+    List<ServerProcess> all =
+        new ArrayList<>(ServerProcess.cluster(2, Servers.underTest(), folder, List.of()));
+    all.set(1, all.get(1).withFlags(List.of("--quota-backend-bytes=4000000")));
+    all.forEach(this::own);
+    ServerProcess.startAll(all);
+    ApiClient api = own(new ApiClient(all.get(0).clientUrl()));
+    JsonNode both =
+        api.overview(
+            now -> !texts(now.get("members"), "/up").contains("false") && now.has("leader"));
+    assertThat(both.get("fullest")).isEqualTo(both.at("/members/1/id"));
+    assertThat(both.has("checkup")).isFalse();
+    assertThat(findings(api, "MixedQuotas")).contains("m2: --quota-backend-bytes=4000000");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"quorate", "etcd"})
   void recoversFromAFullStore(String product) throws IOException {
@@ -182,7 +207,13 @@ class ClusterRoutesIT {
     JsonNode full = api.overview(all -> all.get("alarms").size() == 1);
     JsonNode id = full.at("/alarms/0/member");
     assertThat(texts(full.at("/members/0/alarms"), "")).containsExactly("NOSPACE");
+    assertThat(full.at("/members/0/errors")).isEmpty();
+    assertThat(findings(api, "QuorateQuotaFull")).contains("the NOSPACE alarm is raised");
     get(client.compact(get(client.maintenance().status()).revision(), true));
+    JsonNode sizes =
+        api.overview(all -> all.at("/members/0/dbSizeInUse").asLong() < 2_000_000).at("/members/0");
+    assertThat(sizes.get("counted"))
+        .isEqualTo(sizes.get(product.equals("etcd") ? "dbSize" : "dbSizeInUse"));
     assertThat(api.post("defragment", "member", id).get("message").asText())
         .matches("Defragmented .* from .*B to .*B\\.");
     assertThat(api.post("disarm", "member", id, "type", "NOSPACE").get("message").asText())

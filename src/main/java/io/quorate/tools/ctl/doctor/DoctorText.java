@@ -35,9 +35,7 @@ record DoctorText(Roster roster, Findings findings) {
       wrap("  Do:  ", finding.remedy(), to);
       to.line("  See: " + finding.fault().manual).line("");
     }
-    findings
-        .unchecked()
-        .forEach((why, what) -> wrap("NOT CHECKED ", String.join(", ", what) + ": " + why, to));
+    findings.uncheckedLines().forEach(line -> wrap("NOT CHECKED ", line, to));
     long problems = findings.problems();
     String scope = findings.unchecked().isEmpty() ? "" : " in what was checked";
     to.line(

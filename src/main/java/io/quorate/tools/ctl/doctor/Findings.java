@@ -52,4 +52,11 @@ final class Findings {
   Map<String, Set<String>> unchecked() {
     return unchecked;
   }
+
+  /** One line for each reason of {@link #unchecked}. */
+  List<String> uncheckedLines() {
+    return unchecked.entrySet().stream()
+        .map(each -> String.join(", ", each.getValue()) + ": " + each.getKey())
+        .toList();
+  }
 }

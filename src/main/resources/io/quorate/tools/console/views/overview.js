@@ -1,9 +1,9 @@
 import { html } from '/lib/preact.js';
 import { session } from '/api.js';
-import { cluster, health, isDown, nameOf } from '/cluster.js';
+import { QUOTA_SHARE_MAX, cluster, fullest, health, isDown, nameOf, quotaShare } from '/cluster.js';
 import { clock, count, millis, rate, sentence, size } from '/format.js';
 import { href } from '/route.js';
-import { Badge, Banner, Card, Empty, Loading, Meter, Note, Stat, Table } from '/ui.js';
+import { Badge, Banner, Card, Empty, Loading, Manual, Meter, Note, Stat, Table } from '/ui.js';
 import { Plot, Swatch } from '/views/plot.js';
 import { ask, mayWrite } from '/writes.js';
 
@@ -55,14 +55,22 @@ const disarm = ({ member, type }) => ask({
   action: 'Disarm', danger: true, path: 'disarm', body: { member, type },
 });
 
-const Alarm = ({ alarm }) => html`
+const NoSpace = ({ isEtcd }) => html`
+  Puts and new leases fail. <a href=${href('space')}>See what fills the store</a>, then${' '}
+  ${isEtcd
+    ? 'delete, compact, defragment and disarm. '
+    : html`compact, delete or raise the quota. If the quota is not full, free disk space. The alarm
+        ${' '}ends by itself a minute after there is room.${' '}
+        <${Manual} at="docs/operate/runbook.md#quoratequotafull" />`}`;
+
+const Alarm = ({ alarm, isEtcd }) => html`
   <${Banner} tone="bad">
     <p>
       <strong>${nameOf(alarm.member)} has raised ${alarm.type}. </strong>
       ${alarm.type === 'NOSPACE'
-        ? html`The cluster refuses new data. <a href=${href('space')}>See what fills it</a>, then
-            delete, compact, defragment and disarm.`
-        : 'Its data may differ from that of the other members.'}
+        ? html`<${NoSpace} isEtcd=${isEtcd} />`
+        : html`Its data may differ from that of the other members.${' '}
+            <${Manual} at="docs/operate/runbook.md#quoratecorruption" />`}
     </p>
     ${mayWrite() && html`<button onClick=${() => disarm(alarm)}>Disarm</button>`}
   <//>`;
@@ -70,7 +78,7 @@ const Alarm = ({ alarm }) => html`
 function Summary({ data }) {
   const up = data.members.filter((member) => member.up);
   const leader = up.find((member) => member.id === data.leader);
-  const largest = up.reduce((a, b) => (Number(b.dbSize) > Number(a.dbSize) ? b : a), up[0]);
+  const full = fullest(data);
   const total = (field) => {
     const known = up.map((member) => member.series[field].at(-1)).filter((value) => value != null);
     return rate(known.length ? known.reduce((a, b) => a + b) : null);
@@ -82,22 +90,24 @@ function Summary({ data }) {
         ${data.leader ? nameOf(data.leader) : 'None'}
       <//>
       <${Stat} label="Revision">${data.revision ?? '–'}<//>
-      <${Stat} label="Database" hint=${Number(largest?.quota) > 0 && `of ${size(largest.quota)}`}>
-        ${size(largest?.dbSize)}
+      <${Stat} label="Quota used" hint=${full?.quota && `of ${size(full.quota)} on ${full.name}`}>
+        ${size(full?.counted)}
       <//>
       <${Stat} label="Reads" hint="per second">${total('reads')}<//>
       <${Stat} label="Writes" hint="per second">${total('writes')}<//>
     </dl>`;
 }
 
-function Disk({ member: { dbSize, dbSizeInUse, quota } }) {
-  const bounded = Number(quota) > 0;
+function Quota({ member }) {
+  const { counted, quota, dbSize, dbSizeInUse, product } = member;
+  const share = quotaShare(member);
   return html`
     <td class="gauge">
-      ${size(dbSize)}${bounded && html`<span class="muted"> of ${size(quota)}</span>`}
-      ${bounded
-        && html`<${Meter} share=${dbSize / quota} tone=${dbSize / quota > 0.8 ? 'bad' : ''} />`}
-      <small>${size(dbSizeInUse)} in use</small>
+      ${size(counted)}
+      ${quota && html`
+        <span class="muted"> of ${size(quota)}</span>
+        <${Meter} share=${share} tone=${share > QUOTA_SHARE_MAX ? 'bad' : ''} />`}
+      <small>${product === 'etcd' ? `${size(dbSizeInUse)} in use` : `${size(dbSize)} file`}</small>
     </td>`;
 }
 
@@ -105,13 +115,12 @@ const Status = ({ member }) => html`
   <td>
     <${Badge} tone=${member.role === 'leader' ? 'accent' : ''}>${member.role}<//>
     ${member.alarms.map((alarm) => html` <${Badge} tone="bad">${alarm}<//>`)}
-    ${!member.alarms.length
-      && member.errors.map((text) => html`<small class="bad">${text}</small>`)}
+    ${member.errors.map((text) => html`<small class="bad">${text}</small>`)}
   </td>
   <td class="number" title="Entries applied fewer than the most advanced member">
     ${count(member.lag)}
   </td>
-  <${Disk} member=${member} />
+  <${Quota} member=${member} />
   <td class="nowrap">
     ${size(member.heapUsed)}${member.heapMax && ` of ${size(member.heapMax)}`}
     <small>${member.resident && `${size(member.resident)} resident`}</small>
@@ -145,7 +154,7 @@ const Member = ({ member, index }) => html`
   </tr>`;
 
 function Members({ data }) {
-  const columns = ['Member', 'Client URL', 'Role', '>Lag', 'Disk', 'Heap', 'Version'];
+  const columns = ['Member', 'Client URL', 'Role', '>Lag', 'Quota', 'Heap', 'Version'];
   const aside = mayWrite() && data.revision
     && html`<button onClick=${() => compact(data.revision)}>Compact</button>`;
   return html`
@@ -156,6 +165,29 @@ function Members({ data }) {
       <//>
       ${data.members.filter((member) => member.up && member.metricsReason).map((member) =>
         html`<${Note}>No metrics from ${member.name}: ${member.metricsReason}<//>`)}
+    <//>`;
+}
+
+const Finding = ({ finding: { name, problem, evidence, remedy, manual } }) => html`
+  <div class="finding">
+    <h3>
+      <${Badge} tone=${problem ? 'bad' : ''}>${problem ? 'problem' : 'advice'}<//> ${name}
+    </h3>
+    ${evidence.map((line) => html`<p>${line}</p>`)}
+    <p class="muted">${remedy} <${Manual} at=${manual} /></p>
+  </div>`;
+
+function Checkup({ checkup: { time, findings, unchecked, error } = {} }) {
+  const aside = html`
+    <small><code>quorate ctl doctor</code>${time && ` at ${clock(time)}`}</small>`;
+  return html`
+    <${Card} title="Findings" aside=${aside}>
+      ${findings?.map((finding) => html`<${Finding} finding=${finding} />`)}
+      <${Note}>
+        ${findings?.length === 0 && 'No problem found. '}
+        ${unchecked?.map((line) => `Not checked: ${line}. `)}
+        ${!findings && (error ? sentence(error.message) : 'Checking…')}
+      <//>
     <//>`;
 }
 
@@ -201,6 +233,7 @@ export function Overview() {
         </p>
       <//>`;
   }
+  const isEtcd = data.members.some((member) => member.product === 'etcd');
   return html`
     ${data.problem && html`
       <${Banner} tone="warn">
@@ -208,9 +241,10 @@ export function Overview() {
           <strong>The list of members may be out of date. </strong>${sentence(data.problem.message)}
         </p>
       <//>`}
-    ${data.alarms.map((alarm) => html`<${Alarm} alarm=${alarm} />`)}
+    ${data.alarms.map((alarm) => html`<${Alarm} alarm=${alarm} isEtcd=${isEtcd} />`)}
     <${Summary} data=${data} />
     <${Members} data=${data} />
+    <${Checkup} checkup=${data.checkup} />
     <${Plots} data=${data} />
     <${LeaderChanges} changes=${data.leaderChanges} />`;
 }

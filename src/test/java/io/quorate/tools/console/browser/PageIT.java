@@ -130,6 +130,7 @@ class PageIT {
       assertThat(tab.row("Members", member.idText())).containsText(member.name());
     }
     assertThat(tab.row("Members", "m1")).containsText(Pattern.compile("MiB resident.*Quorate"));
+    assertThat(tab.card("Findings")).containsText("authentication is off");
     Locator writes = tab.page.locator("figure:has(h2:text-is('Writes'))");
     assertThat(writes.locator("canvas")).isVisible();
     assertThat(writes.locator("li")).containsText(new Pattern[] {Pattern.compile("m1: \\d")});
@@ -509,6 +510,7 @@ class PageIT {
               .setAlarm(AlarmType.NOSPACE)
               .build());
     }
+    tab.shows("The alarm ends by itself");
     tab.button("Disarm").click();
     tab.confirm("Disarm", "NOSPACE");
     assertThat(await(client.maintenance().alarms())).isEmpty();
