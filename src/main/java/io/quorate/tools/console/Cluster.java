@@ -1,6 +1,5 @@
 package io.quorate.tools.console;
 
-import com.google.protobuf.ByteString;
 import io.quorate.client.Client;
 import io.quorate.client.ClientBuilder;
 import io.quorate.client.wire.ChannelSettings;
@@ -8,14 +7,9 @@ import io.quorate.client.wire.ChannelSettings.Credentials;
 import io.quorate.client.wire.ChannelSettings.Timeouts;
 import io.quorate.client.wire.Endpoint;
 import io.quorate.client.wire.GrpcChannel;
-import io.quorate.client.wire.RpcMethods;
 import io.quorate.client.wire.TlsFiles;
-import io.quorate.proto.etcd.KeyValue;
-import io.quorate.proto.etcd.RangeRequest;
-import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.tools.console.Failure.Code;
 import io.quorate.tools.ctl.session.Connector.Target;
-import io.quorate.tools.inspect.Inspector;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -87,8 +81,14 @@ final class Cluster implements AutoCloseable {
     return any;
   }
 
-  Inspector inspector() {
-    return new Inspector(any.channel());
+  /** Linearizable reads. */
+  KeyReader keys() {
+    return new KeyReader(any, false);
+  }
+
+  /** Serializable reads from one member, which wait for it although it has no leader. */
+  KeyReader keysAt(Endpoint endpoint) {
+    return new KeyReader(new Link(at(endpoint).channel(), any.timeout(), false), true);
   }
 
   /** Calls to one endpoint, which is one of the flags or {@link #usable}. */
@@ -126,56 +126,6 @@ final class Cluster implements AutoCloseable {
         .map(who -> builder.user(who.user(), who.password()))
         .orElse(builder)
         .open();
-  }
-
-  /** Reads a key at a revision, or for 0 now. */
-  RangeResponse read(ByteString key, long revision) {
-    try {
-      return any.call(RpcMethods.RANGE, range(key, revision).build());
-    } catch (Failure e) {
-      if (e.code() != Code.COMPACTED) {
-        throw e;
-      }
-      // A compaction keeps the version that was current, however old it is.
-      RangeResponse kept = any.call(RpcMethods.RANGE, range(key, oldest(key, revision)).build());
-      if (found(kept).filter(kv -> kv.getModRevision() <= revision).isEmpty()) {
-        throw e;
-      }
-      return kept;
-    }
-  }
-
-  /** Finds the oldest revision that can be read by bisection, since etcd does not report it. */
-  private long oldest(ByteString key, long compacted) {
-    long low = compacted;
-    long high = revision(key, 0);
-    while (high - low > 1) {
-      long middle = low + (high - low) / 2;
-      try {
-        revision(key, middle);
-        high = middle;
-      } catch (Failure e) {
-        if (e.code() != Code.COMPACTED) {
-          throw e;
-        }
-        low = middle;
-      }
-    }
-    return high;
-  }
-
-  /** The revision of the store. Fails unless {@code key} can be read {@code at} a revision. */
-  long revision(ByteString key, long at) {
-    RangeRequest request = range(key, at).setCountOnly(true).build();
-    return any.call(RpcMethods.RANGE, request).getHeader().getRevision();
-  }
-
-  static RangeRequest.Builder range(ByteString key, long revision) {
-    return RangeRequest.newBuilder().setKey(key).setRevision(revision);
-  }
-
-  static Optional<KeyValue> found(RangeResponse response) {
-    return response.getKvsList().stream().findFirst();
   }
 
   boolean isClosed() {

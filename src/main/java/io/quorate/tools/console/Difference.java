@@ -19,11 +19,11 @@ final class Difference {
 
   private Difference() {}
 
-  static Json of(Cluster cluster, Request request) {
+  static Json of(KeyReader keys, Request request) {
     ByteString key = request.key();
     Optional<Format> wanted = Shown.format(request);
-    ByteString from = value(cluster, key, request.revision("from"));
-    ByteString to = value(cluster, key, request.integer("to", 0));
+    ByteString from = value(keys, key, request.revision("from"));
+    ByteString to = value(keys, key, request.integer("to", 0));
     Shown older = new Shown(key, from);
     Shown newer = new Shown(key, to);
     boolean isHidden = older.isHidden(request) || newer.isHidden(request);
@@ -47,8 +47,8 @@ final class Difference {
     return add(json, LineDiff.of(before, after), isCut);
   }
 
-  private static ByteString value(Cluster cluster, ByteString key, long revision) {
-    return Cluster.found(cluster.read(key, revision))
+  private static ByteString value(KeyReader keys, ByteString key, long revision) {
+    return KeyReader.found(keys.read(key, revision))
         .map(KeyValue::getValue)
         .orElse(ByteString.EMPTY);
   }

@@ -16,6 +16,7 @@ final class Failure extends RuntimeException {
     LOGIN(200),
     DENIED(200),
     UNAVAILABLE(200),
+    NO_LEADER(200),
     /** A write may or may not have taken effect. */
     UNKNOWN(200),
     UNSUPPORTED(200),

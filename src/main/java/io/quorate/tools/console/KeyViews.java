@@ -21,7 +21,7 @@ final class KeyViews {
 
   private KeyViews() {}
 
-  static Json tree(Cluster cluster, Request request) {
+  static Json tree(KeyReader keys, Request request) {
     ByteString prefix = request.bytes("prefix");
     ChildrenRequest.Builder asked =
         ChildrenRequest.newBuilder()
@@ -29,7 +29,7 @@ final class KeyViews {
             .setSeparator(request.bytes("separator"))
             .setFrom(request.bytes("from"))
             .setLimit(request.limit(KEYS, ROWS_MAX));
-    ChildrenResponse page = cluster.inspector().children(asked.build());
+    ChildrenResponse page = keys.children(asked.build());
     return page(page.getHeader().getRevision(), page.getNext())
         .objects(
             "children", page.getChildrenList().stream().map(each -> child(prefix, each)).toList());
@@ -41,7 +41,7 @@ final class KeyViews {
     return json.text("name", Json.shown(path.substring(parent.size())));
   }
 
-  static Json search(Cluster cluster, Request request) {
+  static Json search(KeyReader keys, Request request) {
     SearchRequest.Builder asked =
         SearchRequest.newBuilder()
             .setPrefix(request.bytes("prefix"))
@@ -49,7 +49,7 @@ final class KeyViews {
             .setIgnoreCase(!request.isSet("matchCase"))
             .setFrom(request.bytes("from"))
             .setLimit(request.limit(KEYS, ROWS_MAX));
-    SearchResponse page = cluster.inspector().search(asked.build());
+    SearchResponse page = keys.search(asked.build());
     return page(page.getHeader().getRevision(), page.getNext())
         .objects("keys", page.getKeysList().stream().map(Json::of).toList())
         .integer("scanned", page.getScanned());
@@ -60,8 +60,8 @@ final class KeyViews {
     return next.isEmpty() ? json : json.text("next", Json.base64(next));
   }
 
-  static Json value(Cluster cluster, Request request) {
-    RangeResponse response = cluster.read(request.key(), request.integer("revision", 0));
+  static Json value(KeyReader keys, Request request) {
+    RangeResponse response = keys.read(request.key(), request.integer("revision", 0));
     KeyValue kv = existing(response);
     return Json.of(kv)
         .integer("revision", response.getHeader().getRevision())
@@ -69,8 +69,8 @@ final class KeyViews {
   }
 
   /** The exact text of a value, for an editor. */
-  static Json edit(Cluster cluster, Request request) {
-    KeyValue kv = existing(cluster.read(request.key(), 0));
+  static Json edit(KeyReader keys, Request request) {
+    KeyValue kv = existing(keys.read(request.key(), 0));
     if (editable(kv).isHidden(request)) {
       throw new Failure(Code.HIDDEN, "the value is a secret");
     }
@@ -78,7 +78,7 @@ final class KeyViews {
   }
 
   static KeyValue existing(RangeResponse response) {
-    return Cluster.found(response)
+    return KeyReader.found(response)
         .orElseThrow(() -> new Failure(Code.NOT_FOUND, "the key does not exist at that revision"));
   }
 
@@ -98,7 +98,7 @@ final class KeyViews {
             .setRevision(request.integer("revision", 0))
             .setLimit(request.limit(CHANGES, ROWS_MAX))
             .setKeysOnly(true);
-    HistoryResponse page = cluster.inspector().history(asked.build());
+    HistoryResponse page = cluster.keys().inspector().history(asked.build());
     Json json =
         new Json()
             .integer("revision", page.getHeader().getRevision())

@@ -23,7 +23,7 @@ final class KeyWrites {
   static Json put(Cluster cluster, Request request) {
     ByteString value = ByteString.copyFromUtf8(request.text("text"));
     long seen = request.integer("modRevision");
-    Optional<KeyValue> current = Cluster.found(cluster.read(request.key(), 0));
+    Optional<KeyValue> current = KeyReader.found(cluster.keys().read(request.key(), 0));
     if (current.map(KeyValue::getModRevision).orElse(0L) != seen) {
       return conflict(current);
     }
@@ -35,7 +35,7 @@ final class KeyWrites {
   /** Copies the bytes of an older revision, which never pass through the page. */
   static Json restore(Cluster cluster, Request request) {
     long revision = request.revision("revision");
-    ByteString value = KeyViews.existing(cluster.read(request.key(), revision)).getValue();
+    ByteString value = KeyViews.existing(cluster.keys().read(request.key(), revision)).getValue();
     String what = "Put the value of revision " + revision + " back into";
     return write(cluster, request, put(request, value), what);
   }
@@ -66,11 +66,11 @@ final class KeyWrites {
                     .setResult(Compare.CompareResult.EQUAL)
                     .setModRevision(request.integer("modRevision")))
             .addSuccess(op)
-            .addFailure(RequestOp.newBuilder().setRequestRange(Cluster.range(key, 0)))
+            .addFailure(RequestOp.newBuilder().setRequestRange(KeyReader.range(key, 0)))
             .build();
     TxnResponse response = cluster.any().call(RpcMethods.TXN, txn);
     if (!response.getSucceeded()) {
-      return conflict(Cluster.found(response.getResponses(0).getResponseRange()));
+      return conflict(KeyReader.found(response.getResponses(0).getResponseRange()));
     }
     long revision = response.getHeader().getRevision();
     return new Json()

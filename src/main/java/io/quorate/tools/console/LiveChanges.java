@@ -58,7 +58,7 @@ final class LiveChanges {
 
   private void watch(Cluster cluster, Interval keys, Request request, OutputStream out)
       throws IOException, InterruptedException {
-    long revision = cluster.revision(ByteString.copyFrom(keys.key().unsafeArray()), 0);
+    long revision = cluster.keys().revision(ByteString.copyFrom(keys.key().unsafeArray()), 0);
     Backlog backlog = new Backlog();
     BlockingQueue<Throwable> failure = new ArrayBlockingQueue<>(1);
     try (Client client = cluster.client(monitor.latest().up().map(Sample.Up::endpoint).toList())) {

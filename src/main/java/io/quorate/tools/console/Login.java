@@ -46,7 +46,7 @@ final class Login implements AutoCloseable {
             .flag("login", false);
     current.user().ifPresent(user -> json.label("user", user));
     try {
-      var probe = Cluster.range(ByteString.copyFromUtf8("/"), 0).setSerializable(true);
+      var probe = KeyReader.range(ByteString.copyFromUtf8("/"), 0).setSerializable(true);
       current.any().within(PROBE_MAX).call(RpcMethods.RANGE, probe.setCountOnly(true).build());
     } catch (Failure e) {
       if (e.code() == Code.LOGIN) {

@@ -19,6 +19,8 @@ final class Routes implements HttpHandler {
 
   private enum Kind {
     READ,
+    /** A read that fails at once if the cluster has no leader. */
+    LINEARIZABLE,
     /** Changes the console, but not the cluster. */
     LOGIN,
     WRITE
@@ -33,10 +35,12 @@ final class Routes implements HttpHandler {
   private final Map<String, Route> routes = new HashMap<>();
   private final Guard guard;
   private final Login login;
+  private final Monitor monitor;
 
   Routes(Guard guard, Login login, Monitor monitor, Workers workers) {
     this.guard = guard;
     this.login = login;
+    this.monitor = monitor;
     LoadViews load = new LoadViews(monitor, workers);
     Checkups checkups = new Checkups(workers);
     Upkeep upkeep = new Upkeep(monitor);
@@ -47,18 +51,18 @@ final class Routes implements HttpHandler {
         Kind.READ,
         "overview",
         (cluster, request) -> Overview.of(monitor, checkups, cluster, request));
-    add(Kind.READ, "tree", KeyViews::tree);
-    add(Kind.READ, "search", KeyViews::search);
-    add(Kind.READ, "value", KeyViews::value);
-    add(Kind.READ, "edit", KeyViews::edit);
-    add(Kind.READ, "history", KeyViews::history);
-    add(Kind.READ, "diff", Difference::of);
-    routes.put("watch", new Route(Kind.READ, new LiveChanges(monitor)::serve));
+    addKeys("tree", KeyViews::tree);
+    addKeys("search", KeyViews::search);
+    addKeys("value", KeyViews::value);
+    addKeys("edit", KeyViews::edit);
+    add(Kind.LINEARIZABLE, "history", KeyViews::history);
+    addKeys("diff", Difference::of);
+    routes.put("watch", new Route(Kind.LINEARIZABLE, new LiveChanges(monitor)::serve));
     add(Kind.READ, "usage", load::usage);
     add(Kind.READ, "top", load::top);
-    add(Kind.READ, "leases", LeaseViews::all);
-    add(Kind.READ, "lease", LeaseViews::one);
-    add(Kind.READ, "access", (cluster, request) -> AccessView.of(cluster.any()));
+    add(Kind.LINEARIZABLE, "leases", LeaseViews::all);
+    add(Kind.LINEARIZABLE, "lease", LeaseViews::one);
+    add(Kind.LINEARIZABLE, "access", (cluster, request) -> AccessView.of(cluster.any()));
     add(Kind.WRITE, "put", KeyWrites::put);
     add(Kind.WRITE, "delete", KeyWrites::delete);
     add(Kind.WRITE, "restore", KeyWrites::restore);
@@ -72,6 +76,20 @@ final class Routes implements HttpHandler {
     Action action =
         (cluster, request, exchange) -> send(exchange, 200, view.apply(cluster, request));
     routes.put(name, new Route(kind, action));
+  }
+
+  /** Adds a read of keys. Without a leader one member answers it, and the response names that. */
+  private void addKeys(String name, BiFunction<KeyReader, Request, Json> view) {
+    add(
+        Kind.READ,
+        name,
+        (cluster, request) -> {
+          Sample.Up survivor = monitor.latest().survivor().orElse(null);
+          return survivor == null
+              ? view.apply(cluster.keys(), request)
+              : view.apply(cluster.keysAt(survivor.endpoint()), request)
+                  .label("staleFrom", survivor.member().getName());
+        });
   }
 
   @Override
@@ -99,13 +117,17 @@ final class Routes implements HttpHandler {
     if (route == null) {
       throw new Failure(Code.NO_ROUTE, "no such route");
     }
-    if (route.kind() != Kind.READ || !exchange.getRequestMethod().equals("GET")) {
+    boolean isRead = route.kind() == Kind.READ || route.kind() == Kind.LINEARIZABLE;
+    if (!isRead || !exchange.getRequestMethod().equals("GET")) {
       require(exchange, "POST");
     }
     if (route.kind() == Kind.WRITE && !login.allowsWrites()) {
       throw new Failure(Code.READ_ONLY, "the console was started without --allow-writes");
     }
     Request request = Request.read(exchange);
+    if (route.kind() == Kind.LINEARIZABLE && monitor.latest().survivor().isPresent()) {
+      throw new Failure(Code.NO_LEADER, "this can be shown only while the cluster has a leader");
+    }
     route.action().serve(login.cluster(), request, exchange);
   }
 

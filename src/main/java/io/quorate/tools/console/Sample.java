@@ -67,6 +67,12 @@ record Sample(
                 .thenComparing(status -> status.getLeader() != 0));
   }
 
+  /** Without a leader, the voter that has applied the most; otherwise empty. */
+  Optional<Up> survivor() {
+    return up().filter(up -> leader() == 0 && !up.member().getIsLearner())
+        .max(Comparator.comparingLong(up -> up.status().getRaftAppliedIndex()));
+  }
+
   /** The id of the leader; 0 if none is known. */
   long leader() {
     return newest().map(StatusResponse::getLeader).orElse(0L);

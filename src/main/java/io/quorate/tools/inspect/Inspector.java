@@ -6,6 +6,8 @@ import io.quorate.client.ClientException;
 import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.RpcMethod;
 import io.quorate.client.wire.RpcMethods;
+import io.quorate.proto.etcd.RangeRequest;
+import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.proto.own.ChildrenRequest;
 import io.quorate.proto.own.ChildrenResponse;
 import io.quorate.proto.own.HistoryRequest;
@@ -45,12 +47,12 @@ public final class Inspector {
 
   /** One page of one level of the key tree. */
   public ChildrenResponse children(ChildrenRequest request) {
-    return callOr(RpcMethods.CHILDREN, request, same -> KeyScan.children(calls, same));
+    return callOr(RpcMethods.CHILDREN, request, same -> KeyScan.children(this::range, same));
   }
 
   /** One page of the keys that contain some bytes. */
   public SearchResponse search(SearchRequest request) {
-    return callOr(RpcMethods.SEARCH, request, same -> KeyScan.search(calls, same));
+    return callOr(RpcMethods.SEARCH, request, same -> KeyScan.search(this::range, same));
   }
 
   /** One page of the changes of a key, newest first. */
@@ -132,6 +134,10 @@ public final class Inspector {
    */
   public TopResponse top(TopRequest request) {
     return callOr(RpcMethods.TOP, request, unsupported("top"));
+  }
+
+  private RangeResponse range(RangeRequest request) {
+    return calls.call(RpcMethods.RANGE, request);
   }
 
   /** Asks the service each time, since members differ during an upgrade or a migration. */

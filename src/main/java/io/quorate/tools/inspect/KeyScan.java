@@ -3,7 +3,6 @@ package io.quorate.tools.inspect;
 import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
 import io.quorate.client.Interval;
-import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeResponse;
@@ -26,7 +25,7 @@ import java.util.function.Function;
  * covers only the keys that share the first {@code depth} bytes with the cursor: the depth grows
  * after a range with a high count, and shrinks by one after a range that was read to its end.
  */
-final class KeyScan {
+public final class KeyScan {
   private static final int RANGE_KEYS_MAX = 2000;
 
   /** A range that counts more keys costs more than the round trips of narrower ones. */
@@ -42,7 +41,7 @@ final class KeyScan {
   /** The first key, but as the end of a range "no end". */
   private static final Bytes ZERO = Bytes.wrap(new byte[1]);
 
-  private final Calls calls;
+  private final Function<RangeRequest, RangeResponse> store;
   private final Bytes prefix;
   private final Page page;
   private final ResponseHeader header;
@@ -54,13 +53,18 @@ final class KeyScan {
   private int depth;
   private long visited;
 
-  private KeyScan(Calls calls, ByteString prefix, ByteString from, long limit, long revision) {
-    this.calls = calls;
+  private KeyScan(
+      Function<RangeRequest, RangeResponse> store,
+      ByteString prefix,
+      ByteString from,
+      long limit,
+      long revision) {
+    this.store = store;
     this.prefix = bytes(prefix);
     this.page = new Page(limit);
     Bytes first = Interval.prefix(this.prefix).key();
     RangeRequest.Builder probe = RangeRequest.newBuilder().setKey(proto(first)).setCountOnly(true);
-    this.header = calls.call(RpcMethods.RANGE, probe.setRevision(revision).build()).getHeader();
+    this.header = store.apply(probe.setRevision(revision).build()).getHeader();
     this.revision = revision > 0 ? revision : header.getRevision();
     this.cursor = first;
     if (bytes(from).compareTo(first) > 0) {
@@ -69,10 +73,12 @@ final class KeyScan {
     this.depth = from.size();
   }
 
-  static ChildrenResponse children(Calls calls, ChildrenRequest request) {
+  /** One page of children, from the ranges that {@code store} answers. */
+  public static ChildrenResponse children(
+      Function<RangeRequest, RangeResponse> store, ChildrenRequest request) {
     KeyScan scan =
         new KeyScan(
-            calls,
+            store,
             request.getPrefix(),
             request.getFrom(),
             request.getLimit(),
@@ -96,10 +102,12 @@ final class KeyScan {
     return response.setNext(proto(scan.cursor)).build();
   }
 
-  static SearchResponse search(Calls calls, SearchRequest request) {
+  /** One page of a search, from the ranges that {@code store} answers. */
+  public static SearchResponse search(
+      Function<RangeRequest, RangeResponse> store, SearchRequest request) {
     KeyScan scan =
         new KeyScan(
-            calls,
+            store,
             request.getPrefix(),
             request.getFrom(),
             request.getLimit(),
@@ -152,8 +160,7 @@ final class KeyScan {
   }
 
   private RangeResponse read(Bytes end) {
-    return calls.call(
-        RpcMethods.RANGE,
+    return store.apply(
         RangeRequest.newBuilder()
             .setKey(proto(cursor))
             .setRangeEnd(proto(end))

@@ -36,6 +36,9 @@ export async function offerToken(given) {
 export const generation = store(0);
 export const reload = () => generation.set(generation.get() + 1);
 
+/** Null unless a read has met a cluster without a leader. Then `from` names who has answered. */
+export const leaderless = store(null);
+
 export const visible = store(!document.hidden);
 document.addEventListener('visibilitychange', () => visible.set(!document.hidden));
 
@@ -63,7 +66,9 @@ async function send(path, params, { signal, writes }) {
 
 async function answer(response) {
   const body = await response.json().catch(() => Promise.reject(gone()));
+  if (body.staleFrom) leaderless.set({ from: body.staleFrom });
   if (!body.error) return body;
+  if (body.error.code === 'no_leader') leaderless.set(leaderless.get() ?? {});
   const error = Object.assign(problem(body.error.code, body.error.message), { body });
   if (error.code === 'token') session.set({ error });
   throw error;

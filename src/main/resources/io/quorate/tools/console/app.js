@@ -5,7 +5,7 @@ import { cluster, followCluster, health } from '/cluster.js';
 import { sentence } from '/format.js';
 import { href, route } from '/route.js';
 import { switchTheme } from '/theme.js';
-import { Badge, Banner, Empty, IconButton, Loading, Tabs } from '/ui.js';
+import { Badge, Banner, Empty, IconButton, Loading, Manual, Tabs } from '/ui.js';
 import { Access } from '/views/access.js';
 import { Keys } from '/views/keys.js';
 import { Leases } from '/views/leases.js';
@@ -34,6 +34,22 @@ function Disconnected() {
   return error && html`
     <${Banner} tone="bad">
       <p><strong>This page is out of date. </strong>${sentence(error.message)}</p>
+    <//>`;
+}
+
+function NoLeader() {
+  const { data, error } = cluster.use();
+  const up = data?.members.filter((member) => member.up).length;
+  if (error || !up || data.leader) return null;
+  return html`
+    <${Banner} tone="bad">
+      <p>
+        <strong>
+          No leader: ${up} of ${data.members.length} members ${up === 1 ? 'answers' : 'answer'}.
+        </strong>
+        ${' '}Writes fail until a majority of the voters is connected.${' '}
+        <${Manual} at="docs/operate/runbook.md#quoratenoleader" />
+      </p>
     <//>`;
 }
 
@@ -109,7 +125,7 @@ function App() {
         <${IconButton} name="theme" label="Switch between dark and light" onClick=${switchTheme} />
       </div>
     </header>
-    <main tabindex="-1">${open && html`<${Disconnected} />`}${content()}</main>
+    <main tabindex="-1">${open && html`<${Disconnected} /><${NoLeader} />`}${content()}</main>
     <${Writes} />`;
 }
 

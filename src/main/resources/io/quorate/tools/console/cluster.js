@@ -1,5 +1,5 @@
 // The state of the cluster, which the header and the overview share.
-import { POLL_MILLIS, get, readSession, session } from '/api.js';
+import { POLL_MILLIS, get, leaderless, readSession, reload, session } from '/api.js';
 import { plural } from '/format.js';
 import { route } from '/route.js';
 import { store } from '/store.js';
@@ -41,6 +41,11 @@ export function followCluster() {
     const next = await read(last).then((data) => ({ data }), (error) => ({ data: last, error }));
     if (stopped) return;
     cluster.set(next);
+    // Reads that wait for a lost leader are replaced, and so are stale ones once there is a leader.
+    if (next.data?.leader ? leaderless.get() : last?.leader) {
+      leaderless.set(null);
+      reload();
+    }
     if (next.data?.problem?.code === 'login' && !session.get().login) readSession();
     timer = setTimeout(poll, POLL_MILLIS);
   })();

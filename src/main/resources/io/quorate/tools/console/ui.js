@@ -55,6 +55,7 @@ const FAILURES = {
   ended: 'The watch has ended',
   gone: 'The console does not answer',
   login: 'Login required',
+  no_leader: 'No leader',
   not_found: 'Not found',
   unavailable: 'No member answers',
   unsupported: 'Not available on etcd',

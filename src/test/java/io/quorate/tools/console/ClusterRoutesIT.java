@@ -141,6 +141,37 @@ class ClusterRoutesIT {
     assertThat(error(api.post("defragment", "member", former))).isEqualTo("unavailable");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"quorate", "etcd"})
+  void showsTheKeysOfTheSurvivorAsPossiblyStale(String product) throws IOException {
+    List<Running> members = start(product, 3);
+    Client last = client(members.get(2));
+    get(last.put("/app/k", "v"));
+    String endpoints = members.get(0).url() + "," + members.get(2).url();
+    ApiClient early = own(new ApiClient(endpoints));
+    early.overview(all -> all.has("leader"));
+    assertThat(early.get("tree").has("staleFrom")).isFalse();
+
+    members.subList(0, 2).forEach(member -> member.kill().run());
+    JsonNode alone =
+        early.overview(
+            all ->
+                !all.has("leader")
+                    && texts(all.get("members"), "/up").equals(List.of("false", "false", "true")));
+    assertThat(alone.at("/members/0/reason").asText())
+        .isEqualTo(members.get(0).url() + ": Connection refused");
+    for (ApiClient api : List.of(early, own(new ApiClient(endpoints)))) {
+      api.overview(all -> all.at("/members/2/up").asBoolean());
+      JsonNode tree = api.get("tree", "prefix", b64("/"));
+      assertThat(texts(tree.get("children"), "/name")).containsExactly("app/");
+      assertThat(tree.get("staleFrom")).isEqualTo(alone.at("/members/2/name"));
+      assertThat(api.get("search", "part", b64("k")).get("keys")).hasSize(1);
+      assertThat(api.get("value", "key", b64("/app/k")).at("/value/text").asText()).isEqualTo("v");
+      assertThat(error(api.get("history", "key", b64("/app/k")))).isEqualTo("no_leader");
+      assertThat(error(api.get("watch"))).isEqualTo("no_leader");
+    }
+  }
+
   @Test
   void addsUpTheLoadOfAllMembersThatRespond() throws IOException {
     List<Running> members = start("quorate", 3);

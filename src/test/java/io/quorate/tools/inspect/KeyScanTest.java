@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.quorate.client.wire.RpcMethod;
+import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeResponse;
@@ -77,7 +78,8 @@ class KeyScanTest {
     List<String> all = new ArrayList<>();
     do {
       store.ranges = 0;
-      ChildrenResponse page = KeyScan.children(store, request.build());
+      ChildrenResponse page =
+          KeyScan.children(range -> store.call(RpcMethods.RANGE, range), request.build());
       assertThat(store.ranges).isLessThan(150);
       page.getChildrenList().forEach(child -> all.add(child.getPrefix().toStringUtf8()));
       request.setFrom(page.getNext());
@@ -97,7 +99,8 @@ class KeyScanTest {
     long scanned = 0;
     int found = 0;
     do {
-      SearchResponse page = KeyScan.search(store, request.build());
+      SearchResponse page =
+          KeyScan.search(range -> store.call(RpcMethods.RANGE, range), request.build());
       assertThat(page.getScanned()).isLessThan(110_000);
       scanned += page.getScanned();
       found += page.getKeysCount();

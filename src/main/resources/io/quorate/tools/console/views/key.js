@@ -8,7 +8,7 @@ import { Edit } from '/views/editor.js';
 import { History } from '/views/history.js';
 import { Live } from '/views/live.js';
 import { Hidden, Text } from '/views/value.js';
-import { ask, mayWrite } from '/writes.js';
+import { ask, mayWriteKeys } from '/writes.js';
 
 const FORMATS = {
   json: 'JSON', yaml: 'YAML', kubernetes: 'Object', encrypted: 'Encryption',
@@ -72,7 +72,7 @@ export function Key({ bytes, params, separator, link }) {
   const [full, setFull] = useState(false);
   const [editing, setEditing] = useState(false);
   const result = useGet('value', { key: b64(bytes), revision, format, reveal, full });
-  const current = !tab && !revision && !editing && mayWrite() && result.data;
+  const current = !tab && !revision && !editing && mayWriteKeys() && result.data;
   const tabs = [['Value'], ['History', 'history'], ['Live', 'live']].map(([label, name]) =>
     [label, link({ key: bytes, tab: name }), tab === name]);
   const secret = { bytes, reveal, onReveal: () => setReveal(true) };

@@ -1,12 +1,13 @@
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
+import { leaderless } from '/api.js';
 import { shown, typed } from '/bytes.js';
 import { go, href, hrefWith } from '/route.js';
-import { Empty, Path, Reload, submit } from '/ui.js';
+import { Banner, Empty, Path, Reload, submit } from '/ui.js';
 import { Editor } from '/views/editor.js';
 import { Key } from '/views/key.js';
 import { Live } from '/views/live.js';
 import { Tree } from '/views/tree.js';
-import { mayWrite } from '/writes.js';
+import { mayWriteKeys } from '/writes.js';
 
 function Filter({ root, separator, search }) {
   const field = useRef();
@@ -58,7 +59,7 @@ function Prefix({ prefix, separator, link }) {
       <div class="actions">
         <a class="button" href=${space}>Space</a>
         ${prefix && html`<a class="button" href=${hrefWith({ root: prefix })}>Show only this</a>`}
-        ${mayWrite() && html`<button onClick=${() => setCreating(true)}>New key</button>`}
+        ${mayWriteKeys() && html`<button onClick=${() => setCreating(true)}>New key</button>`}
         <${Reload} />
       </div>
     </header>
@@ -82,7 +83,15 @@ export function Keys({ params }) {
       ...target, root: params.root, search: params.search, separator: params.separator
     });
   const filter = { root, separator, search };
+  const staleFrom = leaderless.use()?.from;
   return html`
+    ${staleFrom && html`
+      <${Banner} tone="warn">
+        <p>
+          <strong>Possibly stale. </strong>
+          These are the keys of ${staleFrom}, which may lack the latest writes.
+        </p>
+      <//>`}
     <div class="split">
       <section class="card" aria-label="Browse">
         <${Filter} ...${filter} />

@@ -131,7 +131,7 @@ const Status = ({ member }) => html`
       : `${member.product ?? ''} ${member.version}`}
   </td>`;
 
-const Member = ({ member, index }) => html`
+const Member = ({ member, index, hasLeader }) => html`
   <tr>
     <th scope="row" class="nowrap">
       <${Swatch} index=${index} /><b>${member.name || 'not started'}</b>
@@ -147,7 +147,7 @@ const Member = ({ member, index }) => html`
         <td colspan="4" class="muted">${member.reason}</td>`}
     ${mayWrite() && html`
       <td class="actions">
-        ${member.up && member.role === 'follower'
+        ${hasLeader && member.up && member.role === 'follower'
           && html`<button onClick=${() => moveLeader(member)}>Make leader</button>`}
         ${member.up && html`<button onClick=${() => defragment(member)}>Defragment</button>`}
       </td>`}
@@ -155,13 +155,14 @@ const Member = ({ member, index }) => html`
 
 function Members({ data }) {
   const columns = ['Member', 'Client URL', 'Role', '>Lag', 'Quota', 'Heap', 'Version'];
-  const aside = mayWrite() && data.revision
+  const aside = mayWrite() && data.leader && data.revision
     && html`<button onClick=${() => compact(data.revision)}>Compact</button>`;
   return html`
     <${Card} title="Members" aside=${aside}>
       <${Table} columns=${mayWrite() ? [...columns, '>Actions'] : columns}>
         ${data.members.map((member, i) =>
-          html`<${Member} key=${member.id} member=${member} index=${i} />`)}
+          html`<${Member} key=${member.id} member=${member} index=${i}
+            hasLeader=${Boolean(data.leader)} />`)}
       <//>
       ${data.members.filter((member) => member.up && member.metricsReason).map((member) =>
         html`<${Note}>No metrics from ${member.name}: ${member.metricsReason}<//>`)}

@@ -539,6 +539,27 @@ class PageIT {
 
   @Test
   @Order(Order.DEFAULT + 3)
+  void showsTheSurvivorsKeysUntilAMajorityIsBack() {
+    ServerProcess second =
+        members.stream().filter(ServerProcess::isAlive).findFirst().orElseThrow();
+    second.kill();
+    tab.shows("No leader: 1 of 3 members answers");
+    tab.shows("runbook.md#quoratenoleader");
+    assertThat(tab.card("Members").locator("button")).hasText(new String[] {"Defragment"});
+
+    tab.open("keys?key=/app/owner");
+    tab.shows("Possibly stale");
+    assertThat(tab.value()).hasText("worker-1");
+    assertThat(tab.item("config")).isVisible();
+    assertThat(tab.button("Delete")).hasCount(0);
+
+    second.start();
+    assertThat(tab.button("Delete")).isVisible();
+    assertThat(tab.page.locator("main")).not().containsText("Possibly stale");
+  }
+
+  @Test
+  @Order(Order.DEFAULT + 4)
   void logsInAndHasTheRightsOfTheUser() {
     Auth auth = client.auth();
     for (String name : List.of("root", "reader")) {

@@ -1,0 +1,92 @@
+package io.quorate.tools.console;
+
+import com.google.protobuf.ByteString;
+import io.quorate.client.wire.RpcMethod.Idempotency;
+import io.quorate.client.wire.RpcMethods;
+import io.quorate.proto.etcd.KeyValue;
+import io.quorate.proto.etcd.RangeRequest;
+import io.quorate.proto.etcd.RangeResponse;
+import io.quorate.proto.own.ChildrenRequest;
+import io.quorate.proto.own.ChildrenResponse;
+import io.quorate.proto.own.SearchRequest;
+import io.quorate.proto.own.SearchResponse;
+import io.quorate.tools.console.Failure.Code;
+import io.quorate.tools.inspect.Inspector;
+import io.quorate.tools.inspect.KeyScan;
+import java.util.Optional;
+
+/**
+ * Blocking reads of keys. Thread-safe.
+ *
+ * @param isSerializable whether they need no leader, and may be stale
+ */
+record KeyReader(Link link, boolean isSerializable) {
+  RangeResponse call(RangeRequest request) {
+    return link.call(
+        isSerializable ? RpcMethods.RANGE.with(Idempotency.SERIALIZABLE) : RpcMethods.RANGE,
+        request.toBuilder().setSerializable(isSerializable).build());
+  }
+
+  ChildrenResponse children(ChildrenRequest request) {
+    return isSerializable ? KeyScan.children(this::call, request) : inspector().children(request);
+  }
+
+  SearchResponse search(SearchRequest request) {
+    return isSerializable ? KeyScan.search(this::call, request) : inspector().search(request);
+  }
+
+  /** Its calls are always linearizable. */
+  Inspector inspector() {
+    return new Inspector(link.channel());
+  }
+
+  /** Reads a key at a revision, or for 0 now. */
+  RangeResponse read(ByteString key, long revision) {
+    try {
+      return call(range(key, revision).build());
+    } catch (Failure e) {
+      if (e.code() != Code.COMPACTED) {
+        throw e;
+      }
+      // A compaction keeps the version that was current, however old it is.
+      RangeResponse kept = call(range(key, oldest(key, revision)).build());
+      if (found(kept).filter(kv -> kv.getModRevision() <= revision).isEmpty()) {
+        throw e;
+      }
+      return kept;
+    }
+  }
+
+  /** Finds the oldest revision that can be read by bisection, since etcd does not report it. */
+  long oldest(ByteString key, long compacted) {
+    long low = compacted;
+    long high = revision(key, 0);
+    while (high - low > 1) {
+      long middle = low + (high - low) / 2;
+      try {
+        revision(key, middle);
+        high = middle;
+      } catch (Failure e) {
+        if (e.code() != Code.COMPACTED) {
+          throw e;
+        }
+        low = middle;
+      }
+    }
+    return high;
+  }
+
+  /** The revision of the store. Fails unless {@code key} can be read {@code at} a revision. */
+  long revision(ByteString key, long at) {
+    RangeRequest request = range(key, at).setCountOnly(true).build();
+    return call(request).getHeader().getRevision();
+  }
+
+  static RangeRequest.Builder range(ByteString key, long revision) {
+    return RangeRequest.newBuilder().setKey(key).setRevision(revision);
+  }
+
+  static Optional<KeyValue> found(RangeResponse response) {
+    return response.getKvsList().stream().findFirst();
+  }
+}
