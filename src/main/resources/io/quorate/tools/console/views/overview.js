@@ -23,16 +23,29 @@ const PLOTS = [
   { title: 'Heap', unit: 'in use', field: 'heapBytes', format: size, binary: true },
 ];
 
+/** The revisions that a compaction keeps unless the operator says otherwise. */
+const KEPT_REVISIONS = 10000n;
+
 const compact = (revision) => ask({
   title: 'Compact the history?',
   text: html`
     <p>
-      This discards every version that was superseded before the revision, and it cannot be undone.
-      Watchers that are further behind have to start again.
+      This deletes for good every version that was superseded before the revision. Earlier changes
+      ${' '}and deletions can then no longer be undone from the history.
+    </p>
+    <p>
+      A backup that has not reached the revision must start again with a full copy, and cannot
+      ${' '}restore the time in between. Watchers that are further behind must list again.
     </p>
     <label>
-      Revision<input name="revision" required pattern="[0-9]+" defaultValue=${revision} />
-    </label>`,
+      Revision
+      <input name="revision" required pattern="[1-9][0-9]*"
+        defaultValue=${revision > KEPT_REVISIONS ? String(revision - KEPT_REVISIONS) : ''} />
+    </label>
+    <small>
+      The cluster is at revision ${String(revision)}.
+      ${revision > KEPT_REVISIONS && ` The proposal keeps the last ${count(KEPT_REVISIONS)}.`}
+    </small>`,
   action: 'Compact', danger: true, path: 'compact',
 });
 
@@ -156,7 +169,7 @@ const Member = ({ member, index, hasLeader }) => html`
 function Members({ data }) {
   const columns = ['Member', 'Client URL', 'Role', '>Lag', 'Quota', 'Heap', 'Version'];
   const aside = mayWrite() && data.leader && data.revision
-    && html`<button onClick=${() => compact(data.revision)}>Compact</button>`;
+    && html`<button onClick=${() => compact(BigInt(data.revision))}>Compact</button>`;
   return html`
     <${Card} title="Members" aside=${aside}>
       <${Table} columns=${mayWrite() ? [...columns, '>Actions'] : columns}>

@@ -366,8 +366,10 @@ class PageIT {
   }
 
   @Test
-  void doesNotCompactOnAStrayEnter() {
+  void doesNotProposeToCompactRecentHistory() {
     tab.button("Compact").press("Enter");
+    assertThat(tab.page.locator("dialog")).containsText(Pattern.compile("undone.*backup"));
+    assertThat(tab.find(AriaRole.TEXTBOX, "Revision")).isEmpty();
     assertThat(tab.button("Cancel")).isFocused();
   }
 
