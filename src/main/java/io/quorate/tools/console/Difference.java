@@ -39,8 +39,11 @@ final class Difference {
       a = older.as(wanted);
       b = newer.as(wanted);
     }
-    List<String> before = lines(a);
-    List<String> after = lines(b);
+    String foldedA = ManagedFields.folded(a);
+    String foldedB = ManagedFields.folded(b);
+    json.flag("foldable", !foldedA.equals(a.text()) || !foldedB.equals(b.text()));
+    List<String> before = lines(request.isSet("unfold") ? a.text() : foldedA);
+    List<String> after = lines(request.isSet("unfold") ? b.text() : foldedB);
     boolean isCut =
         a.isCut() || b.isCut() || Math.max(before.size(), after.size()) == COMPARED_LINES_MAX;
     json.text("format", Shown.name((to.isEmpty() ? a : b).format()));
@@ -54,8 +57,7 @@ final class Difference {
   }
 
   /** A line feed at the end begins an empty line, so that it makes a difference. */
-  private static List<String> lines(Decoded value) {
-    String text = value.text();
+  private static List<String> lines(String text) {
     return text.isEmpty() ? List.of() : (text + "\n").lines().limit(COMPARED_LINES_MAX).toList();
   }
 

@@ -96,10 +96,12 @@ final class Shown {
       return json;
     }
     Decoded decoded = as(wanted);
-    String text =
-        request.isSet("full") ? decoded.text() : SafeText.truncate(decoded.text(), TEXT_CHARS_MAX);
+    String folded = ManagedFields.folded(decoded);
+    String whole = request.isSet("unfold") ? decoded.text() : folded;
+    String text = request.isSet("full") ? whole : SafeText.truncate(whole, TEXT_CHARS_MAX);
     return json.text("format", name(decoded.format()))
         .text("text", text)
-        .flag("truncated", decoded.isCut() || text.length() < decoded.text().length());
+        .flag("truncated", decoded.isCut() || text.length() < whole.length())
+        .flag("foldable", !folded.equals(decoded.text()));
   }
 }

@@ -16,15 +16,22 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Put;
 import io.quorate.testkit.StoreFixture;
 import io.quorate.tools.console.ApiClient.Events;
+import io.quorate.tools.values.Decoded;
+import io.quorate.tools.values.Values;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The routes for keys and leases, over HTTP. */
 class KeyRoutesTest extends StoreFixture {
@@ -114,6 +121,49 @@ class KeyRoutesTest extends StoreFixture {
     assertThat(lines.at("/5/text").asText()).contains("\"f\": 7");
     assertThat(lines.at("/5/to").asInt()).isEqualTo(7);
     assertThat(api.get("diff", "key", b64("k"), "from", second).get("added").asInt()).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"json", "yaml"})
+  void foldsTheManagedFieldsOfKubernetes(String format) {
+    String object =
+        """
+        {"metadata":{"managedFields":[{"manager":"kubectl%d","fieldsV1":{"f:a":[1]}},{"b":1}],\
+        "name":"web"},"spec":{"replicas":%<d}}""";
+    long first = put("k", object.formatted(1));
+    put("k", object.formatted(5));
+
+    JsonNode value = api.get("value", "key", b64("k"), "format", format).get("value");
+    assertThat(value.get("text").asText())
+        .contains("folded", "web", "replicas")
+        .doesNotContain("kubectl", "b: 1", "\"b\"");
+    assertThat(value.get("foldable").asBoolean()).isTrue();
+    assertThat(value.get("truncated").asBoolean()).isFalse();
+    assertThat(
+            api.get("diff", "key", b64("k"), "format", format, "from", first).get("added").asInt())
+        .isOne();
+    for (String route : List.of("value", "diff")) {
+      assertThat(
+              api.get(route, "key", b64("k"), "format", format, "from", first, "unfold", 1)
+                  .toString())
+          .contains("kubectl5");
+    }
+    assertThat(api.get("edit", "key", b64("k")).get("text").asText())
+        .isEqualTo(object.formatted(5));
+  }
+
+  @Test
+  void foldsTheManagedFieldsOfRecordedObjects() throws IOException {
+    int folded = 0;
+    for (String line : Files.readAllLines(Path.of("compat/kubernetes/values.txt"))) {
+      if (line.startsWith("=== ")) {
+        Decoded object = Values.decode(Bytes.wrap(Base64.getDecoder().decode(line.substring(4))));
+        String text = ManagedFields.folded(object);
+        assertThat(text).doesNotContain("fieldsV1").contains("\n  name: ");
+        folded += text.contains("managedFields: # folded") ? 1 : 0;
+      }
+    }
+    assertThat(folded).isPositive();
   }
 
   @Test

@@ -7,7 +7,7 @@ import { Badge, Banner, LeaseLink, Loaded, Note, Path, Reload, Tabs } from '/ui.
 import { Edit } from '/views/editor.js';
 import { History } from '/views/history.js';
 import { Live } from '/views/live.js';
-import { Hidden, Text } from '/views/value.js';
+import { Fold, Hidden, Text } from '/views/value.js';
 import { ask, mayWriteKeys } from '/writes.js';
 
 const FORMATS = {
@@ -42,7 +42,7 @@ const Facts = ({ found }) => html`
     </div>
   </dl>`;
 
-function Value({ found, setReveal, onFull }) {
+function Value({ found, setReveal, onFull, ...fold }) {
   const { value } = found;
   const formats = value.formats.map((format) =>
     [FORMATS[format] ?? format, hrefWith({ format }), format === value.format]);
@@ -51,6 +51,7 @@ function Value({ found, setReveal, onFull }) {
     <div class="bar">
       <${Badge}>${value.kind}<//>
       <div class="actions">
+        ${value.foldable && html`<${Fold} ...${fold} />`}
         ${value.secret && !value.hidden
           && html`<button onClick=${() => setReveal(false)}>Hide</button>`}
         ${!value.hidden && html`<${Tabs} kind="choice" label="Format" items=${formats} />`}
@@ -70,8 +71,9 @@ export function Key({ bytes, params, separator, link }) {
   // Not in the link, so that a link never opens a secret.
   const [reveal, setReveal] = useState(false);
   const [full, setFull] = useState(false);
+  const [unfold, setUnfold] = useState(false);
   const [editing, setEditing] = useState(false);
-  const result = useGet('value', { key: b64(bytes), revision, format, reveal, full });
+  const result = useGet('value', { key: b64(bytes), revision, format, reveal, full, unfold });
   const current = !tab && !revision && !editing && mayWriteKeys() && result.data;
   const tabs = [['Value'], ['History', 'history'], ['Live', 'live']].map(([label, name]) =>
     [label, link({ key: bytes, tab: name }), tab === name]);
@@ -92,7 +94,7 @@ export function Key({ bytes, params, separator, link }) {
         <//>`}
       <${Loaded} result=${result} hints=${{ not_found: missing }}>
         ${(found) => html`
-          <${Value} found=${found} setReveal=${setReveal}
+          <${Value} found=${found} setReveal=${setReveal} unfold=${unfold} setUnfold=${setUnfold}
             onFull=${!full && (() => setFull(true))} />`}
       <//>`;
   }

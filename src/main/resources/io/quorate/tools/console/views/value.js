@@ -1,4 +1,4 @@
-import { html, useMemo } from '/lib/preact.js';
+import { html, useMemo, useState } from '/lib/preact.js';
 import { useGet } from '/api.js';
 import { b64 } from '/bytes.js';
 import { plural } from '/format.js';
@@ -46,22 +46,35 @@ const Line = ({ line }) => (line.op === '@'
       <td>${line.from}</td><td>${line.to}</td><td>${line.op}</td><td>${line.text}</td>
     </tr>`);
 
+/** Switches between showing and folding the managedFields of Kubernetes. */
+export const Fold = ({ unfold, setUnfold }) => html`
+  <button type="button" onClick=${() => setUnfold(!unfold)}>
+    ${unfold ? 'Fold' : 'Show'} managedFields
+  </button>`;
+
+export function Lines({ diff }) {
+  if (diff.same) return html`<${Empty} title="The values are equal" />`;
+  return html`
+    ${diff.added + diff.removed > 0
+      ? html`
+        <div class="diff" tabindex="0" role="group" aria-label="Difference">
+          <table>${diff.lines.map((line) => html`<${Line} line=${line} />`)}</table>
+        </div>`
+      : html`<${Empty} title="The bytes differ, but not in what is shown of them" />`}
+    ${diff.truncated && html`<${Note}>The difference is too long to be shown in full.<//>`}`;
+}
+
 /** The difference of a key between two revisions. */
 export function Difference({ bytes, from, to, reveal, onReveal }) {
-  const result = useGet('diff', { key: b64(bytes), from, to, reveal });
+  const [unfold, setUnfold] = useState(false);
+  const result = useGet('diff', { key: b64(bytes), from, to, reveal, unfold });
   return html`
     <${Loaded} result=${result}>
-      ${(diff) => {
-        if (diff.hidden) return html`<${Hidden} onReveal=${onReveal} />`;
-        if (diff.same) return html`<${Empty} title="The values are equal" />`;
-        return html`
-          ${diff.added + diff.removed > 0
-            ? html`
-              <div class="diff" tabindex="0" role="group" aria-label="Difference">
-                <table>${diff.lines.map((line) => html`<${Line} line=${line} />`)}</table>
-              </div>`
-            : html`<${Empty} title="The bytes differ, but not in what is shown of them" />`}
-          ${diff.truncated && html`<${Note}>The difference is too long to be shown in full.<//>`}`;
-      }}
+      ${(diff) => (diff.hidden
+        ? html`<${Hidden} onReveal=${onReveal} />`
+        : html`
+          <${Lines} diff=${diff} />
+          ${diff.foldable
+            && html`<${Note}><${Fold} unfold=${unfold} setUnfold=${setUnfold} /><//>`}`)}
     <//>`;
 }
