@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The difference of two revisions of a key. */
+/** The difference of two values of a key. */
 final class Difference {
   private static final int COMPARED_LINES_MAX = 100_000;
   private static final int SHOWN_LINES_MAX = 2_000;
@@ -21,9 +21,25 @@ final class Difference {
 
   static Json of(KeyReader keys, Request request) {
     ByteString key = request.key();
-    Optional<Format> wanted = Shown.format(request);
     ByteString from = value(keys, key, request.revision("from"));
     ByteString to = value(keys, key, request.integer("to", 0));
+    return of(request, from, to, Shown.format(request));
+  }
+
+  /** What writing {@code text} over the value of {@code modRevision} would change. */
+  static Json preview(KeyReader keys, Request request) {
+    ByteString key = request.key();
+    ByteString from = value(keys, key, request.revision("modRevision"));
+    ByteString to = ByteString.copyFromUtf8(request.text("text"));
+    Format before = new Shown(key, from).as(Optional.empty()).format();
+    boolean isAlike = before == new Shown(key, to).as(Optional.empty()).format();
+    return of(request, from, to, isAlike ? Optional.empty() : Optional.of(Format.TEXT))
+        .flag("breaksJson", before == Format.JSON && !isAlike);
+  }
+
+  private static Json of(Request request, ByteString from, ByteString to, Optional<Format> format) {
+    ByteString key = request.key();
+    Optional<Format> wanted = format;
     Shown older = new Shown(key, from);
     Shown newer = new Shown(key, to);
     boolean isHidden = older.isHidden(request) || newer.isHidden(request);

@@ -25,7 +25,7 @@ final class KeyWrites {
     long seen = request.integer("modRevision");
     Optional<KeyValue> current = KeyReader.found(cluster.keys().read(request.key(), 0));
     if (current.map(KeyValue::getModRevision).orElse(0L) != seen) {
-      return conflict(current);
+      return conflict(request, current);
     }
     // Any other value was shown decoded or escaped, and that text must not replace it.
     current.ifPresent(KeyViews::editable);
@@ -70,7 +70,7 @@ final class KeyWrites {
             .build();
     TxnResponse response = cluster.any().call(RpcMethods.TXN, txn);
     if (!response.getSucceeded()) {
-      return conflict(KeyReader.found(response.getResponses(0).getResponseRange()));
+      return conflict(request, KeyReader.found(response.getResponses(0).getResponseRange()));
     }
     long revision = response.getHeader().getRevision();
     return new Json()
@@ -78,10 +78,15 @@ final class KeyWrites {
         .integer("revision", revision);
   }
 
-  private static Json conflict(Optional<KeyValue> current) {
+  private static Json conflict(Request request, Optional<KeyValue> current) {
+    boolean creates = request.integer("modRevision") == 0;
     String why =
         current
-            .map(kv -> "the key was changed at revision " + kv.getModRevision())
+            .map(
+                kv ->
+                    creates
+                        ? "the key already exists"
+                        : "the key was changed at revision " + kv.getModRevision())
             .orElse("the key was deleted");
     Failure lost = new Failure(Code.CONFLICT, why + ", so nothing was written");
     Json json = new Json().object("error", lost.json());

@@ -57,6 +57,7 @@ final class Routes implements HttpHandler {
     addKeys("edit", KeyViews::edit);
     add(Kind.LINEARIZABLE, "history", KeyViews::history);
     addKeys("diff", Difference::of);
+    addKeys("preview", Difference::preview);
     routes.put("watch", new Route(Kind.LINEARIZABLE, new LiveChanges(monitor)::serve));
     add(Kind.READ, "usage", load::usage);
     add(Kind.READ, "top", load::top);

@@ -31,6 +31,15 @@ export const Permanent = () => html`
     </p>
   <//>`;
 
+/** For a question that writes the key `bytes`. */
+export const Bypass = ({ bytes }) => bytes.startsWith('/registry/') && html`
+  <${Banner} tone="warn">
+    <p>
+      <strong>This bypasses the API server of Kubernetes, </strong>
+      with its validation, admission and finalizers. Prefer kubectl.
+    </p>
+  <//>`;
+
 const UNKNOWN = 'This may or may not have taken effect. ';
 const isUnknown = (error) => error.code === 'unknown' || error.code === 'gone';
 

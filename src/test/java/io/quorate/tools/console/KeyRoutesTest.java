@@ -221,6 +221,8 @@ class KeyRoutesTest extends StoreFixture {
     for (Object seen : List.of(0, created.get("revision"))) {
       JsonNode lost = api.post("put", "key", key, "modRevision", seen, "text", "lost");
       assertThat(error(lost)).isEqualTo("conflict");
+      assertThat(lost.at("/error/message").asText())
+          .contains(seen.equals(0) ? "already exists" : "was changed at revision " + raced);
       assertThat(lost.at("/current/modRevision").asLong()).isEqualTo(raced);
     }
     assertThat(error(api.post("delete", "key", key, "modRevision", raced - 1)))
@@ -235,6 +237,27 @@ class KeyRoutesTest extends StoreFixture {
     assertThat(error(late)).isEqualTo("conflict");
     assertThat(late.has("current")).isFalse();
     get(client.leases().revoke(lease));
+  }
+
+  @Test
+  void previewsAnEditWithoutWriting() {
+    String json = "{\"a\":1,\"b\":2}";
+    long revision = put("k", json);
+    JsonNode valid = preview("k", revision, json.replace('2', '3'));
+    assertThat(texts(valid.get("lines"), "/text")).containsSequence("  \"b\": 2", "  \"b\": 3");
+    assertThat(valid.get("breaksJson").asBoolean()).isFalse();
+    JsonNode broken = preview("k", revision, "{\"a\":1, broken");
+    assertThat(texts(broken.get("lines"), "/text")).containsExactly(json, "{\"a\":1, broken");
+    assertThat(broken.get("breaksJson").asBoolean()).isTrue();
+    assertThat(stored("k").modRevision()).isEqualTo(revision);
+
+    assertThat(preview("password", put("password", "hunter2"), "x").toString())
+        .contains("\"hidden\":true")
+        .doesNotContain("hunter2");
+  }
+
+  private JsonNode preview(String key, long seen, String text) {
+    return api.post("preview", "key", b64(key), "modRevision", seen, "text", text);
   }
 
   @Test

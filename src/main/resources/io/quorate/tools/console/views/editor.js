@@ -1,10 +1,10 @@
 import { html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
-import { get } from '/api.js';
+import { get, post } from '/api.js';
 import { b64, shown, typed } from '/bytes.js';
-import { size } from '/format.js';
+import { sentence, size } from '/format.js';
 import { Banner, Loaded } from '/ui.js';
-import { Difference } from '/views/value.js';
-import { Permanent, ask } from '/writes.js';
+import { Difference, Lines } from '/views/value.js';
+import { Bypass, Permanent, ask } from '/writes.js';
 
 function Conflict({ lost: { seen, current }, ...secret }) {
   return html`
@@ -20,6 +20,19 @@ function Conflict({ lost: { seen, current }, ...secret }) {
     ${current && html`<${Difference} ...${secret} from=${seen} to=${current.modRevision} />`}`;
 }
 
+function Preview({ diff, error }) {
+  if (error || diff.hidden) {
+    const why = sentence(error?.message ?? 'the value is a secret');
+    return html`<p class="muted">The difference is not shown. ${why}</p>`;
+  }
+  return html`
+    <${Lines} diff=${diff} />
+    ${diff.breaksJson && html`
+      <${Banner} tone="bad">
+        <p><strong>The value was a JSON object or array, and the new one is not.</strong></p>
+      <//>`}`;
+}
+
 /** Edits the `original` of the key `bytes` or, without them, creates a key under `prefix`. */
 export function Editor({ bytes, original, prefix, onSaved, onClose, ...secret }) {
   const form = useRef();
@@ -27,25 +40,32 @@ export function Editor({ bytes, original, prefix, onSaved, onClose, ...secret })
   const modRevision = lost ? lost.current?.modRevision ?? '0' : original?.modRevision ?? '0';
   useLayoutEffect(() => form.current.elements[0].focus(), []);
 
-  function save(event) {
+  async function save(event) {
     event.preventDefault();
     // FormData may turn line feeds into CR LF.
     const text = form.current.elements.text.value;
     const key = bytes ?? typed(form.current.elements.key.value);
     const creates = modRevision === '0';
     const dropsLease = lost && original.lease !== '0' && (lost.current?.lease ?? '0') === '0';
+    const body = { key: b64(key), modRevision, text };
+    const preview = !creates
+      && await post('preview', { ...body, reveal: secret.reveal, unfold: true })
+        .then((diff) => ({ diff }), (error) => ({ error }));
+    if (!form.current) return;
     ask({
       title: creates ? 'Create this key?' : 'Save this value?',
       text: html`
         <p class="mono subject">${shown(key)}</p>
+        ${preview && html`<${Preview} ...${preview} />`}
         <p>
           The value of ${size(new Blob([text]).size)} is written only if the key${' '}
           ${creates ? 'does not exist' : `has not changed since revision ${modRevision}`}.
         </p>
+        <${Bypass} bytes=${key} />
         ${dropsLease && html`<${Permanent} />`}`,
       action: creates ? 'Create' : 'Save',
       path: 'put',
-      body: { key: b64(key), modRevision, text },
+      body,
       onDone: () => onSaved(key),
       onConflict: original && (({ current }) => setLost({ seen: original.modRevision, current })),
     });

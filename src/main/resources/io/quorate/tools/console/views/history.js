@@ -1,11 +1,11 @@
 import { html } from '/lib/preact.js';
 import { useGet } from '/api.js';
-import { b64 } from '/bytes.js';
+import { b64, raw } from '/bytes.js';
 import { size } from '/format.js';
 import { go, hrefWith } from '/route.js';
 import { Badge, Empty, Loaded, Note, Table } from '/ui.js';
 import { Difference } from '/views/value.js';
-import { Permanent, ask, mayWrite } from '/writes.js';
+import { Bypass, Permanent, ask, mayWrite } from '/writes.js';
 
 function restore(change, newest) {
   const modRevision = newest.deleted ? '0' : newest.modRevision;
@@ -19,6 +19,7 @@ function restore(change, newest) {
           ? 'still does not exist'
           : `has not changed since revision ${modRevision}`}.
       </p>
+      <${Bypass} bytes=${raw(change.key)} />
       ${change.lease !== '0' && newest.lease === '0' && html`<${Permanent} />`}`,
     action: 'Put back',
     path: 'restore',

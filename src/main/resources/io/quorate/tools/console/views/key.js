@@ -1,6 +1,6 @@
 import { html, useState } from '/lib/preact.js';
 import { useGet } from '/api.js';
-import { b64 } from '/bytes.js';
+import { b64, raw } from '/bytes.js';
 import { seconds, size } from '/format.js';
 import { hrefWith } from '/route.js';
 import { Badge, Banner, LeaseLink, Loaded, Note, Path, Reload, Tabs } from '/ui.js';
@@ -8,7 +8,7 @@ import { Edit } from '/views/editor.js';
 import { History } from '/views/history.js';
 import { Live } from '/views/live.js';
 import { Fold, Hidden, Text } from '/views/value.js';
-import { ask, mayWriteKeys } from '/writes.js';
+import { Bypass, ask, mayWriteKeys } from '/writes.js';
 
 const FORMATS = {
   json: 'JSON', yaml: 'YAML', kubernetes: 'Object', encrypted: 'Encryption',
@@ -19,7 +19,8 @@ const remove = ({ key, modRevision }) => ask({
   title: 'Delete this key?',
   text: html`
     <p class="mono subject">${key.text}</p>
-    <p>It is deleted only if it has not changed since revision ${modRevision}.</p>`,
+    <p>It is deleted only if it has not changed since revision ${modRevision}.</p>
+    <${Bypass} bytes=${raw(key)} />`,
   action: 'Delete', danger: true, path: 'delete', body: { key: key.b64, modRevision },
 });
 

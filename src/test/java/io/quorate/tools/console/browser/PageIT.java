@@ -338,6 +338,23 @@ class PageIT {
   }
 
   @Test
+  void showsAnEditAndItsRisksBeforeItIsSaved() {
+    String key = "/registry/widgets/shop";
+    store.put(key, "{\"metadata\":{\"managedFields\":[{\"manager\":\"kubectl\"}]}}");
+    tab.open("keys?key=" + key);
+    assertThat(tab.value()).containsText("folded");
+    tab.button("Show managedFields").click();
+    assertThat(tab.value()).containsText("kubectl");
+
+    tab.button("Edit").click();
+    tab.find(AriaRole.TEXTBOX, "New value").fill("{" + MARKUP);
+    tab.button("Save").click();
+    assertThat(tab.page.locator("dialog .added")).containsText(MARKUP);
+    assertThat(tab.page.locator("dialog .banner"))
+        .containsText(new String[] {"was a JSON object", "bypasses the API server"});
+  }
+
+  @Test
   void createsDeletesAndPutsBackAKey() {
     tab.open("keys?prefix=/new/");
     tab.button("New key").click();
