@@ -19,7 +19,12 @@ final class Backlog {
   private long bytes;
   private long skipped;
 
-  synchronized void add(Change change) {
+  /** Adds complete revisions, so that a page can resume after the last change of a batch. */
+  synchronized void addAll(List<Change> more) {
+    more.forEach(this::add);
+  }
+
+  private void add(Change change) {
     changes.addLast(change);
     bytes += size(change);
     while (changes.size() > CHANGES_MAX || (bytes > BYTES_MAX && changes.size() > 1)) {

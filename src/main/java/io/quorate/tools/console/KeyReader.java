@@ -49,7 +49,7 @@ record KeyReader(Link link, boolean isSerializable) {
         throw e;
       }
       // A compaction keeps the version that was current, however old it is.
-      RangeResponse kept = call(range(key, oldest(key, revision)).build());
+      RangeResponse kept = call(range(key, readable(key, revision)).build());
       if (found(kept).filter(kv -> kv.getModRevision() <= revision).isEmpty()) {
         throw e;
       }
@@ -57,20 +57,22 @@ record KeyReader(Link link, boolean isSerializable) {
     }
   }
 
-  /** Finds the oldest revision that can be read by bisection, since etcd does not report it. */
-  long oldest(ByteString key, long compacted) {
-    long low = compacted;
+  /**
+   * The oldest revision that can be read, but none before {@code wanted}. Bisects, since etcd does
+   * not report the revision of its compaction.
+   */
+  long readable(ByteString key, long wanted) {
+    long low = wanted - 1;
     long high = revision(key, 0);
-    while (high - low > 1) {
-      long middle = low + (high - low) / 2;
+    for (long guess = wanted; high - low > 1; guess = low + (high - low) / 2) {
       try {
-        revision(key, middle);
-        high = middle;
+        revision(key, guess);
+        high = guess;
       } catch (Failure e) {
         if (e.code() != Code.COMPACTED) {
           throw e;
         }
-        low = middle;
+        low = guess;
       }
     }
     return high;

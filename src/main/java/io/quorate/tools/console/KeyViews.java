@@ -1,6 +1,8 @@
 package io.quorate.tools.console;
 
 import com.google.protobuf.ByteString;
+import io.quorate.base.Bytes;
+import io.quorate.client.Interval;
 import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.proto.own.Child;
@@ -53,6 +55,26 @@ final class KeyViews {
     return page(page.getHeader().getRevision(), page.getNext())
         .objects("keys", page.getKeysList().stream().map(Json::of).toList())
         .integer("scanned", page.getScanned());
+  }
+
+  /** The number of keys under a prefix, and one page of them. */
+  static Json prefix(KeyReader keys, Request request) {
+    Interval all = Interval.prefix(Bytes.wrap(request.bytes("prefix").toByteArray()));
+    RangeResponse counted =
+        keys.call(
+            KeyReader.range(ByteString.copyFrom(all.key().unsafeArray()), 0)
+                .setRangeEnd(ByteString.copyFrom(all.end().unsafeArray()))
+                .setCountOnly(true)
+                .build());
+    return search(keys, request).integer("count", counted.getCount());
+  }
+
+  /** When a key was last changed, without its value; at revision 0 if it does not exist. */
+  static Json changed(KeyReader keys, Request request) {
+    RangeResponse now = keys.call(KeyReader.range(request.key(), 0).setKeysOnly(true).build());
+    return new Json()
+        .integer("revision", now.getHeader().getRevision())
+        .integer("modRevision", KeyReader.found(now).map(KeyValue::getModRevision).orElse(0L));
   }
 
   private static Json page(long revision, ByteString next) {

@@ -25,6 +25,9 @@ final class LiveChanges {
   static final int STREAMS_MAX = 8;
   private static final long PAUSE_MILLIS = 250;
 
+  /** How far back a stream may begin. For that, a member reads the changes of all keys. */
+  static final long PAST_REVISIONS_MAX = 1_000;
+
   private final Semaphore streams = new Semaphore(STREAMS_MAX);
   private final Monitor monitor;
 
@@ -32,7 +35,10 @@ final class LiveChanges {
     this.monitor = monitor;
   }
 
-  /** Blocks until the page leaves, the watch fails, or the user changes. */
+  /**
+   * Begins now, or as close to the revision {@code after} as it can. Blocks until the page leaves,
+   * the watch fails, or the user changes.
+   */
   void serve(Cluster cluster, Request request, HttpExchange exchange) throws IOException {
     Interval keys =
         request.has("key")
@@ -58,16 +64,19 @@ final class LiveChanges {
 
   private void watch(Cluster cluster, Interval keys, Request request, OutputStream out)
       throws IOException, InterruptedException {
-    long revision = cluster.keys().revision(ByteString.copyFrom(keys.key().unsafeArray()), 0);
+    ByteString first = ByteString.copyFrom(keys.key().unsafeArray());
+    long now = cluster.keys().revision(first, 0);
+    long wanted = Math.max(request.integer("after", now), Math.max(1, now - PAST_REVISIONS_MAX));
+    long revision = wanted < now ? cluster.keys().readable(first, wanted) : now;
     Backlog backlog = new Backlog();
     BlockingQueue<Throwable> failure = new ArrayBlockingQueue<>(1);
     try (Client client = cluster.client(monitor.latest().up().map(Sample.Up::endpoint).toList())) {
       var unused =
           client.watch(
               Watch.of(keys).at(revision + 1),
-              signal -> signal.changes().forEach(backlog::add),
+              signal -> backlog.addAll(signal.changes()),
               failure::add);
-      send(out, event("ready", new Json().integer("revision", revision)));
+      send(out, event("ready", new Json().integer("revision", revision).integer("now", now)));
       while (!cluster.isClosed()) {
         Throwable end = failure.poll(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         Backlog.Batch batch = backlog.take();

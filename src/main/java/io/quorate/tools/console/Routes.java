@@ -53,6 +53,8 @@ final class Routes implements HttpHandler {
         (cluster, request) -> Overview.of(monitor, checkups, cluster, request));
     addKeys("tree", KeyViews::tree);
     addKeys("search", KeyViews::search);
+    addKeys("prefix", KeyViews::prefix);
+    addKeys("changed", KeyViews::changed);
     addKeys("value", KeyViews::value);
     addKeys("edit", KeyViews::edit);
     add(Kind.LINEARIZABLE, "history", KeyViews::history);

@@ -36,6 +36,9 @@ export async function offerToken(given) {
 export const generation = store(0);
 export const reload = () => generation.set(generation.get() + 1);
 
+/** Grows, at most once for each POLL_MILLIS, while a watch sees changes under a `prefix`. */
+export const changes = store({ count: 0 });
+
 /** Null unless a read has met a cluster without a leader. Then `from` names who has answered. */
 export const leaderless = store(null);
 
@@ -110,10 +113,10 @@ export async function stream(path, params, signal, onEvent) {
 }
 
 /**
- * Reads a path, and again after a reload or, with `poll`, periodically. Returns {data} or {error},
- * or neither while loading, but never the answer to other parameters.
+ * Reads a path, and again after a reload, when `version` changes or, with `poll`, periodically.
+ * Returns {data} or {error}, or neither while loading, but never the answer to other parameters.
  */
-export function useGet(path, params = {}, { poll = false } = {}) {
+export function useGet(path, params = {}, { poll = false, version } = {}) {
   const request = JSON.stringify([path, params]);
   const [state, setState] = useState({});
   const polls = visible.use() && poll;
@@ -132,6 +135,6 @@ export function useGet(path, params = {}, { poll = false } = {}) {
       abort.abort();
       clearTimeout(timer);
     };
-  }, [request, polls, generation.use()]);
+  }, [request, polls, version, generation.use()]);
   return state.request === request ? state : {};
 }

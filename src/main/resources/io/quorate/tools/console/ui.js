@@ -77,15 +77,21 @@ export function Loaded({ result, hints, waiting, children }) {
   return result.data ? children(result.data) : html`<${Loading}>${waiting}<//>`;
 }
 
-/** A title that begins with ">" is that of a column of numbers. */
-export const Table = ({ columns, children }) => html`
+/**
+ * A title that begins with ">" is that of a column of numbers. With `onSort(title)` the titles are
+ * buttons, and `order` is the {title, direction} of the rows.
+ */
+export const Table = ({ columns, order, onSort, children }) => html`
   <div class="scroll">
     <table>
       <thead>
         <tr>
           ${columns.map((title) => html`
-            <th scope="col" class=${title[0] === '>' ? 'number' : ''}>
-              ${title.replace('>', '')}
+            <th scope="col" class=${title[0] === '>' ? 'number' : ''}
+                aria-sort=${order?.title === title ? order.direction : null}>
+              ${onSort
+                ? html`<button onClick=${() => onSort(title)}>${title.replace('>', '')}</button>`
+                : title.replace('>', '')}
             </th>`)}
         </tr>
       </thead>

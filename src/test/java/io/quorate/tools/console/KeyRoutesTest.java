@@ -27,6 +27,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -312,6 +313,54 @@ class KeyRoutesTest extends StoreFixture {
       assertThat(texts(changes, "/key/text")).endsWith("live/219");
       assertThat(texts(changes, "/deleted")).containsOnly("true");
     }
+  }
+
+  @Test
+  void beginsAStreamInThePastAsFarAsTheHistoryReaches() throws IOException {
+    put("past/gone", "v");
+    long compacted = put("elsewhere", "v");
+    long first = put("past/a", "v");
+    long last = put("past/b", "v");
+    get(client.compact(compacted, false));
+
+    try (Events all = api.watch("prefix", b64("past/"), "after", 0);
+        Events resumed = api.watch("prefix", b64("past/"), "after", first)) {
+      JsonNode ready = all.next("ready");
+      assertThat(ready.get("revision").asLong()).isEqualTo(compacted);
+      assertThat(ready.get("now").asLong()).isEqualTo(last);
+      assertThat(all.next("changes").at("/changes/0/key/text").asText()).isEqualTo("past/a");
+      assertThat(resumed.next("ready").get("revision").asLong()).isEqualTo(first);
+      assertThat(texts(resumed.next("changes").get("changes"), "/key/text"))
+          .containsExactly("past/b");
+    }
+
+    LongStream.range(0, LiveChanges.PAST_REVISIONS_MAX)
+        .mapToObj(i -> client.put("elsewhere", "v").toCompletableFuture())
+        .toList()
+        .forEach(CompletableFuture::join);
+    try (Events bounded = api.watch("prefix", b64("past/"), "after", 0)) {
+      JsonNode ready = bounded.next("ready");
+      assertThat(ready.get("now").asLong() - ready.get("revision").asLong())
+          .isEqualTo(LiveChanges.PAST_REVISIONS_MAX);
+    }
+  }
+
+  @Test
+  void countsAndListsTheKeysOfAPrefix() {
+    List.of("p", "p/", "p/a", "p/b/c", "p0").forEach(key -> put(key, "v"));
+    JsonNode first = api.get("prefix", "prefix", b64("p/"), "limit", 2);
+    assertThat(first.get("count").asLong()).isEqualTo(3);
+    assertThat(texts(first.get("keys"), "/key/text")).containsExactly("p/", "p/a");
+    JsonNode second = api.get("prefix", "prefix", b64("p/"), "from", first.get("next"));
+    assertThat(texts(second.get("keys"), "/key/text")).containsExactly("p/b/c");
+    assertThat(api.get("prefix").get("count").asLong()).isEqualTo(5);
+  }
+
+  @Test
+  void tellsWhenAKeyWasLastChanged() {
+    long revision = put("k", "v");
+    assertThat(api.get("changed", "key", b64("k")).get("modRevision").asLong()).isEqualTo(revision);
+    assertThat(api.get("changed", "key", b64("none")).get("modRevision").asText()).isEqualTo("0");
   }
 
   @Test

@@ -1,5 +1,5 @@
 import { html, useState } from '/lib/preact.js';
-import { useGet } from '/api.js';
+import { reload, useGet } from '/api.js';
 import { b64, raw } from '/bytes.js';
 import { seconds, size } from '/format.js';
 import { hrefWith } from '/route.js';
@@ -42,6 +42,23 @@ const Facts = ({ found }) => html`
       <dd>${found.lease === '0' ? 'none' : html`<${Lease} id=${found.lease} />`}</dd>
     </div>
   </dl>`;
+
+/** Says so if the key is no longer as it was `found`. */
+function Outdated({ found }) {
+  const { data } = useGet('changed', { key: found.key.b64 }, { poll: true });
+  if (!data || data.modRevision === found.modRevision
+    || BigInt(data.revision) <= BigInt(found.revision)) {
+    return null;
+  }
+  return html`
+    <${Banner} tone="warn">
+      <p>
+        The key has since been${' '}
+        ${data.modRevision === '0' ? 'deleted' : `changed, at revision ${data.modRevision}`}.
+      </p>
+      <button onClick=${reload}>Show the current state</button>
+    <//>`;
+}
 
 function Value({ found, setReveal, onFull, ...fold }) {
   const { value } = found;
@@ -95,6 +112,7 @@ export function Key({ bytes, params, separator, link }) {
         <//>`}
       <${Loaded} result=${result} hints=${{ not_found: missing }}>
         ${(found) => html`
+          ${!revision && html`<${Outdated} found=${found} />`}
           <${Value} found=${found} setReveal=${setReveal} unfold=${unfold} setUnfold=${setUnfold}
             onFull=${!full && (() => setFull(true))} />`}
       <//>`;

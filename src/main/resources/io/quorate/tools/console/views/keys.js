@@ -1,13 +1,11 @@
-import { html, useEffect, useRef, useState } from '/lib/preact.js';
+import { html, useEffect, useRef } from '/lib/preact.js';
 import { leaderless } from '/api.js';
 import { shown, typed } from '/bytes.js';
 import { go, href, hrefWith } from '/route.js';
-import { Banner, Empty, Path, Reload, submit } from '/ui.js';
-import { Editor } from '/views/editor.js';
+import { Banner, submit } from '/ui.js';
 import { Key } from '/views/key.js';
-import { Live } from '/views/live.js';
+import { Prefix } from '/views/prefix.js';
 import { Tree } from '/views/tree.js';
-import { mayWriteKeys } from '/writes.js';
 
 function Filter({ root, separator, search }) {
   const field = useRef();
@@ -44,36 +42,6 @@ function Filter({ root, separator, search }) {
     </form>`;
 }
 
-function Prefix({ prefix, separator, link }) {
-  const [creating, setCreating] = useState(false);
-  const [watching, setWatching] = useState(prefix !== '');
-  const space = href('space', { prefix, separator: separator === '/' ? null : separator });
-  return html`
-    <header>
-      <h2>
-        ${prefix
-          ? html`<${Path} bytes=${prefix} separator=${separator}
-            link=${(at) => link({ prefix: at })} />`
-          : 'All keys'}
-      </h2>
-      <div class="actions">
-        <a class="button" href=${space}>Space</a>
-        ${prefix && html`<a class="button" href=${hrefWith({ root: prefix })}>Show only this</a>`}
-        ${mayWriteKeys() && html`<button onClick=${() => setCreating(true)}>New key</button>`}
-        <${Reload} />
-      </div>
-    </header>
-    ${creating && html`
-      <${Editor} prefix=${prefix} onClose=${() => setCreating(false)}
-        onSaved=${(key) => go(link({ key }))} />`}
-    ${!creating && watching && html`<${Live} prefix=${prefix} link=${(key) => link({ key })} />`}
-    ${!creating && !watching && html`
-      <${Empty} title="Select a key or a prefix">
-        <p>A key shows its value and history, and a prefix its changes as they happen.</p>
-        <button onClick=${() => setWatching(true)}>Watch all keys</button>
-      <//>`}`;
-}
-
 export function Keys({ params }) {
   const { key, root = '', search = '' } = params;
   const separator = params.separator || '/';
@@ -103,7 +71,8 @@ export function Keys({ params }) {
         ${key
           ? html`<${Key} key=${key} bytes=${key} params=${params} separator=${separator}
             link=${link} />`
-          : html`<${Prefix} key=${prefix} prefix=${prefix} separator=${separator} link=${link} />`}
+          : html`<${Prefix} key=${prefix} prefix=${prefix} params=${params} separator=${separator}
+            link=${link} />`}
       </section>
     </div>`;
 }

@@ -1,31 +1,55 @@
-import { html, useEffect, useState } from '/lib/preact.js';
-import { generation, stream, visible } from '/api.js';
+import { html, useEffect, useRef, useState } from '/lib/preact.js';
+import { POLL_MILLIS, changes, generation, stream, visible } from '/api.js';
 import { b64, raw, shown } from '/bytes.js';
 import { clock, plural } from '/format.js';
 import { Badge, Empty, Failure, Icon, Note, Table } from '/ui.js';
 
 const ROWS_MAX = 200;
 
-/** Returns the newest rows first. A row is a change, or has the text of a `gap`. */
-function useChanges(target, active) {
+/**
+ * Returns the newest rows first. A row is a change, or has the text of a `gap`. The list of a
+ * prefix begins in the past, and any list continues where it stopped, as far as the console allows.
+ */
+function useChanges({ prefix, bytes }, active) {
   const [rows, setRows] = useState([]);
   const [status, setStatus] = useState({});
+  const seen = useRef({}).current;
   useEffect(() => {
     if (!active) return undefined;
     const abort = new AbortController();
-    const add = (fresh) => setRows((old) => [...fresh, ...old].slice(0, ROWS_MAX));
-    function onEvent(name, { revision, time, skipped, changes }) {
-      if (name === 'ready') {
-        setStatus({ revision });
-        const gap = { gap: `Not watched up to revision ${revision}` };
-        setRows((old) => (old.length ? [gap, ...old.slice(old[0].gap ? 1 : 0)] : old));
-      } else {
-        const gaps = Number(skipped) ? [{ gap: `${plural(skipped, 'change')} skipped` }] : [];
-        add([...changes.map((change) => ({ ...change, time })).reverse(), ...gaps]);
+    const add = (fresh) => setRows((old) =>
+      [...fresh, ...old.slice(fresh.at(-1)?.missed && old[0]?.missed ? 1 : 0)].slice(0, ROWS_MAX));
+    let begin;
+    let timer;
+    function announce() {
+      timer = undefined;
+      changes.set({ count: changes.get().count + 1, prefix });
+    }
+    function onReady({ revision, now }) {
+      if (seen.revision && seen.revision !== revision) {
+        add([{ gap: `Not watched up to revision ${revision}`, missed: true }]);
+      }
+      begin = BigInt(now);
+      seen.first ??= now;
+      seen.since ??= revision;
+      seen.revision = revision;
+      setStatus({ revision: seen.since });
+    }
+    function onChanges({ time, skipped, changes: batch }) {
+      const gaps = Number(skipped) ? [{ gap: `${plural(skipped, 'change')} skipped` }] : [];
+      const timed = (change) => (BigInt(change.modRevision) > begin ? { ...change, time } : change);
+      add([...batch.map(timed).reverse(), ...gaps]);
+      seen.revision = batch.at(-1).modRevision;
+      if (!bytes && BigInt(seen.revision) > BigInt(seen.first)) {
+        timer ??= setTimeout(announce, POLL_MILLIS);
       }
     }
+    const target = bytes
+      ? { key: b64(bytes), after: seen.revision }
+      : { prefix: b64(prefix), after: seen.revision ?? 0 };
     setStatus({});
-    stream('watch', target, abort.signal, onEvent)
+    stream('watch', target, abort.signal,
+      (name, data) => (name === 'ready' ? onReady(data) : onChanges(data)))
       .catch((error) => abort.signal.aborted || setStatus({ error }));
     return () => abort.abort();
   }, [active, generation.use()]);
@@ -44,7 +68,7 @@ function Change({ change, prefix, link }) {
   const head = shown(prefix ?? '');
   return html`
     <tr>
-      <td class="muted">${clock(change.time)}</td>
+      <td class="muted">${change.time ? clock(change.time) : 'earlier'}</td>
       <td class="number">${change.modRevision}</td>
       <td><${Kind} change=${change} /></td>
       ${link && html`
@@ -62,8 +86,7 @@ function Change({ change, prefix, link }) {
 /** The changes under a `prefix` or of the key `bytes`. A hidden tab gives its connection back. */
 export function Live({ prefix, bytes, link }) {
   const [paused, setPaused] = useState(false);
-  const target = bytes ? { key: b64(bytes) } : { prefix: b64(prefix) };
-  const { rows, revision, error } = useChanges(target, visible.use() && !paused);
+  const { rows, revision, error } = useChanges({ prefix, bytes }, visible.use() && !paused);
   const columns = ['Seen', '>Revision', 'Change', ...(link ? ['Key'] : []), 'Value'];
   const running = revision && !paused;
   return html`
@@ -76,7 +99,7 @@ export function Live({ prefix, bytes, link }) {
       <button onClick=${() => setPaused(!paused)}>${paused ? 'Resume' : 'Pause'}</button>
     </div>
     ${error && html`<${Failure} error=${error} />`}
-    ${!rows.length && running && html`<${Empty} title="No changes yet" />`}
+    ${!rows.length && running && html`<${Empty} title="No changes since then" />`}
     ${rows.length > 0 && html`
       <${Table} columns=${columns}>
         ${rows.map((row) => (row.gap

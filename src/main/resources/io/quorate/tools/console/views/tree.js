@@ -1,7 +1,7 @@
 // The lazy tree of keys, which also lists the matches of a search. It follows the tree pattern of
 // WAI-ARIA, with flat rows that state their level.
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
-import { generation, get } from '/api.js';
+import { changes, generation, get } from '/api.js';
 import { ancestors, b64, raw } from '/bytes.js';
 import { count, size } from '/format.js';
 import { Empty, Failure, Icon, Loading, Note } from '/ui.js';
@@ -44,12 +44,13 @@ function useLevels({ separator, search }) {
     const readPage = (from) => (search
       ? get('search', { prefix: b64(prefix), part: b64(search), from }, abort.signal)
       : get('tree', { prefix: b64(prefix), separator: b64(separator), from }, abort.signal));
-    const pending = { ...(levels.get(prefix) ?? NONE), loading: true, age: generation.get() };
+    const when = { age: generation.get(), changed: changes.get().count };
+    const pending = { ...(levels.get(prefix) ?? NONE), loading: true, ...when };
     levels.set(prefix, pending);
     rendered({});
     const level = await extend(start, wanted, readPage).catch((error) => ({ ...start, error }));
     if (levels.get(prefix) !== pending) return;
-    levels.set(prefix, { ...level, age: pending.age });
+    levels.set(prefix, { ...level, ...when });
     rendered({});
   }
 
@@ -164,6 +165,10 @@ export function Tree({ root, separator, search, selected, onSelect }) {
       && ancestors(prefix, separator, root.length).length < 3);
   const rows = rowsOf(root, 0, levels, isOpen);
   const age = generation.use();
+  const watched = changes.use();
+  const hasChanged = (prefix, level) => !level.loading && level.changed !== watched.count
+    && (prefix.startsWith(watched.prefix) || watched.prefix.startsWith(prefix));
+  const isOld = (prefix, level) => level?.age !== age || (!search && hasChanged(prefix, level));
 
   useEffect(() => {
     if (!selected?.bytes.startsWith(root) || selectedId === clicked.current) return;
@@ -171,7 +176,7 @@ export function Tree({ root, separator, search, selected, onSelect }) {
   }, [selectedId]);
   useEffect(() => {
     const needed = [root, ...rows.filter((row) => row.open).map((row) => row.bytes)];
-    needed.filter((prefix) => levels.get(prefix)?.age !== age).forEach(readAnew);
+    needed.filter((prefix) => isOld(prefix, levels.get(prefix))).forEach(readAnew);
   });
 
   function onActivate(row) {

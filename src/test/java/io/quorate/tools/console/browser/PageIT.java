@@ -168,8 +168,8 @@ class PageIT {
     tab.item("app/").click();
     tab.shows("Watching since");
     store.put("/app/fresh", MARKUP);
-    assertThat(tab.row("Selection", "fresh")).containsText("created");
-    assertThat(tab.row("Selection", "fresh")).containsText(MARKUP);
+    assertThat(tab.row("Recent changes", "fresh")).containsText("created");
+    assertThat(tab.row("Recent changes", "fresh")).containsText(MARKUP);
 
     tab.item("config").click();
     assertThat(tab.value()).containsText("\"replicas\": 3");
@@ -194,6 +194,31 @@ class PageIT {
     tab.link(Long.toHexString(LEASE)).click();
     assertThat(tab.card("Lease " + Long.toHexString(LEASE))).containsText("/app/owner");
     assertThat(tab.row("Leases", Long.toHexString(LEASE))).containsText("1 h");
+  }
+
+  @Test
+  void showsAPrefixAndFollowsItsChanges() {
+    store.put("/shelf/large", "x".repeat(88));
+    store.put("/shelf/small", "");
+    tab.open("keys?prefix=/shelf/");
+    assertThat(tab.card("Contents").locator("dd")).containsText(new String[] {"2", "112 B"});
+    assertThat(tab.row("Recent changes", "large")).containsText("earlier");
+    tab.button("Size").click();
+    assertThat(tab.row("Contents", "").first()).containsText("small");
+
+    tab.button("Pause").click();
+    store.delete("/shelf/small");
+    tab.button("Resume").click();
+    assertThat(tab.row("Recent changes", "deleted")).containsText("small");
+    assertThat(tab.row("Recent changes", "")).hasCount(3);
+    assertThat(tab.row("Contents", "small")).hasCount(0);
+    assertThat(tab.item("small")).hasCount(0);
+
+    tab.item("large").click();
+    assertThat(tab.value()).containsText("xxx");
+    store.put("/shelf/large", "new");
+    tab.button("Show the current state").click();
+    assertThat(tab.value()).hasText("new");
   }
 
   @Test
@@ -302,6 +327,7 @@ class PageIT {
     String[][] views = {
       {"overview", "Changes of leader"},
       {"keys?key=/app/owner", "worker-1"},
+      {"keys?prefix=/jobs/", "Next page"},
       {"keys?key=/app/config&tab=history", "replicas"},
       {"space", "Largest keys"},
       {"load", "Slow calls"},

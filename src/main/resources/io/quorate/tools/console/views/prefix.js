@@ -1,0 +1,137 @@
+// The page of a prefix: a header, and below it the SECTIONS.
+import { html, useRef, useState } from '/lib/preact.js';
+import { changes, useGet } from '/api.js';
+import { b64, raw, shown } from '/bytes.js';
+import { count, size } from '/format.js';
+import { go, href, hrefWith } from '/route.js';
+import { Empty, LeaseLink, Loaded, Note, Path, Reload, Table } from '/ui.js';
+import { Editor } from '/views/editor.js';
+import { Live } from '/views/live.js';
+import { mayWriteKeys } from '/writes.js';
+
+/** A prefix with more keys is scanned, and counted again, only on request. */
+const CHEAP_KEYS_MAX = 100000;
+
+const COLUMNS = {
+  Key: (row) => raw(row.key),
+  '>Size': (row) => Number(row.size ?? 0),
+  '>Version': (row) => BigInt(row.version),
+  '>Changed at': (row) => BigInt(row.modRevision),
+  Lease: (row) => row.lease,
+};
+
+const Section = ({ title, children }) => html`
+  <section class="part" aria-label=${title}><h3>${title}</h3>${children}</section>`;
+
+function ScannedSize({ prefix }) {
+  const { data, error } = useGet('usage', { prefix: b64(prefix), limit: 1 });
+  if (error) return error.code === 'denied' ? 'needs the role root' : 'unknown';
+  return data
+    ? html`${size(data.total.liveBytes)} <small>at revision ${data.revision}</small>`
+    : '…';
+}
+
+/** Any reader can add up a single page. More keys need a scan. */
+function Size({ page, prefix, space }) {
+  if (page.keys.length === Number(page.count) && page.keys.every((row) => row.size != null)) {
+    return size(page.keys.reduce((sum, row) => sum + raw(row.key).length + Number(row.size), 0));
+  }
+  return page.count > CHEAP_KEYS_MAX
+    ? html`<a href=${space}>Scan</a>`
+    : html`<${ScannedSize} prefix=${prefix} />`;
+}
+
+function Rows({ keys, prefix, link }) {
+  const [order, setOrder] = useState({ title: 'Key', direction: 'ascending' });
+  const isAscending = order.direction === 'ascending';
+  const onSort = (title) => setOrder({
+    title, direction: title === order.title && isAscending ? 'descending' : 'ascending',
+  });
+  const sorted = keys.map((row) => [COLUMNS[order.title](row), row])
+    .sort(([a], [b]) => ((a > b) - (a < b)) * (isAscending ? 1 : -1));
+  const head = shown(prefix);
+  const name = ({ text }) => (text.startsWith(head) && text.slice(head.length)) || text;
+  return html`
+    <${Table} columns=${Object.keys(COLUMNS)} order=${order} onSort=${onSort}>
+      ${sorted.map(([, row]) => html`
+        <tr key=${row.key.b64}>
+          <td class="mono clip">
+            <a href=${link({ key: raw(row.key) })} title=${row.key.text}>${name(row.key)}</a>
+          </td>
+          <td class="number">${size(row.size)}</td>
+          <td class="number">${count(row.version)}</td>
+          <td class="number">${row.modRevision}</td>
+          <td>${row.lease !== '0' && html`<${LeaseLink} id=${row.lease} />`}</td>
+        </tr>`)}
+    <//>`;
+}
+
+function Contents({ prefix, params, link, space }) {
+  const from = /^[\w-]+$/.test(params.from ?? '') ? params.from : null;
+  const latest = changes.use().count;
+  const read = useRef({ version: latest }).current;
+  if (read.follows) read.version = latest;
+  const result = useGet('prefix', { prefix: b64(prefix), from }, { version: read.version });
+  read.follows = result.data?.count <= CHEAP_KEYS_MAX;
+  return html`
+    <${Loaded} result=${result}>
+      ${(page) => html`
+        <dl class="facts">
+          <div><dt>Keys</dt><dd>${count(page.count)}</dd></div>
+          <div>
+            <dt>Size of keys and values</dt>
+            <dd><${Size} page=${page} prefix=${prefix} space=${space} /></dd>
+          </div>
+          <div><dt>At revision</dt><dd>${page.revision}</dd></div>
+        </dl>
+        ${page.keys.length > 0 && html`<${Rows} keys=${page.keys} prefix=${prefix} link=${link} />`}
+        ${(from || page.next) && html`
+          <${Note}>
+            The order applies to the ${count(page.keys.length)} keys of this page.
+            ${from && html` <a href=${hrefWith({ from: null })}>First page</a>`}
+            ${page.next && html` <a href=${hrefWith({ from: page.next })}>Next page</a>`}
+          <//>`}`}
+    <//>`;
+}
+
+const Changes = ({ prefix, link }) =>
+  html`<${Live} prefix=${prefix} link=${(key) => link({ key })} />`;
+
+/** A title, and a component that gets the properties of Prefix. */
+const SECTIONS = [
+  ['Contents', Contents],
+  ['Recent changes', Changes],
+];
+
+export function Prefix(props) {
+  const { prefix, separator, link } = props;
+  const [creating, setCreating] = useState(false);
+  // Counting and watching all keys is too much for a first look.
+  const [open, setOpen] = useState(prefix !== '');
+  const space = href('space', { prefix, separator: separator === '/' ? null : separator });
+  return html`
+    <header>
+      <h2>
+        ${prefix
+          ? html`<${Path} bytes=${prefix} separator=${separator}
+            link=${(at) => link({ prefix: at })} />`
+          : 'All keys'}
+      </h2>
+      <div class="actions">
+        <a class="button" href=${space}>Space</a>
+        ${prefix && html`<a class="button" href=${hrefWith({ root: prefix })}>Show only this</a>`}
+        ${mayWriteKeys() && html`<button onClick=${() => setCreating(true)}>New key</button>`}
+        <${Reload} />
+      </div>
+    </header>
+    ${creating && html`
+      <${Editor} prefix=${prefix} onClose=${() => setCreating(false)}
+        onSaved=${(key) => go(link({ key }))} />`}
+    ${!creating && open && SECTIONS.map(([title, Part]) => html`
+      <${Section} key=${title} title=${title}><${Part} ...${props} space=${space} /><//>`)}
+    ${!creating && !open && html`
+      <${Empty} title="Select a key or a prefix">
+        <p>A key shows its value and history, and a prefix its keys and recent changes.</p>
+        <button onClick=${() => setOpen(true)}>Show all keys</button>
+      <//>`}`;
+}
