@@ -35,6 +35,18 @@ final class AccessView {
         .flag("truncated", Math.max(users.size(), roles.size()) > NAMES_MAX);
   }
 
+  /** The roles of the console's user, which any user may read. */
+  static Json own(Cluster cluster) {
+    Link link = cluster.any();
+    List<String> names =
+        cluster.user().stream()
+            .map(user -> AuthUserGetRequest.newBuilder().setName(user).build())
+            .flatMap(asked -> link.call(RpcMethods.USER_GET, asked).getRolesList().stream())
+            .limit(NAMES_MAX)
+            .toList();
+    return new Json().objects("roles", roles(link, names));
+  }
+
   private static List<Json> users(Link link, List<String> names) {
     List<AuthUserGetResponse> found =
         link.callAll(

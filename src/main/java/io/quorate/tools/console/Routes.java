@@ -66,6 +66,7 @@ final class Routes implements HttpHandler {
     add(Kind.LINEARIZABLE, "leases", LeaseViews::all);
     add(Kind.LINEARIZABLE, "lease", LeaseViews::one);
     add(Kind.LINEARIZABLE, "access", (cluster, request) -> AccessView.of(cluster.any()));
+    add(Kind.LINEARIZABLE, "rights", (cluster, request) -> AccessView.own(cluster));
     add(Kind.WRITE, "put", KeyWrites::put);
     add(Kind.WRITE, "delete", KeyWrites::delete);
     add(Kind.WRITE, "restore", KeyWrites::restore);

@@ -25,8 +25,14 @@ const VIEWS = [
 ];
 
 function Health() {
-  const [tone, text] = health(cluster.use());
-  return html`<a class="health ${tone}" href=${href('overview')}><i />${text}</a>`;
+  const state = cluster.use();
+  const [tone, text] = health(state);
+  return html`
+    ${state.data?.clusterId && html`
+      <span class="mono muted" title=${session.get().endpoints?.join(', ')}>
+        cluster ${state.data.clusterId}
+      </span>`}
+    <a class="health ${tone}" href=${href('overview')}><i />${text}</a>`;
 }
 
 function Disconnected() {

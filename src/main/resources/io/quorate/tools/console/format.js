@@ -13,9 +13,9 @@ export const plural = (value, noun) => `${count(value)} ${noun}${Number(value) =
 export const rate = known((value) => (value >= 10000 ? `${short(value / 1000)}k` : short(value)));
 
 export const size = known((value) => {
-  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
-  const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, value)) / 10));
-  return `${power ? short(value / 1024 ** power) : Math.round(value)} ${units[power]}`;
+  const units = ['B', 'kB', 'MB', 'GB', 'TB'];
+  const power = Math.min(units.length - 1, Math.floor(Math.log10(Math.max(1, value)) / 3));
+  return `${power ? short(value / 1000 ** power) : Math.round(value)} ${units[power]}`;
 });
 
 export const millis = known((value) =>

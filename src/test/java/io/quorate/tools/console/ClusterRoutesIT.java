@@ -278,6 +278,9 @@ class ClusterRoutesIT {
     assertThat(error(api.get("tree", "prefix", b64("app/")))).isEmpty();
     assertThat(error(api.get("tree"))).isEqualTo("denied");
     assertThat(error(api.get("access"))).isEqualTo("denied");
+    assertThat(api.get("rights").at("/roles/0/permissions/0/key/text").asText()).isEqualTo("app/");
+    assertThat(api.get("prefix", "prefix", b64("app/")).get("count").asText()).isEqualTo("0");
+    assertThat(error(api.get("prefix"))).isEqualTo("denied");
     assertThat(error(api.post("put", "key", b64("app/k"), "modRevision", 0, "text", "")))
         .isEqualTo("denied");
     assertThat(own(api.watch()).next("error").get("code").asText()).isEqualTo("denied");

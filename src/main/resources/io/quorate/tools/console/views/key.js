@@ -22,6 +22,8 @@ const remove = ({ key, modRevision }) => ask({
     <p>It is deleted only if it has not changed since revision ${modRevision}.</p>
     <${Bypass} bytes=${raw(key)} />`,
   action: 'Delete', danger: true, path: 'delete', body: { key: key.b64, modRevision },
+  // The button that had the focus is about to vanish.
+  onDone: () => document.querySelector('.detail .tabs a')?.focus(),
 });
 
 function Lease({ id }) {

@@ -7,16 +7,23 @@ import { Key } from '/views/key.js';
 import { Prefix } from '/views/prefix.js';
 import { Tree } from '/views/tree.js';
 
+/** Whether the search field gets the focus as soon as it appears. */
+let wantsSearch = false;
+
+addEventListener('keydown', (event) => {
+  if (event.key !== '/' || event.target.closest('input, textarea, dialog')) return;
+  event.preventDefault();
+  const field = document.querySelector('.filter [name="search"]');
+  wantsSearch = !field;
+  if (field) field.select();
+  else go(href('keys'));
+});
+
 function Filter({ root, separator, search }) {
   const field = useRef();
   useEffect(() => {
-    function onKeyDown(event) {
-      if (event.key !== '/' || event.target.closest('input, textarea, dialog')) return;
-      event.preventDefault();
-      field.current.select();
-    }
-    addEventListener('keydown', onKeyDown);
-    return () => removeEventListener('keydown', onKeyDown);
+    if (wantsSearch) field.current.select();
+    wantsSearch = false;
   }, []);
   useEffect(() => {
     const fields = field.current.form.elements;

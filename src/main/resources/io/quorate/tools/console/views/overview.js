@@ -14,13 +14,11 @@ const PLOTS = [
   { title: 'Read latency', unit: 'p99', field: 'readMillis', format: millis, extensive: true },
   { title: 'Write latency', unit: 'p99', field: 'writeMillis', format: millis, extensive: true },
   { title: 'Proposals', unit: 'per second', field: 'proposals', format: rate, extensive: false },
-  { title: 'Sent to clients', unit: 'per second', field: 'sentBytes', format: size, binary: true },
+  { title: 'Sent to clients', unit: 'per second', field: 'sentBytes', format: size },
   { title: 'Log sync', unit: 'p99', field: 'fsyncMillis', format: millis },
   { title: 'Store commit', unit: 'p99', field: 'commitMillis', format: millis },
-  {
-    title: 'Database', unit: 'in use', field: 'dbBytes', format: size, binary: true, extensive: false
-  },
-  { title: 'Heap', unit: 'in use', field: 'heapBytes', format: size, binary: true },
+  { title: 'Database', unit: 'in use', field: 'dbBytes', format: size, extensive: false },
+  { title: 'Heap', unit: 'in use', field: 'heapBytes', format: size },
 ];
 
 /** The revisions that a compaction keeps unless the operator says otherwise. */

@@ -6,6 +6,7 @@ import { useWidth } from '/ui.js';
 
 const HEIGHT = 116;
 const SPAN_SECONDS_MIN = 60;
+const STEPS = [15, 30, 60, 120, 180, 300, 600, 1800, 3600, 21600, 86400];
 const RECENT_POINTS = 8;
 const COLORS = ['#4c84f0', '#1aa890', '#d98b1f', '#a870e0', '#e0628c', '#7f9a2c', '#7d8899'];
 const GRID = '#8891a028';
@@ -37,7 +38,7 @@ function isolated(plot, series) {
     .filter((i) => values[i] != null && values[i - 1] == null && values[i + 1] == null);
 }
 
-function options({ members, format, binary }, color) {
+function options({ members, format }, color) {
   const axis = {
     stroke: color, font: '10px system-ui, sans-serif', ticks: { show: false }, gap: 4
   };
@@ -45,6 +46,8 @@ function options({ members, format, binary }, color) {
     const stroke = COLORS[i % COLORS.length];
     return { stroke, width: 1.5, points: { show: false, filter: isolated, size: 4, fill: stroke } };
   };
+  // A label without seconds is shorter.
+  const timeSpace = (_, _axis, min, max) => (max - min > 3 * SPAN_SECONDS_MIN ? 36 : 60);
   const times = (_, ticks, _axis, _space, step) =>
     ticks.map((time) => clock(time * 1000).slice(0, step < 60 ? 8 : 5));
   return {
@@ -57,11 +60,10 @@ function options({ members, format, binary }, color) {
       y: { range: (_, _min, max) => [0, max > 0 ? max * 1.15 : 1] },
     },
     axes: [
-      { ...axis, size: 22, space: 70, grid: { show: false }, values: times },
+      { ...axis, size: 22, space: timeSpace, incrs: STEPS, grid: { show: false }, values: times },
       {
         ...axis, size: 56, space: 24, grid: { stroke: GRID, width: 1 },
         values: (_, ticks) => ticks.map(format),
-        ...(binary && { incrs: Array.from({ length: 50 }, (_, power) => 2 ** power) }),
       },
     ],
     series: [{}, ...members.map(line)],
@@ -106,8 +108,8 @@ export function Plot(props) {
       ${blank && html`<p class="missing">No samples yet</p>`}
       <ul>
         ${members.map((member, i) => html`
-          <li title=${member.name}>
-            <${Swatch} index=${i} /><span class="unseen">${member.name}: </span>
+          <li>
+            <${Swatch} index=${i} /><span class="muted">${member.name}: </span>
             ${format(pointed == null ? newest(data[i + 1]) : data[i + 1][pointed])}
           </li>`)}
       </ul>

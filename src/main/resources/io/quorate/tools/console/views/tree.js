@@ -1,9 +1,10 @@
 // The lazy tree of keys, which also lists the matches of a search. It follows the tree pattern of
 // WAI-ARIA, with flat rows that state their level.
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
-import { changes, generation, get } from '/api.js';
+import { changes, generation, get, useGet } from '/api.js';
 import { ancestors, b64, raw } from '/bytes.js';
 import { count, size } from '/format.js';
+import { href } from '/route.js';
 import { Empty, Failure, Icon, Loading, Note } from '/ui.js';
 
 /** A page may be empty although more follow. So many are read before the user is asked. */
@@ -152,6 +153,16 @@ function Rows({ rows, label, selected, onActivate, setOpen }) {
     </div>`;
 }
 
+/** Links to the prefixes and keys that the roles of the user allow to read. */
+function Readable() {
+  const readable = (useGet('rights').data?.roles ?? []).flatMap((role) => role.permissions)
+    .filter(({ type, scope }) => type !== 'write' && (scope === 'prefix' || scope === 'key'));
+  const link = ({ scope, key }) => href('keys', { [scope === 'key' ? 'key' : 'root']: raw(key) });
+  return html`
+    Enter a prefix that this user may read.
+    ${readable.map((each) => html`<br /><a class="mono" href=${link(each)}>${each.key.text}</a>`)}`;
+}
+
 /** `selected` is {kind, bytes}. A change of root, separator or search needs a new component. */
 export function Tree({ root, separator, search, selected, onSelect }) {
   const [levels, readAnew, readMore] = useLevels({ separator, search });
@@ -189,8 +200,7 @@ export function Tree({ root, separator, search, selected, onSelect }) {
   const top = levels.get(root);
   if (!top || (top.loading && !top.entries.length && !top.next)) return html`<${Loading} />`;
   if (top.error && !top.entries.length) {
-    const denied = 'Enter a prefix that this user may read.';
-    return html`<${Failure} error=${top.error} hints=${{ denied }} />`;
+    return html`<${Failure} error=${top.error} hints=${{ denied: html`<${Readable} />` }} />`;
   }
   return html`
     ${rows.length

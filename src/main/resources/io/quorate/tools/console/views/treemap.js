@@ -52,7 +52,8 @@ export function Treemap({ items }) {
         <a href=${item.link} tabindex="-1" title="${item.name}: ${item.detail}"
             class=${item.hue == null ? 'rest' : ''} style=${{ ...box, '--hue': item.hue ?? 0 }}>
           <i style=${{ height: percent(item.hatched) }} />
-          ${box.width > 56 && box.height > 26 && html`<b class="mono">${item.label}</b>`}
+          ${box.width > 56 && box.height > 26
+            && html`<b class="mono"><bdi dir="ltr">${item.label}</bdi></b>`}
           ${box.width > 56 && box.height > 46 && html`<small>${item.detail}</small>`}
         </a>`)}
     </div>`;

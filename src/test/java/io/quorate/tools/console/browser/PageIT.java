@@ -129,8 +129,10 @@ class PageIT {
     for (var member : await(client.cluster().members())) {
       assertThat(tab.row("Members", member.idText())).containsText(member.name());
     }
-    assertThat(tab.row("Members", "m1")).containsText(Pattern.compile("MiB resident.*Quorate"));
+    assertThat(tab.row("Members", "m1")).containsText(Pattern.compile("MB resident.*Quorate"));
     assertThat(tab.card("Findings")).containsText("authentication is off");
+    String cluster = Long.toHexString(await(client.cluster().id()));
+    assertThat(tab.page.locator("header.top")).containsText("cluster " + cluster);
     Locator writes = tab.page.locator("figure:has(h2:text-is('Writes'))");
     assertThat(writes.locator("canvas")).isVisible();
     assertThat(writes.locator("li")).containsText(new Pattern[] {Pattern.compile("m1: \\d")});
@@ -270,7 +272,7 @@ class PageIT {
   @Test
   void showsSpaceAndLoad() {
     tab.link("Space").click();
-    assertThat(tab.row("Largest keys", "/odd/large")).containsText("1 MiB");
+    assertThat(tab.row("Largest keys", "/odd/large")).containsText("1.05 MB");
     assertThat(tab.row("Prefixes", "/jobs/")).containsText(Integer.toString(JOBS));
     tab.page.locator(".treemap a:has-text('/odd/')").click();
     assertThat(tab.row("Largest keys", "/jobs/")).hasCount(0);
@@ -291,9 +293,11 @@ class PageIT {
   @Test
   void worksByKeyboard() {
     store.put("/typed/key", "before");
-    tab.open("keys");
+    tab.shows("Members");
+    tab.press("/");
     assertThat(tab.item("typed/")).isVisible();
-    tab.press("/", "Tab", "Tab", "Tab", "Tab");
+    assertThat(tab.find(AriaRole.SEARCHBOX, "Search keys")).isFocused();
+    tab.press("Tab", "Tab", "Tab", "Tab");
     assertThat(tab.item("/")).isFocused();
     tab.press("ArrowDown", "ArrowRight");
     assertThat(tab.item("config")).isVisible();
@@ -315,6 +319,7 @@ class PageIT {
     assertThat(valueOf("/typed/key")).isEqualTo("before");
     tab.press("Enter");
     tab.shows("The key does not exist");
+    assertThat(tab.link("Value")).isFocused();
   }
 
   @Test
@@ -628,8 +633,8 @@ class PageIT {
     tab.shows("Permission denied");
     tab.link("Keys").click();
     tab.shows("Enter a prefix that this user may read");
-    tab.find(AriaRole.TEXTBOX, "Only under the prefix").fill("/app/");
-    tab.press("Enter");
+    tab.link("/app/").click();
+    assertThat(tab.find(AriaRole.TEXTBOX, "Only under the prefix")).hasValue("/app/");
     tab.item("config").click();
     assertThat(tab.value()).containsText("replicas");
   }
