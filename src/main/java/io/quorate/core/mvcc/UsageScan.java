@@ -1,5 +1,6 @@
 package io.quorate.core.mvcc;
 
+import io.quorate.base.BytePattern;
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.SpaceUsage.Group;
 import java.util.ArrayDeque;

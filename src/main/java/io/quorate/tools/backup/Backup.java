@@ -4,7 +4,7 @@ import io.quorate.client.Maintenance;
 import io.quorate.core.auth.AuthCodec;
 import io.quorate.core.auth.AuthState;
 import io.quorate.core.mvcc.Fingerprint;
-import io.quorate.core.mvcc.TimeMark;
+import io.quorate.core.mvcc.RevisionTimes.TimeMark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Clock;

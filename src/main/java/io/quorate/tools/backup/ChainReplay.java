@@ -8,7 +8,7 @@ import io.quorate.core.mvcc.HistoryProof;
 import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.RevisionTimes;
-import io.quorate.core.mvcc.TimeMark;
+import io.quorate.core.mvcc.RevisionTimes.TimeMark;
 import io.quorate.node.store.RestoredHistory;
 import java.io.IOException;
 import java.util.ArrayDeque;

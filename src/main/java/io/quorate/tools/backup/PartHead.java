@@ -6,7 +6,7 @@ import io.quorate.base.Bytes;
 import io.quorate.core.auth.AuthCodec;
 import io.quorate.core.auth.AuthState;
 import io.quorate.core.mvcc.Fingerprint;
-import io.quorate.core.mvcc.TimeMark;
+import io.quorate.core.mvcc.RevisionTimes.TimeMark;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 package io.quorate.tools.backup;
 
-import io.quorate.core.mvcc.TimeMark;
+import io.quorate.core.mvcc.RevisionTimes.TimeMark;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Comparator;

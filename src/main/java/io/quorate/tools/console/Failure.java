@@ -2,6 +2,7 @@ package io.quorate.tools.console;
 
 import io.quorate.base.EtcdError;
 import io.quorate.client.ClientException;
+import io.quorate.tools.inspect.BadPointException;
 import java.util.Locale;
 
 /** Why a request of the page has no result. */
@@ -63,6 +64,9 @@ final class Failure extends RuntimeException {
       return failure;
     }
     String message = String.valueOf(cause.getMessage());
+    if (cause instanceof BadPointException) {
+      return new Failure(Code.FAILED, message);
+    }
     if (cause instanceof ClientException.Refused refused) {
       return new Failure(codeOf(refused), message);
     }

@@ -28,7 +28,9 @@ final class Json {
             .integer("createRevision", key.getCreateRevision())
             .integer("modRevision", key.getModRevision())
             .integer("version", key.getVersion())
-            .id("lease", key.getLease());
+            .id("lease", key.getLease())
+            .flag("deleted", key.getDeleted())
+            .time(key.getUnixSeconds());
     return key.getValueBytes() < 0 ? json : json.integer("size", key.getValueBytes());
   }
 
@@ -88,6 +90,11 @@ final class Json {
 
   Json integer(String name, long value) {
     return put(name, Long.toString(value));
+  }
+
+  /** Adds the time of a revision in milliseconds, unless it is unknown. */
+  Json time(long unixSeconds) {
+    return unixSeconds == 0 ? this : integer("time", unixSeconds * 1000);
   }
 
   Json id(String name, long id) {

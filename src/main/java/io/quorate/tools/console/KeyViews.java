@@ -29,6 +29,7 @@ final class KeyViews {
         ChildrenRequest.newBuilder()
             .setPrefix(prefix)
             .setSeparator(request.bytes("separator"))
+            .setWithDeleted(request.isSet("deleted"))
             .setFrom(request.bytes("from"))
             .setLimit(request.limit(KEYS, ROWS_MAX));
     ChildrenResponse page = keys.children(asked.build());
@@ -49,6 +50,7 @@ final class KeyViews {
             .setPrefix(request.bytes("prefix"))
             .setPart(request.bytes("part"))
             .setIgnoreCase(!request.isSet("matchCase"))
+            .setWithDeleted(request.isSet("deleted"))
             .setFrom(request.bytes("from"))
             .setLimit(request.limit(KEYS, ROWS_MAX));
     SearchResponse page = keys.search(asked.build());
@@ -132,6 +134,8 @@ final class KeyViews {
   }
 
   private static Json change(KeyChange change) {
-    return Json.of(change.getKv(), change.getValueBytes()).flag("deleted", change.getDeleted());
+    return Json.of(change.getKv(), change.getValueBytes())
+        .flag("deleted", change.getDeleted())
+        .time(change.getUnixSeconds());
   }
 }

@@ -43,6 +43,7 @@ final class Routes implements HttpHandler {
     this.monitor = monitor;
     LoadViews load = new LoadViews(monitor, workers);
     Checkups checkups = new Checkups(workers);
+    Reverts reverts = new Reverts(monitor);
     Upkeep upkeep = new Upkeep(monitor);
     add(Kind.READ, "session", (cluster, request) -> login.session());
     add(Kind.LOGIN, "login", (cluster, request) -> login.logIn(request));
@@ -67,6 +68,8 @@ final class Routes implements HttpHandler {
     add(Kind.LINEARIZABLE, "lease", LeaseViews::one);
     add(Kind.LINEARIZABLE, "access", (cluster, request) -> AccessView.of(cluster.any()));
     add(Kind.LINEARIZABLE, "rights", (cluster, request) -> AccessView.own(cluster));
+    add(Kind.LINEARIZABLE, "revert-preview", reverts::preview);
+    add(Kind.WRITE, "revert", reverts::apply);
     add(Kind.WRITE, "put", KeyWrites::put);
     add(Kind.WRITE, "delete", KeyWrites::delete);
     add(Kind.WRITE, "restore", KeyWrites::restore);

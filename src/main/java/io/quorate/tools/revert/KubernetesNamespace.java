@@ -47,8 +47,13 @@ public record KubernetesNamespace(String root, String name) {
           "services/specs",
           "jobs",
           "replicasets",
-          "controllers",
-          "pods");
+          "controllers");
+
+  /**
+   * These form a second stage. If the garbage collector sees an object before its owner, it checks
+   * the owner's owner, remembers that one's UID as deleted, and deletes the owner.
+   */
+  private static final List<String> LAST = List.of("pods", "endpointslices", "controllerrevisions");
 
   /** Checks the name, and completes the root. */
   public KubernetesNamespace {
@@ -64,12 +69,12 @@ public record KubernetesNamespace(String root, String name) {
   }
 
   /**
-   * The namespace, and its objects in either state without the events, in the order in which to
+   * The namespace, and its objects in either state without the events, in the stages in which to
    * write them. Reads all keys below the root.
    *
    * @throws BadPointException if the namespace controller would delete them again
    */
-  public List<Interval> keys(KeyState past, KeyState present, boolean isExact) {
+  public List<List<Interval>> stages(KeyState past, KeyState present, boolean isExact) {
     check(past, present, isExact);
     Set<String> resources = new TreeSet<>();
     for (KeyState state : List.of(past, present)) {
@@ -83,11 +88,15 @@ public record KubernetesNamespace(String root, String name) {
                 });
       }
     }
-    List<Interval> keys = new ArrayList<>(List.of(key()));
+    List<Interval> first = new ArrayList<>(List.of(key()));
+    List<Interval> last = new ArrayList<>();
     resources.stream()
         .sorted(Comparator.comparingInt(KubernetesNamespace::rank))
-        .forEach(resource -> keys.add(Interval.prefix(root + resource + "/" + name + "/")));
-    return keys;
+        .forEach(
+            resource ->
+                (LAST.contains(resource) ? last : first)
+                    .add(Interval.prefix(root + resource + "/" + name + "/")));
+    return List.of(first, last);
   }
 
   private void check(KeyState past, KeyState present, boolean isExact) {

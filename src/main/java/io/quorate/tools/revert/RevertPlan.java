@@ -24,28 +24,41 @@ public final class RevertPlan {
   private final Client client;
   private final KeyState past;
   private final KeyState present;
-  private final List<Interval> keys;
+  private final List<List<Interval>> stages;
   private final boolean isExact;
   private final Map<Long, Boolean> livingLeases = new HashMap<>();
 
   /**
    * A plan that writes nothing by itself.
    *
-   * @param keys disjoint intervals, in the order in which they are to be written
+   * @param stages disjoint intervals, in the order in which they are to be written. Watchers get
+   *     time to see each stage before the next
    * @param isExact whether keys that were changed or created since are reverted, too
    */
   public RevertPlan(
-      Client client, KeyState past, KeyState present, List<Interval> keys, boolean isExact) {
+      Client client,
+      KeyState past,
+      KeyState present,
+      List<List<Interval>> stages,
+      boolean isExact) {
     this.client = client;
     this.past = past;
     this.present = present;
-    this.keys = List.copyOf(keys);
+    this.stages = List.copyOf(stages);
     this.isExact = isExact;
   }
 
   /** Passes a step for each key that differs to {@code steps}. Blocks. */
   public void forEach(Consumer<Step> steps) {
-    for (Interval interval : keys) {
+    stages.forEach(stage -> forEach(stage, steps));
+  }
+
+  List<List<Interval>> stages() {
+    return stages;
+  }
+
+  void forEach(List<Interval> stage, Consumer<Step> steps) {
+    for (Interval interval : stage) {
       try (Stream<KeyValue> then = past.read(interval, Range.Parts.ALL);
           Stream<KeyValue> now = present.read(interval, Range.Parts.ALL)) {
         join(then.iterator(), now.iterator(), steps);

@@ -31,6 +31,8 @@ public final class RevertWriter {
   /** Two thirds of the default of {@code --max-request-bytes}. */
   private static final int BATCH_BYTES_MAX = 1 << 20;
 
+  private static final Duration STAGE_PAUSE = Duration.ofSeconds(2);
+
   /** What a guard and a write take in a request, besides the key and the value. */
   private static final int STEP_OVERHEAD_BYTES = 64;
 
@@ -71,8 +73,13 @@ public final class RevertWriter {
 
   /** Executes {@code plan}. Blocks; after a {@link ClientException} a part may be written. */
   public void run(RevertPlan plan) {
-    plan.forEach(this::add);
-    flush();
+    for (List<Interval> stage : plan.stages()) {
+      if (span().isPresent()) {
+        Retries.pause(STAGE_PAUSE);
+      }
+      plan.forEach(stage, this::add);
+      flush();
+    }
   }
 
   /** The revisions that this and interrupted earlier runs have written; empty if none has. */

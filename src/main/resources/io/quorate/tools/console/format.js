@@ -35,6 +35,10 @@ export const seconds = known((value) => {
 
 export const clock = (unixMillis) => new Date(Number(unixMillis)).toLocaleTimeString('en-GB');
 
+/** The local date and time of a revision, in a form that a revert accepts. */
+export const moment = (unixMillis) =>
+  (unixMillis == null ? 'unknown' : new Date(Number(unixMillis)).toLocaleString('sv-SE'));
+
 /** Turns an error message into a sentence. */
 export const sentence = (text) =>
   text.replace(/^(?!etcd )[a-z](?=[a-z]* )/, (first) => first.toUpperCase()).replace(/\.?$/, '.');

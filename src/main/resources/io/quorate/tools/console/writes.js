@@ -15,7 +15,7 @@ export const mayWriteKeys = () => mayWrite() && !leaderless.get();
 
 /**
  * Asks, and posts `body` and the dialog's fields to `path`. The request has a `title`, a `text` and
- * the label `action`, and may have `danger`, `onDone()` and `onConflict(answer)`.
+ * the label `action`, and may have `danger`, `onDone(answer)` and `onConflict(answer)`.
  */
 export function ask(request) {
   notice.set(null);
@@ -57,10 +57,10 @@ function Dialog({ request }) {
   async function write(fields) {
     setState({ busy: true });
     try {
-      const { message } = await post(request.path, { ...request.body, ...fields });
+      const answer = await post(request.path, { ...request.body, ...fields });
       close();
-      notice.set(message);
-      request.onDone?.();
+      notice.set(answer.message);
+      request.onDone?.(answer);
     } catch (error) {
       if (error.code === 'conflict' && request.onConflict) {
         close();

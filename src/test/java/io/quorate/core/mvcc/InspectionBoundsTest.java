@@ -2,6 +2,7 @@ package io.quorate.core.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.base.BytePattern;
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.SpaceUsage.Group;
 import org.junit.jupiter.api.Test;

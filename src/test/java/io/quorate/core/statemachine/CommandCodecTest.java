@@ -89,6 +89,7 @@ class CommandCodecTest {
     all.put("downgrade", new StateMachineCommand.SetDowngrade(Optional.of(target)));
     all.put("downgrade-end", new StateMachineCommand.SetDowngrade(Optional.empty()));
     all.put("login", new StateMachineCommand.Login("u", "abc"));
+    all.put("time", new StateMachineCommand.SetTime(300));
     authChanges()
         .forEach((name, change) -> all.put(name, new StateMachineCommand.ChangeAuth(change)));
     return all;
@@ -281,11 +282,11 @@ class CommandCodecTest {
     assertThat(StoreMeta.decode(meta.encode(true, false, false))).isEqualTo(meta);
     assertThat(StoreMeta.decode(meta.encode(false, true, false))).isEqualTo(meta);
     byte[] later = meta.encode(true, false, false).toArray();
-    later[0] = 5;
+    later[0] = 6;
     assertThatThrownBy(() -> StoreMeta.decode(Bytes.wrap(later)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
-            "store format 5, but this version only knows formats up to 4; Quorate 0.1.0"
+            "store format 6, but this version only knows formats up to 5; Quorate 0.2.0"
                 + " reads it");
   }
 

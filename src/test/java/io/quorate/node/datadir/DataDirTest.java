@@ -263,7 +263,7 @@ class DataDirTest {
     assertThat(file).content().startsWith("format=1\ncluster-id=");
     try (DataDir dataDir = DataDir.open(dir)) {
       dataDir.raiseFormat(2);
-      assertThat(file).content().startsWith("format=2\nreader=0.1.0\ncluster-id=");
+      assertThat(file).content().startsWith("format=2\nreader=0.2.0\ncluster-id=");
       dataDir.raiseFormat(1);
       dataDir.initialize(new DataDir.Owner(A, List.of()));
       assertThat(file).content().startsWith("format=2\n");

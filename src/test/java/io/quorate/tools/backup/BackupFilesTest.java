@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.auth.AuthState;
 import io.quorate.core.mvcc.Fingerprint;
-import io.quorate.core.mvcc.TimeMark;
+import io.quorate.core.mvcc.RevisionTimes.TimeMark;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -60,6 +60,35 @@ class KeyRoutesTest extends StoreFixture {
   }
 
   @Test
+  void revertsWhatThePreviewHasShown() {
+    put("/r/1", "old");
+    long then = put("/r/2", "old");
+    get(client.delete("/r/1"));
+    put("/r/2", "bad");
+    JsonNode tree = api.get("tree", "prefix", b64("/r/"), "deleted", 1);
+    assertThat(texts(tree.get("children"), "/deleted")).containsExactly("true", "false");
+    assertThat(tree.at("/children/0/time").asLong()).isPositive();
+
+    JsonNode plan = api.get("revert-preview", "prefix", b64("/r/"), "point", then, "exact", 1);
+    assertThat(texts(plan.get("steps"), "/action")).containsExactly("restore", "overwrite");
+    put("/r/2", "new");
+    JsonNode done =
+        api.post(
+            "revert",
+            "prefix",
+            b64("/r/"),
+            "revision",
+            then,
+            "since",
+            plan.get("since"),
+            "exact",
+            1);
+    assertThat(done.get("message").asText()).contains("written: 1; written since the preview: 1");
+    assertThat(stored("/r/1").valueText()).isEqualTo("old");
+    assertThat(stored("/r/2").valueText()).isEqualTo("new");
+  }
+
+  @Test
   void pagesThroughTheTreeAndTheSearch() {
     List.of("/a/1", "/a/2", "/b", "/c/Deep/x", "other").forEach(key -> put(key, "v"));
     JsonNode first = api.get("tree", "prefix", b64("/"), "limit", 2);

@@ -278,9 +278,9 @@ class RevertTest {
             "/k/deployments/shop/web",
             "/k/services/specs/shop/web",
             "/k/replicasets/shop/web-1",
-            "/k/pods/shop/web-1-a",
             "/k/secrets/shop/s",
-            "/k/services/endpoints/shop/web");
+            "/k/services/endpoints/shop/web",
+            "/k/pods/shop/web-1-a");
     inside.forEach(key -> put(key + "={}"));
     long then =
         put(
@@ -302,7 +302,9 @@ class RevertTest {
     assertThat(ok(command + then + " --yes").out().lines().takeWhile(line -> !line.isEmpty()))
         .map(line -> line.substring(line.indexOf('/')))
         .isEqualTo(inside);
-    assertThat(read("/k/")).hasSameSizeAs(inside);
+    assertThat(read("/k/"))
+        .hasSameSizeAs(inside)
+        .allMatch(kv -> kv.modRevision() == gone + (kv.keyText().contains("/pods/") ? 2 : 1));
   }
 
   @Test

@@ -106,6 +106,12 @@ class InspectorTest extends StoreFixture {
     return List.of(new Inspector(channel), new Inspector(older));
   }
 
+  private static List<KeyChange> withoutTimes(HistoryResponse page) {
+    return page.getChangesList().stream()
+        .map(c -> c.toBuilder().clearUnixSeconds().build())
+        .toList();
+  }
+
   static IntStream seeds() {
     return IntStream.range(0, Scale.of(1, 30));
   }
@@ -161,7 +167,7 @@ class InspectorTest extends StoreFixture {
     for (String key : List.of("k", "never")) {
       HistoryRequest request = HistoryRequest.newBuilder().setKey(bytes(key)).build();
       HistoryResponse page = inspectors().get(1).history(request);
-      assertThat(page.getChangesList()).isEqualTo(changesUpTo(key, 0));
+      assertThat(withoutTimes(page)).isEqualTo(changesUpTo(key, 0));
       assertThat(page.getNext()).isZero();
       assertThat(page.getCompactRevision()).as("not why the history ends").isZero();
     }
@@ -301,7 +307,7 @@ class InspectorTest extends StoreFixture {
         HistoryResponse page = inspector.history(request.build());
         assertThat(page.getChangesCount()).isLessThanOrEqualTo(limit);
         assertThat(page.getCompactRevision()).isEqualTo(compacted);
-        all.addAll(page.getChangesList());
+        all.addAll(withoutTimes(page));
         request.setRevision(page.getNext());
       } while (request.getRevision() != 0);
       assertThat(all).as("%s from %s", request, at).isEqualTo(expected);
@@ -311,7 +317,8 @@ class InspectorTest extends StoreFixture {
   /** Fills in the size of the value if it is unknown. */
   private KeySummary sized(KeySummary key) {
     long size = changesUpTo(text(key.getKey()), key.getModRevision()).get(0).getValueBytes();
-    return key.getValueBytes() == -1 ? key.toBuilder().setValueBytes(size).build() : key;
+    KeySummary.Builder timeless = key.toBuilder().clearUnixSeconds();
+    return (key.getValueBytes() == -1 ? timeless.setValueBytes(size) : timeless).build();
   }
 
   private List<KeyChange> changesUpTo(String key, long at) {

@@ -145,7 +145,8 @@ public final class RevertCommand {
             ? new KeyState.InHistory(client, flags.number("unchanged-since"))
             : KeyState.InHistory.present(client, keys);
     boolean isExact = flags.isSet("exact");
-    List<Interval> all = namespace.map(it -> it.keys(past, present, isExact)).orElse(List.of(keys));
+    List<List<Interval>> all =
+        namespace.map(it -> it.stages(past, present, isExact)).orElse(List.of(List.of(keys)));
     RevertPlan plan = new RevertPlan(client, past, present, all, isExact);
     plan.forEach(output::planned);
     long writes = output.endPreview(past.revision(), present.revision());

@@ -1,7 +1,7 @@
 import { html } from '/lib/preact.js';
 import { useGet } from '/api.js';
 import { b64, raw } from '/bytes.js';
-import { size } from '/format.js';
+import { moment, size } from '/format.js';
 import { go, hrefWith } from '/route.js';
 import { Badge, Empty, Loaded, Note, Table } from '/ui.js';
 import { Difference } from '/views/value.js';
@@ -42,6 +42,7 @@ function Change({ change, newest, from, to, link }) {
       <th scope="row">
         ${change.deleted ? revision : html`<a href=${link(revision)}>${revision}</a>`}
       </th>
+      <td class="nowrap">${moment(change.time)}</td>
       <td class="nowrap">
         ${change.deleted ? html`<${Badge} tone="bad">deleted<//>` : `version ${change.version}`}
         ${isNewest && !change.deleted && html` <${Badge} tone="accent">current<//>`}
@@ -58,7 +59,7 @@ function Change({ change, newest, from, to, link }) {
 function Changes({ page, newest, params, link, ...secret }) {
   const { changes, next, compactRevision } = page;
   const { from = changes[1]?.modRevision ?? next, to = changes[0]?.modRevision } = params;
-  const columns = ['From', 'To', 'Revision', 'Change', '>Size'];
+  const columns = ['From', 'To', 'Revision', 'Time', 'Change', '>Size'];
   const turn = (before) => hrefWith({ before, from: null, to: null });
   return html`
     ${changes.length
@@ -74,7 +75,6 @@ function Changes({ page, newest, params, link, ...secret }) {
     <${Note}>
       History ends at the last compaction${Number(compactRevision) > 0
         && `, at revision ${compactRevision}`}.
-      ${' '}Revisions have no time.
       ${params.before && html` <a href=${turn(null)}>Newest changes</a>`}
       ${next && html` <a href=${turn(next)}>Older changes</a>`}
     <//>

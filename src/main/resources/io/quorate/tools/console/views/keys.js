@@ -19,7 +19,7 @@ addEventListener('keydown', (event) => {
   else go(href('keys'));
 });
 
-function Filter({ root, separator, search }) {
+function Filter({ root, separator, search, deleted }) {
   const field = useRef();
   useEffect(() => {
     if (wantsSearch) field.current.select();
@@ -46,6 +46,11 @@ function Filter({ root, separator, search }) {
       <button>Search</button>
       <input name="root" aria-label="Only under the prefix" placeholder="Only under a prefix" />
       <input name="separator" aria-label="Separator" title="What separates the levels" />
+      <label class="check">
+        <input type="checkbox" checked=${deleted}
+          onChange=${() => go(hrefWith({ deleted: deleted ? null : '1' }))} />
+        Show deleted keys
+      </label>
     </form>`;
 }
 
@@ -55,9 +60,10 @@ export function Keys({ params }) {
   const prefix = params.prefix ?? root;
   const link = (target) =>
     href('keys', {
-      ...target, root: params.root, search: params.search, separator: params.separator
+      ...target, root: params.root, search: params.search, separator: params.separator,
+      deleted: params.deleted,
     });
-  const filter = { root, separator, search };
+  const filter = { root, separator, search, deleted: Boolean(params.deleted) };
   const staleFrom = leaderless.use()?.from;
   return html`
     ${staleFrom && html`
@@ -72,7 +78,8 @@ export function Keys({ params }) {
         <${Filter} ...${filter} />
         <${Tree} key=${JSON.stringify(filter)} ...${filter}
           selected=${key ? { kind: 'key', bytes: key } : { kind: 'prefix', bytes: prefix }}
-          onSelect=${(row) => go(link({ [row.kind]: row.bytes }))} />
+          onSelect=${(row) =>
+            go(link({ [row.kind]: row.bytes, tab: row.deleted ? 'history' : null }))} />
       </section>
       <section class="card detail" aria-label="Selection">
         ${key

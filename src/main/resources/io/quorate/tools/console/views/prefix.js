@@ -2,11 +2,12 @@
 import { html, useRef, useState } from '/lib/preact.js';
 import { changes, useGet } from '/api.js';
 import { b64, raw, shown } from '/bytes.js';
-import { count, size } from '/format.js';
+import { count, moment, size } from '/format.js';
 import { go, href, hrefWith } from '/route.js';
-import { Empty, LeaseLink, Loaded, Note, Path, Reload, Table } from '/ui.js';
+import { Badge, Empty, LeaseLink, Loaded, Note, Path, Reload, Table } from '/ui.js';
 import { Editor } from '/views/editor.js';
 import { Live } from '/views/live.js';
+import { Revert } from '/views/revert.js';
 import { mayWriteKeys } from '/writes.js';
 
 /** A prefix with more keys is scanned, and counted again, only on request. */
@@ -17,6 +18,7 @@ const COLUMNS = {
   '>Size': (row) => Number(row.size ?? 0),
   '>Version': (row) => BigInt(row.version),
   '>Changed at': (row) => BigInt(row.modRevision),
+  Time: (row) => BigInt(row.modRevision),
   Lease: (row) => row.lease,
 };
 
@@ -33,8 +35,9 @@ function ScannedSize({ prefix }) {
 
 /** Any reader can add up a single page. More keys need a scan. */
 function Size({ page, prefix, space }) {
-  if (page.keys.length === Number(page.count) && page.keys.every((row) => row.size != null)) {
-    return size(page.keys.reduce((sum, row) => sum + raw(row.key).length + Number(row.size), 0));
+  const keys = page.keys.filter((row) => !row.deleted);
+  if (keys.length === Number(page.count) && keys.every((row) => row.size != null)) {
+    return size(keys.reduce((sum, row) => sum + raw(row.key).length + Number(row.size), 0));
   }
   return page.count > CHEAP_KEYS_MAX
     ? html`<a href=${space}>Scan</a>`
@@ -56,11 +59,22 @@ function Rows({ keys, prefix, link }) {
       ${sorted.map(([, row]) => html`
         <tr key=${row.key.b64}>
           <td class="mono clip">
-            <a href=${link({ key: raw(row.key) })} title=${row.key.text}>${name(row.key)}</a>
+            <a href=${link({ key: raw(row.key), tab: row.deleted ? 'history' : null })}
+              title=${row.key.text}>${name(row.key)}</a>
           </td>
-          <td class="number">${size(row.size)}</td>
-          <td class="number">${count(row.version)}</td>
+          ${row.deleted
+            ? html`
+              <td colspan="2" class="number nowrap">
+                <${Badge} tone="bad">deleted<//>${' '}
+                <a href=${hrefWith({ point: String(BigInt(row.modRevision) - 1n), since: null })}>
+                  Preview undo
+                </a>
+              </td>`
+            : html`
+              <td class="number">${size(row.size)}</td>
+              <td class="number">${count(row.version)}</td>`}
           <td class="number">${row.modRevision}</td>
+          <td class="nowrap">${moment(row.time)}</td>
           <td>${row.lease !== '0' && html`<${LeaseLink} id=${row.lease} />`}</td>
         </tr>`)}
     <//>`;
@@ -71,7 +85,8 @@ function Contents({ prefix, params, link, space }) {
   const latest = changes.use().count;
   const read = useRef({ version: latest }).current;
   if (read.follows) read.version = latest;
-  const result = useGet('prefix', { prefix: b64(prefix), from }, { version: read.version });
+  const asked = { prefix: b64(prefix), from, deleted: Boolean(params.deleted) };
+  const result = useGet('prefix', asked, { version: read.version });
   read.follows = result.data?.count <= CHEAP_KEYS_MAX;
   return html`
     <${Loaded} result=${result}>
@@ -100,6 +115,7 @@ const Changes = ({ prefix, link }) =>
 /** A title, and a component that gets the properties of Prefix. */
 const SECTIONS = [
   ['Contents', Contents],
+  ['Revert', Revert],
   ['Recent changes', Changes],
 ];
 

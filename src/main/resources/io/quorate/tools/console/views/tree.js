@@ -15,7 +15,8 @@ function entry(child) {
   const bytes = raw(child.prefix ?? child.key);
   const kind = child.prefix ? 'prefix' : 'key';
   // A match has no name, and a key that equals its prefix has an empty one.
-  return { id: kind + bytes, kind, bytes, name: child.name || child.key.text, size: child.size };
+  const name = child.name || child.key.text;
+  return { id: kind + bytes, kind, bytes, name, size: child.size, deleted: child.deleted };
 }
 
 /** Appends pages to a level until it has `wanted` entries. */
@@ -34,7 +35,7 @@ async function extend(level, wanted, readPage) {
 }
 
 /** Returns the levels by prefix, and functions that read one anew and that read more of it. */
-function useLevels({ separator, search }) {
+function useLevels({ separator, search, deleted }) {
   const NONE = { entries: [], scanned: 0 };
   const levels = useRef(new Map()).current;
   const [, rendered] = useState();
@@ -42,9 +43,10 @@ function useLevels({ separator, search }) {
   useEffect(() => () => abort.abort(), []);
 
   async function read(prefix, start, wanted) {
-    const readPage = (from) => (search
-      ? get('search', { prefix: b64(prefix), part: b64(search), from }, abort.signal)
-      : get('tree', { prefix: b64(prefix), separator: b64(separator), from }, abort.signal));
+    const readPage = (from) => get(search ? 'search' : 'tree', {
+      prefix: b64(prefix), from, deleted,
+      ...(search ? { part: b64(search) } : { separator: b64(separator) }),
+    }, abort.signal);
     const when = { age: generation.get(), changed: changes.get().count };
     const pending = { ...(levels.get(prefix) ?? NONE), loading: true, ...when };
     levels.set(prefix, pending);
@@ -86,8 +88,8 @@ const Row = ({ row, selected, focusable, onClick, onFocus }) => html`
       aria-posinset=${row.position} aria-setsize=${row.siblings} aria-selected=${selected}
       aria-label=${row.name} onClick=${onClick} onFocus=${onFocus}>
     ${row.kind === 'prefix' ? html`<${Icon} name="chevron" />` : html`<i class="icon" />`}
-    <span class="name">${row.name}</span>
-    ${row.size != null && html`<small>${size(row.size)}</small>`}
+    <span class="name">${row.deleted ? html`<del>${row.name}</del>` : row.name}</span>
+    ${row.size != null && html`<small>${row.deleted ? 'deleted' : size(row.size)}</small>`}
   </div>`;
 
 /** Returns a function of rows, position and typed character that finds the next such row. */
@@ -163,9 +165,9 @@ function Readable() {
     ${readable.map((each) => html`<br /><a class="mono" href=${link(each)}>${each.key.text}</a>`)}`;
 }
 
-/** `selected` is {kind, bytes}. A change of root, separator or search needs a new component. */
-export function Tree({ root, separator, search, selected, onSelect }) {
-  const [levels, readAnew, readMore] = useLevels({ separator, search });
+/** `selected` is {kind, bytes}. A change of the other properties needs a new component. */
+export function Tree({ root, separator, search, deleted, selected, onSelect }) {
+  const [levels, readAnew, readMore] = useLevels({ separator, search, deleted });
   const [chosen, setChosen] = useState(new Map());
   const clicked = useRef();
   const selectedId = selected && selected.kind + selected.bytes;

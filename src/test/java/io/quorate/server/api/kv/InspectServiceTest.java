@@ -92,13 +92,16 @@ class InspectServiceTest {
     var header = response.getDescriptorForType().findFieldByName("header");
     assertThat(response.getField(header).toString()).contains("revision: 7");
     Message body = response.clearField(header).build();
-    assertThat(body).isEqualTo(TextFormat.parse(expected, body.getClass()));
+    String text = body.toString().replaceAll("unix_seconds: [0-9]+", "unix_seconds: 1");
+    assertThat(TextFormat.parse(text, body.getClass()))
+        .isEqualTo(TextFormat.parse(expected, body.getClass()));
   }
 
   @Test
   void listsAndSearchesInPages() throws IOException {
     String name =
-        "{key: '/app/Name' create_revision: 4 mod_revision: 5 version: 2 lease: 9 value_bytes: 4}";
+        "{key: '/app/Name' create_revision: 4 mod_revision: 5 version: 2 lease: 9 value_bytes: 4"
+            + " unix_seconds: 1}";
     assertIs(
         ChildrenResponse.parseFrom(ask("Children", "prefix: '/app/' limit: 1")).toBuilder(),
         "children {key " + name + "} next: '/app/jobs/1'");
@@ -123,8 +126,11 @@ class InspectServiceTest {
             ask("History", "key: '/app/Name' revision: 4 limit: 2 keys_only: true"))
             .toBuilder(),
         """
-        changes {kv {key: '/app/Name' create_revision: 4 mod_revision: 4 version: 1} value_bytes: 5}
-        changes {kv {key: '/app/Name' mod_revision: 3} deleted: true}
+        changes {
+          kv {key: '/app/Name' create_revision: 4 mod_revision: 4 version: 1}
+          value_bytes: 5 unix_seconds: 1
+        }
+        changes {kv {key: '/app/Name' mod_revision: 3} deleted: true unix_seconds: 1}
         next: 2
         """);
     etcd("KV/Compact", "revision: 6");

@@ -14,6 +14,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Auth;
 import io.quorate.client.Client;
+import io.quorate.client.Delete;
 import io.quorate.client.Interval;
 import io.quorate.client.Put;
 import io.quorate.client.blocking.BlockingClient;
@@ -179,7 +180,7 @@ class PageIT {
     assertThat(tab.value()).containsText("7b 22");
     tab.link("History").click();
     tab.shows("History ends at the last compaction");
-    tab.shows("Revisions have no time");
+    assertThat(tab.page.locator(".changes")).containsText(Pattern.compile("unknown|\\d\\d:\\d\\d"));
     tab.page.reload();
     assertThat(tab.page.locator(".diff .removed")).containsText("\"replicas\": 2");
     assertThat(tab.page.locator(".diff .added")).containsText("\"replicas\": 3");
@@ -297,7 +298,7 @@ class PageIT {
     tab.press("/");
     assertThat(tab.item("typed/")).isVisible();
     assertThat(tab.find(AriaRole.SEARCHBOX, "Search keys")).isFocused();
-    tab.press("Tab", "Tab", "Tab", "Tab");
+    tab.press("Tab", "Tab", "Tab", "Tab", "Tab");
     assertThat(tab.item("/")).isFocused();
     tab.press("ArrowDown", "ArrowRight");
     assertThat(tab.item("config")).isVisible();
@@ -383,6 +384,31 @@ class PageIT {
     assertThat(tab.page.locator("dialog .added")).containsText(MARKUP);
     assertThat(tab.page.locator("dialog .banner"))
         .containsText(new String[] {"was a JSON object", "bypasses the API server"});
+  }
+
+  @Test
+  void findsDeletedKeysRevertsTheirPrefixAndUndoesThat() {
+    store.put("/lost/" + MARKUP.replace('/', '|'), "old");
+    store.put("/lost/b", "old");
+    store.delete(Delete.of(Interval.prefix("/lost/")));
+    store.put("/lost/b", "hotfix");
+    tab.open("keys?prefix=/lost/");
+    tab.find(AriaRole.CHECKBOX, "Show deleted keys").check();
+    tab.link("Preview undo").click();
+    tab.shows("1 key: changed since");
+
+    tab.page.getByText("Revert to revision").click();
+    tab.confirm("Revert", "keys written: 1");
+    assertThat(valueOf("/lost/" + MARKUP.replace('/', '|'))).isEqualTo("old");
+    assertThat(valueOf("/lost/b")).isEqualTo("hotfix");
+
+    tab.link("Preview undoing the revert").click();
+    tab.page.getByText("Revert to revision").click();
+    tab.confirm("Revert", "keys written: 1");
+    tab.find(AriaRole.TEXTBOX, "Time or revision").fill("2226-01-01 10:00");
+    tab.press("Enter");
+    tab.shows("is in the future");
+    assertThat(store.count(Interval.prefix("/lost/"))).isEqualTo(1);
   }
 
   @Test

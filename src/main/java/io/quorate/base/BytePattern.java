@@ -1,14 +1,12 @@
-package io.quorate.core.mvcc;
-
-import io.quorate.base.Bytes;
+package io.quorate.base;
 
 /**
  * Finds bytes in keys. A client chooses both, and each may have a megabyte, so this takes linear
  * time, by the algorithm of Knuth, Morris and Pratt. Immutable.
  */
-final class BytePattern {
+public final class BytePattern {
   /** The result of a search that finds nothing. */
-  static final int ABSENT = -1;
+  public static final int ABSENT = -1;
 
   private final Bytes pattern;
   private final boolean ignoresCase;
@@ -18,7 +16,7 @@ final class BytePattern {
   /**
    * @param ignoresCase whether ASCII letters match in either case
    */
-  BytePattern(Bytes pattern, boolean ignoresCase) {
+  public BytePattern(Bytes pattern, boolean ignoresCase) {
     this.pattern = pattern;
     this.ignoresCase = ignoresCase;
     this.fallback = new int[pattern.size() + 1];
@@ -28,7 +26,7 @@ final class BytePattern {
   }
 
   /** The index after the first match that begins at {@code from} or later, or {@link #ABSENT}. */
-  int endIn(Bytes key, int from) {
+  public int endIn(Bytes key, int from) {
     int at = from;
     for (int matched = 0; matched < pattern.size(); at++) {
       if (at >= key.size()) {

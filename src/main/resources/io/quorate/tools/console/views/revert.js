@@ -1,0 +1,104 @@
+// Puts a prefix back as it was. The address holds the question, so a preview has a link.
+import { html, useState } from '/lib/preact.js';
+import { useGet } from '/api.js';
+import { b64, raw, shown, typed } from '/bytes.js';
+import { count, plural } from '/format.js';
+import { go, hrefWith } from '/route.js';
+import { Badge, Empty, Loaded, Note, Table, submit } from '/ui.js';
+import { Bypass, ask, mayWriteKeys } from '/writes.js';
+
+const COMPACTED = html`For an earlier state, use <code>quorate ctl revert --backup</code>.`;
+
+const Action = ({ step }) =>
+  html`<${Badge} tone=${step.writes ? 'accent' : ''}>${step.action}<//>`;
+
+const Counts = ({ counts }) => html`
+  <ul class="counts">
+    ${counts.map((each) => html`
+      <li><${Action} step=${each} /> ${plural(each.keys, 'key')}: ${each.reason}</li>`)}
+  </ul>`;
+
+function Plan({ plan, prefix, exact, link, onDone }) {
+  const { revision, since, counts, steps, writes } = plan;
+  if (!steps.length) return html`<${Empty} title="No key differs from revision ${revision}" />`;
+  const apply = () => ask({
+    title: `Write ${plural(writes, 'key')}?`,
+    text: html`
+      <p class="mono subject">${shown(prefix) || 'All keys'}</p>
+      <${Counts} counts=${counts} />
+      <p>They return to revision ${revision}, unless they have changed since revision ${since}.</p>
+      <${Bypass} bytes=${prefix} />`,
+    action: 'Revert',
+    danger: exact,
+    path: 'revert',
+    body: { prefix: b64(prefix), revision, since, exact },
+    onDone,
+  });
+  const all = counts.reduce((sum, each) => sum + Number(each.keys), 0);
+  const difference = ({ key }) => link({ key: raw(key), tab: 'history', from: since, to: revision });
+  return html`
+    <div class="bar">
+      <${Counts} counts=${counts} />
+      ${writes !== '0' && mayWriteKeys()
+        && html`<button class="primary" onClick=${apply}>Revert to revision ${revision}</button>`}
+    </div>
+    <${Table} columns=${['Action', 'Reason', 'Key']}>
+      ${steps.map((step) => html`
+        <tr key=${step.key.b64}>
+          <td><${Action} step=${step} /></td>
+          <td class="nowrap">${step.reason}</td>
+          <td class="mono clip">
+            <a href=${difference(step)} title="Show the difference">${step.key.text}</a>
+          </td>
+        </tr>`)}
+    <//>
+    <${Note}>
+      Revision ${revision} compared with revision ${since}. This is only a preview.
+      ${steps.length < all && ` It lists ${count(steps.length)} of ${count(all)} keys.`}
+      ${!mayWriteKeys() && ' To apply it, start the console with --allow-writes.'}
+    <//>`;
+}
+
+function Preview({ point, since, ...props }) {
+  const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const result =
+    useGet('revert-preview', { prefix: b64(props.prefix), point, zone, since, exact: props.exact });
+  return html`
+    <${Loaded} result=${result} hints=${{ compacted: COMPACTED }} waiting="Comparing…">
+      ${(plan) => html`<${Plan} ...${props} plan=${plan} />`}
+    <//>`;
+}
+
+export function Revert({ prefix, params, link }) {
+  const [done, setDone] = useState();
+  const { point = '' } = params;
+  const since = /^[1-9]\d{0,17}$/.test(params.since ?? '') ? params.since : null;
+  const exact = Boolean(params.exact);
+  const preview = (fields) => go(hrefWith({
+    point: typed(fields.point.trim()) || null, exact: fields.exact ? '1' : null, since: null,
+  }));
+  const onDone = (answer) => {
+    setDone(answer);
+    go(hrefWith({ point: null, exact: null, since: null }));
+  };
+  return html`
+    <form class="bar revert" key=${[point, exact].join()} autocomplete="off"
+        onSubmit=${submit(preview)}>
+      <input name="point" aria-label="Time or revision" defaultValue=${shown(point)}
+        placeholder="10m ago, 09:30:15 or a revision" />
+      <label class="check">
+        <input type="checkbox" name="exact" defaultChecked=${exact} />
+        Also changed and created keys
+      </label>
+      <button>Preview</button>
+    </form>
+    ${point && html`
+      <${Preview} prefix=${prefix} point=${shown(point)} since=${since} exact=${exact} link=${link}
+        onDone=${onDone} />`}
+    ${!point && done?.before && html`
+      <${Note}>
+        <a href=${hrefWith({ point: done.before, since: done.after, exact: '1' })}>
+          Preview undoing the revert
+        </a>
+      <//>`}`;
+}
