@@ -66,6 +66,29 @@ final class Pager {
         });
   }
 
+  /**
+   * Like {@link #next}, for a range whose rest is to be streamed. A member counts all keys of a
+   * range for each page, and 64 values may have 100 MB. So if the revision is known, this reads
+   * only the first possible key.
+   */
+  CompletionStage<Page> first() {
+    Interval keys = rest.keys();
+    if (rest.revision() <= 0
+        || !rest.order().equals(Range.Order.KEY)
+        || keys.isSingle()
+        || !keys.contains(keys.key())) {
+      return next();
+    }
+    return channel.call(
+        method(rest),
+        EtcdRequests.range(rest.over(Interval.of(keys.key()))),
+        response -> {
+          List<KeyValue> kvs = EtcdResponses.range(response).kvs();
+          advance(kvs);
+          return new Page(rest.revision(), kvs, remaining == 0);
+        });
+  }
+
   private Page toPage(RangeResult result) {
     List<KeyValue> kvs = result.kvs();
     if (rest.revision() == 0) {

@@ -74,11 +74,16 @@ final class RangeSubscription extends BufferedSubscription<KeyValue>
     GrpcStream<RangeRequest, RangeStreamResponse> from = stream;
     if (source != Source.STREAM) {
       isRequested = true;
-      pager.next().whenComplete((page, failure) -> channel.execute(() -> onPage(page, failure)));
+      (isBeforeStream() ? pager.first() : pager.next())
+          .whenComplete((page, failure) -> channel.execute(() -> onPage(page, failure)));
     } else if (from != null && from.isOpen()) {
       isRequested = true;
       from.request(1);
     }
+  }
+
+  private boolean isBeforeStream() {
+    return source == Source.FIRST_PAGE && range.bounds().equals(Range.Bounds.NONE);
   }
 
   private void onPage(Pager.@Nullable Page page, @Nullable Throwable failure) {
@@ -99,7 +104,7 @@ final class RangeSubscription extends BufferedSubscription<KeyValue>
     emitAll(page.kvs());
     if (page.isLast()) {
       complete();
-    } else if (source == Source.FIRST_PAGE && range.bounds().equals(Range.Bounds.NONE)) {
+    } else if (isBeforeStream()) {
       source = Source.STREAM;
       openStream();
     } else {

@@ -362,6 +362,7 @@ final class Layers {
               "tools.utl",
               Set.of(
                   "base",
+                  "tools.inspect",
                   "tools.revert",
                   "platform.process",
                   "platform.files",

@@ -93,6 +93,19 @@ class RangeSubscriptionTest {
   }
 
   @Test
+  void readsAGivenRevisionWhetherOrNotItsFirstKeyExists(Client client) {
+    client.put("at/", "v").toCompletableFuture().join();
+    long revision = client.put("at/1", "v").toCompletableFuture().join().revision();
+    client.put("at/2", "v").toCompletableFuture().join();
+    Range all = Range.prefix("at/").at(revision);
+    assertThat(read(client, all)).map(KeyValue::keyText).containsExactly("at/", "at/1");
+    assertThat(read(client, all.limit(1))).map(KeyValue::keyText).containsExactly("at/");
+    assertThat(read(client, Range.prefix("at").at(revision).limit(1))).hasSize(1);
+    Interval none = Interval.between(Bytes.utf8("at/1"), Bytes.utf8("at/"));
+    assertThat(read(client, Range.of(none).at(revision))).isEmpty();
+  }
+
+  @Test
   void otherSortOrdersAreReadInOnePage(Client client) {
     for (int i = 0; i < 200; i++) {
       client.put("order/" + i, "v").toCompletableFuture().join();

@@ -11,6 +11,7 @@ import io.quorate.node.threads.MemberThreads;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,16 +43,12 @@ public final class PeerCapabilities {
   /** A clock that was read so long after the question says too little. */
   private static final Duration CLOCK_DELAY_MAX = Duration.ofMillis(500);
 
-  private record Answer(int version, long heapBytes, long unixMillis, long askedNanos) {
+  /**
+   * @param clockOffset the member's clock minus this one's monotonic clock, in milliseconds
+   */
+  private record Answer(int version, long heapBytes, OptionalLong clockOffset, long askedNanos) {
     Answer outdated() {
-      return new Answer(FormatVersions.DATA_DIR, heapBytes, unixMillis, askedNanos);
-    }
-
-    /** What the member's clock shows now, or {@code otherwise} if that is not known. */
-    long unixMillisAt(long nowNanos, long otherwise) {
-      return unixMillis == UNREPORTED
-          ? otherwise
-          : unixMillis + TimeUnit.NANOSECONDS.toMillis(nowNanos - askedNanos);
+      return new Answer(FormatVersions.DATA_DIR, heapBytes, clockOffset, askedNanos);
     }
   }
 
@@ -98,21 +95,22 @@ public final class PeerCapabilities {
   }
 
   /**
-   * The time of the cluster, in seconds since 1970: the median of the members' clocks, or the
-   * earlier of two medians. So a leader with a wrong clock is outvoted.
+   * The time of the cluster, in seconds since 1970: the median of the known clocks, or the earlier
+   * of two medians. So a leader with a wrong clock is outvoted.
    */
   public long unixSeconds() {
     long own = threads.clock().unixMillis();
-    long now = threads.clock().nanoTime();
-    List<ClusterMember> members = state.members();
-    long[] clocks = new long[Math.max(1, members.size())];
-    Arrays.fill(clocks, own);
-    for (int i = 0; i < members.size(); i++) {
-      Answer known = answers.get(members.get(i).id());
-      clocks[i] = known == null ? own : known.unixMillisAt(now, own);
+    long now = TimeUnit.NANOSECONDS.toMillis(threads.clock().nanoTime());
+    long[] clocks = new long[state.members().size() + 1];
+    int count = 0;
+    clocks[count++] = own;
+    for (Answer known : answers.values()) {
+      if (known.clockOffset().isPresent() && count < clocks.length) {
+        clocks[count++] = now + known.clockOffset().getAsLong();
+      }
     }
-    Arrays.sort(clocks);
-    long median = clocks[(clocks.length - 1) / 2];
+    Arrays.sort(clocks, 0, count);
+    long median = clocks[(count - 1) / 2];
     // Estimates are off by the time that the question took, and age.
     return (Math.abs(median - own) > CLOCK_SKEW_MILLIS_MAX ? median : own) / 1000;
   }
@@ -173,18 +171,22 @@ public final class PeerCapabilities {
               int version = in.getVarInt();
               long heap = in.isAtEnd() ? UNREPORTED : in.getVarLong();
               boolean isLate = threads.clock().nanoTime() - now > CLOCK_DELAY_MAX.toNanos();
-              long clock = in.isAtEnd() || isLate ? UNREPORTED : in.getVarLong();
-              answers.put(member, new Answer(version, heap, clock, now));
+              OptionalLong offset = known == null ? OptionalLong.empty() : known.clockOffset();
+              if (!in.isAtEnd() && !isLate) {
+                offset = OptionalLong.of(in.getVarLong() - TimeUnit.NANOSECONDS.toMillis(now));
+              }
+              answers.put(member, new Answer(version, heap, offset, now));
               return version;
             });
   }
 
   private boolean isCurrent(Answer known, long member, long nowNanos) {
     long age = nowNanos - known.askedNanos();
-    long own = threads.clock().unixMillis();
+    long own = threads.clock().unixMillis() - TimeUnit.NANOSECONDS.toMillis(nowNanos);
     boolean isClockInDoubt =
         known.version() >= FormatVersions.DATA_DIR_WITH_TIMES
-            && Math.abs(known.unixMillisAt(nowNanos, UNREPORTED) - own) > CLOCK_SKEW_MILLIS_MAX;
+            && (known.clockOffset().isEmpty()
+                || Math.abs(known.clockOffset().getAsLong() - own) > CLOCK_SKEW_MILLIS_MAX);
     return isOfConnection(known, member, nowNanos)
         && !(isClockInDoubt && age > CLOCK_AGE_MAX.toNanos());
   }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * A state that can be restored.
@@ -61,9 +62,11 @@ public record RestorePoint(Chain chain, long revision, BackupPart before) {
    * The last revision that the cluster is known to have reached at {@code moment}.
    *
    * @param chains at least one
+   * @param warnings hears if that may be much earlier, because revisions have no time
    * @throws BackupException if the moment is before the first backup, or its part is missing
    */
-  public static RestorePoint ofMoment(BackupFiles files, List<Chain> chains, Instant moment)
+  public static RestorePoint ofMoment(
+      BackupFiles files, List<Chain> chains, Instant moment, Consumer<String> warnings)
       throws IOException {
     Instant first = chains.get(0).base().time();
     Chain chain =
@@ -74,17 +77,24 @@ public record RestorePoint(Chain chain, long revision, BackupPart before) {
                 () ->
                     new BackupException("the first backup is from " + first + ", after " + moment));
     BackupPart before = chain.base();
+    long revision = before.revision();
     for (BackupPart part : chain.changes()) {
-      if (part.time().isAfter(moment)) {
-        return new RestorePoint(
-            chain, Math.max(before.revision(), reached(files, part, moment)), before);
+      long reached = part.isIdle() ? revision : reached(files, part, moment);
+      if (reached == 0) {
+        warnings.accept(
+            "Warning: the time of the revisions after %d is unknown; using the backup of %s"
+                .formatted(revision, before.time()));
       }
-      before = part;
+      revision = Math.max(revision, reached);
+      if (revision < part.revision()) {
+        return new RestorePoint(chain, revision, before);
+      }
+      before = part.time().isAfter(moment) ? before : part;
     }
-    if (moment.isAfter(before.time())) {
+    if (moment.isAfter(chain.last().time())) {
       checkComplete(chain);
     }
-    return new RestorePoint(chain, before.revision(), before);
+    return new RestorePoint(chain, revision, before);
   }
 
   /**
@@ -99,23 +109,34 @@ public record RestorePoint(Chain chain, long revision, BackupPart before) {
         .orElseThrow(() -> new BackupException("there is no backup"));
   }
 
-  /** The last revision in {@code part} at {@code moment}; 0 if the part does not know. */
+  /**
+   * The last revision in {@code part} at {@code moment}; 0 if the part does not know. The times of
+   * its revisions count for more than its own, which is by another clock.
+   */
   private static long reached(BackupFiles files, BackupPart part, Instant moment)
       throws IOException {
-    long revision = 0;
+    boolean isEarlier = !part.time().isAfter(moment);
     try (PartReader changes = files.read(part)) {
       List<TimeMark> marks = changes.head().map(PartHead::times).orElse(List.of());
-      for (int i = 0; i < marks.size() && marks.get(i).unixSeconds() < moment.getEpochSecond(); ) {
-        revision = ++i < marks.size() ? marks.get(i).revision() - 1 : part.revision();
-      }
-      if (!marks.isEmpty()) {
-        return revision;
-      }
-      for (var next = changes.next(); next.isPresent(); next = changes.next()) {
-        if (next.get() instanceof HistoryRecord.Moment noted
-            && noted.millis() <= moment.toEpochMilli()) {
-          revision = noted.revision();
+      for (TimeMark mark : marks) {
+        // The second of the moment counts only if the part was taken before the moment.
+        Instant second = Instant.ofEpochSecond(mark.unixSeconds());
+        if (isEarlier ? !second.isBefore(moment) : second.plusSeconds(1).isAfter(moment)) {
+          boolean followsUnknown = mark.equals(marks.get(0)) && mark.revision() > part.after() + 1;
+          return followsUnknown ? 0 : mark.revision() - 1;
         }
+      }
+      return isEarlier || !marks.isEmpty() ? part.revision() : polled(changes, moment);
+    }
+  }
+
+  /** The same by the moments that earlier releases have noted. */
+  private static long polled(PartReader changes, Instant moment) throws IOException {
+    long revision = 0;
+    for (var next = changes.next(); next.isPresent(); next = changes.next()) {
+      if (next.get() instanceof HistoryRecord.Moment noted
+          && noted.millis() <= moment.toEpochMilli()) {
+        revision = noted.revision();
       }
     }
     return revision;

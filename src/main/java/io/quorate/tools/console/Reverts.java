@@ -76,9 +76,9 @@ final class Reverts {
             writer.run(plan(client, request, request.revision("revision"), previewed));
           } catch (ClientException e) {
             Failure cause = Failure.of(e);
-            throw new Failure(cause.code(), cause.text() + "; " + summary(tally));
+            throw new Failure(cause.code(), cause.text() + "; the revert " + summary(tally));
           }
-          Json json = new Json().text("message", "Revert: " + summary(tally) + ".");
+          Json json = new Json().text("message", "The revert " + summary(tally) + ".");
           return writer
               .span()
               .map(span -> json.integer("before", span.before()).integer("after", span.after()))
@@ -87,11 +87,14 @@ final class Reverts {
   }
 
   private static String summary(Tally tally) {
-    StringBuilder text = new StringBuilder("keys written: " + tally.writes());
+    StringBuilder text =
+        new StringBuilder("wrote " + tally.writes() + (tally.writes() == 1 ? " key" : " keys"));
     tally
         .counts()
         .forEach(
-            (kind, count) -> text.append(kind.writes() ? "" : "; " + kind.reason() + ": " + count));
+            (kind, count) ->
+                text.append(
+                    kind.writes() ? "" : ", and skipped " + count + " (" + kind.reason() + ")"));
     return text.toString();
   }
 

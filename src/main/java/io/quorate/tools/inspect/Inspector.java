@@ -34,6 +34,8 @@ import java.util.function.Supplier;
  * successor. Summaries from ranges have no value size (-1), and from etcd 3.7 no lease either.
  */
 public final class Inspector {
+  private static final long CLOCK_SKEW_SECONDS_MAX = 5;
+
   private final Calls calls;
 
   /** Inspects through {@code channel}, whose time-out applies to each request. Never closes it. */
@@ -87,6 +89,7 @@ public final class Inspector {
     RevisionAtResponse found = findRevision(unixSeconds);
     long first = found.getFirstRevision();
     if (found.getRevision() > 0) {
+      checkLaterTimes(found);
       return found.getRevision();
     }
     if (found.getCompactRevision() == 0 && (first == 2 || found.getHeader().getRevision() == 1)) {
@@ -101,10 +104,23 @@ public final class Inspector {
     throw new BadPointException(
         (first == found.getCompactRevision()
                 ? "time %s is compacted: the history begins at %s (revision %d); give a later time,"
-                    + " or use a backup"
+                    + " or revert with --backup"
                 : "the revision of time %s is unknown: times begin at %s (revision %d); give a"
                     + " revision instead")
             .formatted(TimeText.of(unixSeconds), TimeText.of(found.getFirstUnixSeconds()), first));
+  }
+
+  /** Revisions that a wrong clock has put into the future may be older than any time asked for. */
+  private void checkLaterTimes(RevisionAtResponse found) {
+    long revision = found.getRevision();
+    if (revision < found.getHeader().getRevision()
+        && findRevision(found.getNowUnixSeconds() + CLOCK_SKEW_SECONDS_MAX).getRevision()
+            == revision) {
+      throw new BadPointException(
+          "the revisions after %d have a time in the future, since a clock was ahead;"
+                  .formatted(revision)
+              + " give a revision instead");
+    }
   }
 
   private RevisionAtResponse findRevision(long unixSeconds) {

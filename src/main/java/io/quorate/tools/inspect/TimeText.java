@@ -21,6 +21,8 @@ import java.util.regex.Pattern;
 /** Times as people type and read them. */
 public final class TimeText {
   private static final Pattern AGO = Pattern.compile("(.+?) *ago");
+  private static final Pattern UNIT =
+      Pattern.compile(" *(?=(?:sec(?:ond)?|min(?:ute)?|hour|day)s?\\b)([a-z])[a-z]+ *");
   private static final Pattern DATE = Pattern.compile("[0-9]{4}-[0-9]{2}-[0-9]{2}");
   private static final Pattern ABSOLUTE =
       Pattern.compile("(?:(" + DATE + ")[t ])?([0-9]{2}:[0-9:.]+) ?(z|[+-][0-9:]+)?");
@@ -45,7 +47,7 @@ public final class TimeText {
     Matcher absolute = ABSOLUTE.matcher(text);
     try {
       if (ago.matches()) {
-        Duration age = GoDuration.parseExtended(ago.group(1));
+        Duration age = GoDuration.parseExtended(UNIT.matcher(ago.group(1)).replaceAll("$1"));
         return now.get().minus(age);
       }
       if (absolute.matches()) {

@@ -27,6 +27,7 @@ public final class RevertPlan {
   private final List<List<Interval>> stages;
   private final boolean isExact;
   private final Map<Long, Boolean> livingLeases = new HashMap<>();
+  private boolean hasFoundKeys;
 
   /**
    * A plan that writes nothing by itself.
@@ -53,6 +54,11 @@ public final class RevertPlan {
     stages.forEach(stage -> forEach(stage, steps));
   }
 
+  /** Whether {@link #forEach} has found any key in the earlier state. */
+  public boolean hasFoundKeys() {
+    return hasFoundKeys;
+  }
+
   List<List<Interval>> stages() {
     return stages;
   }
@@ -69,6 +75,7 @@ public final class RevertPlan {
   private void join(Iterator<KeyValue> olds, Iterator<KeyValue> news, Consumer<Step> steps) {
     Optional<KeyValue> then = next(olds);
     Optional<KeyValue> now = next(news);
+    hasFoundKeys |= then.isPresent();
     while (then.isPresent() || now.isPresent()) {
       int order =
           then.isEmpty() ? 1 : now.isEmpty() ? -1 : then.get().key().compareTo(now.get().key());

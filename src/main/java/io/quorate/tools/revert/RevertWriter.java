@@ -104,6 +104,9 @@ public final class RevertWriter {
               step.past(),
               step.present().map(RevertWriter::withoutValue)));
       batchBytes += bytes;
+    } else if (step.kind() == Step.Kind.LEASE_ENDED) {
+      // It may have ended since the preview.
+      outcomes.accept(step);
     }
   }
 

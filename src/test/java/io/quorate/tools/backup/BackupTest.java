@@ -184,9 +184,14 @@ class BackupTest extends BackupFixture {
 
     BackupFiles files = files();
     List<Chain> chains = Chain.of(files.list());
-    assertThat(RestorePoint.ofMoment(files, chains, first).revision()).isEqualTo(base);
-    assertThat(RestorePoint.ofMoment(files, chains, between).revision()).isEqualTo(second);
-    assertThat(RestorePoint.ofMoment(files, chains, last).revision()).isEqualTo(third);
+    assertThat(RestorePoint.ofMoment(files, chains, first, warning -> {}).revision())
+        .isEqualTo(base);
+    assertThat(RestorePoint.ofMoment(files, chains, between, warning -> {}).revision())
+        .isEqualTo(second);
+    assertThat(RestorePoint.ofMoment(files, chains, last, warning -> {}).revision())
+        .isEqualTo(third);
+    assertThat(RestorePoint.ofMoment(files, chains, last, warning -> {}).before().isBase())
+        .isTrue();
     assertThat(table(restore(third), SystemTable.TIME))
         .hasSizeGreaterThanOrEqualTo(3)
         .isEqualTo(table(source(), SystemTable.TIME));
@@ -196,7 +201,7 @@ class BackupTest extends BackupFixture {
         "restore",
         "--target=" + backups,
         "--time=2226-12-24T12:00:31Z");
-    assertThatThrownBy(() -> RestorePoint.ofMoment(files, chains, Instant.EPOCH))
+    assertThatThrownBy(() -> RestorePoint.ofMoment(files, chains, Instant.EPOCH, warning -> {}))
         .hasMessageMatching("the first backup is from .*, after 1970-01-01T00:00:00Z");
   }
 

@@ -83,7 +83,8 @@ class KeyRoutesTest extends StoreFixture {
             plan.get("since"),
             "exact",
             1);
-    assertThat(done.get("message").asText()).contains("written: 1; written since the preview: 1");
+    assertThat(done.get("message").asText())
+        .contains("1 key, and skipped 1 (written since the preview)");
     assertThat(stored("/r/1").valueText()).isEqualTo("old");
     assertThat(stored("/r/2").valueText()).isEqualTo("new");
   }

@@ -217,11 +217,12 @@ class RevertTest {
     assertThat(ok("history e/1" + time).out()).doesNotContain("deleted");
     assertThat(ok("endpoint hashkv" + time)).isEqualTo(ok("endpoint hashkv --rev=" + then));
     assertThat(ok("ls e/").out()).isEmpty();
-    assertThat(ok("ls e/ --deleted").out())
+    assertThat(ok("ls e --deleted").out())
         .startsWith("e/1 (deleted at revision " + deletion + ", 2");
     assertThat(run("get", "e/1", "--time", "0s ago")).isEqualTo(new Result(0, "", ""));
     assertThat(refusal("get e/1 --time=2226-01-01T00:00:00Z")).hasLineCount(1).contains("future");
     assertThat(refusal("get e/1 --rev=2" + time)).contains("choose one");
+    assertThat(ok("revert e/" + time).err()).contains("No such key existed", "and --prefix");
     ok("revert e/1 --yes" + time);
     assertThat(pairs("e/")).containsExactly("e/1=old");
   }
@@ -244,8 +245,10 @@ class RevertTest {
     utl("backup --endpoints=" + endpoint + " --target=" + backups + flags);
     client.compact(deletion, true);
 
-    assertThat(refusal(command)).hasLineCount(1).contains("is compacted", "use a backup");
+    assertThat(refusal(command)).hasLineCount(1).contains("is compacted", "--backup");
     assertThat(refusal(command + flags)).contains("is only for --backup");
+    assertThat(refusal("revert f --time=2020-01-01T00:00Z --backup=" + backups + flags))
+        .contains("no backup covers", "give a time from");
     ok(ok(command + " --backup=" + backups + flags).proposed());
     assertThat(pairs("f/")).isEqualTo(before);
     assertThat(work).isEmptyDirectory();

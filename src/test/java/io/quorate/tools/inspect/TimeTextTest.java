@@ -24,6 +24,7 @@ class TimeTextTest {
     "2026-07-24T09:30:05, 2026-07-24T07:30:05Z",
     "00:10, 2026-12-24T23:10:00Z",
     "10m ago, 2026-12-24T23:20:00Z",
+    "1 hour 5 minutes ago, 2026-12-24T22:25:00Z",
     "1d2h ago, 2026-12-23T21:30:00Z"
   })
   void readsWhatPeopleType(String text, Instant expected) {

@@ -150,10 +150,7 @@ public final class InspectService implements Inspect {
               .setFirstRevision(times.firstKnown())
               .setFirstUnixSeconds(times.secondsOf(times.firstKnown()))
               .setCompactRevision(Math.max(0, view.compacted()))
-              .setNowUnixSeconds(
-                  Math.max(
-                      node.cluster().capabilities().unixSeconds(),
-                      times.secondsOf(view.revision())))
+              .setNowUnixSeconds(node.cluster().capabilities().unixSeconds())
               .build();
         });
   }

@@ -35,7 +35,7 @@ final class ListCommand {
         "ls [options] [prefix]",
         "Lists one level of the key tree, or searches for keys",
         ListCommand::run,
-        Flag.isSet("deleted", "also list keys that were deleted since the last compaction"),
+        Flag.isSet("deleted", "list the keys of all levels that were deleted since the compaction"),
         Flag.isSet("ignore-case", "let ASCII letters of --search match in either case")
             .orLetter("i"),
         Flag.number("limit", "maximum number of rows; 0 for all"),
@@ -106,12 +106,14 @@ final class ListCommand {
     } while (left > 0 && !request.getFrom().isEmpty());
     if (isJson) {
       json.end(ChildrenResponse.newBuilder().setNext(request.getFrom()).build());
+    } else if (request.getWithDeleted()) {
+      session.err().line("Keys that were deleted before the last compaction are not listed.");
     }
   }
 
   /** A page of children, or of a search in the same form. */
   private static ChildrenResponse page(Inspector inspector, ChildrenRequest request, Flags flags) {
-    if (!flags.isGiven("search")) {
+    if (!flags.isGiven("search") && !request.getWithDeleted()) {
       return inspector.children(request);
     }
     SearchResponse found =
@@ -126,7 +128,9 @@ final class ListCommand {
                 .setRevision(request.getRevision())
                 .build());
     ChildrenResponse.Builder page = ChildrenResponse.newBuilder().setHeader(found.getHeader());
-    found.getKeysList().forEach(key -> page.addChildren(Child.newBuilder().setKey(key)));
+    found.getKeysList().stream()
+        .filter(key -> key.getDeleted() == request.getWithDeleted())
+        .forEach(key -> page.addChildren(Child.newBuilder().setKey(key)));
     return page.setNext(found.getNext()).build();
   }
 

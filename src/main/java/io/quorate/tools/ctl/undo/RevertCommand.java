@@ -130,13 +130,23 @@ public final class RevertCommand {
         isBackup
             ? BackupFlags.open(
                 flags, BlockingClient.await(client.cluster().id()), time, output::note)
-            : new KeyState.InHistory(client, RevisionFlags.last(flags, connection))) {
+            : new KeyState.InHistory(client, revision(connection))) {
       // After a restore, backups may have the same revision twice.
       String point =
           time.map(at -> "--time=" + TimeText.of(at.getEpochSecond()))
               .orElse("--rev=" + past.revision());
       revert(client, past, point);
     }
+  }
+
+  private long revision(Connection connection) {
+    if (!flags.isGiven("time")) {
+      return flags.number("rev");
+    }
+    long time = RevisionFlags.time(flags, connection);
+    long revision = connection.inspect(on -> on.revisionAt(time));
+    output.note("At the end of %s, the revision was %d.".formatted(TimeText.of(time), revision));
+    return revision;
   }
 
   private void revert(Client client, KeyState past, String point) {
@@ -151,8 +161,14 @@ public final class RevertCommand {
     plan.forEach(output::planned);
     long writes = output.endPreview(past.revision(), present.revision());
     String command = text.apply(point, present.revision());
+    if (!plan.hasFoundKeys()) {
+      output.note(
+          "No such key existed at revision %d. Check the key%s, and give a time before the deletion;"
+                  .formatted(past.revision(), flags.isSet("prefix") ? "" : " and --prefix")
+              + " \"ls --deleted\" shows that.");
+    }
     if (writes == 0 || !flags.isSet("yes")) {
-      output.endWithoutWrites(writes == 0 ? "" : command);
+      output.endWithoutWrites(writes == 0 ? "" : command, plan.hasFoundKeys());
       return;
     }
     output.note("If this is interrupted, continue with:\n  " + command);

@@ -58,7 +58,7 @@ final class RevertOutput {
       }
     }
     if (isProgressDue()) {
-      progress("Comparing: %d keys to write".formatted(planned.writes()));
+      progress("Comparing; keys to write so far: %d".formatted(planned.writes()));
     }
   }
 
@@ -81,8 +81,10 @@ final class RevertOutput {
   }
 
   /** Ends with the {@code command} that writes; empty if there is nothing to write. */
-  void endWithoutWrites(String command) {
-    if (!isJson && planned.counts().keySet().stream().anyMatch(RevertOutput::needsExact)) {
+  void endWithoutWrites(String command, boolean hadKeys) {
+    if (!isJson
+        && hadKeys
+        && planned.counts().keySet().stream().anyMatch(RevertOutput::needsExact)) {
       out.line("--exact also reverts the keys that were changed or created since.");
     }
     if (!command.isEmpty()) {
@@ -97,7 +99,9 @@ final class RevertOutput {
   }
 
   void written(Step step) {
-    if (written.add(step) <= limit && !step.kind().writes()) {
+    if (written.add(step) <= limit
+        && !step.kind().writes()
+        && !planned.counts().containsKey(step.kind())) {
       list(step);
     }
     if (isProgressDue()) {

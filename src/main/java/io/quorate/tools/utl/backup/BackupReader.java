@@ -1,10 +1,12 @@
 package io.quorate.tools.utl.backup;
 
+import io.quorate.tools.backup.BackupException;
 import io.quorate.tools.backup.BackupFiles;
 import io.quorate.tools.backup.BackupTarget;
 import io.quorate.tools.backup.Chain;
 import io.quorate.tools.backup.RestorePoint;
 import io.quorate.tools.backup.RestoredKeys;
+import io.quorate.tools.inspect.TimeText;
 import io.quorate.tools.revert.KeyState;
 import java.io.IOException;
 import java.time.Instant;
@@ -45,7 +47,16 @@ public final class BackupReader {
 
   /** The end of a second, or the last backup if that was taken in it. */
   private static Instant endOf(Instant second, List<Chain> chains) throws IOException {
+    Instant first = chains.get(0).base().time();
     Instant last = RestorePoint.end(chains);
+    if (second.isAfter(last) || second.getEpochSecond() < first.getEpochSecond()) {
+      throw new BackupException(
+          "no backup covers %s; give a time from %s to %s"
+              .formatted(
+                  TimeText.of(second.getEpochSecond()),
+                  TimeText.of(first.getEpochSecond()),
+                  TimeText.of(last.getEpochSecond())));
+    }
     return last.getEpochSecond() == second.getEpochSecond() ? last : second.plusSeconds(1);
   }
 }

@@ -49,7 +49,7 @@ final class ChainFlags {
     if (moment.isAfter(end) && !isNamed()) {
       throw new BackupException("the last backup is from " + end + ", before " + moment);
     }
-    RestorePoint point = RestorePoint.ofMoment(files, chains, moment);
+    RestorePoint point = RestorePoint.ofMoment(files, chains, moment, warnings);
     Instant last = point.chain().last().time();
     if (moment.isAfter(last)) {
       warnings.accept(

@@ -1,5 +1,5 @@
 // Puts a prefix back as it was. The address holds the question, so a preview has a link.
-import { html, useState } from '/lib/preact.js';
+import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { useGet } from '/api.js';
 import { b64, raw, shown, typed } from '/bytes.js';
 import { count, plural } from '/format.js';
@@ -20,7 +20,12 @@ const Counts = ({ counts }) => html`
 
 function Plan({ plan, prefix, exact, link, onDone }) {
   const { revision, since, counts, steps, writes } = plan;
-  if (!steps.length) return html`<${Empty} title="No key differs from revision ${revision}" />`;
+  if (!steps.length) {
+    return html`
+      <${Empty} title="No key differs from revision ${revision}">
+        <p>To undo a deletion, go back to before its time or revision.</p>
+      <//>`;
+  }
   const apply = () => ask({
     title: `Write ${plural(writes, 'key')}?`,
     text: html`
@@ -74,16 +79,26 @@ export function Revert({ prefix, params, link }) {
   const { point = '' } = params;
   const since = /^[1-9]\d{0,17}$/.test(params.since ?? '') ? params.since : null;
   const exact = Boolean(params.exact);
-  const preview = (fields) => go(hrefWith({
-    point: typed(fields.point.trim()) || null, exact: fields.exact ? '1' : null, since: null,
-  }));
+  const form = useRef();
+  // While the fields differ from the address, its preview would answer another question.
+  const [isEdited, setEdited] = useState(false);
+  useEffect(() => {
+    setEdited(false);
+    if (point) form.current.scrollIntoView({ block: 'center' });
+  }, [point, exact]);
+  const preview = (fields) => {
+    setEdited(false);
+    go(hrefWith({
+      point: typed(fields.point.trim()) || null, exact: fields.exact ? '1' : null, since: null,
+    }));
+  };
   const onDone = (answer) => {
     setDone(answer);
     go(hrefWith({ point: null, exact: null, since: null }));
   };
   return html`
     <form class="bar revert" key=${[point, exact].join()} autocomplete="off"
-        onSubmit=${submit(preview)}>
+        ref=${form} onInput=${() => setEdited(true)} onSubmit=${submit(preview)}>
       <input name="point" aria-label="Time or revision" defaultValue=${shown(point)}
         placeholder="10m ago, 09:30:15 or a revision" />
       <label class="check">
@@ -92,7 +107,7 @@ export function Revert({ prefix, params, link }) {
       </label>
       <button>Preview</button>
     </form>
-    ${point && html`
+    ${point && !isEdited && html`
       <${Preview} prefix=${prefix} point=${shown(point)} since=${since} exact=${exact} link=${link}
         onDone=${onDone} />`}
     ${!point && done?.before && html`

@@ -398,13 +398,13 @@ class PageIT {
     tab.shows("1 key: changed since");
 
     tab.page.getByText("Revert to revision").click();
-    tab.confirm("Revert", "keys written: 1");
+    tab.confirm("Revert", "wrote 1 key");
     assertThat(valueOf("/lost/" + MARKUP.replace('/', '|'))).isEqualTo("old");
     assertThat(valueOf("/lost/b")).isEqualTo("hotfix");
 
     tab.link("Preview undoing the revert").click();
     tab.page.getByText("Revert to revision").click();
-    tab.confirm("Revert", "keys written: 1");
+    tab.confirm("Revert", "wrote 1 key");
     tab.find(AriaRole.TEXTBOX, "Time or revision").fill("2226-01-01 10:00");
     tab.press("Enter");
     tab.shows("is in the future");
