@@ -61,6 +61,11 @@ public final class Memtable {
     return byRevision;
   }
 
+  /** The number of rows of keys. */
+  public int rows() {
+    return byRevision.size();
+  }
+
   /** An estimate of the heap that this memtable takes, in bytes. */
   public long heapBytes() {
     return heapBytes;

@@ -136,9 +136,6 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
 
   private static final Logger LOG = FieldLogger.of(ApplyActor.class);
 
-  /** The age at which the active memtable is written to disk. */
-  static final Duration MEMTABLE_AGE_MAX = Duration.ofSeconds(10);
-
   /** The most queries for keys of leases, of each kind, that wait for their turn. */
   private static final int LEASE_QUERIES_MAX = 10_000;
 
@@ -164,7 +161,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
   private boolean signalled;
   private final List<CompletableFuture<Long>> checkpointWaiters = new ArrayList<>();
   private final List<CompletableFuture<Long>> writingCheckpointWaiters = new ArrayList<>();
-  private long switchedAtNanos;
+  private final CheckpointPace pace;
   private long checkpointIndex;
   // Whether the last checkpoint is in the middle of an entry.
   private boolean checkpointUnfinished;
@@ -188,7 +185,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     this.restore = restore;
     this.limits = dependencies.limits();
     this.clock = dependencies.clock();
-    this.switchedAtNanos = clock.nanoTime();
+    this.pace = new CheckpointPace(clock.nanoTime());
     this.machine = restore.get();
     timers.startTimerWithFixedDelay(Signal.TICK, TICK);
     publishSummary();
@@ -390,7 +387,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     dependencies.proposals().snapshotInstalled();
     dependencies.listener().restored(meta.revision(), meta.compacted());
     dependencies.reader().replaced(machine.memtables());
-    switchedAtNanos = clock.nanoTime();
+    pace.began(clock.nanoTime());
     checkpointIndex = meta.appliedIndex();
     checkpointUnfinished = false;
     scheduled = null;
@@ -414,8 +411,9 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     if (machine.hasImmutableMemtable() || installing != null) {
       return this;
     }
-    boolean full = machine.activeMemtable().heapBytes() >= limits.memtableBytes();
-    boolean old = clock.nanoTime() - switchedAtNanos >= MEMTABLE_AGE_MAX.toNanos();
+    Memtable active = machine.activeMemtable();
+    boolean full = active.heapBytes() >= limits.memtableBytes();
+    boolean old = pace.isDue(clock.nanoTime(), active.rows(), active.heapBytes());
     boolean awaited = !checkpointWaiters.isEmpty() || checkpointUnfinished || startStateChanged;
     boolean wanted = (awaited && !machine.isPaused()) || scheduled != null;
     if (full || wanted || (old && machine.appliedIndex() > checkpointIndex)) {
@@ -427,7 +425,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
   private void switchMemtable() {
     StoreMeta meta = machine.meta();
     Memtable immutable = machine.switchMemtable();
-    switchedAtNanos = clock.nanoTime();
+    pace.began(clock.nanoTime());
     checkpointIndex = machine.appliedIndex();
     inCheckpoint = scheduled;
     scheduled = null;
@@ -443,6 +441,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
   }
 
   private Behavior<Command> onCheckpointWritten(CheckpointWritten written) {
+    pace.written(clock.nanoTime());
     machine.dropImmutableMemtable(written.diskBytes());
     dependencies.reader().publish(machine.memtables());
     completeCheckpoints();

@@ -1,0 +1,52 @@
+package io.quorate.node.apply;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides when a memtable that is not full is written. Syncs of the log wait for a checkpoint, and
+ * the memtable and LMDB's dirty pages take memory, so checkpoints should be small. But small ones
+ * write the same pages more often. So under a light load they are as frequent as a small share of
+ * the time allows. Used by one thread; times are monotonic, in nanoseconds.
+ */
+final class CheckpointPace {
+  /** The age at which any memtable is written. */
+  private static final Duration AGE_MAX = Duration.ofSeconds(10);
+
+  private static final Duration AGE_MIN = Duration.ofSeconds(1);
+
+  /** A smaller memtable waits for {@link #AGE_MAX}. */
+  private static final long EARLY_BYTES_MIN = 1 << 20;
+
+  /** With more rows per second, early checkpoints would cost a fifth of the throughput. */
+  private static final int LIGHT_ROWS_MAX = 1_000;
+
+  /** How many times as long as the last checkpoint the next one waits. */
+  private static final int PAUSE_FACTOR = 20;
+
+  private long beganNanos;
+  private long tookNanos;
+
+  CheckpointPace(long nowNanos) {
+    this.beganNanos = nowNanos;
+  }
+
+  /** A new memtable has become the active one. */
+  void began(long nowNanos) {
+    beganNanos = nowNanos;
+  }
+
+  /** The previous memtable is on disk. */
+  void written(long nowNanos) {
+    tookNanos = nowNanos - beganNanos;
+  }
+
+  /** Whether the active memtable, with so many rows and bytes of heap, is to be written. */
+  boolean isDue(long nowNanos, int rows, long heapBytes) {
+    long age = nowNanos - beganNanos;
+    return age >= AGE_MAX.toNanos()
+        || (heapBytes >= EARLY_BYTES_MIN
+            && rows <= LIGHT_ROWS_MAX * TimeUnit.NANOSECONDS.toSeconds(age)
+            && age >= Math.max(AGE_MIN.toNanos(), PAUSE_FACTOR * tookNanos));
+  }
+}

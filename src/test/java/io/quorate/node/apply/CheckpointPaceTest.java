@@ -1,0 +1,27 @@
+package io.quorate.node.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class CheckpointPaceTest {
+  @ParameterizedTest
+  @CsvSource({
+    "10, 300, 2000000, 1000",
+    "200, 300, 2000000, 4000",
+    "900, 300, 2000000, 10000",
+    "10, 3, 1000, 10000",
+    "10, 20000, 2000000, 10000"
+  })
+  void isEarlyOnlyAfterAQuickCheckpointAndUnderALightLoad(
+      long took, int rows, long bytes, long due) {
+    long begin = Long.MAX_VALUE - 5;
+    CheckpointPace pace = new CheckpointPace(0);
+    pace.began(begin);
+    pace.written(begin + TimeUnit.MILLISECONDS.toNanos(took));
+    assertThat(pace.isDue(begin + TimeUnit.MILLISECONDS.toNanos(due) - 1, rows, bytes)).isFalse();
+    assertThat(pace.isDue(begin + TimeUnit.MILLISECONDS.toNanos(due), rows, bytes)).isTrue();
+  }
+}
