@@ -186,6 +186,22 @@ class LauncherSettingsTest extends LauncherTree {
     "4:memory:/docker/unseen, memory/memory.limit_in_bytes"
   })
   void heapFitsTheLimitOfItsOwnCgroup(String membership, String file) throws Exception {
+    assertThat(flagsIn(membership, Map.of(file, (400 << 20) + "\n"))).contains("-Xmx100m");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10000, true", "25000, false", "max, false", "-1, false"})
+  void compilersFitTheCpuLimitOfItsCgroup(String quota, boolean isC1Only) throws Exception {
+    Map<String, String> second = Map.of("a.slice/cpu.max", quota + " 100000\n");
+    Map<String, String> first =
+        Map.of("cpu/cpu.cfs_quota_us", quota + "\n", "cpu/cpu.cfs_period_us", "100000\n");
+    String flag = "-XX:TieredStopAtLevel=1";
+    assertThat(flagsIn("0::/a.slice/q.service", second).contains(flag)).isEqualTo(isC1Only);
+    assertThat(flagsIn("3:cpu,cpuacct:/pod", first).contains(flag)).isEqualTo(isC1Only);
+  }
+
+  /** The flags of a member with this line in its /proc/self/cgroup, and these files of cgroups. */
+  private List<String> flagsIn(String membership, Map<String, String> files) throws Exception {
     makeJar();
     // A copy of the launcher that reads the files of the test.
     Files.writeString(
@@ -196,8 +212,10 @@ class LauncherSettingsTest extends LauncherTree {
     Files.writeString(temp.resolve("membership"), "5:pids:/other\n" + membership + "\n");
     script(temp.resolve("cgroup/a.slice/q.service/memory.max"), "max\n");
     script(temp.resolve("cgroup/a.slice/other.service/memory.max"), (300 << 20) + "\n");
-    script(temp.resolve("cgroup").resolve(file), (400 << 20) + "\n");
+    for (Map.Entry<String, String> file : files.entrySet()) {
+      script(temp.resolve("cgroup").resolve(file.getKey()), file.getValue());
+    }
     Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "17").toString());
-    assertThat(run(env, launcher.toString(), "serve").out().lines()).contains("-Xmx100m");
+    return run(env, launcher.toString(), "serve").out().lines().toList();
   }
 }

@@ -163,9 +163,9 @@ public final class RevertCommand {
     String command = text.apply(point, present.revision());
     if (!plan.hasFoundKeys()) {
       output.note(
-          "No such key existed at revision %d. Check the key%s, and give a time before the deletion;"
+          "No such key existed at revision %d. Check the key%s, and give an earlier time;"
                   .formatted(past.revision(), flags.isSet("prefix") ? "" : " and --prefix")
-              + " \"ls --deleted\" shows that.");
+              + " \"ls --deleted\" shows the time of a deletion.");
     }
     if (writes == 0 || !flags.isSet("yes")) {
       output.endWithoutWrites(writes == 0 ? "" : command, plan.hasFoundKeys());
