@@ -23,7 +23,12 @@ import picocli.CommandLine.Option;
       "the table and a page with plots.",
       ""
     },
-    subcommands = {RestScenario.class, FailoverScenario.class, LargeStoreScenario.class},
+    subcommands = {
+      SteadyScenario.class,
+      RestScenario.class,
+      FailoverScenario.class,
+      LargeStoreScenario.class
+    },
     footer = {
       "",
       "The exit status is 0 after a complete run, 1 if a request failed or a rate is below"

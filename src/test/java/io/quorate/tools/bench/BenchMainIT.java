@@ -91,6 +91,19 @@ class BenchMainIT {
   }
 
   @Test
+  void measuresTheLoadOfAControlPlane() {
+    assertThat(
+            figuresOf(
+                "steady",
+                "--members=1",
+                "--objects=50",
+                "--writes=20",
+                "--windows=1",
+                "--seconds=2"))
+        .contains("p99 of writes, ms", "p50 of watch events, ms", "anonymous memory, MiB");
+  }
+
+  @Test
   void measuresAFailover() {
     assertThat(figuresOf("failover", "--kills=1")).contains("longest outage of writes, s");
   }
