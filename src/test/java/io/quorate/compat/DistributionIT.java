@@ -99,6 +99,8 @@ class DistributionIT {
   void ctlHasEveryClassThatItsOwnClassesName() throws Exception {
     Set<String> found = new TreeSet<>(Set.of("io/quorate/tools/ctl/CtlMain"));
     Deque<String> unread = new ArrayDeque<>(found);
+    // Only for --backup, with which ctl has the libraries of utl.
+    found.add("io/quorate/tools/utl/backup/BackupReader");
     List<String> missing = new ArrayList<>();
     try (URLClassLoader ctl = loaderOf("ctl")) {
       while (!unread.isEmpty()) {
@@ -116,6 +118,14 @@ class DistributionIT {
     assertThat(missing).isEmpty();
   }
 
+  @Test
+  void ctlHasTheLibrariesOfUtlForBackups() throws Exception {
+    assertThat(launched("ctl", "revert", "--backup", "b"))
+        .contains("picocli", "/s3/", "--add-opens", "CtlMain revert");
+    assertThat(launched("ctl", "revert", "--backup=b")).contains("picocli");
+    assertThat(launched("ctl", "revert")).doesNotContain("picocli");
+  }
+
   private static Stream<String> classesIn(ClassReader read) {
     char[] buffer = new char[read.getMaxStringLength()];
     return IntStream.range(1, read.getItemCount())
@@ -125,12 +135,18 @@ class DistributionIT {
         .filter(name -> !name.startsWith("["));
   }
 
-  /** Lets the launcher start echo instead of java, to learn the class path of a tool. */
-  private static URLClassLoader loaderOf(String command) throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder("env", "QUORATE_JAVA=/bin/echo", "bin/quorate", command).start();
+  /** Lets the launcher start echo instead of java, to learn the command line of a tool. */
+  private static String launched(String... arguments) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(List.of("env", "QUORATE_JAVA=/bin/echo", "bin/quorate"));
+    command.addAll(List.of(arguments));
+    Process process = new ProcessBuilder(command).start();
     String line = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).isZero();
+    return line;
+  }
+
+  private static URLClassLoader loaderOf(String command) throws IOException, InterruptedException {
+    String line = launched(command);
     String classPath =
         line.substring(line.indexOf("-cp ") + "-cp ".length(), line.lastIndexOf(' '));
     List<URL> jars = new ArrayList<>();
