@@ -21,6 +21,9 @@ final class FleetPort {
    */
   static final int SOCKETS_MAX = 96;
 
+  /** A full port is logged again only after so many checks that have found room. */
+  private static final int QUIET_CHECKS = 60;
+
   private static final Logger LOG = FieldLogger.of(FleetPort.class);
 
   private final ExtendedActorSystem system;
@@ -28,7 +31,7 @@ final class FleetPort {
   /** Pekko's actor that has a child for each socket. The first child is the port. */
   private final ActorPath selector;
 
-  private boolean wasFull;
+  private int checksWithRoom = QUIET_CHECKS;
 
   FleetPort(ActorSystem system) {
     this.system = (ExtendedActorSystem) system;
@@ -44,12 +47,12 @@ final class FleetPort {
       system
           .actorSelection(selector.child("0"))
           .tell(TcpMessage.resumeAccepting(1), ActorRef.noSender());
-    } else if (!wasFull) {
+    } else if (checksWithRoom == QUIET_CHECKS) {
       LOG.atWarn()
           .addKeyValue("listener", "fleet")
           .addKeyValue("limit", SOCKETS_MAX)
           .log("accepting no more connections until others close");
     }
-    wasFull = isFull;
+    checksWithRoom = isFull ? 0 : Math.min(QUIET_CHECKS, checksWithRoom + 1);
   }
 }
