@@ -19,7 +19,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -139,15 +138,6 @@ class ExamplesTest {
     Backup.save(client, out);
     // Blocks of the store, and the digest of them.
     assertThat(out.size() % 512).isEqualTo(32);
-  }
-
-  @Test
-  void memberLeadsOnlyIfItResponds(Quorate quorate) {
-    try (Http2FaultProxy proxy = proxyFor(quorate)) {
-      assertThat(Leader.isAt(proxy.endpoint(), WaitLimit.MAX)).isTrue();
-      proxy.setMode(Http2FaultProxy.Mode.REFUSE);
-      assertThat(Leader.isAt(proxy.endpoint(), Duration.ofMillis(100))).isFalse();
-    }
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchSignal;
+import io.quorate.client.blocking.BlockingClient;
 import io.quorate.client.recipe.Barrier;
 import io.quorate.client.recipe.Cache;
 import io.quorate.client.recipe.DistributedReadWriteLock;
@@ -122,9 +123,7 @@ class RecipesIT extends SingleServerFixture {
 
   @Test
   void elects() {
-    SignalRecorder<Election.Leader> observer = new SignalRecorder<>();
     Election election = Election.of(client, "region/leader", Duration.ofSeconds(10));
-    election.observe().subscribe(observer);
     CompletionStage<Long> proclaimed =
         election
             .campaign("10.0.0.1:8080")
@@ -156,8 +155,7 @@ class RecipesIT extends SingleServerFixture {
 
   @Test
   void caches() {
-    CompletionStage<Cache> opened = Cache.open(client, "config/");
-    Cache cache = Stages.get(opened);
+    Cache cache = BlockingClient.await(Cache.open(client, "config/"));
     CompletionStage<Optional<String>> seen =
         client
             .put("config/colour", "green")

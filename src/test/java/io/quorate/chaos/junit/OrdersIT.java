@@ -1,12 +1,13 @@
 package io.quorate.chaos.junit;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.client.Client;
+import io.quorate.client.ClientException;
+import io.quorate.client.KeyValue;
 import io.quorate.client.Range;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,20 +23,17 @@ class OrdersIT {
       for (int i = 0; chaos.done().size() < 3; i++) {
         String order = "orders/" + i;
         try {
-          client.put(order, "taken").toCompletableFuture().join();
+          client.blocking().put(order, "taken");
           taken.add(order);
-        } catch (CompletionException unknown) {
-          // The outcome is unknown: the order may exist or not.
+        } catch (ClientException unknown) {
+          // The order may or may not exist.
         }
       }
       chaos.rest();
-      client
-          .range(Range.prefix("orders/"))
-          .toCompletableFuture()
-          .join()
-          .kvs()
-          .forEach(found -> taken.remove(found.keyText()));
+      for (KeyValue found : client.blocking().range(Range.prefix("orders/")).kvs()) {
+        taken.remove(found.keyText());
+      }
     }
-    assertThat(taken).as("orders that are lost").isEmpty();
+    assertEquals(Set.of(), taken, "lost orders");
   }
 }

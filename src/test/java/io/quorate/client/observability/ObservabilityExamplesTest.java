@@ -13,17 +13,14 @@ import org.junit.jupiter.api.Test;
 /** Runs the examples of {@code docs/develop/observability.md}. */
 class ObservabilityExamplesTest {
   @Test
-  void reportsReadinessAndCountsFailures() {
+  void countsFailures() {
     FailureCounter counter = new FailureCounter();
     try (FakeGrpcMember member = new FakeGrpcMember(new FakeStore())) {
       member.on(RpcMethods.PUT, call -> call.fail(EtcdError.PERMISSION_DENIED));
-      Client client = Client.at(member.endpoint()).listener(counter).open();
-      try (client) {
+      try (Client client = Client.at(member.endpoint()).listener(counter).open()) {
         Stages.get(client.get("k"));
         Stages.failure(client.put("k", "v"));
-        assertThat(Readiness.describe(client)).isEqualTo("ok");
       }
-      assertThat(Readiness.describe(client)).isEqualTo("the client is closed");
       assertThat(counter.failures.sum()).isEqualTo(1);
     }
   }

@@ -1,19 +1,16 @@
 package io.quorate.examples.embedded;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorate.embedded.Keys;
-import io.quorate.embedded.Quorate;
+import io.quorate.client.Client;
 import io.quorate.junit.QuorateTest;
 import org.junit.jupiter.api.Test;
 
 @QuorateTest
 class CounterTest {
   @Test
-  void valueIsThere(Quorate quorate) {
-    try (Keys keys = new Keys(quorate.endpoints().get(0))) {
-      keys.put("counter", "1");
-      assertThat(keys.get("counter")).containsExactly("1");
-    }
+  void readsWhatItWrote(Client client) {
+    client.blocking().put("counter", "1");
+    assertEquals("1", client.blocking().get("counter").orElseThrow().valueText());
   }
 }

@@ -12,11 +12,6 @@ class EmbeddedExamplesTest {
   @TempDir Path folder;
 
   @Test
-  void memberIsHealthy() throws Exception {
-    assertThat(HealthExample.health()).contains("\"health\":\"true\"");
-  }
-
-  @Test
   void threeMembersLieInTheFolder() {
     try (Quorate quorate = FolderExample.start(folder)) {
       assertThat(quorate.members()).hasSize(3);

@@ -1,9 +1,8 @@
 package io.quorate.examples.embedded;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorate.embedded.Keys;
+import io.quorate.client.Client;
 import io.quorate.embedded.Quorate;
 import io.quorate.embedded.QuorateMember;
 import io.quorate.junit.QuorateTest;
@@ -12,16 +11,11 @@ import org.junit.jupiter.api.Test;
 @QuorateTest(members = 3, scope = QuorateTest.Scope.METHOD)
 class FailoverTest {
   @Test
-  void valueOutlivesTheLeader(Quorate quorate) {
+  void valueOutlivesTheLeader(Quorate quorate, Client client) {
+    client.blocking().put("counter", "1");
     QuorateMember leader = quorate.leader().orElseThrow();
-    try (Keys keys = new Keys(leader.endpoint())) {
-      keys.put("counter", "1");
-    }
     leader.kill();
-    await().until(() -> quorate.leader().isPresent());
-    try (Keys keys = new Keys(quorate.leader().orElseThrow().endpoint())) {
-      assertThat(keys.get("counter")).containsExactly("1");
-    }
+    assertEquals("1", client.blocking().get("counter").orElseThrow().valueText());
     leader.start();
   }
 }
