@@ -17,10 +17,12 @@ final class Segment {
   static final String SUFFIX = ".log";
 
   /** Files are filled and rewritten in pieces of this size. */
-  private static final int FILL_BYTES = 1 << 20;
+  static final int FILL_BYTES = 1 << 20;
 
   /** Preallocation forces the file to the device after each of so many bytes. */
   private static final int FORCE_BYTES = 4 << 20;
+
+  private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(FILL_BYTES).asReadOnlyBuffer();
 
   private final Path path;
   private final SegmentHeader header;
@@ -85,13 +87,12 @@ final class Segment {
     return new SegmentHeader.PersistenceIdRow(persistenceId, 0, 0, null);
   }
 
-  /** Creates {@code path} with {@code bytes} zeros that are on the device when this returns. */
-  static JournalDisk.DiskFile createZeroed(JournalDisk disk, Path path, long bytes)
+  /** {@link #fillZeros}; if that fails, closes {@code file} and deletes its {@code path}. */
+  static void fillOrDelete(
+      JournalDisk disk, Path path, JournalDisk.DiskFile file, long from, long to)
       throws IOException {
-    JournalDisk.DiskFile file = disk.create(path);
     try {
-      fillZeros(file, 0, bytes);
-      return file;
+      fillZeros(file, from, to);
     } catch (IOException | RuntimeException e) {
       file.close();
       disk.delete(path);
@@ -126,8 +127,7 @@ final class Segment {
 
   /** Writes zeros from {@code from} to {@code to} and returns once they are on the device. */
   static void fillZeros(JournalDisk.DiskFile file, long from, long to) throws IOException {
-    ByteBuffer zeros =
-        ByteBuffer.allocateDirect((int) Math.min(FILL_BYTES, Math.max(to - from, 1)));
+    ByteBuffer zeros = ZEROS.duplicate();
     long forced = from;
     for (long at = from; at < to; ) {
       zeros.clear().limit((int) Math.min(zeros.capacity(), to - at));

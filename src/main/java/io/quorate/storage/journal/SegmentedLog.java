@@ -3,6 +3,7 @@ package io.quorate.storage.journal;
 import io.quorate.base.Check;
 import io.quorate.platform.files.DiskSpace;
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.storage.journal.NextSegment.Preallocated;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,7 +14,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,11 +33,6 @@ public final class SegmentedLog implements Closeable {
 
   private static final Logger LOG = FieldLogger.of(SegmentedLog.class);
 
-  private static final int CAPACITY_GROWTH = 8;
-
-  /** A preallocated segment takes at most the free space divided by this. */
-  private static final int FREE_SPACE_DIVISOR = 16;
-
   private static final long CLOSE_SECONDS_MAX = 10;
 
   private final JournalSettings settings;
@@ -45,6 +40,7 @@ public final class SegmentedLog implements Closeable {
   private final Closeable lockFile;
   private final JournalState state;
   private final ExecutorService background;
+  private final NextSegment nextSegment;
   private final @Nullable TornRecord tornRecord;
 
   private final Object writing = new Object();
@@ -53,12 +49,9 @@ public final class SegmentedLog implements Closeable {
   private long nextRecordNumber;
   private Segment active;
   private JournalDisk.DiskFile activeFile;
-  private long preallocatedAfter;
   private @Nullable IOException failure;
   private boolean closed;
 
-  private final AtomicBoolean preallocating = new AtomicBoolean();
-  private final AtomicReference<@Nullable PreallocatedFile> preallocated = new AtomicReference<>();
   private final AtomicBoolean savingSyncedOffset = new AtomicBoolean();
   private volatile WriteObserver writeObserver = (bytes, writeNanos, syncNanos) -> {};
   private volatile DiskSpace space;
@@ -69,8 +62,6 @@ public final class SegmentedLog implements Closeable {
     /** A record of {@code bytes} was written in {@code writeNanos}, and synced. */
     void written(int bytes, long writeNanos, long syncNanos);
   }
-
-  private record PreallocatedFile(Path path, JournalDisk.DiskFile file, long capacity) {}
 
   private SegmentedLog(
       JournalSettings settings, JournalDisk disk, Closeable lockFile, ExecutorService background)
@@ -86,9 +77,11 @@ public final class SegmentedLog implements Closeable {
     this.nextRecordNumber = opened.nextRecordNumber();
     this.tornRecord = opened.torn();
     this.background = background;
+    this.nextSegment =
+        new NextSegment(settings, disk, this::inBackground, () -> space.logVolume().freeBytes());
     List<Segment> segments = state.segments();
     if (segments.isEmpty()) {
-      PreallocatedFile first = preallocate("first", settings.firstSegmentBytes());
+      Preallocated first = preallocate("first", settings.firstSegmentBytes());
       this.active = activate(first, state.newHeader(1, 0));
       this.activeFile = first.file();
     } else {
@@ -145,7 +138,7 @@ public final class SegmentedLog implements Closeable {
       for (WriteRecord.AppendedWrite write : writes) {
         state.written(active, offset, write);
       }
-      preallocateNext();
+      nextSegment.follow(active);
     }
   }
 
@@ -256,10 +249,7 @@ public final class SegmentedLog implements Closeable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    PreallocatedFile unused = preallocated.getAndSet(null);
-    if (unused != null) {
-      unused.file().close();
-    }
+    nextSegment.close();
     activeFile.close();
     lockFile.close();
   }
@@ -313,7 +303,7 @@ public final class SegmentedLog implements Closeable {
     headerRecord.clear();
     header.encode(headerRecord);
     long needed = (long) headerRecord.recordBytes() + recordBytes;
-    PreallocatedFile next = preallocated.getAndSet(null);
+    Preallocated next = nextSegment.take();
     if (next != null && next.capacity() < needed) {
       next.file().close();
       next = null;
@@ -333,7 +323,7 @@ public final class SegmentedLog implements Closeable {
    * Writes the header of {@code file} before renaming it, so that no segment lacks a header. Closes
    * the file if that fails.
    */
-  private Segment activate(PreallocatedFile file, SegmentHeader header) throws IOException {
+  private Segment activate(Preallocated file, SegmentHeader header) throws IOException {
     headerRecord.clear();
     header.encode(headerRecord);
     ByteBuffer bytes = headerRecord.seal(RecordBuffer.Type.SEGMENT_HEADER, nextRecordNumber);
@@ -353,37 +343,11 @@ public final class SegmentedLog implements Closeable {
     return segment;
   }
 
-  private PreallocatedFile preallocate(String name, long capacity) throws IOException {
+  private Preallocated preallocate(String name, long capacity) throws IOException {
     Path path = settings.directory().resolve(name + TEMPORARY_SUFFIX);
-    return new PreallocatedFile(path, Segment.createZeroed(disk, path, capacity), capacity);
-  }
-
-  /** Preallocates the next segment in the background once the active one is half full. */
-  private void preallocateNext() {
-    if (active.end() < active.capacity() / 2
-        || preallocatedAfter == active.number()
-        || preallocated.get() != null
-        || !preallocating.compareAndSet(false, true)) {
-      return;
-    }
-    // Only once for each segment: on a nearly full disk, retries would use up the remaining space.
-    preallocatedAfter = active.number();
-    long wanted = Math.min(settings.segmentBytes(), active.capacity() * CAPACITY_GROWTH);
-    inBackground(
-        () -> {
-          long share = space.logVolume().freeBytes() / FREE_SPACE_DIVISOR;
-          long capacity = Math.min(wanted, Math.max(share, settings.firstSegmentBytes()));
-          try {
-            preallocated.set(preallocate("next", capacity));
-          } catch (IOException e) {
-            LOG.atWarn()
-                .addKeyValue("bytes", capacity)
-                .addKeyValue("error", e.toString())
-                .log("cannot preallocate a segment");
-          } finally {
-            preallocating.set(false);
-          }
-        });
+    JournalDisk.DiskFile file = disk.create(path);
+    Segment.fillOrDelete(disk, path, file, 0, capacity);
+    return new Preallocated(path, file, capacity);
   }
 
   private void deleteUnneeded() {

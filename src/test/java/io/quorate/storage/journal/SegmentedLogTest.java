@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -257,6 +258,22 @@ class SegmentedLogTest {
           .startsWith(4L << 10, 32L << 10);
     }
     assertThat(Files.size(segment(directory, 2))).isEqualTo(32 << 10);
+  }
+
+  @Test
+  void preallocatesInStepWithTheActiveSegment() throws IOException {
+    JournalSettings growing = new JournalSettings(directory, 8 << 20, 1 << 20, 16 << 20, 64 << 10);
+    Path next = directory.resolve("next.tmp");
+    Set<Long> mebibytes = new LinkedHashSet<>();
+    try (SegmentedLog log = SegmentedLog.open(growing)) {
+      for (long index = 1; log.state().segments().size() == 1; index += 20) {
+        mebibytes.add(Files.exists(next) ? Files.size(next) >> 20 : 0);
+        write(log, append(1, index, index + 19));
+        log.awaitBackground();
+      }
+      assertThat(mebibytes).containsExactly(0L, 1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L);
+      assertThat(log.state().segments().get(1).capacity()).isEqualTo(8 << 20);
+    }
   }
 
   @Test

@@ -1,0 +1,117 @@
+package io.quorate.storage.journal;
+
+import io.quorate.platform.log.FieldLogger;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Preallocates the next segment in the background. Syncs of the log wait while zeros are written,
+ * so the file grows in steps, in proportion to the active segment, and is complete when that is
+ * half full. Only the writer of the log calls the methods.
+ */
+final class NextSegment {
+  private static final Logger LOG = FieldLogger.of(NextSegment.class);
+  private static final int CAPACITY_GROWTH = 8;
+
+  /** A preallocated segment takes at most the free space divided by this. */
+  private static final int FREE_SPACE_DIVISOR = 16;
+
+  /** A file that is to become a segment of {@code capacity} bytes. */
+  record Preallocated(Path path, JournalDisk.DiskFile file, long capacity) {}
+
+  /** While {@code segment} is active, {@code dueBytes} of {@code wantedBytes} are to be filled. */
+  private record Goal(long segment, long dueBytes, long wantedBytes) {}
+
+  private final JournalSettings settings;
+  private final JournalDisk disk;
+  private final Executor background;
+  private final LongSupplier freeBytes;
+  private final AtomicReference<@Nullable Goal> pending = new AtomicReference<>();
+  private final AtomicReference<@Nullable Preallocated> complete = new AtomicReference<>();
+  private Goal requested = new Goal(0, 0, 0);
+
+  // The state of the background thread.
+  private @Nullable Preallocated partial;
+  private long filledBytes;
+  private long finishedDuring;
+
+  /**
+   * @param background runs one task at a time
+   * @param freeBytes the free space of the log's volume
+   */
+  NextSegment(
+      JournalSettings settings, JournalDisk disk, Executor background, LongSupplier freeBytes) {
+    this.settings = settings;
+    this.disk = disk;
+    this.background = background;
+    this.freeBytes = freeBytes;
+  }
+
+  /** Requests the steps that are due now that {@code active} has grown. */
+  void follow(Segment active) {
+    long wanted = Math.min(settings.segmentBytes(), active.capacity() * CAPACITY_GROWTH);
+    long share = (long) (2.0 * active.end() / active.capacity() * wanted);
+    long due = share >= wanted ? wanted : share - share % Segment.FILL_BYTES;
+    if (due > (requested.segment() == active.number() ? requested.dueBytes() : 0)) {
+      requested = new Goal(active.number(), due, wanted);
+      if (pending.getAndSet(requested) == null) {
+        background.execute(this::advance);
+      }
+    }
+  }
+
+  /** Hands over the file, if it is complete. */
+  @Nullable Preallocated take() {
+    return complete.getAndSet(null);
+  }
+
+  /** Closes the file, after the background thread has ended. The next start deletes it. */
+  void close() throws IOException {
+    Preallocated unused = partial != null ? partial : take();
+    if (unused != null) {
+      unused.file().close();
+    }
+  }
+
+  private void advance() {
+    Goal goal = pending.getAndSet(null);
+    // One attempt for each segment: on a nearly full disk, more would use up the remaining space.
+    if (goal == null || goal.segment() == finishedDuring || complete.get() != null) {
+      return;
+    }
+    try {
+      fill(goal);
+    } catch (IOException e) {
+      finishedDuring = goal.segment();
+      LOG.atWarn().addKeyValue("error", e.toString()).log("cannot preallocate a segment");
+    }
+  }
+
+  private void fill(Goal goal) throws IOException {
+    Preallocated next = partial != null ? partial : create(goal.wantedBytes());
+    boolean isLast = goal.dueBytes() >= Math.min(goal.wantedBytes(), next.capacity());
+    long end = isLast ? next.capacity() : Math.max(filledBytes, goal.dueBytes());
+    partial = null;
+    Segment.fillOrDelete(disk, next.path(), next.file(), filledBytes, end);
+    filledBytes = end;
+    if (isLast) {
+      finishedDuring = goal.segment();
+      complete.set(next);
+    } else {
+      partial = next;
+    }
+  }
+
+  private Preallocated create(long wantedBytes) throws IOException {
+    long share = freeBytes.getAsLong() / FREE_SPACE_DIVISOR;
+    long capacity = Math.min(wantedBytes, Math.max(share, settings.firstSegmentBytes()));
+    Path path = settings.directory().resolve("next" + SegmentedLog.TEMPORARY_SUFFIX);
+    filledBytes = 0;
+    return new Preallocated(path, disk.create(path), capacity);
+  }
+}
