@@ -1,6 +1,7 @@
 package io.quorate.base;
 
 import java.util.Arrays;
+import java.util.zip.Checksum;
 
 /**
  * Writes numbers and byte strings to a growing array. Numbers of fixed length are big-endian;
@@ -77,6 +78,16 @@ public final class ByteWriter {
   /** A copy of the bytes written. */
   public Bytes toBytes() {
     return Bytes.wrap(Arrays.copyOf(array, size));
+  }
+
+  /** Updates {@code checksum} with the bytes written. */
+  public void addTo(Checksum checksum) {
+    checksum.update(array, 0, size);
+  }
+
+  /** Discards the bytes written. */
+  public void clear() {
+    size = 0;
   }
 
   private void ensureCapacity(int more) {

@@ -41,6 +41,7 @@ public record KeyValueHash(int hash, long compactRevision, long revision) {
 
   private static final class Hasher {
     private final CRC32C crc = new CRC32C();
+    private final ByteWriter out = new ByteWriter(1024);
     private final StoreView view;
     private final long compactRevision;
     private final long revision;
@@ -88,13 +89,13 @@ public record KeyValueHash(int hash, long compactRevision, long revision) {
       if (row.main() == compactRevision && row.isTombstone()) {
         return;
       }
-      ByteWriter out = new ByteWriter(64 + row.key().size() + row.kv().value().size());
+      out.clear();
       out.putLong(row.main()).put('_').putLong(row.sub());
       if (row.isTombstone()) {
         out.put('t');
       }
       row.kv().writeTo(out);
-      crc.update(out.toBytes().unsafeArray());
+      out.addTo(crc);
     }
 
     private boolean isHashed(RevisionRow row) {
@@ -107,7 +108,7 @@ public record KeyValueHash(int hash, long compactRevision, long revision) {
     }
 
     private boolean isNewest(RevisionRow row, long at) {
-      @Nullable RevisionRow newest = view.get(row.key(), at);
+      @Nullable RevisionRow newest = view.getWithoutValue(row.key(), at);
       return newest != null && newest.revision().equals(row.revision());
     }
   }

@@ -71,6 +71,13 @@ public final class StoreView {
     return row == null ? null : live(newestUpTo(row, revision));
   }
 
+  /** {@link #get}, but the row may lack its value. */
+  @Nullable RevisionRow getWithoutValue(Bytes key, long revision) {
+    RevisionRow inMemory = memtables.newest(key);
+    RevisionRow row = inMemory != null ? inMemory : disk.newest(key, false);
+    return row == null ? null : live(newestUpTo(row, revision));
+  }
+
   /** The row of a revision, or null when it does not exist or was compacted. */
   @Nullable RevisionRow at(Revision revision) {
     RevisionRow row = memtables.at(revision);
