@@ -52,7 +52,7 @@ public final class Main {
     Locale.setDefault(Locale.ROOT);
     shortenDnsCache();
     ignoreServerNames();
-    IdleHeap.start();
+    HeapSizer.start();
     Signals signals = Signals.install();
     MemberStarter starter = given;
     List<String> arguments = List.of(args);

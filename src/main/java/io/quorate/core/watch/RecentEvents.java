@@ -15,6 +15,9 @@ final class RecentEvents {
    */
   private static final int DROPPED_DIVISOR = 4;
 
+  /** The share of the bytes that is kept for new watches while no watch is behind. */
+  private static final int UNNEEDED_DIVISOR = 8;
+
   private final long bytesMax;
   private final List<RevisionEvents> changes = new ArrayList<>();
   // Elements before this index are dropped.
@@ -36,13 +39,22 @@ final class RecentEvents {
   void add(RevisionEvents change) {
     changes.add(change);
     bytes += change.sizeBytes();
-    while (bytes > bytesMax) {
+    trimTo(bytesMax);
+  }
+
+  /** No watch is behind, so few events are kept: the collector copies them again and again. */
+  void shrink() {
+    trimTo(bytesMax / UNNEEDED_DIVISOR);
+  }
+
+  private void trimTo(long limit) {
+    while (bytes > limit) {
       RevisionEvents dropped = changes.get(head++);
       bytes -= dropped.sizeBytes();
       droppedBytes += dropped.sizeBytes();
       from = dropped.revision() + 1;
     }
-    if (droppedBytes > bytesMax / DROPPED_DIVISOR) {
+    if (droppedBytes > limit / DROPPED_DIVISOR) {
       changes.subList(0, head).clear();
       head = 0;
       droppedBytes = 0;

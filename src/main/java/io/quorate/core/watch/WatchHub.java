@@ -204,6 +204,9 @@ public final class WatchHub {
    * @param changes the events by revision, all above {@link #revision}, none left out
    */
   public void onApplied(List<RevisionEvents> changes) {
+    if (states.slow() == 0) {
+      recent.shrink();
+    }
     int from = 0;
     while (from < changes.size()) {
       long first = changes.get(from).revision();

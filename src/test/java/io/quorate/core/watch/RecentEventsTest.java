@@ -33,6 +33,16 @@ class RecentEventsTest {
     }
   }
 
+  @Test
+  void keepsFewWhileNoWatchIsBehind() {
+    for (int revision = 1; revision <= 9; revision++) {
+      add(revision, 1000);
+    }
+    assertThat(recent.from()).isEqualTo(1);
+    recent.shrink();
+    assertThat(recent.from()).isEqualTo(9);
+  }
+
   /** Ten writers of values of 1.5 MiB filled the heap of a member with them. */
   @Test
   void releasesTheMemoryOfDroppedEvents() {

@@ -1,0 +1,156 @@
+package io.quorate.server;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.Arrays;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Makes the size of the heap follow the load. No fixed flags of G1 do that: with little free heap a
+ * busy member marks it all the time, and with much it stays as large as the last burst of requests
+ * has made it. So this class changes the flags by the rate of allocation. It never requests a full
+ * collection, whose pause could cause an election.
+ */
+final class HeapSizer {
+  /** The load of the process, by the bytes that it allocates between two checks. */
+  enum Load {
+    /** Up to about 100 small puts per second. */
+    IDLE(8L << 20),
+    /** Up to about 1,000 writes per second of a Kubernetes control plane. */
+    LIGHT(400L << 20),
+    /** Anything above. */
+    HEAVY(Long.MAX_VALUE);
+
+    final long bytesMax;
+
+    Load(long bytesMax) {
+      this.bytesMax = bytesMax;
+    }
+
+    static Load of(long bytes) {
+      return bytes <= IDLE.bytesMax ? IDLE : bytes <= LIGHT.bytesMax ? LIGHT : HEAVY;
+    }
+  }
+
+  /**
+   * What the collector is told.
+   *
+   * @param load determines how much of the heap is kept free
+   * @param isShrinking whether to collect periodically, since G1 resizes the heap only after
+   *     marking
+   */
+  record Mode(Load load, boolean isShrinking) {}
+
+  private record FreePercent(String min, String max) {}
+
+  private static final int CHECK_SECONDS = 5;
+
+  /** The checks for which a lower load must last, by when the last memtable has been flushed. */
+  static final int LOWER_CHECKS = 4;
+
+  /** The checks for which shrinking lasts. G1 needs several cycles to compact the old regions. */
+  static final int SHRINK_CHECKS = 3;
+
+  /** Shrinking is repeated every hour, since even a light load may leave garbage. */
+  static final int REPEAT_CHECKS = 720;
+
+  private static final String FREE_MIN = "MinHeapFreeRatio";
+  private static final String FREE_MAX = "MaxHeapFreeRatio";
+  private static final String PERIODIC_MILLIS = "G1PeriodicGCInterval";
+
+  private final Consumer<Mode> collector;
+  private long allocatedBytes;
+  private Mode mode = new Mode(Load.HEAVY, false);
+  // The checks in a row that found less than the load of the mode, and the most that they found.
+  private int lowerChecks;
+  private Load lower = Load.IDLE;
+  private int checksSinceShrink;
+
+  /**
+   * @param collector is told each change of the mode
+   */
+  HeapSizer(Consumer<Mode> collector) {
+    this.collector = collector;
+  }
+
+  /** Manages the heap of this process from now on, if its JVM is HotSpot with G1. */
+  static void start() {
+    ScheduledExecutorService timer =
+        Executors.newSingleThreadScheduledExecutor(
+            task -> {
+              Thread thread = new Thread(task, "quorate-heap-sizer");
+              thread.setDaemon(true);
+              return thread;
+            });
+    // Loading the management classes now would delay the start.
+    var unused = timer.schedule(() -> manage(timer), CHECK_SECONDS, TimeUnit.SECONDS);
+  }
+
+  private static void manage(ScheduledExecutorService timer) {
+    HotSpotDiagnosticMXBean jvm =
+        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    if (jvm == null || !jvm.getVMOption("UseG1GC").getValue().equals("true")) {
+      return;
+    }
+    ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+    HeapSizer heap = new HeapSizer(flagsOf(jvm));
+    Runnable check =
+        () -> {
+          long[] bytes = threads.getThreadAllocatedBytes(threads.getAllThreadIds());
+          heap.check(Arrays.stream(bytes).sum());
+        };
+    var unused = timer.scheduleWithFixedDelay(check, 0, CHECK_SECONDS, TimeUnit.SECONDS);
+  }
+
+  /** Sets the flags of {@code jvm} for a mode. Their present values are those of a busy member. */
+  static Consumer<Mode> flagsOf(HotSpotDiagnosticMXBean jvm) {
+    FreePercent configured =
+        new FreePercent(jvm.getVMOption(FREE_MIN).getValue(), jvm.getVMOption(FREE_MAX).getValue());
+    String periodicMillis = jvm.getVMOption(PERIODIC_MILLIS).getValue();
+    return mode -> {
+      FreePercent free =
+          switch (mode.load()) {
+            case IDLE -> new FreePercent("15", "25");
+            case LIGHT -> new FreePercent("35", "45");
+            case HEAVY -> configured;
+          };
+      // The JVM rejects a minimum above the maximum at every step.
+      jvm.setVMOption(FREE_MIN, "0");
+      jvm.setVMOption(FREE_MAX, free.max());
+      jvm.setVMOption(FREE_MIN, free.min());
+      jvm.setVMOption(PERIODIC_MILLIS, mode.isShrinking() ? "1000" : periodicMillis);
+    };
+  }
+
+  /** Takes the bytes that the living threads have allocated so far; called at each interval. */
+  void check(long totalBytes) {
+    Load load = settled(Load.of(totalBytes - allocatedBytes));
+    allocatedBytes = totalBytes;
+    checksSinceShrink++;
+    if (load.compareTo(mode.load()) > 0) {
+      checksSinceShrink = SHRINK_CHECKS;
+    } else if (load != mode.load() || checksSinceShrink == REPEAT_CHECKS) {
+      checksSinceShrink = 0;
+    }
+    Mode next = new Mode(load, load != Load.HEAVY && checksSinceShrink < SHRINK_CHECKS);
+    if (!next.equals(mode)) {
+      mode = next;
+      collector.accept(next);
+    }
+  }
+
+  /** A higher load counts at once, a lower one after {@link #LOWER_CHECKS}. */
+  private Load settled(Load measured) {
+    if (measured.compareTo(mode.load()) >= 0) {
+      lowerChecks = 0;
+      return measured;
+    }
+    lower = lowerChecks == 0 || measured.compareTo(lower) > 0 ? measured : lower;
+    lowerChecks = (lowerChecks + 1) % LOWER_CHECKS;
+    return lowerChecks == 0 ? lower : mode.load();
+  }
+}

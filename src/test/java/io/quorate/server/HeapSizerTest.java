@@ -1,0 +1,90 @@
+package io.quorate.server;
+
+import static io.quorate.server.HeapSizer.Load.HEAVY;
+import static io.quorate.server.HeapSizer.Load.IDLE;
+import static io.quorate.server.HeapSizer.Load.LIGHT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import io.quorate.server.HeapSizer.Mode;
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class HeapSizerTest {
+  private final List<Mode> modes = new ArrayList<>();
+  private final HeapSizer heap = new HeapSizer(modes::add);
+  private long allocated;
+
+  private void check(int times, long bytesEach) {
+    for (int i = 0; i < times; i++) {
+      allocated += bytesEach;
+      heap.check(allocated);
+    }
+  }
+
+  @Test
+  void leavesABusyHeapAloneThroughShortBreaks() {
+    for (int i = 0; i < HeapSizer.REPEAT_CHECKS; i++) {
+      check(1, LIGHT.bytesMax + 1);
+      check(HeapSizer.LOWER_CHECKS - 1, 0);
+    }
+    assertThat(modes).isEmpty();
+  }
+
+  @Test
+  void shrinksAnIdleHeapOnceAnHour() {
+    Mode shrinking = new Mode(IDLE, true);
+    Mode resting = new Mode(IDLE, false);
+    check(HeapSizer.LOWER_CHECKS + HeapSizer.SHRINK_CHECKS - 1, IDLE.bytesMax);
+    assertThat(modes).containsExactly(shrinking);
+    check(1, 0);
+    assertThat(modes).containsExactly(shrinking, resting);
+    check(HeapSizer.REPEAT_CHECKS, 0);
+    assertThat(modes).containsExactly(shrinking, resting, shrinking, resting);
+  }
+
+  @Test
+  void shrinksToTheHighestOfTheRecentLoads() {
+    check(1, LIGHT.bytesMax);
+    check(HeapSizer.LOWER_CHECKS - 1, 0);
+    assertThat(modes).containsExactly(new Mode(LIGHT, true));
+    check(HeapSizer.LOWER_CHECKS, 0);
+    assertThat(modes).endsWith(new Mode(LIGHT, false), new Mode(IDLE, true));
+  }
+
+  @Test
+  void stopsShrinkingAtTheFirstCheckUnderMoreLoad() {
+    check(HeapSizer.LOWER_CHECKS, 0);
+    check(1, IDLE.bytesMax + 1);
+    check(1, LIGHT.bytesMax + 1);
+    assertThat(modes)
+        .containsExactly(new Mode(IDLE, true), new Mode(LIGHT, false), new Mode(HEAVY, false));
+  }
+
+  @Test
+  void restoresTheFlagsOfTheCommandLineUnderLoad() {
+    HotSpotDiagnosticMXBean jvm =
+        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    List<String> configured = flags(jvm);
+    Consumer<Mode> collector = HeapSizer.flagsOf(jvm);
+    try {
+      collector.accept(new Mode(IDLE, true));
+      assertThat(flags(jvm)).containsExactly("15", "25", "1000");
+      collector.accept(new Mode(LIGHT, false));
+      assertThat(flags(jvm)).containsExactly("35", "45", configured.get(2));
+    } finally {
+      collector.accept(new Mode(HEAVY, false));
+    }
+    assertThat(flags(jvm)).isEqualTo(configured);
+  }
+
+  private static List<String> flags(HotSpotDiagnosticMXBean jvm) {
+    return Stream.of("MinHeapFreeRatio", "MaxHeapFreeRatio", "G1PeriodicGCInterval")
+        .map(name -> jvm.getVMOption(name).getValue())
+        .toList();
+  }
+}
