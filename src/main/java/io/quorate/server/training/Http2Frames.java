@@ -5,8 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * The frames with which a client of HTTP/2 sends gRPC calls. They are written by hand, since the
- * server does not include a client. Each character of a string is one byte.
+ * The frames with which an HTTP/2 client sends gRPC calls. The Java client would add its classes to
+ * the archive, and its calls to the profiles of Netty's codec. Each character of a string is one
+ * byte.
  */
 final class Http2Frames {
   /**

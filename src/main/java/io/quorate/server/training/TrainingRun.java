@@ -28,9 +28,9 @@ public final class TrainingRun {
 
   /**
    * The frequent calls are repeated until the JIT compiler has compiled them, so that the archive
-   * gets complete profiles.
+   * gets complete profiles. Before Java 25 it stores none, and each member needs only one exchange.
    */
-  private static final int HOT_EXCHANGES = 200;
+  private static final int HOT_EXCHANGES = Runtime.version().feature() >= 25 ? 200 : 13;
 
   private static final int HOT_ROUNDS = 100;
 
