@@ -1,5 +1,7 @@
 package io.quorate.node.fleet;
 
+import static java.util.Map.entry;
+
 import java.time.Duration;
 import java.util.Map;
 
@@ -48,19 +50,27 @@ record FleetTiming(Duration reportInterval) {
   /** The matching settings of Pekko Cluster. */
   Map<String, Object> settings() {
     Duration gossipInterval = reportInterval.dividedBy(2);
-    return Map.of(
-        "pekko.cluster.gossip-interval", gossipInterval,
-        "pekko.cluster.leader-actions-interval", gossipInterval,
-        "pekko.cluster.seed-node-timeout", reportInterval.multipliedBy(2),
-        "pekko.cluster.retry-unsuccessful-join-after", reportInterval.multipliedBy(2),
-        "pekko.cluster.allow-weakly-up-members", reportInterval,
-        "pekko.cluster.failure-detector.heartbeat-interval", reportInterval,
+    Duration tick = reportInterval.dividedBy(10);
+    return Map.ofEntries(
+        entry("pekko.scheduler.tick-duration", tick),
+        entry("pekko.cluster.scheduler.tick-duration", tick),
+        entry("pekko.cluster.gossip-interval", gossipInterval),
+        entry("pekko.cluster.leader-actions-interval", gossipInterval),
+        entry("pekko.cluster.unreachable-nodes-reaper-interval", gossipInterval),
+        entry("pekko.cluster.seed-node-timeout", reportInterval.multipliedBy(2)),
+        entry("pekko.cluster.retry-unsuccessful-join-after", reportInterval.multipliedBy(2)),
+        entry("pekko.cluster.allow-weakly-up-members", reportInterval),
+        entry("pekko.cluster.failure-detector.heartbeat-interval", reportInterval),
         // A pause of the garbage collector or of the machine is no failure.
-        "pekko.cluster.failure-detector.acceptable-heartbeat-pause", reportInterval.multipliedBy(3),
+        entry(
+            "pekko.cluster.failure-detector.acceptable-heartbeat-pause",
+            reportInterval.multipliedBy(3)),
         // The interval of attempts to reach a member that is down.
-        "pekko.remote.artery.advanced.outbound-restart-backoff", reportInterval,
+        entry("pekko.remote.artery.advanced.outbound-restart-backoff", reportInterval),
         // Otherwise the first message after a pause costs a handshake. After a restart Pekko does
         // one anyway.
-        "pekko.remote.artery.advanced.inject-handshake-interval", reportInterval.multipliedBy(12));
+        entry(
+            "pekko.remote.artery.advanced.inject-handshake-interval",
+            reportInterval.multipliedBy(12)));
   }
 }

@@ -63,6 +63,9 @@ final class PeerRouter implements RaftTransport, LinkListener {
   // old URLs.
   private final Map<Long, List<String>> learnedPeers = new HashMap<>();
   private Map<Long, List<String>> replicatedPeers = Map.of();
+  // What the connections were last compared with; the state reports both after every batch.
+  private List<ClusterMember> routedMembers = List.of();
+  private long routedIncarnation;
   // Where members without a leader say that they are, besides the URLs that this one knows.
   private final Map<Long, List<String>> ownUrls = new HashMap<>();
   // Each is asked once at a time, since more requests would only slow down a slow member.
@@ -100,7 +103,7 @@ final class PeerRouter implements RaftTransport, LinkListener {
             this);
     this.sender =
         new SnapshotSender(snapshots, state, threads, raft, transport, this::askPartialSnapshot);
-    updateMembers(state.members());
+    route(state.members());
     this.polling = threads.scheduleRepeatedly(POLL_EVERY, this::poll);
   }
 
@@ -177,7 +180,7 @@ final class PeerRouter implements RaftTransport, LinkListener {
       sender.members().forEach(member -> ownUrls.put(member.id(), member.peerUrls()));
       ownUrls.keySet().retainAll(replicatedPeers.keySet());
     }
-    updateMembers(state.members());
+    route(state.members());
   }
 
   private void learn(ClusterMembers answer) {
@@ -200,7 +203,7 @@ final class PeerRouter implements RaftTransport, LinkListener {
         }
       }
     }
-    updateMembers(state.members());
+    route(state.members());
   }
 
   /** Serves HTTP requests on the addresses for members, too. */
@@ -263,6 +266,14 @@ final class PeerRouter implements RaftTransport, LinkListener {
 
   @Override
   public synchronized void updateMembers(List<ClusterMember> members) {
+    if (!members.equals(routedMembers) || incarnation() != routedIncarnation) {
+      route(members);
+    }
+  }
+
+  private synchronized void route(List<ClusterMember> members) {
+    routedMembers = members;
+    routedIncarnation = incarnation();
     transport.checkIncarnations();
     Map<Long, List<String>> replicated = new HashMap<>();
     for (ClusterMember member : members) {
