@@ -17,7 +17,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Under any load that a seed draws, no member exits, a modest client is served, and the account of
- * the heap is close to the live heap. {@code docs/internals/verification.md} lists the properties.
+ * the heap is close to the live heap: after a full collection, the heap has grown by no more than
+ * the account and a margin, and the account is at most four times that growth, plus the margin. Up
+ * to five consecutive seeds share their members, so a failure may need the earlier ones, too.
+ *
+ * <ul>
+ *   <li>{@code load.seeds}: seeds and ranges of seeds
+ *   <li>{@code load.only}: runs only the load with this number, to find the cause of a failure
+ *   <li>{@code load.launcher}, {@code load.heap}: the launcher and the heap of the members
+ *   <li>{@code load.breaker}: their heap breaker; off, since it would hide uncounted memory
+ *   <li>{@code load.account}: whether the account and its release are checked
+ *   <li>{@code load.margin}: the margin in MiB
+ * </ul>
  */
 @Tag("clusters")
 @Tag(Scale.TAG)
