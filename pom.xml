@@ -6,7 +6,7 @@
 
   <groupId>io.quorate</groupId>
   <artifactId>quorate</artifactId>
-  <version>0.1.0</version>
+  <version>0.2.0</version>
   <packaging>jar</packaging>
   <name>Quorate</name>
   <description>A drop-in etcd v3 store for the JVM</description>
@@ -32,13 +32,13 @@
     <pekko.management.version>1.1.1</pekko.management.version>
     <pekko.grpc.plugin.version>1.1.0</pekko.grpc.plugin.version>
     <scala.version>2.13.18</scala.version>
-    <protobuf.version>3.25.5</protobuf.version>
+    <protobuf.version>3.25.9</protobuf.version>
     <grpc.version>1.67.1</grpc.version>
-    <netty.version>4.1.137.Final</netty.version>
+    <netty.version>4.1.142.Final</netty.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
-    <logback.version>1.5.21</logback.version>
-    <slf4j.version>2.0.18</slf4j.version>
-    <jackson.version>2.20.1</jackson.version>
+    <logback.version>1.5.38</logback.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <jackson.version>2.20.2</jackson.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -46,23 +46,23 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <bcrypt.version>7.2.1</bcrypt.version>
     <jose4j.version>0.9.7</jose4j.version>
-    <aws.version>2.59.7</aws.version>
+    <aws.version>2.59.16</aws.version>
     <htm.version>3.1.1</htm.version>
     <uplot.version>1.6.30</uplot.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <micrometer.version>1.18.0</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <spring.boot.version>4.2.1</spring.boot.version>
 
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
-    <blockhound.version>1.0.16.RELEASE</blockhound.version>
+    <blockhound.version>1.0.18.RELEASE</blockhound.version>
     <lincheck.version>3.7</lincheck.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <reactive.streams.version>1.0.4</reactive.streams.version>
     <playwright.version>1.64.0</playwright.version>
     <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
 
     <argLine/>
 
@@ -928,7 +928,10 @@
                   <pattern>META-INF/native/libnetty</pattern>
                   <shadedPattern>META-INF/native/libio_quorate_client_shaded_netty</shadedPattern>
                 </relocation>
-                <!-- ShadedLibraries says why. -->
+                <!-- Since Java 24, protobuf-java's use of sun.misc.Unsafe prints a warning in every
+                     application, and only a flag of the JVM silences it. UnsafeUtil$1 is the action
+                     that obtains Unsafe; ours returns null, and protobuf then uses plain Java. The
+                     filter above drops the original. ClientArtifactIT fails if the name changes. -->
                 <relocation>
                   <pattern>com/google/protobuf/UnsafeUtil[$]1</pattern>
                   <shadedPattern>io/quorate/client/wire/ShadedLibraries\$ProtobufUnsafe</shadedPattern>

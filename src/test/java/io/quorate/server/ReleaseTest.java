@@ -34,8 +34,9 @@ class ReleaseTest extends LauncherTree {
     script(
         tools.resolve("helm"), "#!/bin/sh\nfor last; do :; done\necho chart > \"$last/a.tgz\"\n");
     script(tools.resolve("jq"), "#!/bin/sh\n");
-    script(tools.resolve("mvn"), "#!/bin/sh\necho BUILD FAILURE in *\nexit 1\n");
+    script(tools.resolve("mvn"), "#!/bin/sh\nLC_ALL=C\necho BUILD FAILURE in *\nexit 1\n");
     Files.writeString(home.resolve(".gitignore"), "target/\nignored\n");
+    Files.writeString(home.resolve("CHANGELOG.md"), "## 1.2.3 (unreleased)\n\n## 1.2.2\n");
     writePom("1.2.3");
     shell("git init -q && " + COMMIT);
   }
@@ -98,6 +99,23 @@ class ReleaseTest extends LauncherTree {
   }
 
   @Test
+  void refusesVersionThatIsReleasedOrHasNoChanges() throws Exception {
+    writePom("1.2.2");
+    shell(COMMIT);
+    assertRefused(path(tools), "CHANGELOG.md has 1.2.2 as released");
+    writePom("1.2.4");
+    shell(COMMIT);
+    assertRefused(path(tools), "CHANGELOG.md has no section \"1.2.4 (unreleased)\"");
+  }
+
+  @Test
+  void manifestsExamplesAndPagesHaveTheVersionOfThePom() throws Exception {
+    Run check = run(Map.of(), Path.of("bin/set-version").toAbsolutePath().toString());
+    assertThat(check.err()).isEmpty();
+    assertThat(check.exitCode()).isZero();
+  }
+
+  @Test
   void keepsExistingFolder() throws Exception {
     Files.writeString(Files.createDirectory(folder).resolve("mine"), "");
     assertRefused(path(tools), folder + " exists");
@@ -110,7 +128,7 @@ class ReleaseTest extends LauncherTree {
     assertThat(run.exitCode()).isEqualTo(1);
     assertThat(run.err()).contains("stopped while building the archive", "target/release.log");
     assertThat(home.resolve("target/release.log"))
-        .hasContent("BUILD FAILURE in bin conf k8s pom.xml");
+        .hasContent("BUILD FAILURE in CHANGELOG.md bin conf k8s pom.xml");
     assertThat(written()).isEmpty();
   }
 
