@@ -1,7 +1,7 @@
 package io.quorate.chaos;
 
 import io.quorate.chaos.check.Completeness;
-import io.quorate.chaos.grammar.Answers;
+import io.quorate.chaos.grammar.ResultComparison;
 import io.quorate.chaos.history.Fact;
 import io.quorate.chaos.history.HistoryFile;
 import io.quorate.chaos.nemesis.Nemesis;
@@ -166,7 +166,7 @@ final class ChaosRun {
       return new WorkloadRunner(
           options.workloadSettings(), cluster.endpoints(), cluster.sites().replicas(), recorder);
     }
-    Answers answers = cluster.isEtcd() ? Answers.OF_ETCD : Answers.EXACT;
+    ResultComparison answers = cluster.isEtcd() ? ResultComparison.OF_ETCD : ResultComparison.EXACT;
     return new GrammarClients(options.workloadSettings(), cluster.endpoints(), answers, recorder);
   }
 

@@ -59,7 +59,7 @@ final class Logs {
    * Applies {@code logging}, and then {@code logback.xml} if there is one. The outputs of {@code
    * logging} are used unless that file gives the root logger an appender.
    */
-  static void configure(ServerConfig.Logging logging, LogOutputs.Surroundings process)
+  static void configure(ServerConfig.Logging logging, LogOutputs.Destinations process)
       throws ConfigException {
     LoggerContext context = context();
     reset(context, logging.level());

@@ -99,10 +99,10 @@ public final class Serve {
   }
 
   /** A command that starts its members with {@code starter}. */
-  Serve(MemberStarter starter, ProcessContext surroundings) {
+  Serve(MemberStarter starter, ProcessContext context) {
     this.starter = starter;
-    this.context = surroundings;
-    this.serviceManager = new ServiceManager(surroundings.env());
+    this.context = context;
+    this.serviceManager = new ServiceManager(context.env());
   }
 
   /** Starts members that serve clients; tests pass fakes. */
@@ -141,7 +141,7 @@ public final class Serve {
     ServerConfig.Logging logging = resolver.logging();
     format.value = logging.format();
     Logs.configure(
-        logging, new LogOutputs.Surroundings(context.out(), context.err(), context.workingDir()));
+        logging, new LogOutputs.Destinations(context.out(), context.err(), context.workingDir()));
     deferredLogs.forEach(Runnable::run);
     LOG.atInfo().addKeyValue("args", Secrets.hide(args)).log("running");
     Config overrides = ApplicationConf.load();

@@ -1,6 +1,6 @@
 package io.quorate.compat;
 
-import io.quorate.chaos.grammar.Answers;
+import io.quorate.chaos.grammar.ResultComparison;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
 import java.io.IOException;
@@ -67,13 +67,13 @@ class EtcdDifferentialIT {
 
   private static void checkEtcd(ModelCheck.Plan plan, Path dir) throws Exception {
     try (ServerProcess process = ServerProcess.start(Servers.etcd().orElseThrow(), dir, FLAGS)) {
-      ModelCheck.run(plan, new Process(process), Answers.OF_ETCD);
+      ModelCheck.run(plan, new Process(process), ResultComparison.OF_ETCD);
     }
   }
 
   private static void checkMember(ModelCheck.Plan plan, Path dir) throws Exception {
     try (InProcessServer member = new InProcessServer(dir, FLAGS)) {
-      ModelCheck.run(plan, member, Answers.EXACT);
+      ModelCheck.run(plan, member, ResultComparison.EXACT);
     }
   }
 

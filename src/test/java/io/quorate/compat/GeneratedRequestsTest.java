@@ -1,6 +1,6 @@
 package io.quorate.compat;
 
-import io.quorate.chaos.grammar.Answers;
+import io.quorate.chaos.grammar.ResultComparison;
 import io.quorate.testkit.Scale;
 import io.quorate.testkit.Servers;
 import java.nio.file.Path;
@@ -39,7 +39,8 @@ class GeneratedRequestsTest {
   void memberAnswersAsTheModel(long seed) throws Exception {
     int requests = Servers.intProperty("compat.requests", 1200);
     try (InProcessServer member = new InProcessServer(folder, List.of())) {
-      ModelCheck.run(new ModelCheck.Plan(seed, requests, RESTARTS, false), member, Answers.EXACT);
+      ModelCheck.run(
+          new ModelCheck.Plan(seed, requests, RESTARTS, false), member, ResultComparison.EXACT);
     }
   }
 }

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.quorate.base.SeededRandom;
 import io.quorate.base.WaitLimit;
-import io.quorate.chaos.grammar.Answer;
-import io.quorate.chaos.grammar.Answers;
 import io.quorate.chaos.grammar.Call;
 import io.quorate.chaos.grammar.CallClient;
+import io.quorate.chaos.grammar.CallResult;
 import io.quorate.chaos.grammar.EtcdDifferences;
 import io.quorate.chaos.grammar.OpenWatch;
 import io.quorate.chaos.grammar.ReferenceStore;
 import io.quorate.chaos.grammar.RequestGenerator;
+import io.quorate.chaos.grammar.ResultComparison;
 import io.quorate.client.ClientException;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.DefragmentRequest;
@@ -58,7 +58,7 @@ final class ModelCheck implements AutoCloseable {
 
   private final Plan plan;
   private final Server server;
-  private final Answers answers;
+  private final ResultComparison answers;
   private final ReferenceStore model = new ReferenceStore();
   private final List<OpenWatch> watches = new ArrayList<>();
   private final ArrayDeque<Supplier<String>> recent = new ArrayDeque<>();
@@ -66,7 +66,7 @@ final class ModelCheck implements AutoCloseable {
   private int sent;
   private String wrongEvents = "";
 
-  private ModelCheck(Plan plan, Server server, Answers answers) {
+  private ModelCheck(Plan plan, Server server, ResultComparison answers) {
     this.plan = plan;
     this.server = server;
     this.answers = answers;
@@ -77,7 +77,7 @@ final class ModelCheck implements AutoCloseable {
    * Fails with the seed, the call and both answers at the first difference. A wrong event has no
    * effect on later answers, so the run goes on after it, and reports both.
    */
-  static void run(Plan plan, Server server, Answers answers) throws Exception {
+  static void run(Plan plan, Server server, ResultComparison answers) throws Exception {
     try (ModelCheck check = new ModelCheck(plan, server, answers)) {
       try {
         check.run();
@@ -173,8 +173,8 @@ final class ModelCheck implements AutoCloseable {
     compare(call, client.send(call));
   }
 
-  private void compare(Call call, Answer actual) {
-    List<Answer> allowed = model.execute(call);
+  private void compare(Call call, CallResult actual) {
+    List<CallResult> allowed = model.execute(call);
     if (answers.match(call, allowed, actual)) {
       return;
     }

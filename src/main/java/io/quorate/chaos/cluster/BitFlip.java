@@ -31,7 +31,7 @@ public record BitFlip(Path file, long offset, int before, int after) {
   private static final int BYTE_MASK = 0xff;
 
   /** The kind of file. */
-  public enum Where {
+  public enum FileKind {
     /** Files of the Raft log. */
     LOG,
     /** Files of the key-value store. */
@@ -41,14 +41,15 @@ public record BitFlip(Path file, long offset, int before, int after) {
   private record Block(Path file, long offset) {}
 
   /** Returns the files of a member. docs/internals/storage-format.md describes those of Quorate. */
-  static List<Path> files(Path dataDir, MemberProgram.Kind kind, Where where) throws IOException {
+  static List<Path> files(Path dataDir, MemberProgram.Kind kind, FileKind fileKind)
+      throws IOException {
     Path member = dataDir.resolve("member");
     if (kind == MemberProgram.Kind.ETCD) {
-      return where == Where.LOG
+      return fileKind == FileKind.LOG
           ? list(member.resolve("wal"), ".wal")
           : list(member.resolve("snap"), "db");
     }
-    if (where == Where.LOG) {
+    if (fileKind == FileKind.LOG) {
       return list(member.resolve("journal"), ".log");
     }
     Path store = member.resolve("store");

@@ -296,11 +296,11 @@ public final class MemberProcess implements AutoCloseable {
    * @param random chooses the bit
    * @throws IOException if it has no data
    */
-  public BitFlip flip(BitFlip.Where where, SeededRandom random) throws IOException {
+  public BitFlip flip(BitFlip.FileKind fileKind, SeededRandom random) throws IOException {
     if (isAlive()) {
       throw new IllegalStateException(name + " is running, so its files must not be changed");
     }
-    return BitFlip.flip(BitFlip.files(dataDir(), launch.program().kind(), where), random);
+    return BitFlip.flip(BitFlip.files(dataDir(), launch.program().kind(), fileKind), random);
   }
 
   /** Returns whether its process exists and all threads are stopped. */

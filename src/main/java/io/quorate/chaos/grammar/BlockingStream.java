@@ -21,7 +21,7 @@ final class BlockingStream<Q extends MessageLite, A extends MessageLite> impleme
   /** At most the one response that was requested, and the end, which is empty. */
   private final BlockingQueue<Optional<A>> received = new LinkedBlockingQueue<>(2);
 
-  private volatile Answer.@Nullable Refusal end;
+  private volatile CallResult.@Nullable Refusal end;
 
   /**
    * Opens a stream with the request {@code first}, after which it is half-closed if {@code last}.
@@ -48,7 +48,7 @@ final class BlockingStream<Q extends MessageLite, A extends MessageLite> impleme
 
               @Override
               public void onEnd(GrpcStream<Q, A> opened, Code code, String text) {
-                end = new Answer.Refusal(code, text);
+                end = new CallResult.Refusal(code, text);
                 received.add(Optional.empty());
               }
             });
@@ -78,7 +78,7 @@ final class BlockingStream<Q extends MessageLite, A extends MessageLite> impleme
     if (response == null) {
       return Optional.empty();
     }
-    Answer.Refusal status = end;
+    CallResult.Refusal status = end;
     if (response.isPresent()) {
       stream.request(1);
     } else if (status != null && status.code() != Code.OK) {

@@ -50,11 +50,11 @@ public final class CallClient implements AutoCloseable {
    *
    * @throws ClientException if there is no answer: {@code Ambiguous} if the call may have an effect
    */
-  public Answer send(Call call) throws InterruptedException {
+  public CallResult send(Call call) throws InterruptedException {
     try {
       return answer(call.method(), call.request());
     } catch (ClientException.Refused refused) {
-      return new Answer.Refusal(refused.code(), String.valueOf(refused.getMessage()));
+      return new CallResult.Refusal(refused.code(), String.valueOf(refused.getMessage()));
     }
   }
 
@@ -91,7 +91,7 @@ public final class CallClient implements AutoCloseable {
     channel.close();
   }
 
-  private Answer answer(Call.Method method, Message request) throws InterruptedException {
+  private CallResult answer(Call.Method method, Message request) throws InterruptedException {
     return switch (method) {
       case RANGE -> unary(RpcMethods.RANGE, (RangeRequest) request);
       case RANGE_STREAM -> rangeStream((RangeRequest) request);
@@ -110,29 +110,29 @@ public final class CallClient implements AutoCloseable {
     };
   }
 
-  private <Q extends Message, A extends Message> Answer unary(RpcMethod<Q, A> method, Q request)
+  private <Q extends Message, A extends Message> CallResult unary(RpcMethod<Q, A> method, Q request)
       throws InterruptedException {
-    return new Answer.Response(call(method, request));
+    return new CallResult.Response(call(method, request));
   }
 
-  private Answer rangeStream(RangeRequest request) throws InterruptedException {
+  private CallResult rangeStream(RangeRequest request) throws InterruptedException {
     try (var stream = new BlockingStream<>(channel, RpcMethods.RANGE_STREAM, request, true)) {
       RangeResponse.Builder joined = RangeResponse.newBuilder();
       for (var chunk = stream.next(); chunk.isPresent(); chunk = stream.next()) {
         joined.mergeFrom(chunk.get().getRangeResponse());
       }
-      return new Answer.Response(joined.build());
+      return new CallResult.Response(joined.build());
     }
   }
 
-  private Answer keepAlive(LeaseKeepAliveRequest request) throws InterruptedException {
+  private CallResult keepAlive(LeaseKeepAliveRequest request) throws InterruptedException {
     try (var stream = new BlockingStream<>(channel, RpcMethods.LEASE_KEEP_ALIVE, request, false)) {
-      return new Answer.Response(
+      return new CallResult.Response(
           stream.next().orElseThrow(() -> new ClientException.Unavailable("the stream has ended")));
     }
   }
 
-  private Answer history(WatchCreateRequest request) throws InterruptedException {
+  private CallResult history(WatchCreateRequest request) throws InterruptedException {
     try (OpenWatch watch = watch(request)) {
       return watch.catchUp(0);
     }

@@ -50,7 +50,7 @@ public final class OpenWatch implements AutoCloseable {
    *
    * @throws ClientException if the stream fails, or the watcher does not catch up
    */
-  public Answer catchUp(long revision) throws InterruptedException {
+  public CallResult catchUp(long revision) throws InterruptedException {
     long wanted = Math.max(revision, joined.getHeader().getRevision());
     // No progress is reported to a watcher before its start.
     boolean isCurrent = request.getStartRevision() > wanted;
@@ -62,7 +62,7 @@ public final class OpenWatch implements AutoCloseable {
       isCurrent = receive(wanted);
     }
     joined.getHeaderBuilder().setRevision(wanted);
-    return new Answer.Response(joined.build());
+    return new CallResult.Response(joined.build());
   }
 
   @Override

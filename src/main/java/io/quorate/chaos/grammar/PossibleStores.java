@@ -21,12 +21,12 @@ public final class PossibleStores {
 
   private record Unanswered(long number, Call call) {}
 
-  private final Answers answers;
+  private final ResultComparison answers;
   private List<Candidate> candidates = List.of(new Candidate(new ReferenceStore(), List.of()));
   private long unanswered;
 
   /** The state of a new cluster, whose answers are compared by {@code answers}. */
-  public PossibleStores(Answers answers) {
+  public PossibleStores(ResultComparison answers) {
     this.answers = answers;
   }
 
@@ -49,7 +49,7 @@ public final class PossibleStores {
   }
 
   /** Keeps the states that explain {@code actual}. If none does, returns the difference. */
-  public Optional<String> answered(Call call, Answer actual) {
+  public Optional<String> answered(Call call, CallResult actual) {
     Set<Candidate> next = new LinkedHashSet<>();
     for (Candidate each : withLateWrites()) {
       ReferenceStore after = new ReferenceStore(each.store);
@@ -58,7 +58,7 @@ public final class PossibleStores {
       }
     }
     if (next.isEmpty()) {
-      List<Answer> allowed = new ReferenceStore(candidates.get(0).store).execute(call);
+      List<CallResult> allowed = new ReferenceStore(candidates.get(0).store).execute(call);
       return Optional.of(answers.describeDifference(call, allowed, actual));
     }
     candidates = List.copyOf(next);

@@ -90,18 +90,18 @@ public final class ReferenceStore {
   }
 
   /**
-   * Executes {@code call}. Compare the result with a server's by {@link Answers}.
+   * Executes {@code call}. Compare the result with a server's by {@link ResultComparison}.
    *
    * @return the answers that a server may give. There is only one, except for a hash or a watch at
    *     the revision of a compaction, where it depends on how far the server has got with it.
    */
-  public List<Answer> execute(Call call) {
+  public List<CallResult> execute(Call call) {
     Message request = call.request();
     if (request.getSerializedSize() > MESSAGE_BYTES_MAX) {
       String text =
           "grpc: received message larger than max (%d vs. %d)"
               .formatted(request.getSerializedSize(), MESSAGE_BYTES_MAX);
-      return List.of(new Answer.Refusal(Code.RESOURCE_EXHAUSTED, text));
+      return List.of(new CallResult.Refusal(Code.RESOURCE_EXHAUSTED, text));
     }
     return switch (call.method()) {
       case RANGE -> one(() -> range((RangeRequest) request));
@@ -158,11 +158,11 @@ public final class ReferenceStore {
     return chosen;
   }
 
-  private static List<Answer> one(Supplier<Message> response) {
+  private static List<CallResult> one(Supplier<Message> response) {
     try {
-      return List.of(new Answer.Response(response.get()));
+      return List.of(new CallResult.Response(response.get()));
     } catch (EtcdException refused) {
-      return List.of(new Answer.Refusal(refused.code(), refused.text()));
+      return List.of(new CallResult.Refusal(refused.code(), refused.text()));
     }
   }
 
@@ -183,17 +183,17 @@ public final class ReferenceStore {
     return RangeModel.respond(range, pairs).setHeader(header()).build();
   }
 
-  private List<Answer> rangeStream(RangeRequest range) {
-    List<Answer> byKey = one(() -> streamByKey(range));
-    if (!(byKey.get(0) instanceof Answer.Response answer
+  private List<CallResult> rangeStream(RangeRequest range) {
+    List<CallResult> byKey = one(() -> streamByKey(range));
+    if (!(byKey.get(0) instanceof CallResult.Response answer
         && answer.message() instanceof RangeResponse response
         && response.getMore())) {
       return byKey;
     }
     RangeRequest read = range.toBuilder().setLimit(range.getLimit() + 1).clearKeysOnly().build();
     return RangeModel.streamed(range, streamByKey(read).getKvsList()).stream()
-        .<Answer>map(
-            kvs -> new Answer.Response(response.toBuilder().clearKvs().addAllKvs(kvs).build()))
+        .<CallResult>map(
+            kvs -> new CallResult.Response(response.toBuilder().clearKvs().addAllKvs(kvs).build()))
         .toList();
   }
 
@@ -307,8 +307,8 @@ public final class ReferenceStore {
   }
 
   /** A new hash, and the one that a compaction at that revision took, until a restart. */
-  private List<Answer> hashes(long revision) {
-    List<Answer> answers =
+  private List<CallResult> hashes(long revision) {
+    List<CallResult> answers =
         new ArrayList<>(
             one(
                 () -> {
@@ -317,7 +317,7 @@ public final class ReferenceStore {
                 }));
     HashKVResponse remembered = hashByCompaction.get(revision);
     if (remembered != null && revision != 0) {
-      answers.add(new Answer.Response(remembered.toBuilder().setHeader(header()).build()));
+      answers.add(new CallResult.Response(remembered.toBuilder().setHeader(header()).build()));
     }
     return answers;
   }
@@ -380,7 +380,7 @@ public final class ReferenceStore {
     return response.build();
   }
 
-  private List<Answer> watch(WatchCreateRequest watch) {
+  private List<CallResult> watch(WatchCreateRequest watch) {
     WatchResponse.Builder response =
         WatchResponse.newBuilder().setHeader(header()).setCreated(true);
     ByteString key = watch.getKey().isEmpty() ? Vocabulary.ZERO : watch.getKey();
@@ -395,7 +395,7 @@ public final class ReferenceStore {
       return one(response.setCanceled(true).setCompactRevision(compacted)::build);
     }
     List<Write> writes = new ArrayList<>(log.from(keys, start));
-    List<Answer> answers = new ArrayList<>();
+    List<CallResult> answers = new ArrayList<>();
     answers.add(withEvents(response, events(watch, writes)));
     // A compaction removes, one by one, the writes that its own revision has superseded.
     for (Write removed : log.superseded(compacted)) {
@@ -406,8 +406,8 @@ public final class ReferenceStore {
     return answers;
   }
 
-  private static Answer withEvents(WatchResponse.Builder response, List<Event> events) {
-    return new Answer.Response(response.clone().addAllEvents(events).build());
+  private static CallResult withEvents(WatchResponse.Builder response, List<Event> events) {
+    return new CallResult.Response(response.clone().addAllEvents(events).build());
   }
 
   private List<Event> events(WatchCreateRequest watch, List<Write> writes) {

@@ -131,12 +131,12 @@ final class DiskFaults {
 
   static ActiveFault flipLog(FaultContext context, Random random, Duration duration)
       throws IOException {
-    return flip(context, context.follower(random), BitFlip.Where.LOG, random);
+    return flip(context, context.follower(random), BitFlip.FileKind.LOG, random);
   }
 
   static ActiveFault flipStore(FaultContext context, Random random, Duration duration)
       throws IOException {
-    return flip(context, context.follower(random), BitFlip.Where.STORE, random);
+    return flip(context, context.follower(random), BitFlip.FileKind.STORE, random);
   }
 
   /** Disarms the NOSPACE alarm, which etcd leaves to operators. */
@@ -150,10 +150,10 @@ final class DiskFaults {
   }
 
   private static ActiveFault flip(
-      FaultContext context, MemberProcess member, BitFlip.Where where, Random random)
+      FaultContext context, MemberProcess member, BitFlip.FileKind fileKind, Random random)
       throws IOException {
     member.kill();
-    BitFlip flip = member.flip(where, new SeededRandom(random.nextLong()));
+    BitFlip flip = member.flip(fileKind, new SeededRandom(random.nextLong()));
     return new ActiveFault(
         List.of(member.name()),
         () -> {

@@ -1,8 +1,8 @@
 package io.quorate.chaos.workload;
 
-import io.quorate.chaos.grammar.Answer;
 import io.quorate.chaos.grammar.Call;
 import io.quorate.chaos.grammar.CallClient;
+import io.quorate.chaos.grammar.CallResult;
 import io.quorate.chaos.history.Fact;
 import io.quorate.client.ClientException;
 import io.quorate.proto.etcd.HashKVRequest;
@@ -46,7 +46,7 @@ final class AnonymousWorkload implements Workload {
   @Override
   public void step() throws InterruptedException {
     Call call = CALLS.get((int) (answered % CALLS.size()));
-    Answer answer;
+    CallResult answer;
     try {
       answer = client.send(call);
     } catch (ClientException silent) {
@@ -54,7 +54,7 @@ final class AnonymousWorkload implements Workload {
     }
     answered++;
     boolean passes =
-        answer instanceof Answer.Response response
+        answer instanceof CallResult.Response response
             && !(response.message() instanceof WatchResponse watch && watch.getCanceled());
     if (passes && !hasPassed) {
       hasPassed = true;

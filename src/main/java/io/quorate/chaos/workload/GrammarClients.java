@@ -1,7 +1,7 @@
 package io.quorate.chaos.workload;
 
-import io.quorate.chaos.grammar.Answers;
 import io.quorate.chaos.grammar.CallClient;
+import io.quorate.chaos.grammar.ResultComparison;
 import io.quorate.client.Client;
 import io.quorate.client.wire.ChannelSettings;
 import io.quorate.client.wire.Endpoint;
@@ -49,7 +49,7 @@ public final class GrammarClients implements Clients {
   public GrammarClients(
       WorkloadRunner.Settings settings,
       Map<String, String> endpoints,
-      Answers answers,
+      ResultComparison answers,
       HistoryRecorder recorder)
       throws IOException {
     this.endpoints = endpoints;

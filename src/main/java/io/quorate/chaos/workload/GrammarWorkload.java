@@ -2,14 +2,14 @@ package io.quorate.chaos.workload;
 
 import io.quorate.base.EtcdError;
 import io.quorate.base.SeededRandom;
-import io.quorate.chaos.grammar.Answer;
-import io.quorate.chaos.grammar.Answers;
 import io.quorate.chaos.grammar.Call;
 import io.quorate.chaos.grammar.CallClient;
+import io.quorate.chaos.grammar.CallResult;
 import io.quorate.chaos.grammar.EtcdDifferences;
 import io.quorate.chaos.grammar.PossibleStores;
 import io.quorate.chaos.grammar.ReferenceStore;
 import io.quorate.chaos.grammar.RequestGenerator;
+import io.quorate.chaos.grammar.ResultComparison;
 import io.quorate.chaos.history.Fact;
 import io.quorate.chaos.history.OperationOutcome;
 import io.quorate.chaos.history.Reply;
@@ -47,7 +47,7 @@ final class GrammarWorkload implements Workload {
   private final Map<String, CallClient> clients;
   private final List<String> members;
   private final HistoryRecorder recorder;
-  private final Answers answers;
+  private final ResultComparison answers;
   private final PossibleStores possible;
   private final RequestGenerator generator;
   private final SeededRandom random;
@@ -58,7 +58,10 @@ final class GrammarWorkload implements Workload {
   private @Nullable String current;
 
   GrammarWorkload(
-      Map<String, CallClient> clients, Answers answers, long seed, HistoryRecorder recorder) {
+      Map<String, CallClient> clients,
+      ResultComparison answers,
+      long seed,
+      HistoryRecorder recorder) {
     this.clients = clients;
     this.members = List.copyOf(clients.keySet());
     this.recorder = recorder;
@@ -79,7 +82,7 @@ final class GrammarWorkload implements Workload {
     }
     List<ReferenceStore> stores = possible.stores();
     Call call = generator.next(stores.get(0).revision(), stores.get(0).compacted());
-    if (answers == Answers.EXACT
+    if (answers == ResultComparison.EXACT
         || stores.stream().noneMatch(store -> EtcdDifferences.concern(call, store))) {
       current = send(member, call) ? member : null;
     }
@@ -94,7 +97,8 @@ final class GrammarWorkload implements Workload {
   void finish() throws IOException, InterruptedException {
     Call hash = new Call(Call.Method.HASH_KV, HashKVRequest.getDefaultInstance());
     boolean hashes =
-        answers == Answers.EXACT || !EtcdDifferences.concern(hash, possible.stores().get(0));
+        answers == ResultComparison.EXACT
+            || !EtcdDifferences.concern(hash, possible.stores().get(0));
     for (String member : members) {
       if (!send(member, Call.READ_ALL) || (hashes && !send(member, hash))) {
         throw new IOException("no answer to the final read of " + member);
@@ -106,7 +110,7 @@ final class GrammarWorkload implements Workload {
   /** Returns whether the member has answered. */
   private boolean send(String member, Call call) throws InterruptedException {
     long begin = recorder.now();
-    Answer answer;
+    CallResult answer;
     try {
       answer = Objects.requireNonNull(clients.get(member)).send(call);
     } catch (ClientException e) {
@@ -124,13 +128,13 @@ final class GrammarWorkload implements Workload {
     }
     compare(member, call, answer);
     // An invalid request is refused by any member, and says nothing about the cluster.
-    if (answer instanceof Answer.Response) {
+    if (answer instanceof CallResult.Response) {
       record(member, begin, call, OperationOutcome.DONE, "");
     }
     return true;
   }
 
-  private void compare(String member, Call call, Answer answer) {
+  private void compare(String member, Call call, CallResult answer) {
     if (difference != null) {
       return;
     }
@@ -142,11 +146,11 @@ final class GrammarWorkload implements Workload {
     }
   }
 
-  private static boolean isTransient(Answer answer) {
+  private static boolean isTransient(CallResult answer) {
     String text = "";
-    if (answer instanceof Answer.Refusal refusal) {
+    if (answer instanceof CallResult.Refusal refusal) {
       text = refusal.text();
-    } else if (((Answer.Response) answer).message() instanceof WatchResponse watch) {
+    } else if (((CallResult.Response) answer).message() instanceof WatchResponse watch) {
       text = watch.getCancelReason();
     }
     return TRANSIENT.stream().map(EtcdError::text).anyMatch(text::endsWith);

@@ -46,7 +46,7 @@ public final class Registration implements AutoCloseable {
     this.client = client;
     this.key = key;
     this.wanted = new AtomicReference<>(new Value(1, Objects.requireNonNull(value, "value")));
-    this.loop = new ClaimLoop(client, "the registration of " + key, ttl, new Rounds());
+    this.loop = new ClaimLoop(client, "the registration of " + key, ttl, new ClaimOwner());
   }
 
   /**
@@ -136,7 +136,7 @@ public final class Registration implements AutoCloseable {
     return Objects.requireNonNull(wanted.get());
   }
 
-  private final class Rounds implements ClaimLoop.Owner {
+  private final class ClaimOwner implements ClaimLoop.Owner {
     @Override
     public CompletionStage<Claim> claim(Lease lease) {
       Writer next = new Writer(lease);

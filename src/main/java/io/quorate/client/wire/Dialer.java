@@ -4,7 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
-import io.quorate.base.Dialling;
+import io.quorate.base.DialPolicy;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -93,7 +93,7 @@ final class Dialer {
     }
     List<InetAddress> all = List.of(InetAddress.getAllByName(endpoint.host()));
     List<SocketAddress> addresses = new ArrayList<>();
-    for (InetAddress address : Dialling.order(all, Inet6Address.class::isInstance)) {
+    for (InetAddress address : DialPolicy.order(all, Inet6Address.class::isInstance)) {
       addresses.add(new InetSocketAddress(address, endpoint.port()));
     }
     return addresses;

@@ -65,10 +65,10 @@ final class LoadBalancer {
   private final Consumer<String> onStoreReplaced;
   private final ConnectionStates states = new ConnectionStates();
   private KnownStore store = new KnownStore(0);
-  private Succession succession = new Succession();
+  private ReplacementDetector detector = new ReplacementDetector();
 
   /** The cluster to join if the client's cluster stays silent. Compared by identity. */
-  private Succession.@Nullable Successor presumed;
+  private ReplacementDetector.@Nullable Replacement presumed;
 
   /** A call or stream that waits for a subchannel. */
   interface PendingCall {
@@ -248,7 +248,7 @@ final class LoadBalancer {
       boolean hasFailed = select(Subchannel::hasFailed).length == subchannels.size();
       states.update(hasFailed ? Status.UNAVAILABLE : Status.CONNECTING, lastFailures);
     }
-    lookForSuccessor();
+    detectReplacement();
     startPending();
   }
 
@@ -269,26 +269,27 @@ final class LoadBalancer {
     rejoins = false;
   }
 
-  private Succession.Own own() {
+  private ReplacementDetector.OwnState ownState() {
     if (ready.length > 0) {
-      return Succession.Own.READY;
+      return ReplacementDetector.OwnState.READY;
     } else if (members.length > 0) {
-      return Succession.Own.CONNECTED;
+      return ReplacementDetector.OwnState.CONNECTED;
     }
-    return subchannels.values().stream().allMatch(each -> each.stranger().isPresent())
-        ? Succession.Own.ABSENT
-        : Succession.Own.SILENT;
+    return subchannels.values().stream().allMatch(each -> each.foreignMember().isPresent())
+        ? ReplacementDetector.OwnState.ABSENT
+        : ReplacementDetector.OwnState.SILENT;
   }
 
-  private void lookForSuccessor() {
-    List<Succession.Stranger> strangers = new ArrayList<>();
+  private void detectReplacement() {
+    List<ReplacementDetector.ForeignMember> foreignMembers = new ArrayList<>();
     for (Subchannel subchannel : subchannels.values()) {
       if (configuredEndpoints.contains(subchannel.endpoint())) {
-        subchannel.stranger().ifPresent(strangers::add);
+        subchannel.foreignMember().ifPresent(foreignMembers::add);
       }
     }
-    Succession.View view = new Succession.View(strangers, configuredEndpoints.size(), own());
-    Succession.Successor next = succession.decide(view).orElse(null);
+    ReplacementDetector.View view =
+        new ReplacementDetector.View(foreignMembers, configuredEndpoints.size(), ownState());
+    ReplacementDetector.Replacement next = detector.decide(view).orElse(null);
     if (next == null) {
       presumed = null;
     } else if (next.isCertain()) {
@@ -300,17 +301,17 @@ final class LoadBalancer {
   }
 
   @SuppressWarnings("ReferenceEquality") // An equal one was presumed later, and has its own timer.
-  private void joinIfStillPresumed(Succession.Successor successor) {
-    if (presumed == successor) {
-      join(successor);
+  private void joinIfStillPresumed(ReplacementDetector.Replacement replacement) {
+    if (presumed == replacement) {
+      join(replacement);
     }
   }
 
-  private void join(Succession.Successor successor) {
+  private void join(ReplacementDetector.Replacement replacement) {
     replaceStore(
-        successor.clusterId(),
+        replacement.clusterId(),
         "the endpoints belong to cluster "
-            + Long.toHexString(successor.clusterId())
+            + Long.toHexString(replacement.clusterId())
             + " instead of "
             + Long.toHexString(store.clusterId()));
   }
@@ -322,7 +323,7 @@ final class LoadBalancer {
     List<Subchannel> former = List.copyOf(subchannels.values());
     subchannels.clear();
     store = new KnownStore(id);
-    succession = new Succession();
+    detector = new ReplacementDetector();
     onStateChanged();
     onStoreReplaced.accept(why);
     former.forEach(Subchannel::close);

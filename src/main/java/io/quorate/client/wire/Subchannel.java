@@ -81,7 +81,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
   private boolean hasFailed;
 
   /** Whether the endpoint has rejected a new token that a ready member accepts. */
-  private boolean isNeighbour;
+  private boolean hasCoexisted;
 
   private int failedProbes;
 
@@ -103,11 +103,11 @@ final class Subchannel implements Http2ClientConnection.Listener {
   }
 
   /** What a member has shown on its connection. */
-  private sealed interface Standing permits Status, OtherCluster {}
+  private sealed interface Eligibility permits Status, OtherCluster {}
 
-  private record OtherCluster(Succession.Stranger member) implements Standing {}
+  private record OtherCluster(ReplacementDetector.ForeignMember member) implements Eligibility {}
 
-  private enum Status implements Standing {
+  private enum Status implements Eligibility {
     /** The member has not identified itself. */
     UNIDENTIFIED,
     /** The member identifies itself only after a login, which is the only call that it gets. */
@@ -144,7 +144,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
   }
 
   private boolean is(Status status) {
-    return state instanceof Connected now && now.standing == status;
+    return state instanceof Connected now && now.eligibility == status;
   }
 
   private boolean isServing() {
@@ -163,7 +163,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
 
   /** Whether it is connected to a member that is not known to be of another cluster. */
   boolean isConnected() {
-    return state instanceof Connected now && !(now.standing instanceof OtherCluster);
+    return state instanceof Connected now && !(now.eligibility instanceof OtherCluster);
   }
 
   /** Whether the member is a voter, or may be about to say so. */
@@ -186,8 +186,8 @@ final class Subchannel implements Http2ClientConnection.Listener {
   }
 
   /** The member, if it belongs to another cluster. */
-  Optional<Succession.Stranger> stranger() {
-    return state instanceof Connected now && now.standing instanceof OtherCluster other
+  Optional<ReplacementDetector.ForeignMember> foreignMember() {
+    return state instanceof Connected now && now.eligibility instanceof OtherCluster other
         ? Optional.of(other.member())
         : Optional.empty();
   }
@@ -305,7 +305,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
         () -> {
           if (state instanceof Connected now && is(Status.READY)) {
             now.wasSuspected = true;
-            now.setStanding(Status.SUSPECTED, why);
+            now.setEligibility(Status.SUSPECTED, why);
             now.probeLater();
           }
         });
@@ -390,7 +390,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
   /** An established connection. It has no effect once it is no longer the {@link #state}. */
   private final class Connected implements State {
     private final Http2ClientConnection http;
-    private Standing standing = Status.UNIDENTIFIED;
+    private Eligibility eligibility = Status.UNIDENTIFIED;
     private boolean isServing = true;
     private boolean wasSuspected;
     private boolean isIdentified;
@@ -411,9 +411,9 @@ final class Subchannel implements Http2ClientConnection.Listener {
       return lastProbe != answeredProbe;
     }
 
-    private void setStanding(Standing next, String why) {
+    private void setEligibility(Eligibility next, String why) {
       if (state == this) {
-        standing = next;
+        eligibility = next;
         setState(this, why);
       }
     }
@@ -501,13 +501,13 @@ final class Subchannel implements Http2ClientConnection.Listener {
       boolean isTokenRejected = action == RetryDecision.Action.AUTHENTICATE;
       if (mayLogIn && isTokenRejected && hasLoggedIn && balancer.hasReadyMembers()) {
         // A member of another cluster would reject every token of this one.
-        isNeighbour = true;
+        hasCoexisted = true;
         hasFailed = true;
-        setStanding(Status.AWAITING_LOGIN, text);
+        setEligibility(Status.AWAITING_LOGIN, text);
         probeLater();
       } else if (mayLogIn && (isTokenRejected || mayBeHeld)) {
         hasFailed |= hasLoggedIn || awaitsLogin();
-        setStanding(Status.AWAITING_LOGIN, text);
+        setEligibility(Status.AWAITING_LOGIN, text);
         AuthTokens tokens = balancer.tokens();
         probeAfter(isTokenRejected ? tokens.renew(token) : tokens.refresh(token));
       } else if (isRefused) {
@@ -521,7 +521,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
         }
         hasFailed |= !is(Status.READY);
         wasSuspected = isMember();
-        setStanding(is(Status.READY) ? Status.SUSPECTED : standing, text);
+        setEligibility(is(Status.READY) ? Status.SUSPECTED : eligibility, text);
         probeLater();
       }
     }
@@ -561,7 +561,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
       long self = response.getHeader().getMemberId();
       if (!store.accepts(cluster)) {
         exclude(
-            new OtherCluster(new Succession.Stranger(cluster, self, isNeighbour)),
+            new OtherCluster(new ReplacementDetector.ForeignMember(cluster, self, hasCoexisted)),
             "it belongs to cluster "
                 + Long.toHexString(cluster)
                 + ", not to "
@@ -594,14 +594,14 @@ final class Subchannel implements Http2ClientConnection.Listener {
       } else {
         isIdentified = true;
         wasSuspected = true;
-        setStanding(Status.SUSPECTED, "it is at revision " + revision + ", behind " + known);
+        setEligibility(Status.SUSPECTED, "it is at revision " + revision + ", behind " + known);
         sendProbe();
       }
     }
 
     private void accept(MemberListResponse members) {
       isIdentified = true;
-      isNeighbour = false;
+      hasCoexisted = false;
       hasKnownRevision = true;
       if (isVoter) {
         balancer.updateMembers(clientUrls(members));
@@ -609,11 +609,11 @@ final class Subchannel implements Http2ClientConnection.Listener {
       markReady();
     }
 
-    private void exclude(Standing next, String why) {
+    private void exclude(Eligibility next, String why) {
       isIdentified = false;
       hasFailed = true;
       cancelStreams(why);
-      setStanding(next, why);
+      setEligibility(next, why);
       probeLater();
     }
 
@@ -621,7 +621,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
       failedProbes = 0;
       hasFailed = false;
       wasSuspected = false;
-      setStanding(Status.READY, "");
+      setEligibility(Status.READY, "");
       if (health == null && state == this) {
         health = new HealthListener();
         new GrpcStream<>(health, RpcMethods.HEALTH, balancer).startOn(Subchannel.this, http);

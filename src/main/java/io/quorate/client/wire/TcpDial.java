@@ -12,7 +12,7 @@ import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
-import io.quorate.base.Dialling;
+import io.quorate.base.DialPolicy;
 import java.io.FileNotFoundException;
 import java.net.SocketAddress;
 import java.net.SocketException;
@@ -28,7 +28,7 @@ import jdk.net.ExtendedSocketOptions;
 
 /**
  * Opens one connection over TCP, to the first address of a host that accepts it; see {@link
- * Dialling}. The address may also be a Unix domain socket. Confined to its event loop.
+ * DialPolicy}. The address may also be a Unix domain socket. Confined to its event loop.
  */
 final class TcpDial {
   /** How Netty's epoll begins a message, as in "connect(..) failed with error(-111): ". */
@@ -77,7 +77,7 @@ final class TcpDial {
     pending.add(attempt.channel());
     attempt.addListener(done -> onEnd(attempt));
     if (!untried.isEmpty() && !attempt.isDone()) {
-      long millis = Dialling.NEXT_ADDRESS_AFTER.toMillis();
+      long millis = DialPolicy.NEXT_ADDRESS_AFTER.toMillis();
       var timer = loop.schedule(this::tryNext, millis, TimeUnit.MILLISECONDS);
       attempt.addListener(done -> timer.cancel(false));
     }
@@ -124,8 +124,8 @@ final class TcpDial {
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Dialer.DIAL_MILLIS_MAX)
             .option(ChannelOption.SO_KEEPALIVE, true)
             .handler(new ChannelInboundHandlerAdapter());
-    int idle = Dialling.KEEP_ALIVE_IDLE_SECONDS;
-    int interval = Dialling.KEEP_ALIVE_INTERVAL_SECONDS;
+    int idle = DialPolicy.KEEP_ALIVE_IDLE_SECONDS;
+    int interval = DialPolicy.KEEP_ALIVE_INTERVAL_SECONDS;
     if (type != NioSocketChannel.class) {
       return bootstrap
           .option(EpollChannelOption.TCP_KEEPIDLE, idle)

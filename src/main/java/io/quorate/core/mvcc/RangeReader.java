@@ -109,7 +109,7 @@ public final class RangeReader {
         rest = 1 + scan.countRest();
       }
       if (!range.isByKey()) {
-        kvs.sort(BestPairs.order(range.sort()));
+        kvs.sort(TopRows.order(range.sort()));
       }
       kvs.replaceAll(kv -> project(kv, range));
       return new Chunk(view.revision(), kvs.subList(0, size), nextKey, rest);
@@ -189,7 +189,7 @@ public final class RangeReader {
         range.limit() > 0 && !range.keysOnly() && range.sort().target() != KvOp.SortTarget.VALUE;
     boolean withValues = needsValues(range) && !readsValuesLast;
     long readMax = range.endsAtLimit() ? range.limit() : Long.MAX_VALUE;
-    BestPairs best = new BestPairs(range, meter);
+    TopRows best = new TopRows(range, meter);
     long count = 0;
     try (StoreView.Scan scan = view.scan(range.keys(), at, withValues)) {
       // One pair above the limit is read: it takes part in a sort that comes after the cut.

@@ -1,6 +1,6 @@
 package io.quorate.net.sockets;
 
-import io.quorate.base.Dialling;
+import io.quorate.base.DialPolicy;
 import io.quorate.base.Url;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens one connection over TCP, to the first address of a host that accepts it; see {@link
- * Dialling}.
+ * DialPolicy}.
  *
  * <p>The time-out measures the other side, not this process. It begins when an address is dialled,
  * after the lookup, and at its end the system is asked whether it has connected. The threads that
@@ -78,7 +78,7 @@ final class TcpConnector {
   /** Asks the resolver of the system. */
   static List<InetSocketAddress> resolve(InetSocketAddress remote) throws UnknownHostException {
     List<InetAddress> all = List.of(InetAddress.getAllByName(remote.getHostString()));
-    return Dialling.order(all, Inet6Address.class::isInstance).stream()
+    return DialPolicy.order(all, Inet6Address.class::isInstance).stream()
         .map(address -> new InetSocketAddress(address, remote.getPort()))
         .toList();
   }
@@ -88,9 +88,9 @@ final class TcpConnector {
     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
     channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
     if (channel.supportedOptions().contains(ExtendedSocketOptions.TCP_KEEPIDLE)) {
-      channel.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, Dialling.KEEP_ALIVE_IDLE_SECONDS);
+      channel.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, DialPolicy.KEEP_ALIVE_IDLE_SECONDS);
       channel.setOption(
-          ExtendedSocketOptions.TCP_KEEPINTERVAL, Dialling.KEEP_ALIVE_INTERVAL_SECONDS);
+          ExtendedSocketOptions.TCP_KEEPINTERVAL, DialPolicy.KEEP_ALIVE_INTERVAL_SECONDS);
     }
   }
 
@@ -141,7 +141,7 @@ final class TcpConnector {
       ready.register(channel, operations -> check(channel, () -> await(channel)));
       after(timeout, () -> check(channel, () -> giveUp(channel, "i/o timeout")));
       if (!untried.isEmpty()) {
-        after(Dialling.NEXT_ADDRESS_AFTER, () -> check(channel, this::tryNext));
+        after(DialPolicy.NEXT_ADDRESS_AFTER, () -> check(channel, this::tryNext));
       }
       pending.add(channel);
       await(channel);

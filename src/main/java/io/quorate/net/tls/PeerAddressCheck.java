@@ -57,7 +57,7 @@ public final class PeerAddressCheck {
     List<String> namesOf(InetAddress address) throws IOException;
   }
 
-  private record Question(InetAddress address, List<String> hosts) {}
+  private record LookupKey(InetAddress address, List<String> hosts) {}
 
   /** The name of a certificate that has matched, and when. */
   private record Match(String name, long nanos) {}
@@ -65,7 +65,7 @@ public final class PeerAddressCheck {
   private final Resolver resolver;
   private final Duration waitMax;
   private final ThreadPoolExecutor threads;
-  private final Map<Question, CompletableFuture<Match>> lookups = new HashMap<>();
+  private final Map<LookupKey, CompletableFuture<Match>> lookups = new HashMap<>();
 
   /** The names and addresses in certificates by which members have passed, the newest last. */
   private final Set<String> passed = new LinkedHashSet<>();
@@ -125,7 +125,7 @@ public final class PeerAddressCheck {
     if (names.hosts().isEmpty()) {
       return CompletableFuture.failedFuture(mismatch(names, ""));
     }
-    return lookup(new Question(address, names.hosts()))
+    return lookup(new LookupKey(address, names.hosts()))
         .thenAccept(match -> remember(match.name()))
         .orTimeout(waitMax.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionallyCompose(
@@ -136,7 +136,7 @@ public final class PeerAddressCheck {
             });
   }
 
-  private synchronized CompletableFuture<Match> lookup(Question question) {
+  private synchronized CompletableFuture<Match> lookup(LookupKey question) {
     boolean isFull = lookups.size() > REMEMBERED_MAX;
     lookups.values().removeIf(old -> old.isDone() && (isFull || !isReusable(old)));
     CompletableFuture<Match> known = lookups.get(question);
@@ -169,7 +169,7 @@ public final class PeerAddressCheck {
   }
 
   /** The name that matches; else throws with the lookups that have failed, if any. */
-  private String matchingName(Question question) throws IOException {
+  private String matchingName(LookupKey question) throws IOException {
     long begin = System.nanoTime();
     List<String> failures = new ArrayList<>();
     for (String host : question.hosts()) {

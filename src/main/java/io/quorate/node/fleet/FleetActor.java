@@ -2,7 +2,7 @@ package io.quorate.node.fleet;
 
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.node.fleet.FleetCommand.Announced;
-import io.quorate.node.fleet.FleetCommand.Leads;
+import io.quorate.node.fleet.FleetCommand.Elected;
 import io.quorate.node.fleet.FleetCommand.Message;
 import io.quorate.node.fleet.FleetCommand.Report;
 import io.quorate.node.fleet.FleetCommand.Tick;
@@ -112,7 +112,7 @@ final class FleetActor {
     return Behaviors.receive(FleetCommand.class)
         .onMessage(Tick.class, tick -> same(this::check))
         .onMessage(Report.class, report -> same(() -> accept(report)))
-        .onMessage(Leads.class, leads -> same(() -> observeLeader(leads.term(), leads.member())))
+        .onMessage(Elected.class, leads -> same(() -> observeLeader(leads.term(), leads.member())))
         .onMessage(
             Announced.class, answer -> same(() -> announced.put(answer.member(), answer.port())))
         .build();
@@ -256,7 +256,7 @@ final class FleetActor {
   private void announceLeadership(Map<Long, HostPort> others) {
     boolean leads = facts.leader() == facts.memberId();
     if (leads && !wasLeader) {
-      Leads message = new Leads(facts.memberId(), facts.status().raft().term());
+      Elected message = new Elected(facts.memberId(), facts.status().raft().term());
       observeLeader(message.term(), message.member());
       send(others, message);
     }

@@ -3,7 +3,7 @@ package io.quorate.node.fleet;
 import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
-import io.quorate.node.fleet.FleetCommand.Leads;
+import io.quorate.node.fleet.FleetCommand.Elected;
 import io.quorate.node.fleet.FleetCommand.Message;
 import io.quorate.node.fleet.FleetCommand.Report;
 import java.util.ArrayList;
@@ -17,19 +17,19 @@ final class FleetCodec {
   static final int TEXT_BYTES_MAX = 512;
 
   private static final String REPORT = "report";
-  private static final String LEADS = "leads";
+  private static final String ELECTED = "leads";
 
   private FleetCodec() {}
 
   /** The manifest that identifies a kind of message on the wire. It never changes. */
   static String manifest(Message message) {
-    return message instanceof Report ? REPORT : LEADS;
+    return message instanceof Report ? REPORT : ELECTED;
   }
 
   static Bytes encode(Message message) {
     ByteWriter out = new ByteWriter(256).putLong(message.member());
-    if (message instanceof Leads leads) {
-      return out.putVarLong(leads.term()).toBytes();
+    if (message instanceof Elected elected) {
+      return out.putVarLong(elected.term()).toBytes();
     }
     Report report = (Report) message;
     out.putVarLong(report.incarnation()).putVarLong(report.sequence()).put(report.joined());
@@ -59,7 +59,7 @@ final class FleetCodec {
     ByteReader in = new ByteReader(bytes);
     long member = in.getLong();
     return switch (manifest) {
-      case LEADS -> new Leads(member, in.getVarLong());
+      case ELECTED -> new Elected(member, in.getVarLong());
       case REPORT ->
           new Report(member, in.getVarLong(), in.getVarLong(), in.getBoolean(), status(in));
       default -> throw new IllegalArgumentException("unknown message of the fleet: " + manifest);

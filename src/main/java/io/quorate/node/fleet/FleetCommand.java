@@ -49,5 +49,5 @@ sealed interface FleetCommand {
    * @param member the sender
    * @param term its term
    */
-  record Leads(long member, long term) implements Message {}
+  record Elected(long member, long term) implements Message {}
 }

@@ -135,7 +135,7 @@ public final class CorruptionChecker implements MetricsSource {
 
   private void failWith(String corruption, int triesLeft) {
     askOthers(PeerRequest.SOUNDNESS, Bytes.EMPTY)
-        .thenApply(others -> verdict(new Answer.Damaged(), others))
+        .thenApply(others -> verdict(new DigestReply.Damaged(), others))
         .whenComplete(
             (verdict, failure) -> {
               if (verdict == Verdict.ASK_AGAIN && triesLeft > 1) {
@@ -271,7 +271,7 @@ public final class CorruptionChecker implements MetricsSource {
             });
   }
 
-  private Set<Long> differing(Answer own, Map<Long, Answer> others) {
+  private Set<Long> differing(DigestReply own, Map<Long, DigestReply> others) {
     return CorruptMembers.of(Verdict.digests(with(own, others)), voters()).ids();
   }
 
@@ -293,8 +293,8 @@ public final class CorruptionChecker implements MetricsSource {
   // ---- questions to other members
 
   /** Asks all other members; completes with the answers of those that reply in time, by id. */
-  CompletionStage<Map<Long, Answer>> askOthers(PeerRequest type, Bytes request) {
-    Map<Long, Answer> answers = new ConcurrentHashMap<>();
+  CompletionStage<Map<Long, DigestReply>> askOthers(PeerRequest type, Bytes request) {
+    Map<Long, DigestReply> answers = new ConcurrentHashMap<>();
     CompletionStage<Void> all = CompletableFuture.completedStage(null);
     for (ClusterMember member : state.members()) {
       if (member.id() != state.memberId()) {
@@ -302,7 +302,7 @@ public final class CorruptionChecker implements MetricsSource {
             all.thenCombine(
                 cluster
                     .askIfReachable(member.id(), type, request, ANSWER_WITHIN)
-                    .thenAccept(answer -> answers.put(member.id(), Answer.decode(answer)))
+                    .thenAccept(answer -> answers.put(member.id(), DigestReply.decode(answer)))
                     .exceptionally(unknown -> null),
                 (before, now) -> null);
       }
@@ -316,19 +316,21 @@ public final class CorruptionChecker implements MetricsSource {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private Verdict verdict(Answer own, Map<Long, Answer> others) {
+  private Verdict verdict(DigestReply own, Map<Long, DigestReply> others) {
     return Verdict.of(state.memberId(), with(own, others), voters());
   }
 
-  private Map<Long, Answer> with(Answer own, Map<Long, Answer> others) {
-    Map<Long, Answer> answers = new TreeMap<>(others);
+  private Map<Long, DigestReply> with(DigestReply own, Map<Long, DigestReply> others) {
+    Map<Long, DigestReply> answers = new TreeMap<>(others);
     answers.put(state.memberId(), own);
     return answers;
   }
 
   /** A member with a finding vouches for no digest. */
-  private Answer answerOf(long digest) {
-    return failing.get() || scrub.hasFinding() ? new Answer.Damaged() : new Answer.Sound(digest);
+  private DigestReply answerOf(long digest) {
+    return failing.get() || scrub.hasFinding()
+        ? new DigestReply.Damaged()
+        : new DigestReply.Sound(digest);
   }
 
   // ---- requests of other members
@@ -336,7 +338,7 @@ public final class CorruptionChecker implements MetricsSource {
   /** The digest at {@code index}; fails if it is unknown, or if this member has a finding. */
   public CompletionStage<Bytes> answerDigest(long index) {
     Long digest = quarantined ? null : digests.at(index);
-    return digest != null && answerOf(digest) instanceof Answer.Sound sound
+    return digest != null && answerOf(digest) instanceof DigestReply.Sound sound
         ? CompletableFuture.completedFuture(sound.encode())
         : refused("no digest of index " + index);
   }
@@ -363,7 +365,7 @@ public final class CorruptionChecker implements MetricsSource {
     return askOthers(PeerRequest.DIGEST, Bytes.ofLong(at))
         .thenApply(
             others -> {
-              execute(verdict(new Answer.Sound(own), others), reason(at));
+              execute(verdict(new DigestReply.Sound(own), others), reason(at));
               return Bytes.EMPTY;
             });
   }

@@ -7,7 +7,7 @@ import io.quorate.base.FormatVersions;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.platform.files.DurableFile;
 import io.quorate.platform.log.FieldLogger;
-import io.quorate.storage.lmdb.KeptStore;
+import io.quorate.storage.lmdb.QuarantinedStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +55,7 @@ public record Quarantine(String reason, ClusterMembers cluster) {
   static @Nullable Quarantine resume(Path dir) throws IOException {
     Quarantine found = read(dir);
     if (found != null) {
-      KeptStore.keep(dir);
+      QuarantinedStore.keep(dir);
     }
     if (found != null && !isReplaced(dir)) {
       return found;
@@ -66,7 +66,7 @@ public record Quarantine(String reason, ClusterMembers cluster) {
 
   /** Whether a snapshot is installed beside the kept store in {@code dir}. Blocks. */
   public static boolean isReplaced(Path dir) throws IOException {
-    return KeptStore.isKept(dir) && QuarantineExit.appliedIndex(dir) > 0;
+    return QuarantinedStore.isKept(dir) && QuarantineExit.appliedIndex(dir) > 0;
   }
 
   /** Records the quarantine of the store in {@code dir}, durably. */
@@ -85,7 +85,7 @@ public record Quarantine(String reason, ClusterMembers cluster) {
     if (isIn(dir)) {
       DurableFile.remove(dir.resolve(NAME));
     }
-    KeptStore.setAside(dir)
+    QuarantinedStore.setAside(dir)
         .ifPresent(
             aside ->
                 LOG.atWarn()

@@ -7,8 +7,8 @@ import io.quorate.platform.log.FieldLogger;
 import io.quorate.storage.journal.LogFiles;
 import io.quorate.storage.journal.RaftRecovery;
 import io.quorate.storage.lmdb.CorruptStoreException;
-import io.quorate.storage.lmdb.KeptStore;
 import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.QuarantinedStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,7 +39,7 @@ public enum QuarantineExit {
 
   /** The best way out for the store in {@code storeDir}; empty if there is none. */
   public static Optional<QuarantineExit> find(Path storeDir, LogFiles log) throws IOException {
-    Path kept = KeptStore.find(storeDir);
+    Path kept = QuarantinedStore.find(storeDir);
     StoreVerifier.Kind damage =
         StoreVerifier.verify(kept, InitialStore.MAP_BYTES)
             .map(StoreVerifier.Damage::kind)
@@ -95,12 +95,12 @@ public enum QuarantineExit {
 
   /** Ends the quarantine of the store in {@code storeDir}, which is not open. */
   public void take(Path storeDir) throws IOException {
-    KeptStore.keep(storeDir);
+    QuarantinedStore.keep(storeDir);
     if (this == REPLAY) {
       LmdbStore.discard(storeDir);
     } else {
       Rebuild.request(storeDir);
-      KeptStore.takeBack(storeDir);
+      QuarantinedStore.takeBack(storeDir);
     }
     Quarantine.end(storeDir);
   }

@@ -34,7 +34,7 @@ public final class Scrub {
    */
   static final int TRIES_MAX = 15;
 
-  private static final ScrubStep.Place FIRST = new ScrubStep.Keys(Bytes.EMPTY);
+  private static final ScrubStep.Position FIRST = new ScrubStep.Keys(Bytes.EMPTY);
 
   /**
    * The checkpoint that a view shows. Members have equal rows where the same compaction has
@@ -52,7 +52,7 @@ public final class Scrub {
    * @param last the last revision to read; the checkpoint of that member must contain it
    * @param compacted the revision of the last compaction, which must have finished there, too
    */
-  public record Question(ScrubStep.Place from, Revision last, long compacted) {
+  public record StepRequest(ScrubStep.Position from, Revision last, long compacted) {
     Bytes encode() {
       ByteWriter out = new ByteWriter(64).putLong(compacted);
       out.putLong(last.main()).putInt(last.sub());
@@ -63,21 +63,21 @@ public final class Scrub {
       return out.put(false).putLong(after.main()).putInt(after.sub()).toBytes();
     }
 
-    static Question decode(Bytes bytes) {
+    static StepRequest decode(Bytes bytes) {
       ByteReader in = new ByteReader(bytes);
       long compacted = in.getLong();
       Revision last = new Revision(in.getLong(), in.getInt());
-      ScrubStep.Place from =
+      ScrubStep.Position from =
           in.getBoolean()
               ? new ScrubStep.Keys(in.getBytes())
               : new ScrubStep.Revisions(new Revision(in.getLong(), in.getInt()));
-      return new Question(from, last, compacted);
+      return new StepRequest(from, last, compacted);
     }
   }
 
   private final long self;
   private final boolean mayRebuild;
-  private ScrubStep.Place place = FIRST;
+  private ScrubStep.Position place = FIRST;
   // Repeated steps keep it, so that other members can catch up with it.
   private Revision limit = Revision.START;
   private int tries;
@@ -95,7 +95,7 @@ public final class Scrub {
   }
 
   /** Reads the next step. Returns what to ask the other members; null if there is nothing. */
-  public @Nullable Question read(DiskView view, Checkpoint checkpoint) {
+  public @Nullable StepRequest read(DiskView view, Checkpoint checkpoint) {
     if (tries == 0 || limit.main() > checkpoint.revision()) {
       limit = new Revision(checkpoint.revision(), Integer.MAX_VALUE);
     }
@@ -105,16 +105,16 @@ public final class Scrub {
       return null;
     }
     if (read.finding() != null) {
-      return new Question(read.end(), limit, checkpoint.compacted());
+      return new StepRequest(read.end(), limit, checkpoint.compacted());
     }
     Revision last = read.more() ? ((ScrubStep.Revisions) read.end()).after() : limit;
-    return new Question(place, last, checkpoint.compacted());
+    return new StepRequest(place, last, checkpoint.compacted());
   }
 
   /** What this member answers to the {@code question} of another one; null if it cannot tell. */
-  public @Nullable Answer answer(DiskView view, Checkpoint checkpoint, Question question) {
+  public @Nullable DigestReply answer(DiskView view, Checkpoint checkpoint, StepRequest question) {
     if (finding() != null) {
-      return new Answer.Damaged();
+      return new DigestReply.Damaged();
     }
     boolean comparable =
         checkpoint.settled()
@@ -129,9 +129,9 @@ public final class Scrub {
    * @param others the answers of other members, by id; empty if there was no question
    * @param voters all voters, whether they have answered or not
    */
-  public Verdict judge(Map<Long, Answer> others, Set<Long> voters) {
+  public Verdict judge(Map<Long, DigestReply> others, Set<Long> voters) {
     ScrubStep read = Objects.requireNonNull(step, "no step was read");
-    Map<Long, Answer> answers = new TreeMap<>(others);
+    Map<Long, DigestReply> answers = new TreeMap<>(others);
     answers.put(self, answerOf(read));
     tries = Math.min(tries + 1, TRIES_MAX);
     ScrubStep.Finding finding = read.finding();
@@ -168,8 +168,10 @@ public final class Scrub {
         || (read.end() instanceof ScrubStep.Revisions end && !end.after().equals(Revision.START));
   }
 
-  private static Answer answerOf(ScrubStep read) {
-    return read.finding() == null ? new Answer.Sound(read.digest()) : new Answer.Damaged();
+  private static DigestReply answerOf(ScrubStep read) {
+    return read.finding() == null
+        ? new DigestReply.Sound(read.digest())
+        : new DigestReply.Damaged();
   }
 
   private void advance(ScrubStep read) {

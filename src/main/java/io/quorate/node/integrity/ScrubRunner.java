@@ -87,17 +87,17 @@ final class ScrubRunner implements MetricsSource {
 
   /** Answers the question of another member; fails if this one cannot tell. */
   CompletionStage<Bytes> answer(Bytes request) {
-    Scrub.Question question = Scrub.Question.decode(request);
+    Scrub.StepRequest question = Scrub.StepRequest.decode(request);
     return CompletableFuture.supplyAsync(
         () -> {
-          Answer answer;
+          DigestReply answer;
           try (DiskView view = disk.openView()) {
             answer = scrub.answer(view, checkpointOf(view), question);
           }
           if (answer == null) {
             throw new EtcdException(EtcdError.Code.FAILED_PRECONDITION, "these rows are unknown");
           }
-          if (answer instanceof Answer.Damaged) {
+          if (answer instanceof DigestReply.Damaged) {
             hurry();
           }
           return answer.encode();
@@ -146,7 +146,7 @@ final class ScrubRunner implements MetricsSource {
 
   private CompletionStage<Void> step() {
     long begin = threads.clock().nanoTime();
-    Scrub.Question question;
+    Scrub.StepRequest question;
     try (DiskView view = disk.openView()) {
       question = scrub.read(view, checkpointOf(view));
     } catch (RuntimeException e) {
@@ -156,14 +156,14 @@ final class ScrubRunner implements MetricsSource {
       return CompletableFuture.failedStage(e);
     }
     idle = stepsSkippedAfter(Duration.ofNanos(threads.clock().nanoTime() - begin));
-    CompletionStage<Map<Long, Answer>> answers =
+    CompletionStage<Map<Long, DigestReply>> answers =
         question == null
             ? CompletableFuture.completedStage(Map.of())
             : checker.askOthers(PeerRequest.SCRUB, question.encode());
     return answers.thenAccept(this::judge);
   }
 
-  private void judge(Map<Long, Answer> answers) {
+  private void judge(Map<Long, DigestReply> answers) {
     Verdict verdict = scrub.judge(answers, checker.voters());
     ScrubStep.Finding finding = scrub.finding();
     if (finding == null) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *     compare, since their checkpoints differ
  * @param finding what is damaged; null if nothing is
  */
-public record ScrubStep(Place end, boolean more, long digest, @Nullable Finding finding) {
+public record ScrubStep(Position end, boolean more, long digest, @Nullable Finding finding) {
   /** The rows that one step reads, in a few milliseconds. */
   static final int ROWS_MAX = 1_000;
 
@@ -28,13 +28,13 @@ public record ScrubStep(Place end, boolean more, long digest, @Nullable Finding 
   static final long BYTES_MAX = 1L << 20;
 
   /** Where a step begins. */
-  public sealed interface Place {}
+  public sealed interface Position {}
 
   /** At the first key that is not below {@code from}. */
-  public record Keys(Bytes from) implements Place {}
+  public record Keys(Bytes from) implements Position {}
 
   /** At the first row after the revision {@code after}. */
-  public record Revisions(Revision after) implements Place {}
+  public record Revisions(Revision after) implements Position {}
 
   /**
    * Damage in a store.
@@ -45,7 +45,7 @@ public record ScrubStep(Place end, boolean more, long digest, @Nullable Finding 
   public record Finding(String what, boolean derived) {}
 
   /** Reads one step at {@code from}, and no revision after {@code last}. */
-  static ScrubStep read(DiskView view, Place from, Revision last) {
+  static ScrubStep read(DiskView view, Position from, Revision last) {
     return from instanceof Keys keys
         ? readKeys(view, keys)
         : readRevisions(view, (Revisions) from, last);

@@ -177,7 +177,7 @@ public final class StoreVerifier {
   private static Optional<ScrubStep.Finding> scrub(DiskView view) {
     MetaRows.DiskState state = MetaRows.stateOf(view);
     Revision last = new Revision(state == null ? 0 : state.meta().revision(), Integer.MAX_VALUE);
-    for (ScrubStep.Place first :
+    for (ScrubStep.Position first :
         List.of(new ScrubStep.Keys(Bytes.EMPTY), new ScrubStep.Revisions(Revision.START))) {
       ScrubStep step = ScrubStep.read(view, first, last);
       while (step.more() && step.finding() == null) {

@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What a member does about its own store, given its own {@link Answer} and those of other members.
- * Pure.
+ * What a member does about its own store, given its own {@link DigestReply} and those of other
+ * members. Pure.
  *
  * <p>A check can be wrong, and then it is wrong on every member. So no finding proves anything by
  * itself: a member gives up its store only if a majority of all voters has shown another, sound
@@ -31,9 +31,9 @@ public enum Verdict {
    * @param answers by member: that of {@code self}, and of the others that have answered
    * @param voters all voters, whether they have answered or not
    */
-  public static Verdict of(long self, Map<Long, Answer> answers, Set<Long> voters) {
+  public static Verdict of(long self, Map<Long, DigestReply> answers, Set<Long> voters) {
     CorruptMembers compared = CorruptMembers.of(digests(answers), voters);
-    boolean damaged = answers.get(self) instanceof Answer.Damaged;
+    boolean damaged = answers.get(self) instanceof DigestReply.Damaged;
     if (compared.agreed()) {
       return damaged || compared.ids().contains(self) ? QUARANTINE : SOUND;
     }
@@ -49,7 +49,8 @@ public enum Verdict {
    *
    * @param waits whether members that have not answered are worth another question
    */
-  static Verdict ofDerived(long self, Map<Long, Answer> answers, Set<Long> voters, boolean waits) {
+  static Verdict ofDerived(
+      long self, Map<Long, DigestReply> answers, Set<Long> voters, boolean waits) {
     if (voters.size() > 1 && damagedVoters(answers, voters) > voters.size() / 2) {
       return ALARM;
     }
@@ -58,18 +59,20 @@ public enum Verdict {
   }
 
   /** The digests of the members that know of no damage. */
-  static Map<Long, Long> digests(Map<Long, Answer> answers) {
+  static Map<Long, Long> digests(Map<Long, DigestReply> answers) {
     Map<Long, Long> digests = new TreeMap<>();
     answers.forEach(
         (member, answer) -> {
-          if (answer instanceof Answer.Sound sound) {
+          if (answer instanceof DigestReply.Sound sound) {
             digests.put(member, sound.digest());
           }
         });
     return digests;
   }
 
-  private static long damagedVoters(Map<Long, Answer> answers, Set<Long> voters) {
-    return voters.stream().filter(voter -> answers.get(voter) instanceof Answer.Damaged).count();
+  private static long damagedVoters(Map<Long, DigestReply> answers, Set<Long> voters) {
+    return voters.stream()
+        .filter(voter -> answers.get(voter) instanceof DigestReply.Damaged)
+        .count();
   }
 }

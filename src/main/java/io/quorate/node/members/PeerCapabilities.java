@@ -46,16 +46,16 @@ public final class PeerCapabilities {
   /**
    * @param clockOffset the member's clock minus this one's monotonic clock, in milliseconds
    */
-  private record Answer(int version, long heapBytes, OptionalLong clockOffset, long askedNanos) {
-    Answer outdated() {
-      return new Answer(FormatVersions.DATA_DIR, heapBytes, clockOffset, askedNanos);
+  private record Report(int version, long heapBytes, OptionalLong clockOffset, long askedNanos) {
+    Report outdated() {
+      return new Report(FormatVersions.DATA_DIR, heapBytes, clockOffset, askedNanos);
     }
   }
 
   private final MemberState state;
   private final NodeCluster cluster;
   private final MemberThreads threads;
-  private final ConcurrentHashMap<Long, Answer> answers = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<Long, Report> answers = new ConcurrentHashMap<>();
 
   PeerCapabilities(MemberState state, NodeCluster cluster, MemberThreads threads) {
     this.threads = threads;
@@ -86,7 +86,7 @@ public final class PeerCapabilities {
     long smallest = Heap.MAX_BYTES;
     for (ClusterMember member : state.members()) {
       if (member.id() != state.memberId()) {
-        Answer known = answers.get(member.id());
+        Report known = answers.get(member.id());
         long heap = known == null ? UNREPORTED : known.heapBytes();
         smallest = Math.min(smallest, heap == UNREPORTED ? unreportedBytes : heap);
       }
@@ -104,7 +104,7 @@ public final class PeerCapabilities {
     long[] clocks = new long[state.members().size() + 1];
     int count = 0;
     clocks[count++] = own;
-    for (Answer known : answers.values()) {
+    for (Report known : answers.values()) {
       if (known.clockOffset().isPresent() && count < clocks.length) {
         clocks[count++] = now + known.clockOffset().getAsLong();
       }
@@ -118,7 +118,7 @@ public final class PeerCapabilities {
   /** Whether all members have answered that they read {@code version}; asks nobody. */
   public boolean areKnownToRead(int version) {
     for (ClusterMember member : state.members()) {
-      Answer known = answers.get(member.id());
+      Report known = answers.get(member.id());
       if (member.id() != state.memberId() && (known == null || known.version() < version)) {
         return false;
       }
@@ -148,7 +148,7 @@ public final class PeerCapabilities {
 
   private CompletionStage<Integer> versionOf(long member) {
     long now = threads.clock().nanoTime();
-    Answer known = answers.get(member);
+    Report known = answers.get(member);
     if (known != null && (!cluster.isReachable(member) || isCurrent(known, member, now))) {
       return CompletableFuture.completedFuture(known.version());
     }
@@ -158,7 +158,7 @@ public final class PeerCapabilities {
             (answer, failure) -> {
               if (failure != null) {
                 // An earlier release does not know the request. A slow member keeps its heap.
-                Answer kept =
+                Report kept =
                     answers.computeIfPresent(
                         member,
                         (id, old) ->
@@ -175,12 +175,12 @@ public final class PeerCapabilities {
               if (!in.isAtEnd() && !isLate) {
                 offset = OptionalLong.of(in.getVarLong() - TimeUnit.NANOSECONDS.toMillis(now));
               }
-              answers.put(member, new Answer(version, heap, offset, now));
+              answers.put(member, new Report(version, heap, offset, now));
               return version;
             });
   }
 
-  private boolean isCurrent(Answer known, long member, long nowNanos) {
+  private boolean isCurrent(Report known, long member, long nowNanos) {
     long age = nowNanos - known.askedNanos();
     long own = threads.clock().unixMillis() - TimeUnit.NANOSECONDS.toMillis(nowNanos);
     boolean isClockInDoubt =
@@ -191,7 +191,7 @@ public final class PeerCapabilities {
         && !(isClockInDoubt && age > CLOCK_AGE_MAX.toNanos());
   }
 
-  private boolean isOfConnection(Answer known, long member, long nowNanos) {
+  private boolean isOfConnection(Report known, long member, long nowNanos) {
     return cluster.connectedFor(member).toNanos() >= nowNanos - known.askedNanos();
   }
 }

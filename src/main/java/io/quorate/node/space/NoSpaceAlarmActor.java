@@ -56,7 +56,7 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
   private record Outcome(@Nullable Throwable failure) implements Command {}
 
   /** Whether {@code member} has room; null if it has not answered. */
-  private record Answer(long member, @Nullable Boolean hasRoom) implements Command {}
+  private record SpaceReply(long member, @Nullable Boolean hasRoom) implements Command {}
 
   /** What is known of a member's disks. */
   private enum Room {
@@ -66,7 +66,7 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
   }
 
   /** The voters, as far as this member knows their room. */
-  private record Tally(List<Long> voters, List<Long> withRoom, int silent) {
+  private record VoterSpace(List<Long> voters, List<Long> withRoom, int silent) {
     int majority() {
       return voters.size() / 2 + 1;
     }
@@ -172,7 +172,7 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Outcome.class, this::onOutcome)
-        .onMessage(Answer.class, this::onAnswer)
+        .onMessage(SpaceReply.class, this::onSpaceReply)
         .onMessage(Grown.class, grown -> onGrown())
         .onMessage(Signal.class, look -> onCheck())
         .build();
@@ -180,7 +180,7 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
 
   private Behavior<Command> onCheck() {
     StateSummary state = cluster.summary();
-    Tally tally = survey(state);
+    VoterSpace tally = survey(state);
     checksInDoubt = tally.isInDoubt() ? Math.min(checksInDoubt + 1, CHECKS_IN_DOUBT_MAX) : 0;
     stopWritesIfDue(state, tally);
     handOverIfDue(tally.withRoom());
@@ -195,7 +195,7 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
   }
 
   /** Measures the disks, and asks the others if there is a reason; counts the answers so far. */
-  private Tally survey(StateSummary state) {
+  private VoterSpace survey(StateSummary state) {
     dependencies.disk().measure(cluster.unwrittenBytes());
     if (dependencies.disk().isShort() || !state.raised().byQuota().isEmpty()) {
       state.members().forEach(member -> ask(member.id()));
@@ -204,7 +204,7 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
     }
     List<Long> voters =
         state.members().stream().filter(m -> !m.learner()).map(ClusterMember::id).toList();
-    return new Tally(voters, those(Room.YES, voters), those(Room.UNKNOWN, voters).size());
+    return new VoterSpace(voters, those(Room.YES, voters), those(Room.UNKNOWN, voters).size());
   }
 
   private boolean leads() {
@@ -213,11 +213,12 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
 
   private void ask(long member) {
     if (member != dependencies.self() && asked.add(member)) {
-      getContext().pipeToSelf(cluster.hasRoom(member), (room, failure) -> new Answer(member, room));
+      getContext()
+          .pipeToSelf(cluster.hasRoom(member), (room, failure) -> new SpaceReply(member, room));
     }
   }
 
-  private Behavior<Command> onAnswer(Answer answer) {
+  private Behavior<Command> onSpaceReply(SpaceReply answer) {
     asked.remove(answer.member());
     if (answer.hasRoom() == null) {
       answers.remove(answer.member());
@@ -238,7 +239,7 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
     return members.stream().filter(member -> roomOf(member) == room).toList();
   }
 
-  private void stopWritesIfDue(StateSummary state, Tally tally) {
+  private void stopWritesIfDue(StateSummary state, VoterSpace tally) {
     boolean lacksRoom =
         tally.withRoom().size() + tally.silent() < tally.majority()
             || checksInDoubt == CHECKS_IN_DOUBT_MAX;

@@ -31,8 +31,8 @@ record RangeMethod(
     }
     long id = RangeRequests.id(array, offset, length);
     byte[] request = Arrays.copyOfRange(array, offset, offset + length);
-    Turns turns =
-        new Turns(
+    ResponsePermit permit =
+        new ResponsePermit(
             longGate,
             context.stages(),
             () ->
@@ -40,18 +40,18 @@ record RangeMethod(
                     context,
                     flows.request(AdmissionControl.RANGE, request, 0, request.length).prefix()));
     (ranges.isLong(id) ? longRanges : shortRanges)
-        .call(context, request, 0, length, new Reply(reply, id, turns));
+        .call(context, request, 0, length, new Reply(reply, id, permit));
   }
 
   /** Passes the response on, and learns whether it was long. */
   private final class Reply extends ForwardingReply {
     private final long id;
-    private final Turns turns;
+    private final ResponsePermit permit;
 
-    Reply(UnaryReply reply, long id, Turns turns) {
+    Reply(UnaryReply reply, long id, ResponsePermit permit) {
       super(reply);
       this.id = id;
-      this.turns = turns;
+      this.permit = permit;
     }
 
     @Override
@@ -65,11 +65,11 @@ record RangeMethod(
       ResponseStream out =
           super.stream(
               () -> {
-                ranges.remember(id, turns.areNeeded());
-                turns.end();
+                ranges.remember(id, permit.isNeeded());
+                permit.end();
                 onDrained.run();
               });
-      return new TurnStream(out, turns);
+      return new GatedStream(out, permit);
     }
   }
 }

@@ -17,13 +17,13 @@ record RangeStreamMethod(StreamMethod next, Gate gate, Flows flows) implements S
   }
 
   private final class Handler implements StreamHandler {
-    private final Turns turns;
+    private final ResponsePermit permit;
     private final StreamHandler handler;
     private volatile String prefix = "";
 
     Handler(RequestContext context, ResponseStream out) {
-      this.turns = new Turns(gate, context.stages(), () -> flows.of(context, prefix));
-      this.handler = next.open(context, new TurnStream(out, turns));
+      this.permit = new ResponsePermit(gate, context.stages(), () -> flows.of(context, prefix));
+      this.handler = next.open(context, new GatedStream(out, permit));
     }
 
     @Override
@@ -39,7 +39,7 @@ record RangeStreamMethod(StreamMethod next, Gate gate, Flows flows) implements S
 
     @Override
     public void onCancel() {
-      turns.end();
+      permit.end();
       handler.onCancel();
     }
   }

@@ -26,17 +26,17 @@ record WatchMethod(StreamMethod next, Gate gate, Flows flows) implements StreamM
 
   @Override
   public StreamHandler open(RequestContext context, ResponseStream out) {
-    Beginning beginning = new Beginning(out);
+    PermitStream beginning = new PermitStream(out);
     return new Handler(next.open(context, beginning), context, beginning);
   }
 
   /** The response of a stream, which gives its room back with the first message. */
-  private final class Beginning extends ForwardingStream {
+  private final class PermitStream extends ForwardingStream {
     // Guarded by this.
     private boolean occupied;
     private boolean over;
 
-    Beginning(ResponseStream out) {
+    PermitStream(ResponseStream out) {
       super(out);
     }
 
@@ -81,14 +81,14 @@ record WatchMethod(StreamMethod next, Gate gate, Flows flows) implements StreamM
   private final class Handler implements StreamHandler, Gate.Waiter {
     private final StreamHandler handler;
     private final RequestContext context;
-    private final Beginning out;
+    private final PermitStream out;
     private final Deque<byte[]> waiting = new ArrayDeque<>();
     private final HeapClaim claim;
     private boolean isQueued;
     private boolean begun;
     private boolean halfClosed;
 
-    Handler(StreamHandler handler, RequestContext context, Beginning out) {
+    Handler(StreamHandler handler, RequestContext context, PermitStream out) {
       this.handler = handler;
       this.context = context;
       this.out = out;

@@ -22,33 +22,33 @@ final class AccessInterceptor implements MethodTable.Interceptor {
   private static final String ALARM = "/etcdserverpb.Maintenance/Alarm";
 
   /** What a call needs of its client. */
-  private enum Need {
+  private enum Requirement {
     LOGIN,
     ROOT
   }
 
-  private static final Map<String, Need> NEEDS =
+  private static final Map<String, Requirement> NEEDS =
       Map.ofEntries(
-          Map.entry("/etcdserverpb.KV/Compact", Need.ROOT),
-          Map.entry("/etcdserverpb.Lease/LeaseGrant", Need.LOGIN),
-          Map.entry("/etcdserverpb.Lease/LeaseRevoke", Need.LOGIN),
-          Map.entry("/etcdserverpb.Lease/LeaseTimeToLive", Need.LOGIN),
-          Map.entry("/etcdserverpb.Cluster/MemberList", Need.LOGIN),
-          Map.entry("/etcdserverpb.Cluster/MemberAdd", Need.ROOT),
-          Map.entry("/etcdserverpb.Cluster/MemberRemove", Need.ROOT),
-          Map.entry("/etcdserverpb.Cluster/MemberUpdate", Need.ROOT),
-          Map.entry("/etcdserverpb.Cluster/MemberPromote", Need.ROOT),
-          Map.entry("/etcdserverpb.Maintenance/Status", Need.LOGIN),
-          Map.entry("/etcdserverpb.Maintenance/Defragment", Need.ROOT),
-          Map.entry("/etcdserverpb.Maintenance/Hash", Need.ROOT),
-          Map.entry("/etcdserverpb.Maintenance/HashKV", Need.ROOT),
-          Map.entry("/etcdserverpb.Maintenance/Snapshot", Need.ROOT),
-          Map.entry("/etcdserverpb.Maintenance/MoveLeader", Need.ROOT),
-          Map.entry("/etcdserverpb.Maintenance/Downgrade", Need.ROOT),
-          Map.entry("/" + Backup.name + "/Proof", Need.ROOT),
-          Map.entry("/" + Inspect.name + "/RevisionAt", Need.LOGIN),
-          Map.entry("/" + Inspect.name + "/Usage", Need.ROOT),
-          Map.entry("/" + Inspect.name + "/Top", Need.ROOT));
+          Map.entry("/etcdserverpb.KV/Compact", Requirement.ROOT),
+          Map.entry("/etcdserverpb.Lease/LeaseGrant", Requirement.LOGIN),
+          Map.entry("/etcdserverpb.Lease/LeaseRevoke", Requirement.LOGIN),
+          Map.entry("/etcdserverpb.Lease/LeaseTimeToLive", Requirement.LOGIN),
+          Map.entry("/etcdserverpb.Cluster/MemberList", Requirement.LOGIN),
+          Map.entry("/etcdserverpb.Cluster/MemberAdd", Requirement.ROOT),
+          Map.entry("/etcdserverpb.Cluster/MemberRemove", Requirement.ROOT),
+          Map.entry("/etcdserverpb.Cluster/MemberUpdate", Requirement.ROOT),
+          Map.entry("/etcdserverpb.Cluster/MemberPromote", Requirement.ROOT),
+          Map.entry("/etcdserverpb.Maintenance/Status", Requirement.LOGIN),
+          Map.entry("/etcdserverpb.Maintenance/Defragment", Requirement.ROOT),
+          Map.entry("/etcdserverpb.Maintenance/Hash", Requirement.ROOT),
+          Map.entry("/etcdserverpb.Maintenance/HashKV", Requirement.ROOT),
+          Map.entry("/etcdserverpb.Maintenance/Snapshot", Requirement.ROOT),
+          Map.entry("/etcdserverpb.Maintenance/MoveLeader", Requirement.ROOT),
+          Map.entry("/etcdserverpb.Maintenance/Downgrade", Requirement.ROOT),
+          Map.entry("/" + Backup.name + "/Proof", Requirement.ROOT),
+          Map.entry("/" + Inspect.name + "/RevisionAt", Requirement.LOGIN),
+          Map.entry("/" + Inspect.name + "/Usage", Requirement.ROOT),
+          Map.entry("/" + Inspect.name + "/Top", Requirement.ROOT));
 
   private final Authenticator authenticator;
 
@@ -66,7 +66,7 @@ final class AccessInterceptor implements MethodTable.Interceptor {
         next.call(context, array, offset, length, reply);
       };
     }
-    Need need = NEEDS.get(path);
+    Requirement need = NEEDS.get(path);
     if (need == null) {
       return next;
     }
@@ -78,7 +78,7 @@ final class AccessInterceptor implements MethodTable.Interceptor {
 
   @Override
   public StreamMethod stream(String path, StreamMethod next) {
-    Need need = NEEDS.get(path);
+    Requirement need = NEEDS.get(path);
     if (need == null) {
       return next;
     }
@@ -89,18 +89,20 @@ final class AccessInterceptor implements MethodTable.Interceptor {
   }
 
   /** Everybody who has logged in may see alarms. */
-  private static Need alarmNeeds(byte[] array, int offset, int length)
+  private static Requirement alarmNeeds(byte[] array, int offset, int length)
       throws InvalidProtocolBufferException {
     AlarmRequest request = AlarmRequest.parseFrom(ByteBuffer.wrap(array, offset, length));
-    return request.getAction() == AlarmRequest.AlarmAction.GET ? Need.LOGIN : Need.ROOT;
+    return request.getAction() == AlarmRequest.AlarmAction.GET
+        ? Requirement.LOGIN
+        : Requirement.ROOT;
   }
 
-  private void check(Need need, RequestContext context) {
+  private void check(Requirement need, RequestContext context) {
     if (!authenticator.isOn()) {
       return;
     }
     AccessCheck access = authenticator.access(context);
-    if (need == Need.ROOT) {
+    if (need == Requirement.ROOT) {
       access.auth().checkRoot(access.client());
     } else {
       access.auth().checkLoggedIn(access.client());

@@ -55,7 +55,7 @@ import io.quorate.proto.etcd.AuthenticateRequest;
 import io.quorate.proto.etcd.AuthenticateResponse;
 import io.quorate.proto.etcd.ResponseHeader;
 import io.quorate.server.api.common.Authenticator;
-import io.quorate.server.api.common.CallTurns;
+import io.quorate.server.api.common.CallQueue;
 import io.quorate.server.api.common.HeapGuard;
 import io.quorate.server.api.common.ResponseHeaderCodec;
 import io.quorate.server.api.common.StateQuota;
@@ -72,7 +72,7 @@ record AuthService(
     Authenticator authenticator,
     Login login,
     StateQuota heap,
-    CallTurns changes,
+    CallQueue changes,
     Call call)
     implements Auth {
 
@@ -85,7 +85,7 @@ record AuthService(
             node.clusterHeap()::usersBytes,
             node.requests()::readIndex);
     // Each change copies all users or roles, on the thread that applies entries.
-    CallTurns changes = new CallTurns(node.threads());
+    CallQueue changes = new CallQueue(node.threads());
     return new GrpcService<>(
         Auth.description,
         AuthHandlerFactory::partial,

@@ -25,7 +25,7 @@ import io.quorate.proto.own.BackupHandlerFactory;
 import io.quorate.proto.own.ProofRequest;
 import io.quorate.proto.own.ProofResponse;
 import io.quorate.server.api.common.Authenticator;
-import io.quorate.server.api.common.CallTurns;
+import io.quorate.server.api.common.CallQueue;
 import io.quorate.server.api.common.ResponseHeaderCodec;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -39,14 +39,14 @@ record BackupService(
     ReadAccess reads,
     Authenticator authenticator,
     HistoryProver prover,
-    CallTurns scans,
+    CallQueue scans,
     Call call)
     implements Backup {
   /** More than a day of seconds. Earlier revisions of a longer history get no time. */
   private static final int TIME_MARKS_MAX = 100_000;
 
   /** The service of {@code node}, whose {@code scans} admits the reads of the whole store. */
-  static GrpcService<Backup> of(Node node, Authenticator authenticator, CallTurns scans) {
+  static GrpcService<Backup> of(Node node, Authenticator authenticator, CallQueue scans) {
     HistoryProver prover = new HistoryProver();
     return new GrpcService<Backup>(
             Backup.description,

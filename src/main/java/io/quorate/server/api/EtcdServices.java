@@ -26,7 +26,7 @@ import io.quorate.proto.own.Backup;
 import io.quorate.proto.own.Inspect;
 import io.quorate.proto.own.TopResponse;
 import io.quorate.server.api.common.Authenticator;
-import io.quorate.server.api.common.CallTurns;
+import io.quorate.server.api.common.CallQueue;
 import io.quorate.server.api.common.HeapGuard;
 import io.quorate.server.api.common.QuotaGuard;
 import io.quorate.server.api.concurrency.ElectionService;
@@ -107,7 +107,7 @@ public final class EtcdServices {
     watch(node, authenticator, limits).addTo(table);
     Login login =
         new Login(node.state()::auth, node.requests(), logins.passwords(), logins.tokens());
-    CallTurns scans = new CallTurns(node.threads());
+    CallQueue scans = new CallQueue(node.threads());
     Stream.of(
             lease(node, authenticator, kv.quota()),
             ClusterService.of(node, authenticator),
@@ -179,8 +179,8 @@ public final class EtcdServices {
             authenticator,
             () -> quota.check(QuotaCost.LEASE_BYTES),
             new SecureRandom()::nextLong,
-            new CallTurns(node.threads()),
-            new CallTurns(node.threads())),
+            new CallQueue(node.threads()),
+            new CallQueue(node.threads())),
         HeapGuard.leases(
             node.heap(), node.clusterHeap()::leasesBytesMax, port::count, port::awaitApplied));
   }

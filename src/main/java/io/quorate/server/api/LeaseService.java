@@ -35,7 +35,7 @@ import io.quorate.proto.etcd.ResponseHeader;
 import io.quorate.proto.own.Renewal;
 import io.quorate.proto.own.RenewalHandlerFactory;
 import io.quorate.server.api.common.Authenticator;
-import io.quorate.server.api.common.CallTurns;
+import io.quorate.server.api.common.CallQueue;
 import io.quorate.server.api.common.ResponseHeaderCodec;
 import io.quorate.server.api.common.StateQuota;
 import java.util.Collections;
@@ -71,8 +71,8 @@ final class LeaseService implements Lease, Renewal {
       Authenticator authenticator,
       Runnable quota,
       LongSupplier random,
-      CallTurns keyChecks,
-      CallTurns keyLists) {}
+      CallQueue keyChecks,
+      CallQueue keyLists) {}
 
   /** The heap that a lease takes while it is listed: its id, and its part of the message. */
   private static final int LISTED_BYTES = 80;

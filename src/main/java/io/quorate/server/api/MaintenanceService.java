@@ -44,7 +44,7 @@ import io.quorate.proto.etcd.SnapshotResponse;
 import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.etcd.StatusResponse;
 import io.quorate.server.api.common.Authenticator;
-import io.quorate.server.api.common.CallTurns;
+import io.quorate.server.api.common.CallQueue;
 import io.quorate.server.api.common.HeapGuard;
 import io.quorate.server.api.common.ResponseHeaderCodec;
 import io.quorate.server.api.common.StateQuota;
@@ -73,7 +73,7 @@ record MaintenanceService(
     String version,
     StateQuota alarmQuota,
     Downgrade downgrade,
-    CallTurns scans,
+    CallQueue scans,
     Call call)
     implements Maintenance {
 
@@ -84,7 +84,7 @@ record MaintenanceService(
    * @param scans admits the reads of the whole store
    */
   static GrpcService<Maintenance> of(
-      Node node, Authenticator authenticator, String version, CallTurns scans) {
+      Node node, Authenticator authenticator, String version, CallQueue scans) {
     StateQuota alarmQuota = HeapGuard.alarms(node.state(), node.requests());
     Downgrade downgrade =
         new Downgrade(

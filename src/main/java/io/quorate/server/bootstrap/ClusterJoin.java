@@ -1,7 +1,7 @@
 package io.quorate.server.bootstrap;
 
 import io.quorate.base.BadValueException;
-import io.quorate.base.Dialling;
+import io.quorate.base.DialPolicy;
 import io.quorate.base.EtcdException;
 import io.quorate.base.GoText;
 import io.quorate.core.statemachine.ClusterMember;
@@ -304,7 +304,7 @@ public final class ClusterJoin {
         return true;
       }
       List<InetAddress> all = List.of(InetAddress.getAllByName(parsed.host()));
-      return Dialling.order(all, Inet6Address.class::isInstance).stream()
+      return DialPolicy.order(all, Inet6Address.class::isInstance).stream()
           .anyMatch(address -> accepts(new InetSocketAddress(address, parsed.port())));
     } catch (IOException | BadValueException e) {
       return false;

@@ -25,10 +25,10 @@ final class EntryIndex {
    * @param offset the offset of its record in bytes
    * @param sequenceNr its sequence number
    */
-  record Place(long segment, long offset, long sequenceNr) {}
+  record Location(long segment, long offset, long sequenceNr) {}
 
   /** The message at {@code place} starts with the entry {@code index}. */
-  record Point(long index, Place place) {}
+  record Point(long index, Location place) {}
 
   /**
    * A range of entries: read the records of one segment from {@code point} on, and use only entries
@@ -73,7 +73,7 @@ final class EntryIndex {
   }
 
   /** Entries from {@code firstIndex} to {@code lastIndex} became durable in one message. */
-  void appended(long firstIndex, long lastIndex, Place place) {
+  void appended(long firstIndex, long lastIndex, Location place) {
     if (firstIndex > this.lastIndex + 1) {
       // Only a journal that begins with a snapshot has such a gap; nothing below it is readable.
       points.clear();

@@ -64,7 +64,7 @@ final class JournalScan {
   }
 
   private void readFrom(JournalState.ReplayStart start) throws IOException {
-    EntryIndex.Place place = start.point().place();
+    EntryIndex.Location place = start.point().place();
     from = place.sequenceNr();
     visitor.prefix(start.skipped(), from - 1);
     for (Segment segment : log.state().segments()) {

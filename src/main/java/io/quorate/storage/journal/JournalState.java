@@ -1,7 +1,7 @@
 package io.quorate.storage.journal;
 
 import io.quorate.core.raft.LogOutline;
-import io.quorate.storage.journal.EntryIndex.Place;
+import io.quorate.storage.journal.EntryIndex.Location;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -88,7 +88,7 @@ final class JournalState {
     PersistenceIdState state = sequence(segment, write.persistenceId(), write.lastSequenceNr());
     long sequenceNr = write.lastSequenceNr() - write.events().size();
     for (LogEvent event : write.events()) {
-      apply(state, new Place(segment.number(), offset, ++sequenceNr), event);
+      apply(state, new Location(segment.number(), offset, ++sequenceNr), event);
     }
   }
 
@@ -99,7 +99,7 @@ final class JournalState {
       return;
     }
     LogEventCodec.AppendHeader appended = LogEventCodec.peekAppended(message.payload());
-    Place place = new Place(segment.number(), offset, message.sequenceNr());
+    Location place = new Location(segment.number(), offset, message.sequenceNr());
     if (appended != null && groupOf(state).keepsItsTerm(appended)) {
       append(state, place, appended);
     } else {
@@ -258,7 +258,7 @@ final class JournalState {
     return state;
   }
 
-  private static void apply(PersistenceIdState state, Place place, LogEvent event) {
+  private static void apply(PersistenceIdState state, Location place, LogEvent event) {
     if (event instanceof LogEvent.EntriesAppended appended) {
       LogEventCodec.AppendHeader header = LogEventCodec.AppendHeader.of(appended);
       if (!groupOf(state).keepsItsTerm(header)) {
@@ -274,7 +274,7 @@ final class JournalState {
   }
 
   private static void append(
-      PersistenceIdState state, Place place, LogEventCodec.AppendHeader appended) {
+      PersistenceIdState state, Location place, LogEventCodec.AppendHeader appended) {
     state.group = groupOf(state).after(appended);
     if (appended.count() > 0) {
       state.index.appended(appended.firstIndex(), appended.lastIndex(), place);

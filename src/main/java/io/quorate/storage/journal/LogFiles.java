@@ -28,7 +28,7 @@ public final class LogFiles {
   private final ReadOnlyDisk disk;
   private final JournalState state;
 
-  private LogFiles(Path directory, @Nullable LogCut cut) throws IOException {
+  private LogFiles(Path directory, @Nullable LogTruncation cut) throws IOException {
     this.settings =
         JournalSettings.of(
             ConfigFactory.defaultReference()
@@ -48,7 +48,7 @@ public final class LogFiles {
   }
 
   /** The log as it would be after {@code cut}; throws as {@link #open} does. */
-  public static LogFiles after(LogCut cut) throws IOException {
+  public static LogFiles after(LogTruncation cut) throws IOException {
     return new LogFiles(cut.file().resolveSibling(""), cut);
   }
 

@@ -25,15 +25,15 @@ final class NextSegment {
   record Preallocated(Path path, JournalDisk.DiskFile file, long capacity) {}
 
   /** While {@code segment} is active, {@code dueBytes} of {@code wantedBytes} are to be filled. */
-  private record Goal(long segment, long dueBytes, long wantedBytes) {}
+  private record FillTarget(long segment, long dueBytes, long wantedBytes) {}
 
   private final JournalSettings settings;
   private final JournalDisk disk;
   private final Executor background;
   private final LongSupplier freeBytes;
-  private final AtomicReference<@Nullable Goal> pending = new AtomicReference<>();
+  private final AtomicReference<@Nullable FillTarget> pending = new AtomicReference<>();
   private final AtomicReference<@Nullable Preallocated> complete = new AtomicReference<>();
-  private Goal requested = new Goal(0, 0, 0);
+  private FillTarget requested = new FillTarget(0, 0, 0);
 
   // The state of the background thread.
   private @Nullable Preallocated partial;
@@ -58,7 +58,7 @@ final class NextSegment {
     long share = (long) (2.0 * active.end() / active.capacity() * wanted);
     long due = share >= wanted ? wanted : share - share % Segment.FILL_BYTES;
     if (due > (requested.segment() == active.number() ? requested.dueBytes() : 0)) {
-      requested = new Goal(active.number(), due, wanted);
+      requested = new FillTarget(active.number(), due, wanted);
       if (pending.getAndSet(requested) == null) {
         background.execute(this::advance);
       }
@@ -79,7 +79,7 @@ final class NextSegment {
   }
 
   private void advance() {
-    Goal goal = pending.getAndSet(null);
+    FillTarget goal = pending.getAndSet(null);
     // One attempt for each segment: on a nearly full disk, more would use up the remaining space.
     if (goal == null || goal.segment() == finishedDuring || complete.get() != null) {
       return;
@@ -92,7 +92,7 @@ final class NextSegment {
     }
   }
 
-  private void fill(Goal goal) throws IOException {
+  private void fill(FillTarget goal) throws IOException {
     Preallocated next = partial != null ? partial : create(goal.wantedBytes());
     boolean isLast = goal.dueBytes() >= Math.min(goal.wantedBytes(), next.capacity());
     long end = isLast ? next.capacity() : Math.max(filledBytes, goal.dueBytes());

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The files of a journal that nobody uses, for a look that changes nothing: all of them, or what is
- * left after a {@link LogCut}. What an opened journal would do to them is only noted. Not
+ * left after a {@link LogTruncation}. What an opened journal would do to them is only noted. Not
  * thread-safe.
  */
 final class ReadOnlyDisk implements JournalDisk {
-  private final @Nullable LogCut cut;
+  private final @Nullable LogTruncation cut;
   private final List<String> repairs = new ArrayList<>();
 
-  ReadOnlyDisk(@Nullable LogCut cut) {
+  ReadOnlyDisk(@Nullable LogTruncation cut) {
     this.cut = cut;
   }
 

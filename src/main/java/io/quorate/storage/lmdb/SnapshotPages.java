@@ -28,7 +28,7 @@ public final class SnapshotPages implements AutoCloseable {
   private long position;
   private boolean open = true;
 
-  private SnapshotPages(LmdbGeneration generation, UncachedFile file, Begin begin) {
+  private SnapshotPages(LmdbGeneration generation, UncachedFile file, FileHead begin) {
     this.generation = generation;
     this.file = file;
     this.transaction = begin.transaction();
@@ -44,7 +44,7 @@ public final class SnapshotPages implements AutoCloseable {
    * @param block the first block, with the meta page of that commit twice
    * @param bytes the size of the commit
    */
-  private record Begin(Txn<ByteBuffer> transaction, ByteBuffer block, long bytes) {}
+  private record FileHead(Txn<ByteBuffer> transaction, ByteBuffer block, long bytes) {}
 
   /**
    * Opens the newest commit.
@@ -57,7 +57,7 @@ public final class SnapshotPages implements AutoCloseable {
       throw EtcdError.REQUEST_TOO_MANY_REQUESTS.exception();
     }
     UncachedFile file = null;
-    Begin begin = null;
+    FileHead begin = null;
     try {
       file = UncachedFile.open(generation.file());
       for (int i = 0; begin == null && i < COMMITS_MAX; i++) {
@@ -79,7 +79,7 @@ public final class SnapshotPages implements AutoCloseable {
   }
 
   /** Reads the first block; null if another commit has ended meanwhile. */
-  private static @Nullable Begin tryBegin(LmdbGeneration generation, UncachedFile file)
+  private static @Nullable FileHead tryBegin(LmdbGeneration generation, UncachedFile file)
       throws IOException {
     Txn<ByteBuffer> transaction = generation.env().txnRead();
     boolean newest = false;
@@ -93,7 +93,7 @@ public final class SnapshotPages implements AutoCloseable {
       }
       MetaPage.replace(block, generation.pageBytes(), 1 - page);
       long pages = MetaPage.read(block, 0).lastPage() + 1;
-      return new Begin(transaction, block, pages * generation.pageBytes());
+      return new FileHead(transaction, block, pages * generation.pageBytes());
     } finally {
       if (!newest) {
         transaction.close();

@@ -89,15 +89,15 @@ record BenchCase(
           beside("mixed-20", Loads.putsAndGets(), "20 clients write or read a key"),
           beside(
               "beside-lists",
-              new BesideGreedy(Loads.putsAndGets(), GreedyClient.lists()),
+              new ContendedLoad(Loads.putsAndGets(), GreedyClient.lists()),
               "the same while another client lists all keys"),
           beside(
               "beside-streams",
-              new BesideGreedy(Loads.putsAndGets(), GreedyClient.streams()),
+              new ContendedLoad(Loads.putsAndGets(), GreedyClient.streams()),
               "the same while another client opens 10,000 watches"),
           beside(
               "beside-values",
-              new BesideGreedy(Loads.putsAndGets(), GreedyClient.values()),
+              new ContendedLoad(Loads.putsAndGets(), GreedyClient.values()),
               "the same while another client writes values of 1.5 MB"));
 
   private static BenchCase beside(String name, Load load, String meaning) {

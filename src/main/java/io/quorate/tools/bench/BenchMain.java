@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
     },
     subcommands = {
       SteadyScenario.class,
-      RestScenario.class,
+      IdleScenario.class,
       FailoverScenario.class,
       LargeStoreScenario.class
     },

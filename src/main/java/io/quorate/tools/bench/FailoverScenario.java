@@ -51,28 +51,28 @@ final class FailoverScenario extends Scenario {
   }
 
   @Override
-  void run(MeasuredCluster cluster, Sheet sheet) throws IOException {
+  void run(MeasuredCluster cluster, Collector collector) throws IOException {
     List<Double> outages = new ArrayList<>();
     for (int kill = 1; kill <= kills; kill++) {
-      sheet.begin("kill " + kill + " of " + kills);
-      int leader = leader(cluster, sheet);
+      collector.begin("kill " + kill + " of " + kills);
+      int leader = leader(cluster, collector);
       ChannelSettings follower = cluster.clientSettings().get((leader + 1) % members());
       try (SteadyWriter writer = new SteadyWriter(follower, WRITES_PER_SECOND)) {
-        writer.take(WRITING, sheet);
+        writer.take(WRITING, collector);
         cluster.kill(leader);
-        outages.add(writer.take(WRITING, sheet).gapSeconds());
+        outages.add(writer.take(WRITING, collector).gapSeconds());
       }
       cluster.launch(leader);
-      cluster.awaitAnswers(sheet);
+      cluster.awaitAnswers(collector);
     }
-    sheet.put("median outage of writes, s", Figures.median(outages, Double::doubleValue));
-    sheet.put("longest outage of writes, s", Collections.max(outages));
+    collector.put("median outage of writes, s", Figures.median(outages, Double::doubleValue));
+    collector.put("longest outage of writes, s", Collections.max(outages));
   }
 
-  private int leader(MeasuredCluster cluster, Sheet sheet) throws IOException {
+  private int leader(MeasuredCluster cluster, Collector collector) throws IOException {
     try (Connections connections = new Connections(cluster.clientSettings(), members())) {
       for (int i = 0; i < members(); i++) {
-        StatusResponse status = sheet.status(connections.of(i).channel());
+        StatusResponse status = collector.status(connections.of(i).channel());
         if (status.getLeader() == status.getHeader().getMemberId()) {
           return i;
         }

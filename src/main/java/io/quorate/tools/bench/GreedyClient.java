@@ -41,24 +41,24 @@ final class GreedyClient implements AutoCloseable {
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
   /** What the client does again and again. */
-  interface Habit {
+  interface Action {
     /** Does it once. */
     CompletionStage<?> repeat(GrpcChannel channel);
   }
 
   private final GrpcChannel channel;
-  private final Habit habit;
+  private final Action action;
   private final CompletableFuture<Boolean> began = new CompletableFuture<>();
   private volatile boolean isClosed;
 
-  private GreedyClient(GrpcChannel channel, Habit habit) {
+  private GreedyClient(GrpcChannel channel, Action action) {
     this.channel = channel;
-    this.habit = habit;
+    this.action = action;
   }
 
   /** Starts {@value #CALLERS} callers with the same habit. */
-  static GreedyClient start(ChannelSettings settings, Habit habit) {
-    GreedyClient client = new GreedyClient(GrpcChannel.open(settings), habit);
+  static GreedyClient start(ChannelSettings settings, Action action) {
+    GreedyClient client = new GreedyClient(GrpcChannel.open(settings), action);
     for (int i = 0; i < CALLERS; i++) {
       client.repeat();
     }
@@ -66,13 +66,13 @@ final class GreedyClient implements AutoCloseable {
   }
 
   /** Lists all keys. */
-  static Habit lists() {
+  static Action lists() {
     RangeRequest everything = RangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).build();
     return channel -> channel.call(RpcMethods.RANGE, everything, Function.identity());
   }
 
   /** Writes values of {@value #VALUE_BYTES} bytes. */
-  static Habit values() {
+  static Action values() {
     AtomicInteger written = new AtomicInteger();
     return channel -> {
       ByteString key =
@@ -94,7 +94,7 @@ final class GreedyClient implements AutoCloseable {
   }
 
   /** Opens {@value #STREAMS} streams with a watch each, and cancels them. */
-  static Habit streams() {
+  static Action streams() {
     return channel -> {
       List<CompletableFuture<?>> opened = new ArrayList<>();
       List<GrpcStream<WatchRequest, WatchResponse>> streams = new ArrayList<>();
@@ -117,7 +117,7 @@ final class GreedyClient implements AutoCloseable {
 
   private void repeat() {
     var unused =
-        habit
+        action
             .repeat(channel)
             .whenComplete(
                 (answer, failure) -> {

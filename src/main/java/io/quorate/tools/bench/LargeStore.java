@@ -63,14 +63,14 @@ final class LargeStore implements AutoCloseable {
   private static final ByteString END = ByteString.copyFromUtf8(Loads.OBJECTS + "~");
 
   private final MeasuredCluster cluster;
-  private final Scenario.Sheet sheet;
+  private final Scenario.Collector collector;
   private final int keys;
   private final Connections connections;
   private final GrpcChannel channel;
 
-  LargeStore(MeasuredCluster cluster, Scenario.Sheet sheet, int keys) {
+  LargeStore(MeasuredCluster cluster, Scenario.Collector collector, int keys) {
     this.cluster = cluster;
-    this.sheet = sheet;
+    this.collector = collector;
     this.keys = keys;
     this.connections = new Connections(List.of(cluster.clientSettings(0, Scenario.STEP_WITHIN)), 1);
     this.channel = connections.of(0).channel();
@@ -91,7 +91,7 @@ final class LargeStore implements AutoCloseable {
                       .toList();
               return to.call(RpcMethods.TXN, Loads.txn(puts), Function.identity());
             });
-    txns.run(connections, LOADERS, (int) ((total + perTxn - 1) / perTxn), sheet);
+    txns.run(connections, LOADERS, (int) ((total + perTxn - 1) / perTxn), collector);
   }
 
   private static PutRequest put(long number, int valueBytes) {
@@ -104,7 +104,7 @@ final class LargeStore implements AutoCloseable {
   }
 
   double mebibytes() throws IOException {
-    return sheet.status(channel).getDbSize() / (double) (1 << 20);
+    return collector.status(channel).getDbSize() / (double) (1 << 20);
   }
 
   /** Whether the server can run a step: a backup needs the launcher of Quorate. */
@@ -115,13 +115,14 @@ final class LargeStore implements AutoCloseable {
   /** Runs one of the {@link #STEPS}. */
   void run(String step) throws IOException {
     switch (step) {
-      case "get" -> Loads.calls(this::getRandom).run(connections, 1, Math.min(keys, GETS), sheet);
+      case "get" ->
+          Loads.calls(this::getRandom).run(connections, 1, Math.min(keys, GETS), collector);
       case "list" -> list();
       case "compact" -> compact();
       case "snapshot" -> snapshot();
       case "backup" -> backUp();
       case "defragment" ->
-          sheet.call(channel, RpcMethods.DEFRAGMENT, DefragmentRequest.getDefaultInstance());
+          collector.call(channel, RpcMethods.DEFRAGMENT, DefragmentRequest.getDefaultInstance());
       case "join" -> join();
       case "restart" -> restart();
       case "delete" -> delete();
@@ -141,7 +142,7 @@ final class LargeStore implements AutoCloseable {
     next.setLimit(PAGE_KEYS).setRevision(revision(channel));
     long listed = 0;
     while (true) {
-      RangeResponse page = sheet.call(channel, RpcMethods.RANGE, next.build());
+      RangeResponse page = collector.call(channel, RpcMethods.RANGE, next.build());
       listed += page.getKvsCount();
       if (!page.getMore()) {
         break;
@@ -155,19 +156,19 @@ final class LargeStore implements AutoCloseable {
   }
 
   private long revision(GrpcChannel member) throws IOException {
-    return sheet.status(member).getHeader().getRevision();
+    return collector.status(member).getHeader().getRevision();
   }
 
   private void compact() throws IOException {
     CompactionRequest request =
         CompactionRequest.newBuilder().setRevision(revision(channel)).setPhysical(true).build();
-    sheet.call(channel, RpcMethods.COMPACT, request);
+    collector.call(channel, RpcMethods.COMPACT, request);
   }
 
   private void snapshot() throws IOException {
     Download download = new Download();
     channel.open(channel.stream(RpcMethods.SNAPSHOT, download));
-    Load.await(download.ended, sheet);
+    Load.await(download.ended, collector);
   }
 
   private void backUp() throws IOException {
@@ -187,16 +188,16 @@ final class LargeStore implements AutoCloseable {
             .addPeerURLs(cluster.peerUrl(spare))
             .setIsLearner(true)
             .build();
-    long id = sheet.call(channel, RpcMethods.MEMBER_ADD, add).getMember().getID();
+    long id = collector.call(channel, RpcMethods.MEMBER_ADD, add).getMember().getID();
     long revision = revision(channel);
     cluster.launch(spare);
-    cluster.awaitListening(spare, sheet);
+    cluster.awaitListening(spare, collector);
     try (GrpcChannel learner =
         GrpcChannel.open(cluster.clientSettings(spare, Scenario.STEP_WITHIN))) {
       poll(() -> revision(learner) >= revision);
     }
     cluster.kill(spare);
-    sheet.call(
+    collector.call(
         channel, RpcMethods.MEMBER_REMOVE, MemberRemoveRequest.newBuilder().setID(id).build());
   }
 
@@ -206,14 +207,14 @@ final class LargeStore implements AutoCloseable {
     for (int i = 0; i < cluster.spare(); i++) {
       cluster.launch(i);
     }
-    cluster.awaitAnswers(sheet);
+    cluster.awaitAnswers(collector);
   }
 
   /** Deletes all keys with one request, which may time out while the members apply it. */
   private void delete() throws IOException {
     DeleteRangeRequest all = DeleteRangeRequest.newBuilder().setKey(FIRST).setRangeEnd(END).build();
     try {
-      sheet.call(channel, RpcMethods.DELETE, all);
+      collector.call(channel, RpcMethods.DELETE, all);
     } catch (IOException e) {
       if (!(e.getCause() instanceof ClientException.Ambiguous)) {
         throw e;
@@ -221,7 +222,7 @@ final class LargeStore implements AutoCloseable {
     }
     RangeRequest any =
         RangeRequest.newBuilder().setKey(Loads.objectKey(0)).setSerializable(true).build();
-    poll(() -> sheet.call(channel, RpcMethods.RANGE, any).getCount() == 0);
+    poll(() -> collector.call(channel, RpcMethods.RANGE, any).getCount() == 0);
   }
 
   private interface Condition {

@@ -86,42 +86,42 @@ final class LargeStoreScenario extends Scenario {
   }
 
   @Override
-  void run(MeasuredCluster cluster, Sheet sheet) throws IOException {
-    try (LargeStore store = new LargeStore(cluster, sheet, keys)) {
-      sheet.time("load", () -> store.load(valueBytes));
-      sheet.put("store, MiB", store.mebibytes());
+  void run(MeasuredCluster cluster, Collector collector) throws IOException {
+    try (LargeStore store = new LargeStore(cluster, collector, keys)) {
+      collector.time("load", () -> store.load(valueBytes));
+      collector.put("store, MiB", store.mebibytes());
       if (rate > 0) {
         Duration time = Duration.ofSeconds(seconds);
-        sheet.begin("only writes");
+        collector.begin("only writes");
         try (SteadyWriter writer = new SteadyWriter(cluster.clientSettings().get(0), rate)) {
-          writer.take(time, sheet);
-          sheet.put("only writes, p99, ms", writer.take(time, sheet).p99Millis());
+          writer.take(time, collector);
+          collector.put("only writes, p99, ms", writer.take(time, collector).p99Millis());
         }
       }
       for (String step : steps) {
         if (step.equals("restart")) {
-          sheet.time(step, () -> store.run(step));
-          sheet.put("anonymous memory after the restart, MiB", cluster.anonymousMebibytes());
+          collector.time(step, () -> store.run(step));
+          collector.put("anonymous memory after the restart, MiB", cluster.anonymousMebibytes());
         } else if (store.supports(step)) {
-          duringWrites(step, () -> store.run(step), cluster, sheet);
+          duringWrites(step, () -> store.run(step), cluster, collector);
         }
       }
     }
   }
 
-  private void duringWrites(String name, Step step, MeasuredCluster cluster, Sheet sheet)
+  private void duringWrites(String name, Step step, MeasuredCluster cluster, Collector collector)
       throws IOException {
     if (rate == 0) {
-      sheet.time(name, step);
+      collector.time(name, step);
       return;
     }
     try (SteadyWriter writer = new SteadyWriter(cluster.clientSettings().get(0), rate)) {
-      writer.take(Duration.ZERO, sheet);
-      sheet.time(name, step);
-      SteadyWriter.Window window = writer.take(Duration.ZERO, sheet);
-      sheet.put(name + ", p99 of writes, ms", window.p99Millis());
+      writer.take(Duration.ZERO, collector);
+      collector.time(name, step);
+      SteadyWriter.Window window = writer.take(Duration.ZERO, collector);
+      collector.put(name + ", p99 of writes, ms", window.p99Millis());
       if (window.failed() > 0) {
-        sheet.put(name + ", failed writes", (double) window.failed());
+        collector.put(name + ", failed writes", (double) window.failed());
       }
     }
   }

@@ -36,34 +36,35 @@ abstract class Scenario extends Benchmark {
   }
 
   /** Measures {@code cluster}, whose members answer. */
-  abstract void run(MeasuredCluster cluster, Sheet sheet) throws IOException;
+  abstract void run(MeasuredCluster cluster, Collector collector) throws IOException;
 
   @Override
   final Results measure(List<Server> servers, RunningClusters clusters, ProgressLine progress)
       throws IOException {
-    List<Sheet> sheets = servers.stream().map(each -> new Sheet(each.name(), progress)).toList();
+    List<Collector> collectors =
+        servers.stream().map(each -> new Collector(each.name(), progress)).toList();
     List<String> failures = new ArrayList<>();
     Set<String> names = new LinkedHashSet<>();
     // Quorate runs first, since it has every figure, and so determines their order.
     for (int i = servers.size() - 1; i >= 0; i--) {
-      Sheet sheet = sheets.get(i);
+      Collector collector = collectors.get(i);
       MeasuredCluster cluster = clusters.start(servers.get(i));
       try {
-        sheet.time("start to the first answer", () -> cluster.awaitAnswers(sheet));
-        run(cluster, sheet);
+        collector.time("start to the first answer", () -> cluster.awaitAnswers(collector));
+        run(cluster, collector);
       } catch (IOException e) {
         if (clusters.isClosed()) {
           throw e;
         }
-        failures.add(sheet.step + " on " + sheet.server + " failed: " + e.getMessage());
+        failures.add(collector.step + " on " + collector.server + " failed: " + e.getMessage());
       } finally {
         clusters.stop(cluster);
       }
-      names.addAll(sheet.figures.keySet());
+      names.addAll(collector.figures.keySet());
     }
     List<Total> totals = new ArrayList<>();
     for (String name : names) {
-      totals.add(new Total(name, sheets.stream().map(each -> each.get(name)).toList()));
+      totals.add(new Total(name, collectors.stream().map(each -> each.get(name)).toList()));
     }
     List<String> titles = servers.stream().map(Server::name).toList();
     return new Results(List.of(), titles, List.of(), totals, failures);
@@ -79,13 +80,13 @@ abstract class Scenario extends Benchmark {
   }
 
   /** Collects the figures of one server, of which less is better, and shows the progress. */
-  static final class Sheet implements Load.Observer {
+  static final class Collector implements Load.Observer {
     private final Map<String, Double> figures = new LinkedHashMap<>();
     private final String server;
     private final ProgressLine progress;
     private String step = "";
 
-    private Sheet(String server, ProgressLine progress) {
+    private Collector(String server, ProgressLine progress) {
       this.server = server;
       this.progress = progress;
     }

@@ -72,19 +72,19 @@ final class SteadyScenario extends Scenario {
   }
 
   @Override
-  void run(MeasuredCluster cluster, Sheet sheet) throws IOException {
+  void run(MeasuredCluster cluster, Collector collector) throws IOException {
     List<Map<String, Double>> all = new ArrayList<>();
     try (ControlPlane plane = new ControlPlane(cluster.clientSettings(), objects)) {
-      sheet.time("create the objects", () -> plane.prepare(sheet));
-      plane.start(writes, Duration.ofSeconds(seconds), sheet);
+      collector.time("create the objects", () -> plane.prepare(collector));
+      plane.start(writes, Duration.ofSeconds(seconds), collector);
       for (int window = 1; window <= windows; window++) {
-        sheet.begin("window " + window + " of " + windows);
+        collector.begin("window " + window + " of " + windows);
         all.add(measureWindow(cluster, plane));
       }
     }
     List<Map<String, Double>> warm = all.subList(windows / 2, windows);
     for (String name : all.get(0).keySet()) {
-      sheet.put(name, Figures.median(warm, window -> window.getOrDefault(name, Double.NaN)));
+      collector.put(name, Figures.median(warm, window -> window.getOrDefault(name, Double.NaN)));
     }
   }
 

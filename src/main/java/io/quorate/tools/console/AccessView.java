@@ -21,7 +21,7 @@ final class AccessView {
 
   private AccessView() {}
 
-  static Json of(Link link) {
+  static Json of(BlockingChannel link) {
     List<String> users =
         link.call(RpcMethods.USER_LIST, AuthUserListRequest.getDefaultInstance()).getUsersList();
     List<String> roles =
@@ -37,7 +37,7 @@ final class AccessView {
 
   /** The roles of the console's user, which any user may read. */
   static Json own(Cluster cluster) {
-    Link link = cluster.any();
+    BlockingChannel link = cluster.any();
     List<String> names =
         cluster.user().stream()
             .map(user -> AuthUserGetRequest.newBuilder().setName(user).build())
@@ -47,7 +47,7 @@ final class AccessView {
     return new Json().objects("roles", roles(link, names));
   }
 
-  private static List<Json> users(Link link, List<String> names) {
+  private static List<Json> users(BlockingChannel link, List<String> names) {
     List<AuthUserGetResponse> found =
         link.callAll(
             RpcMethods.USER_GET,
@@ -62,7 +62,7 @@ final class AccessView {
     return users;
   }
 
-  private static List<Json> roles(Link link, List<String> names) {
+  private static List<Json> roles(BlockingChannel link, List<String> names) {
     List<AuthRoleGetResponse> found =
         link.callAll(
             RpcMethods.ROLE_GET,

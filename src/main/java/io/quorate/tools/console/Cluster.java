@@ -23,8 +23,8 @@ final class Cluster implements AutoCloseable {
   static final Duration LONG_CALL_MAX = Duration.ofMinutes(30);
 
   private final Target target;
-  private final Link any;
-  private final Map<Endpoint, Link> members = new HashMap<>();
+  private final BlockingChannel any;
+  private final Map<Endpoint, BlockingChannel> members = new HashMap<>();
 
   /**
    * Starts to connect.
@@ -47,11 +47,11 @@ final class Cluster implements AutoCloseable {
             false);
   }
 
-  private Link link(GrpcChannel channel, boolean givesUp) {
+  private BlockingChannel link(GrpcChannel channel, boolean givesUp) {
     if (!target.token().isEmpty()) {
       channel.useToken(target.token());
     }
-    return new Link(channel, target.settings().timeouts().call(), givesUp);
+    return new BlockingChannel(channel, target.settings().timeouts().call(), givesUp);
   }
 
   /** The endpoints of the flags. */
@@ -77,7 +77,7 @@ final class Cluster implements AutoCloseable {
   }
 
   /** Calls to whichever member is ready. */
-  Link any() {
+  BlockingChannel any() {
     return any;
   }
 
@@ -88,11 +88,11 @@ final class Cluster implements AutoCloseable {
 
   /** Serializable reads from one member, which wait for it although it has no leader. */
   KeyReader keysAt(Endpoint endpoint) {
-    return new KeyReader(new Link(at(endpoint).channel(), any.timeout(), false), true);
+    return new KeyReader(new BlockingChannel(at(endpoint).channel(), any.timeout(), false), true);
   }
 
   /** Calls to one endpoint, which is one of the flags or {@link #usable}. */
-  synchronized Link at(Endpoint endpoint) {
+  synchronized BlockingChannel at(Endpoint endpoint) {
     if (isClosed()) {
       throw new Failure(Code.UNAVAILABLE, "the connection was closed");
     }

@@ -23,7 +23,7 @@ final class Difference {
     ByteString key = request.key();
     ByteString from = value(keys, key, request.revision("from"));
     ByteString to = value(keys, key, request.integer("to", 0));
-    return of(request, from, to, Shown.format(request));
+    return of(request, from, to, DisplayValue.format(request));
   }
 
   /** What writing {@code text} over the value of {@code modRevision} would change. */
@@ -31,8 +31,8 @@ final class Difference {
     ByteString key = request.key();
     ByteString from = value(keys, key, request.revision("modRevision"));
     ByteString to = ByteString.copyFromUtf8(request.text("text"));
-    Format before = new Shown(key, from).as(Optional.empty()).format();
-    boolean isAlike = before == new Shown(key, to).as(Optional.empty()).format();
+    Format before = new DisplayValue(key, from).as(Optional.empty()).format();
+    boolean isAlike = before == new DisplayValue(key, to).as(Optional.empty()).format();
     return of(request, from, to, isAlike ? Optional.empty() : Optional.of(Format.TEXT))
         .flag("breaksJson", before == Format.JSON && !isAlike);
   }
@@ -40,8 +40,8 @@ final class Difference {
   private static Json of(Request request, ByteString from, ByteString to, Optional<Format> format) {
     ByteString key = request.key();
     Optional<Format> wanted = format;
-    Shown older = new Shown(key, from);
-    Shown newer = new Shown(key, to);
+    DisplayValue older = new DisplayValue(key, from);
+    DisplayValue newer = new DisplayValue(key, to);
     boolean isHidden = older.isHidden(request) || newer.isHidden(request);
     Json json = new Json().flag("hidden", isHidden).flag("same", from.equals(to));
     if (isHidden) {
@@ -62,7 +62,7 @@ final class Difference {
     List<String> after = lines(request.isSet("unfold") ? b.text() : foldedB);
     boolean isCut =
         a.isCut() || b.isCut() || Math.max(before.size(), after.size()) == COMPARED_LINES_MAX;
-    json.text("format", Shown.name((to.isEmpty() ? a : b).format()));
+    json.text("format", DisplayValue.name((to.isEmpty() ? a : b).format()));
     return add(json, LineDiff.of(before, after), isCut);
   }
 

@@ -20,7 +20,7 @@ import java.util.Optional;
  *
  * @param isSerializable whether they need no leader, and may be stale
  */
-record KeyReader(Link link, boolean isSerializable) {
+record KeyReader(BlockingChannel link, boolean isSerializable) {
   RangeResponse call(RangeRequest request) {
     return link.call(
         isSerializable ? RpcMethods.RANGE.with(Idempotency.SERIALIZABLE) : RpcMethods.RANGE,

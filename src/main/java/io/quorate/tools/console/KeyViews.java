@@ -89,7 +89,7 @@ final class KeyViews {
     KeyValue kv = existing(response);
     return Json.of(kv)
         .integer("revision", response.getHeader().getRevision())
-        .object("value", new Shown(kv.getKey(), kv.getValue()).json(request));
+        .object("value", new DisplayValue(kv.getKey(), kv.getValue()).json(request));
   }
 
   /** The exact text of a value, for an editor. */
@@ -106,8 +106,8 @@ final class KeyViews {
         .orElseThrow(() -> new Failure(Code.NOT_FOUND, "the key does not exist at that revision"));
   }
 
-  static Shown editable(KeyValue kv) {
-    Shown shown = new Shown(kv.getKey(), kv.getValue());
+  static DisplayValue editable(KeyValue kv) {
+    DisplayValue shown = new DisplayValue(kv.getKey(), kv.getValue());
     if (!shown.isEditable()) {
       throw new Failure(
           Code.NOT_EDITABLE, "the value is not plain text, so editing would alter it");

@@ -111,7 +111,7 @@ final class LiveChanges {
     if (change.isDelete()) {
       return json;
     }
-    Shown value = new Shown(kv.getKey(), kv.getValue());
+    DisplayValue value = new DisplayValue(kv.getKey(), kv.getValue());
     return value.isHidden(request)
         ? json.flag("hidden", true)
         : json.text("preview", value.preview());

@@ -9,7 +9,7 @@ import io.quorate.proto.own.TopResponse;
 import io.quorate.proto.own.UsageRequest;
 import io.quorate.proto.own.UsageResponse;
 import io.quorate.tools.console.Failure.Code;
-import io.quorate.tools.console.Sample.Seen;
+import io.quorate.tools.console.Sample.MemberSample;
 import io.quorate.tools.console.Sample.Up;
 import io.quorate.tools.inspect.LoadSum;
 import io.quorate.tools.inspect.LoadSum.Rate;
@@ -54,9 +54,9 @@ final class LoadViews {
   /** Asks the members in a fixed order, so that the same one can reuse its last scan. */
   private static Json scan(Cluster cluster, Sample sample, UsageRequest asked) {
     List<Failure> failures = new ArrayList<>();
-    for (Seen seen : sample.members()) {
+    for (MemberSample seen : sample.members()) {
       try {
-        Link member = link(cluster, sample, seen).within(Cluster.LONG_CALL_MAX);
+        BlockingChannel member = link(cluster, sample, seen).within(Cluster.LONG_CALL_MAX);
         return usage(member.call(RpcMethods.USAGE, asked));
       } catch (Failure e) {
         if (Thread.currentThread().isInterrupted()) {
@@ -68,7 +68,7 @@ final class LoadViews {
     throw clearest(sample, failures);
   }
 
-  private static Link link(Cluster cluster, Sample sample, Seen seen) {
+  private static BlockingChannel link(Cluster cluster, Sample sample, MemberSample seen) {
     Up up = Monitor.member(sample, seen.member().getID());
     if (up.member().getIsLearner()) {
       throw new Failure(Code.UNAVAILABLE, "a learner serves no clients");
@@ -119,7 +119,7 @@ final class LoadViews {
     List<Map.Entry<String, SlowCall>> slow = new ArrayList<>();
     List<Failure> failures = new ArrayList<>();
     List<Json> members = new ArrayList<>();
-    Function<Seen, TopResponse> ask =
+    Function<MemberSample, TopResponse> ask =
         seen -> link(cluster, sample, seen).call(RpcMethods.TOP, asked);
     for (var result : workers.ask(sample.members(), ask)) {
       String name = result.subject().member().getName();

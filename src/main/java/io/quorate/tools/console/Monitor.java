@@ -28,10 +28,10 @@ final class Monitor implements AutoCloseable {
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(Workers.threads("console-monitor"));
   private volatile long seenNanos = System.nanoTime();
-  private volatile @Nullable Taken latest;
+  private volatile @Nullable TimedSample latest;
 
   /** A sample, the connections that took it, and when. */
-  private record Taken(Sample sample, Cluster cluster, long nanos) {}
+  private record TimedSample(Sample sample, Cluster cluster, long nanos) {}
 
   Monitor(Login login, Workers workers) {
     this.login = login;
@@ -44,7 +44,7 @@ final class Monitor implements AutoCloseable {
   }
 
   private void tick() {
-    Taken last = latest;
+    TimedSample last = latest;
     boolean isRefused =
         last != null
             && last.sample().problem().filter(why -> why.code() == Code.LOGIN).isPresent()
@@ -70,7 +70,7 @@ final class Monitor implements AutoCloseable {
     // A login has ended the calls, which says nothing about the members.
     if (!cluster.isClosed()) {
       timeline.add(sample);
-      latest = new Taken(sample, cluster, System.nanoTime());
+      latest = new TimedSample(sample, cluster, System.nanoTime());
     }
     return sample;
   }
@@ -81,12 +81,12 @@ final class Monitor implements AutoCloseable {
       latest = null;
     }
     seenNanos = System.nanoTime();
-    Taken last = latest;
+    TimedSample last = latest;
     return last != null && !last.cluster().isClosed() ? last.sample() : next();
   }
 
   private synchronized Sample next() {
-    Taken last = latest;
+    TimedSample last = latest;
     return last != null && !last.cluster().isClosed() ? last.sample() : refresh();
   }
 
@@ -96,7 +96,7 @@ final class Monitor implements AutoCloseable {
 
   /** Finds a member in a sample, or throws why it cannot be called. */
   static Up member(Sample sample, long id) {
-    for (Sample.Seen seen : sample.members()) {
+    for (Sample.MemberSample seen : sample.members()) {
       if (seen.member().getID() == id) {
         if (seen instanceof Down down) {
           throw down.why();

@@ -4,8 +4,8 @@ import io.quorate.proto.etcd.AlarmMember;
 import io.quorate.proto.etcd.Member;
 import io.quorate.proto.etcd.StatusResponse;
 import io.quorate.tools.console.Sample.Down;
+import io.quorate.tools.console.Sample.MemberSample;
 import io.quorate.tools.console.Sample.Read;
-import io.quorate.tools.console.Sample.Seen;
 import io.quorate.tools.console.Sample.Unread;
 import io.quorate.tools.console.Sample.Up;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ final class Overview {
         .of(cluster, sample, request.isSet("examine"))
         .ifPresent(checkup -> json.object("checkup", checkup));
     List<Json> members = new ArrayList<>();
-    for (Seen seen : sample.members()) {
+    for (MemberSample seen : sample.members()) {
       Json series = monitor.timeline().series(seen.member().getID(), since, sample.millis());
       members.add(member(sample, seen).object("series", series));
     }
@@ -57,7 +57,7 @@ final class Overview {
     return new Json().id("member", alarm.getMemberID()).text("type", alarm.getAlarm().name());
   }
 
-  private static Json member(Sample sample, Seen seen) {
+  private static Json member(Sample sample, MemberSample seen) {
     Member member = seen.member();
     List<String> alarms =
         sample.alarms().stream()
@@ -85,7 +85,7 @@ final class Overview {
     return json;
   }
 
-  private static String role(Sample sample, Seen seen) {
+  private static String role(Sample sample, MemberSample seen) {
     if (seen.member().getIsLearner()) {
       return "learner";
     }

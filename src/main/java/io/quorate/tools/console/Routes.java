@@ -44,7 +44,7 @@ final class Routes implements HttpHandler {
     LoadViews load = new LoadViews(monitor, workers);
     Checkups checkups = new Checkups(workers);
     Reverts reverts = new Reverts(monitor);
-    Upkeep upkeep = new Upkeep(monitor);
+    MaintenanceActions maintenance = new MaintenanceActions(monitor);
     add(Kind.READ, "session", (cluster, request) -> login.session());
     add(Kind.LOGIN, "login", (cluster, request) -> login.logIn(request));
     add(Kind.LOGIN, "logout", (cluster, request) -> login.logOut());
@@ -73,10 +73,10 @@ final class Routes implements HttpHandler {
     add(Kind.WRITE, "put", KeyWrites::put);
     add(Kind.WRITE, "delete", KeyWrites::delete);
     add(Kind.WRITE, "restore", KeyWrites::restore);
-    add(Kind.WRITE, "compact", upkeep::compact);
-    add(Kind.WRITE, "defragment", upkeep::defragment);
-    add(Kind.WRITE, "move-leader", upkeep::moveLeader);
-    add(Kind.WRITE, "disarm", upkeep::disarm);
+    add(Kind.WRITE, "compact", maintenance::compact);
+    add(Kind.WRITE, "defragment", maintenance::defragment);
+    add(Kind.WRITE, "move-leader", maintenance::moveLeader);
+    add(Kind.WRITE, "disarm", maintenance::disarm);
   }
 
   private void add(Kind kind, String name, BiFunction<Cluster, Request, Json> view) {

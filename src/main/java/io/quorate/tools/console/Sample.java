@@ -18,18 +18,18 @@ import java.util.stream.Stream;
  * @param problem why the list of members is that of an earlier sample
  */
 record Sample(
-    long millis, List<Seen> members, List<AlarmMember> alarms, Optional<Failure> problem) {
+    long millis, List<MemberSample> members, List<AlarmMember> alarms, Optional<Failure> problem) {
   /** A member. */
-  sealed interface Seen {
+  sealed interface MemberSample {
     Member member();
   }
 
   /** A member that has not reported its status. */
-  record Down(Member member, Failure why) implements Seen {}
+  record Down(Member member, Failure why) implements MemberSample {}
 
   /** A member that has reported its status at an endpoint. */
   record Up(Member member, Endpoint endpoint, StatusResponse status, Scrape scrape)
-      implements Seen {
+      implements MemberSample {
     /** The quota; 0 if there is none. Before 3.6 the status does not have it. */
     long quotaBytes() {
       double metric = scrape instanceof Read read ? read.metrics().value(Metrics.QUOTA) : 0;

@@ -12,9 +12,9 @@ import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.etcd.StatusResponse;
 import io.quorate.tools.console.Failure.Code;
 import io.quorate.tools.console.Sample.Down;
+import io.quorate.tools.console.Sample.MemberSample;
 import io.quorate.tools.console.Sample.Read;
 import io.quorate.tools.console.Sample.Scrape;
-import io.quorate.tools.console.Sample.Seen;
 import io.quorate.tools.console.Sample.Unread;
 import io.quorate.tools.console.Sample.Up;
 import io.quorate.tools.ctl.session.MemberPage;
@@ -53,7 +53,8 @@ final class Sampler {
     Optional<Failure> problem = Optional.empty();
     try {
       // The first call has to connect and to log in.
-      Link any = known.hasHeader() ? cluster.any().within(CLUSTER_WAIT_MAX) : cluster.any();
+      BlockingChannel any =
+          known.hasHeader() ? cluster.any().within(CLUSTER_WAIT_MAX) : cluster.any();
       known =
           any.call(
               RpcMethods.MEMBER_LIST.with(Idempotency.ANY_ENDPOINT),
@@ -65,16 +66,17 @@ final class Sampler {
         known.getMembersList().stream()
             .sorted(Comparator.comparing(Member::getName).thenComparing(Member::getID))
             .toList();
-    List<Seen> seen =
+    List<MemberSample> seen =
         problem
             .filter(why -> why.code() == Code.LOGIN || members.isEmpty())
-            .map(why -> members.stream().<Seen>map(member -> new Down(member, why)).toList())
+            .map(
+                why -> members.stream().<MemberSample>map(member -> new Down(member, why)).toList())
             .orElseGet(() -> ask(cluster, members));
     refreshAlarms(cluster, seen);
     return new Sample(System.currentTimeMillis(), seen, alarms, problem);
   }
 
-  private List<Seen> ask(Cluster cluster, List<Member> members) {
+  private List<MemberSample> ask(Cluster cluster, List<Member> members) {
     List<Endpoint> endpoints =
         Stream.concat(
                 cluster.endpoints().stream(),
@@ -90,7 +92,7 @@ final class Sampler {
         .toList();
   }
 
-  static StatusResponse status(Link member) {
+  static StatusResponse status(BlockingChannel member) {
     return member.call(RpcMethods.STATUS, StatusRequest.getDefaultInstance());
   }
 
@@ -98,7 +100,7 @@ final class Sampler {
     return member.getClientURLsList().stream().flatMap(url -> cluster.usable(url).stream());
   }
 
-  private Seen see(
+  private MemberSample see(
       Cluster cluster, Member member, List<Workers.Result<Endpoint, StatusResponse>> statuses) {
     for (var result : statuses) {
       StatusResponse status = result.orElse(why -> StatusResponse.getDefaultInstance());
@@ -148,7 +150,7 @@ final class Sampler {
   }
 
   /** Listing alarms writes to etcd's log, so it is done only if a status mentions one. */
-  private void refreshAlarms(Cluster cluster, List<Seen> members) {
+  private void refreshAlarms(Cluster cluster, List<MemberSample> members) {
     boolean isRaised =
         members.stream()
             .flatMap(
@@ -162,7 +164,7 @@ final class Sampler {
     }
   }
 
-  private static List<AlarmMember> alarms(Link link) {
+  private static List<AlarmMember> alarms(BlockingChannel link) {
     return link.call(
             RpcMethods.ALARM.with(Idempotency.IDEMPOTENT), AlarmRequest.getDefaultInstance())
         .getAlarmsList();

@@ -13,7 +13,7 @@ import io.quorate.tools.ctl.session.CommandLine;
 import io.quorate.tools.ctl.session.Help;
 import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.ctl.session.Session.Standard;
-import io.quorate.tools.ctl.text.Typed;
+import io.quorate.tools.ctl.text.UserInput;
 import java.io.BufferedInputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -111,7 +111,7 @@ public final class CtlMain {
       standard.out().print(Help.of(line));
     } else {
       if (!line.command().hasKeys()) {
-        arguments.forEach(argument -> Typed.text("an argument", argument));
+        arguments.forEach(argument -> UserInput.text("an argument", argument));
       }
       Session session = new Session(line, standard);
       try {

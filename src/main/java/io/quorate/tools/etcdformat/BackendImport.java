@@ -8,7 +8,7 @@ import io.quorate.core.auth.User;
 import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.statemachine.ClusterVersion;
-import io.quorate.core.statemachine.ForeignState;
+import io.quorate.core.statemachine.ImportedState;
 import io.quorate.core.statemachine.ReplicatedLease;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.storage.lmdb.StoreBuilder;
@@ -134,7 +134,7 @@ final class BackendImport {
 
   private void copyLeases() throws IOException {
     Set<Long> ids = new HashSet<>();
-    ForeignState state = new ForeignState();
+    ImportedState state = new ImportedState();
     BoltCursor leases = file.bucket("lease");
     while (leases.next()) {
       ReplicatedLease lease = BackendCodec.lease(leases.value());
@@ -164,13 +164,13 @@ final class BackendImport {
   }
 
   private void attach(List<MvccKeyValue> keys) throws IOException {
-    ForeignState state = new ForeignState();
+    ImportedState state = new ImportedState();
     keys.forEach(kv -> state.attach(kv.lease(), kv.key()));
     store.add(state.toMemtable());
   }
 
   private void copyAlarmsAndUsers() throws IOException {
-    ForeignState state = new ForeignState();
+    ImportedState state = new ImportedState();
     BoltCursor alarms = file.bucket("alarm");
     while (alarms.next()) {
       state.add(BackendCodec.alarm(alarms.key()));

@@ -104,7 +104,7 @@ record Diagnosis(
   }
 
   /** Tries the entries that the store lacks; null if there are none, or anything is damaged. */
-  @Nullable ReplayTrial replay(MemberFiles files) throws IOException, DataDirException {
+  @Nullable ReplayDryRun replay(MemberFiles files) throws IOException, DataDirException {
     if (log == null || store == null || !storeDamage.isEmpty() || !contradiction().isEmpty()) {
       return null;
     }
@@ -113,7 +113,7 @@ record Diagnosis(
     boolean continues =
         RaftRecovery.resetIfNeeded(content, store.state()) == null
             && log.firstIndex() <= applied + 1;
-    return continues && content.lastIndex() > applied ? ReplayTrial.of(files) : null;
+    return continues && content.lastIndex() > applied ? ReplayDryRun.of(files) : null;
   }
 
   /** Whether the member {@code id} is the only one, as far as the intact parts say. */

@@ -7,8 +7,8 @@ import io.quorate.node.integrity.SuspectMark;
 import io.quorate.node.store.InitialStore;
 import io.quorate.platform.files.DurableFile;
 import io.quorate.storage.journal.CorruptJournalException;
-import io.quorate.storage.journal.LogCut;
 import io.quorate.storage.journal.LogFiles;
+import io.quorate.storage.journal.LogTruncation;
 import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,7 +56,7 @@ public final class Repair {
     if (!contradiction.isEmpty()) {
       throw cannot(contradiction + "; restore a snapshot");
     }
-    ReplayTrial replay = diagnosis.replay(files);
+    ReplayDryRun replay = diagnosis.replay(files);
     if (replay != null && replay.failed()) {
       throw cannot(
           replay.line()
@@ -116,7 +116,7 @@ public final class Repair {
       throw cannot(damage.getMessage() + "; the store is damaged, too: restore a snapshot");
     }
     setsAside = true;
-    LogCut cut = LogCut.at(damage);
+    LogTruncation cut = LogTruncation.at(damage);
     long applied = store.meta().appliedIndex();
     long last = lastIndexAfter(cut, applied);
     if (last >= applied) {
@@ -133,7 +133,7 @@ public final class Repair {
           try (LmdbStore disk = new LmdbStore(files.store(), InitialStore.MAP_BYTES)) {
             disk.detachFromLog();
           }
-          LogCut.whole(damage.file().resolveSibling("")).execute(aside.resolve("journal"));
+          LogTruncation.whole(damage.file().resolveSibling("")).execute(aside.resolve("journal"));
         });
   }
 
@@ -141,7 +141,7 @@ public final class Repair {
    * The last entry before {@code cut}; 0 if that part cannot be used alone, since what follows says
    * that earlier segments were deleted. Then a checkpoint contains its entries.
    */
-  private static long lastIndexAfter(LogCut cut, long applied) throws IOException {
+  private static long lastIndexAfter(LogTruncation cut, long applied) throws IOException {
     try {
       return LogFiles.after(cut).content(applied).lastIndex();
     } catch (CorruptJournalException e) {

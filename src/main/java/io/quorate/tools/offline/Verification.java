@@ -48,7 +48,7 @@ public record Verification(List<String> found, List<String> damage) {
     if (!contradiction.isEmpty()) {
       damage.add(contradiction);
     }
-    ReplayTrial replay = diagnosis.replay(files);
+    ReplayDryRun replay = diagnosis.replay(files);
     if (replay != null) {
       (replay.failed() ? damage : found).add(replay.line());
     }

@@ -66,13 +66,13 @@ class BitFlipTest {
     file("member/store/gen-1/data.mdb", bytes);
     file("member/store/gen-2/lock.mdb", bytes);
     file("member/journal/synced", bytes);
-    assertThat(BitFlip.files(folder, MemberProgram.Kind.QUORATE, BitFlip.Where.LOG))
+    assertThat(BitFlip.files(folder, MemberProgram.Kind.QUORATE, BitFlip.FileKind.LOG))
         .containsExactly(files.get(0));
-    assertThat(BitFlip.files(folder, MemberProgram.Kind.QUORATE, BitFlip.Where.STORE))
+    assertThat(BitFlip.files(folder, MemberProgram.Kind.QUORATE, BitFlip.FileKind.STORE))
         .containsExactly(files.get(1));
-    assertThat(BitFlip.files(folder, MemberProgram.Kind.ETCD, BitFlip.Where.LOG))
+    assertThat(BitFlip.files(folder, MemberProgram.Kind.ETCD, BitFlip.FileKind.LOG))
         .containsExactly(files.get(2));
-    assertThat(BitFlip.files(folder, MemberProgram.Kind.ETCD, BitFlip.Where.STORE))
+    assertThat(BitFlip.files(folder, MemberProgram.Kind.ETCD, BitFlip.FileKind.STORE))
         .containsExactly(files.get(3));
   }
 }

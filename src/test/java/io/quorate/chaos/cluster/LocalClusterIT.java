@@ -218,7 +218,7 @@ class LocalClusterIT {
     }
     MemberProcess damaged = all.members().get(2);
     damaged.kill();
-    BitFlip flip = damaged.flip(BitFlip.Where.LOG, new SeededRandom(1));
+    BitFlip flip = damaged.flip(BitFlip.FileKind.LOG, new SeededRandom(1));
     assertThatThrownBy(damaged::start)
         .hasMessageContaining("exited before it was ready")
         .hasMessageContaining(flip.file().getFileName().toString());

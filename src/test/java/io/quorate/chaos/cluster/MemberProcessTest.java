@@ -112,7 +112,7 @@ class MemberProcessTest {
   void refusesToFlipBitsOfARunningMember() throws IOException {
     MemberProcess member = cluster(1, READY + "exec sleep 1000").members().get(0);
     member.start();
-    assertThatThrownBy(() -> member.flip(BitFlip.Where.LOG, new SeededRandom(1)))
+    assertThatThrownBy(() -> member.flip(BitFlip.FileKind.LOG, new SeededRandom(1)))
         .hasMessageContaining("m1 is running");
   }
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class PossibleStoresTest {
-  private final PossibleStores possible = new PossibleStores(Answers.EXACT);
+  private final PossibleStores possible = new PossibleStores(ResultComparison.EXACT);
 
   private static Call put(String value) {
     return new Call(

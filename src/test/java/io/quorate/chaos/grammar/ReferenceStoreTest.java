@@ -34,8 +34,8 @@ class ReferenceStoreTest {
         .containsExactlyInAnyOrder(allowedKeys.split(" "));
   }
 
-  private static String keys(Answer answer) {
-    RangeResponse response = (RangeResponse) ((Answer.Response) answer).message();
+  private static String keys(CallResult answer) {
+    RangeResponse response = (RangeResponse) ((CallResult.Response) answer).message();
     return response.getKvsList().stream().map(kv -> kv.getKey().toStringUtf8()).collect(joining());
   }
 }

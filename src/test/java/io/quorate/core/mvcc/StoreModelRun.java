@@ -6,12 +6,12 @@ import com.google.protobuf.Message;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdException;
 import io.quorate.base.SeededRandom;
-import io.quorate.chaos.grammar.Answer;
-import io.quorate.chaos.grammar.Answers;
 import io.quorate.chaos.grammar.Call;
 import io.quorate.chaos.grammar.Call.Method;
+import io.quorate.chaos.grammar.CallResult;
 import io.quorate.chaos.grammar.ReferenceStore;
 import io.quorate.chaos.grammar.RequestGenerator;
+import io.quorate.chaos.grammar.ResultComparison;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.CompactionResponse;
 import io.quorate.proto.etcd.HashKVRequest;
@@ -104,21 +104,21 @@ public final class StoreModelRun {
 
   /** Returns whether the call has succeeded. */
   private boolean compare(Call call, Supplier<Message> response) {
-    Answer actual;
+    CallResult actual;
     try {
-      actual = new Answer.Response(response.get());
+      actual = new CallResult.Response(response.get());
     } catch (EtcdException refused) {
-      actual = new Answer.Refusal(refused.code(), refused.text());
+      actual = new CallResult.Refusal(refused.code(), refused.text());
     }
-    List<Answer> allowed = model.execute(call);
-    if (!Answers.EXACT.match(call, allowed, actual)) {
-      throw new AssertionError(Answers.EXACT.describeDifference(call, allowed, actual));
+    List<CallResult> allowed = model.execute(call);
+    if (!ResultComparison.EXACT.match(call, allowed, actual)) {
+      throw new AssertionError(ResultComparison.EXACT.describeDifference(call, allowed, actual));
     }
-    return actual instanceof Answer.Response;
+    return actual instanceof CallResult.Response;
   }
 
   private void grant(Call call) {
-    if (model.execute(call).get(0) instanceof Answer.Response) {
+    if (model.execute(call).get(0) instanceof CallResult.Response) {
       harness.grant(((LeaseGrantRequest) call.request()).getID());
     }
   }
@@ -256,13 +256,13 @@ public final class StoreModelRun {
     assertThat(harness.hash(at)).isEqualTo(hashOf(hashes(at).get(0)));
   }
 
-  private List<Answer> hashes(long at) {
+  private List<CallResult> hashes(long at) {
     return model.execute(
         new Call(Method.HASH_KV, HashKVRequest.newBuilder().setRevision(at).build()));
   }
 
-  private static KeyValueHash hashOf(Answer answer) {
-    HashKVResponse hash = (HashKVResponse) ((Answer.Response) answer).message();
+  private static KeyValueHash hashOf(CallResult answer) {
+    HashKVResponse hash = (HashKVResponse) ((CallResult.Response) answer).message();
     return new KeyValueHash(hash.getHash(), hash.getCompactRevision(), hash.getHashRevision());
   }
 
@@ -297,7 +297,8 @@ public final class StoreModelRun {
 
   private List<KeyValue> pairsAt(long revision) {
     Call read = new Call(Method.RANGE, ALL.toBuilder().setRevision(revision).build());
-    return ((RangeResponse) ((Answer.Response) model.execute(read).get(0)).message()).getKvsList();
+    return ((RangeResponse) ((CallResult.Response) model.execute(read).get(0)).message())
+        .getKvsList();
   }
 
   /** The pairs that are older than the compaction, and the fewest events that a watch may get. */
@@ -305,9 +306,9 @@ public final class StoreModelRun {
     long lowest = Math.max(1, model.compacted());
     List<KeyValue> rows = new ArrayList<>(pairsAt(lowest));
     rows.removeIf(kv -> kv.getModRevision() == lowest);
-    List<Answer> watches = model.execute(watch(lowest));
+    List<CallResult> watches = model.execute(watch(lowest));
     WatchResponse fewest =
-        (WatchResponse) ((Answer.Response) watches.get(watches.size() - 1)).message();
+        (WatchResponse) ((CallResult.Response) watches.get(watches.size() - 1)).message();
     fewest.getEventsList().forEach(event -> rows.add(event.getKv()));
     return rows;
   }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
-import io.quorate.node.fleet.FleetCommand.Leads;
+import io.quorate.node.fleet.FleetCommand.Elected;
 import io.quorate.node.fleet.FleetCommand.Message;
 import io.quorate.node.fleet.FleetCommand.Report;
 import java.io.NotSerializableException;
@@ -32,7 +32,7 @@ class FleetCodecTest {
   @Test
   void decodesWhatItEncoded() throws Exception {
     FleetSerializer serializer = new FleetSerializer();
-    for (Message message : List.of(REPORT, new Leads(-1, 9))) {
+    for (Message message : List.of(REPORT, new Elected(-1, 9))) {
       byte[] bytes = serializer.toBinary(message);
       assertThat(serializer.fromBinary(bytes, serializer.manifest(message))).isEqualTo(message);
     }

@@ -71,17 +71,17 @@ class ScrubTest {
 
   private Verdict step() {
     Scrub.Checkpoint checkpoint = new Scrub.Checkpoint(revision, KvStore.NEVER_COMPACTED, true);
-    Scrub.Question question;
+    Scrub.StepRequest question;
     try (DiskView view = disks.get(1L).openView()) {
       question = scrub.read(view, checkpoint);
     }
-    Map<Long, Answer> answers = new TreeMap<>();
+    Map<Long, DigestReply> answers = new TreeMap<>();
     for (long id : disks.tailMap(2L).keySet()) {
       if (question != null && !silent.contains(id)) {
         try (DiskView view = disks.get(id).openView()) {
-          Scrub.Question received = Scrub.Question.decode(question.encode());
-          Answer answer = new Scrub(id, true).answer(view, checkpoint, received);
-          answers.put(id, Answer.decode(answer.encode()));
+          Scrub.StepRequest received = Scrub.StepRequest.decode(question.encode());
+          DigestReply answer = new Scrub(id, true).answer(view, checkpoint, received);
+          answers.put(id, DigestReply.decode(answer.encode()));
         }
       }
     }
@@ -148,10 +148,10 @@ class ScrubTest {
     tamper(store -> Tampering.replace(store, "k", "other", false), 1);
     assertThat(pass()).isEqualTo(Verdict.ALARM);
     try (DiskView view = disks.get(1L).openView()) {
-      Scrub.Question intact =
-          new Scrub.Question(new ScrubStep.Revisions(Revision.START), new Revision(2, 0), -1);
+      Scrub.StepRequest intact =
+          new Scrub.StepRequest(new ScrubStep.Revisions(Revision.START), new Revision(2, 0), -1);
       assertThat(scrub.answer(view, new Scrub.Checkpoint(revision, -1, true), intact))
-          .isEqualTo(new Answer.Damaged());
+          .isEqualTo(new DigestReply.Damaged());
     }
   }
 
@@ -184,7 +184,7 @@ class ScrubTest {
   void aStepEndsWithinAMainRevision() throws IOException {
     int rows = 2 * ScrubStep.ROWS_MAX + 1;
     members(3, txn(IntStream.range(0, rows).mapToObj(i -> put("k" + i, "v")).toList()));
-    List<ScrubStep.Place> ends = new ArrayList<>();
+    List<ScrubStep.Position> ends = new ArrayList<>();
     try (DiskView view = disks.get(1L).openView()) {
       ScrubStep step = new ScrubStep(new ScrubStep.Revisions(Revision.START), true, 0, null);
       while (step.more()) {

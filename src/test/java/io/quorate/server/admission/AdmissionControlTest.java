@@ -175,7 +175,7 @@ class AdmissionControlTest {
       reading.add(
           () -> {
             ResponseStream out = reply.stream(() -> {});
-            out.offer(FramedMessage.raw(new byte[Turns.FREE_BYTES + 1]));
+            out.offer(FramedMessage.raw(new byte[ResponsePermit.FREE_BYTES + 1]));
             next(context.peer().address(), out);
           });
     }
@@ -228,7 +228,7 @@ class AdmissionControlTest {
     UnaryHandler sendsMuch =
         (context, array, offset, length, reply) -> {
           ResponseStream out = reply.stream(() -> {});
-          out.offer(FramedMessage.raw(new byte[Turns.FREE_BYTES + 1]));
+          out.offer(FramedMessage.raw(new byte[ResponsePermit.FREE_BYTES + 1]));
           out.close();
         };
     call(AdmissionControl.RANGE, GREEDY, list("/all/"), sendsMuch);

@@ -40,7 +40,7 @@ import io.quorate.proto.etcd.LeaseStatus;
 import io.quorate.proto.etcd.LeaseTimeToLiveRequest;
 import io.quorate.proto.etcd.LeaseTimeToLiveResponse;
 import io.quorate.server.api.common.Authenticator;
-import io.quorate.server.api.common.CallTurns;
+import io.quorate.server.api.common.CallQueue;
 import io.quorate.server.api.common.HeapGuard;
 import io.quorate.server.api.common.ResponseHeaderCodec;
 import java.util.ArrayList;
@@ -223,8 +223,8 @@ class LeaseServiceTest {
                 clients,
                 () -> {},
                 () -> -5,
-                new CallTurns(Runnable::run),
-                new CallTurns(Runnable::run)),
+                new CallQueue(Runnable::run),
+                new CallQueue(Runnable::run)),
             HeapGuard.leases(
                 HeapAccount.ofProcess(), () -> 1 << 20, port::count, port::awaitApplied))
         .addTo(builder, kit.system());
@@ -441,7 +441,7 @@ class LeaseServiceTest {
     client.claim(HeapUse.RESPONSES).add(2 << 20);
     RequestContext context = RequestContext.of(CONTEXT.path(), Map.of(), CONTEXT.peer(), client);
     CompletionStage<List<Bytes>> keys =
-        new CallTurns(Runnable::run)
+        new CallQueue(Runnable::run)
             .take(TestCalls.unary(context, new Reply()), () -> port.keys(7));
     assertThat(keys).isCompletedExceptionally();
     assertThat(port.scans).isEmpty();

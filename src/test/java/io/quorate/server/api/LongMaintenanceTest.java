@@ -19,7 +19,7 @@ import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.KV;
 import io.quorate.proto.etcd.Maintenance;
 import io.quorate.proto.etcd.PutRequest;
-import io.quorate.server.api.common.CallTurns;
+import io.quorate.server.api.common.CallQueue;
 import io.quorate.server.api.kv.KvService;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ class LongMaintenanceTest {
   private static TestServer serve(Node node) {
     MethodTable.Builder table = MethodTable.builder();
     KvService.addTo(table, new KvService.Shared(node, TestClients.withoutUsers(), 128, 1024));
-    MaintenanceService.of(node, TestClients.withoutUsers(), "3.7.3", new CallTurns(node.threads()))
+    MaintenanceService.of(node, TestClients.withoutUsers(), "3.7.3", new CallQueue(node.threads()))
         .addTo(table, node.threads().system());
     table.unary("t.T", "Silent", (context, array, offset, length, reply) -> {});
     return new TestServer(table.build(), HttpRoutes.NONE, ONE_MILLISECOND);

@@ -1,7 +1,7 @@
 package io.quorate.simulator.check;
 
-import io.quorate.chaos.grammar.Answer;
 import io.quorate.chaos.grammar.Call;
+import io.quorate.chaos.grammar.CallResult;
 import io.quorate.chaos.grammar.ReferenceStore;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -27,7 +27,7 @@ final class ModelStates {
   }
 
   /** Executes {@code call} as the entry at {@code index}; returns the permitted answers. */
-  List<Answer> execute(long index, Call call) {
+  List<CallResult> execute(long index, Call call) {
     states.put(index, new ReferenceStore(newest()));
     calls.put(index, call);
     recent.add(index);

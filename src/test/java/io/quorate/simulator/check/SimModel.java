@@ -5,10 +5,10 @@ import com.google.protobuf.Message;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
-import io.quorate.chaos.grammar.Answer;
-import io.quorate.chaos.grammar.Answers;
 import io.quorate.chaos.grammar.Call;
+import io.quorate.chaos.grammar.CallResult;
 import io.quorate.chaos.grammar.ReferenceStore;
+import io.quorate.chaos.grammar.ResultComparison;
 import io.quorate.core.statemachine.Alarm;
 import io.quorate.core.statemachine.CommandCodec;
 import io.quorate.core.statemachine.CommandResponse;
@@ -57,11 +57,11 @@ public final class SimModel {
   record Effect(
       SimRequest.Proposal proposal,
       @Nullable Call call,
-      List<Answer> answers,
+      List<CallResult> answers,
       long revision,
       List<EventHistory.Change> changes) {
     boolean isRefused() {
-      return !answers.isEmpty() && answers.get(0) instanceof Answer.Refusal;
+      return !answers.isEmpty() && answers.get(0) instanceof CallResult.Refusal;
     }
   }
 
@@ -80,8 +80,8 @@ public final class SimModel {
     this.rights = swarm.workload == Workload.API ? new RightsModel(this::keysOfLease) : null;
   }
 
-  public static Answer refusal(EtcdException error) {
-    return new Answer.Refusal(error.code(), error.text());
+  public static CallResult refusal(EtcdException error) {
+    return new CallResult.Refusal(error.code(), error.text());
   }
 
   public static ResponseHeader header(long revision) {
@@ -172,7 +172,7 @@ public final class SimModel {
       return new Effect(proposal, null, List.of(), 0, List.of());
     }
     long before = revision();
-    List<Answer> answers = states.execute(index, call);
+    List<CallResult> answers = states.execute(index, call);
     history.compacted(compacted());
     if (revision() == before) {
       return new Effect(proposal, call, answers, 0, List.of());
@@ -225,7 +225,7 @@ public final class SimModel {
   }
 
   private Message ask(Call call) {
-    return ((Answer.Response) states.newest().execute(call).get(0)).message();
+    return ((CallResult.Response) states.newest().execute(call).get(0)).message();
   }
 
   // --- checks ----------------------------------------------------------------------------------
@@ -236,15 +236,15 @@ public final class SimModel {
     checkRefusal(effect, outcome);
     if (effect.call() != null && outcome.response() != null) {
       Message response = message(effect.call(), outcome.response());
-      check(effect.call(), effect.answers(), new Answer.Response(response));
+      check(effect.call(), effect.answers(), new CallResult.Response(response));
     }
   }
 
   /** Checks whether, and why, a member has refused an entry. */
   void checkRefusal(Effect effect, StateMachine.Applied outcome) {
     stats.checks++;
-    Answer expected = effect.isRefused() ? effect.answers().get(0) : null;
-    Answer actual = outcome.error() == null ? null : refusal(outcome.error());
+    CallResult expected = effect.isRefused() ? effect.answers().get(0) : null;
+    CallResult actual = outcome.error() == null ? null : refusal(outcome.error());
     if (expected == null ? actual != null : !expected.equals(actual)) {
       throw new AssertionError(
           "entry %d has the error %s, the model %s:%n%s"
@@ -270,7 +270,7 @@ public final class SimModel {
   }
 
   /** Checks a read of a member that has applied the log up to {@code index}. */
-  public void checkRead(long index, Call call, Answer actual) {
+  public void checkRead(long index, Call call, CallResult actual) {
     check(call, states.at(index).execute(call), actual);
   }
 
@@ -279,12 +279,13 @@ public final class SimModel {
     check(call, new ReferenceStore().execute(call), refusal(error));
   }
 
-  private void check(Call call, List<Answer> allowed, Answer actual) {
+  private void check(Call call, List<CallResult> allowed, CallResult actual) {
     stats.checks++;
-    if (!allowed.contains(actual) && !Answers.EXACT.match(call, allowed, actual)) {
+    if (!allowed.contains(actual) && !ResultComparison.EXACT.match(call, allowed, actual)) {
       throw new AssertionError(
           "the answer to %s differs from the model:%n%s"
-              .formatted(call.method(), Answers.EXACT.describeDifference(call, allowed, actual)));
+              .formatted(
+                  call.method(), ResultComparison.EXACT.describeDifference(call, allowed, actual)));
     }
   }
 }

@@ -2,8 +2,8 @@ package io.quorate.simulator.member;
 
 import com.google.protobuf.Message;
 import io.quorate.base.EtcdException;
-import io.quorate.chaos.grammar.Answer;
 import io.quorate.chaos.grammar.Call;
+import io.quorate.chaos.grammar.CallResult;
 import io.quorate.core.mvcc.KeyValueHash;
 import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.PairMeter;
@@ -29,9 +29,9 @@ final class SimReader {
 
   private SimReader() {}
 
-  static Answer answer(StoreView view, Call call) {
+  static CallResult answer(StoreView view, Call call) {
     try {
-      return new Answer.Response(
+      return new CallResult.Response(
           call.request() instanceof HashKVRequest hash
               ? hash(view, hash.getRevision())
               : read(view, KvMessages.decode(call.request())));

@@ -71,21 +71,21 @@ class GenerationDirsTest {
   void keepsAStoreAlsoAfterAnInterruptedMove() throws IOException {
     Path moving = Files.createDirectory(dir.resolve("quarantined.part"));
     Files.move(dir.resolve("gen-2"), moving.resolve("gen-2"));
-    KeptStore.keep(dir);
+    QuarantinedStore.keep(dir);
     assertThat(hasKey(dir)).isFalse();
-    KeptStore.keep(dir);
-    assertThat(hasKey(KeptStore.find(dir))).isTrue();
-    KeptStore.takeBack(dir);
+    QuarantinedStore.keep(dir);
+    assertThat(hasKey(QuarantinedStore.find(dir))).isTrue();
+    QuarantinedStore.takeBack(dir);
     assertThat(hasKey(dir)).isTrue();
   }
 
   @Test
   void setsAsideTheLastReplacedStore() throws IOException {
-    KeptStore.keep(dir);
-    assertThat(hasKey(KeptStore.setAside(dir).orElseThrow())).isTrue();
-    assertThat(KeptStore.setAside(dir)).isEmpty();
+    QuarantinedStore.keep(dir);
+    assertThat(hasKey(QuarantinedStore.setAside(dir).orElseThrow())).isTrue();
+    assertThat(QuarantinedStore.setAside(dir)).isEmpty();
     assertThat(hasKey(dir)).isFalse();
-    KeptStore.keep(dir);
-    assertThat(hasKey(KeptStore.setAside(dir).orElseThrow())).isFalse();
+    QuarantinedStore.keep(dir);
+    assertThat(hasKey(QuarantinedStore.setAside(dir).orElseThrow())).isFalse();
   }
 }

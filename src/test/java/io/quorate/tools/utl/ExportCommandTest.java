@@ -8,7 +8,7 @@ import io.quorate.core.auth.AuthState;
 import io.quorate.core.auth.Role;
 import io.quorate.core.auth.User;
 import io.quorate.core.statemachine.Alarm;
-import io.quorate.core.statemachine.ForeignState;
+import io.quorate.core.statemachine.ImportedState;
 import io.quorate.core.statemachine.ReplicatedLease;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.storage.lmdb.SnapshotFixtures;
@@ -129,7 +129,7 @@ class ExportCommandTest {
   @Test
   void exportsAlarmsLeasesAndNamesInTheOrderOfBytes() throws Exception {
     List<String> names = List.of("\uff46", "\ud83d\ude00");
-    ForeignState state = new ForeignState();
+    ImportedState state = new ImportedState();
     for (String id : List.of("10276657743932975437", "10501334649042878790")) {
       state.add(new Alarm(Long.parseUnsignedLong(id), Alarm.Type.NOSPACE));
     }

@@ -81,7 +81,7 @@ final class MetricsPage {
     counted.forEach(source -> source.writeTo(page));
     new ProcessMetrics(Path.of("/proc")).writeTo(page);
     new JvmMetrics().writeTo(page);
-    new StandInMetrics().writeTo(page);
+    new CompatibilityMetrics().writeTo(page);
     writeOwn(page);
     return page.toString();
   }

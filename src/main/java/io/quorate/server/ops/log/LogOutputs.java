@@ -30,9 +30,9 @@ public final class LogOutputs {
    * @param workingDir the directory that relative paths start from
    * @param journal the path of the journal's socket
    */
-  public record Surroundings(OutputStream out, OutputStream err, Path workingDir, String journal) {
+  public record Destinations(OutputStream out, OutputStream err, Path workingDir, String journal) {
     /** The process on a machine whose journal, if any, is that of systemd. */
-    public Surroundings(OutputStream out, OutputStream err, Path workingDir) {
+    public Destinations(OutputStream out, OutputStream err, Path workingDir) {
       this(out, err, workingDir, JournalAppender.SOCKET);
     }
   }
@@ -41,7 +41,7 @@ public final class LogOutputs {
 
   /** Opens the outputs of {@code logging}. Lines are appended to existing files. */
   public static List<Appender<ILoggingEvent>> open(
-      ServerConfig.Logging logging, Surroundings process, Context context) throws ConfigException {
+      ServerConfig.Logging logging, Destinations process, Context context) throws ConfigException {
     List<Appender<ILoggingEvent>> outputs = new ArrayList<>();
     LogFormat format = logging.format();
     for (String output : logging.outputs()) {

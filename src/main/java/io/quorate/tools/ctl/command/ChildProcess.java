@@ -3,7 +3,7 @@ package io.quorate.tools.ctl.command;
 import io.quorate.base.GoText;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
-import io.quorate.tools.ctl.text.Typed;
+import io.quorate.tools.ctl.text.UserInput;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -28,9 +28,10 @@ final class ChildProcess {
    * @throws CommandException if it cannot be started
    */
   static int run(List<String> command, Map<String, String> variables) {
-    command.forEach(word -> Typed.word("an argument of the program", word));
+    command.forEach(word -> UserInput.word("an argument of the program", word));
     ProcessBuilder builder = new ProcessBuilder(command);
-    variables.forEach((name, value) -> builder.environment().put(name, Typed.word(name, value)));
+    variables.forEach(
+        (name, value) -> builder.environment().put(name, UserInput.word(name, value)));
     restoreLocale(builder.environment());
     builder.inheritIO().redirectInput(Redirect.from(NOTHING));
     try {

@@ -15,7 +15,7 @@ import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Interruption;
 import io.quorate.tools.ctl.session.Session;
-import io.quorate.tools.ctl.text.Typed;
+import io.quorate.tools.ctl.text.UserInput;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +49,7 @@ final class ElectCommand {
     }
     Connection connection = session.connect();
     Election election =
-        Election.of(connection.client(), Typed.text("the name", arguments.get(0)), TTL);
+        Election.of(connection.client(), UserInput.text("the name", arguments.get(0)), TTL);
     if (isObserver) {
       observe(session, connection, election);
     } else {
@@ -87,7 +87,7 @@ final class ElectCommand {
     var unused =
         Interruption.during(
             () -> {
-              Items<Leader> leaders = new Items<>();
+              BlockingSubscriber<Leader> leaders = new BlockingSubscriber<>();
               election.observe().subscribe(leaders);
               leaders.forEach(leader -> print(session, connection, leader));
               return leaders;

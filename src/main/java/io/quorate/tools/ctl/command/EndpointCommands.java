@@ -207,9 +207,9 @@ final class EndpointCommands {
   // Status and hash.
 
   /** The response of one endpoint. */
-  private record Answer<T extends Message>(String endpoint, T response) {}
+  private record EndpointResponse<T extends Message>(String endpoint, T response) {}
 
-  private interface Question<T> {
+  private interface EndpointCall<T> {
     T ask(Connection connection);
   }
 
@@ -218,13 +218,13 @@ final class EndpointCommands {
    *
    * @param failures receives the texts of failures
    */
-  private static <T extends Message> List<Answer<T>> ask(
-      Session session, String what, List<String> failures, Question<T> question) {
-    List<Answer<T>> answers = new ArrayList<>();
+  private static <T extends Message> List<EndpointResponse<T>> ask(
+      Session session, String what, List<String> failures, EndpointCall<T> question) {
+    List<EndpointResponse<T>> answers = new ArrayList<>();
     for (String endpoint : endpoints(session)) {
       try (Connection connection =
           session.connector().connect(List.of(endpoint), session.connector().timeout())) {
-        answers.add(new Answer<>(endpoint, question.ask(connection)));
+        answers.add(new EndpointResponse<>(endpoint, question.ask(connection)));
       } catch (CommandException e) {
         failures.add(e.text());
         session
@@ -236,12 +236,12 @@ final class EndpointCommands {
     return answers;
   }
 
-  private static <T extends Message> String json(String name, List<Answer<T>> answers) {
+  private static <T extends Message> String json(String name, List<EndpointResponse<T>> answers) {
     if (answers.isEmpty()) {
       return "null";
     }
     GoJson json = new GoJson().begin('[');
-    for (Answer<T> answer : answers) {
+    for (EndpointResponse<T> answer : answers) {
       json.begin('{').name("Endpoint").string(answer.endpoint());
       json.name(name).message(answer.response()).end('}');
     }
@@ -250,7 +250,7 @@ final class EndpointCommands {
 
   private static void status(Session session, List<String> arguments) {
     List<String> failures = new ArrayList<>();
-    List<Answer<StatusResponse>> answers =
+    List<EndpointResponse<StatusResponse>> answers =
         ask(
             session,
             "status",
@@ -282,7 +282,7 @@ final class EndpointCommands {
             ? RevisionFlags.last(flags, session.connect())
             : flags.number("rev");
     HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
-    List<Answer<HashKVResponse>> answers =
+    List<EndpointResponse<HashKVResponse>> answers =
         ask(session, "hash", failures, connection -> connection.call(RpcMethods.HASH_KV, request));
     session.print(
         new Report()
@@ -304,7 +304,7 @@ final class EndpointCommands {
     }
   }
 
-  private static void print(Answer<HashKVResponse> answer, Fields to) {
+  private static void print(EndpointResponse<HashKVResponse> answer, Fields to) {
     to.header(answer.response().getHeader())
         .quoted("Endpoint", answer.endpoint())
         .plain("Hash", Integer.toUnsignedString(answer.response().getHash()))

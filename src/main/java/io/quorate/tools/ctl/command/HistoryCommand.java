@@ -17,7 +17,7 @@ import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.RevisionFlags;
 import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.ctl.text.GoJson;
-import io.quorate.tools.ctl.text.Typed;
+import io.quorate.tools.ctl.text.UserInput;
 import io.quorate.tools.values.Decoded;
 import io.quorate.tools.values.Format;
 import io.quorate.tools.values.Values;
@@ -63,7 +63,7 @@ final class HistoryCommand {
     }
     HistoryRequest.Builder request =
         HistoryRequest.newBuilder()
-            .setKey(Typed.bytes(arguments.get(0)))
+            .setKey(UserInput.bytes(arguments.get(0)))
             .setRevision(ListCommand.count(flags, "rev"))
             .setKeysOnly(flags.isSet("keys-only"));
     long left = ListCommand.count(flags, "limit") == 0 ? Long.MAX_VALUE : flags.number("limit");

@@ -6,7 +6,7 @@ import io.quorate.base.RawText;
 import io.quorate.client.Interval;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.ctl.flags.Flags;
-import io.quorate.tools.ctl.text.Typed;
+import io.quorate.tools.ctl.text.UserInput;
 import java.util.List;
 
 /**
@@ -26,13 +26,13 @@ record KeyRange(ByteString key, ByteString end) {
       throw CommandException.badArguments(
           "`--prefix` and `--from-key` cannot be set at the same time, choose one");
     }
-    ByteString key = Typed.bytes(arguments.get(0));
+    ByteString key = UserInput.bytes(arguments.get(0));
     if (arguments.size() > 1) {
       if (isPrefix || isFromKey) {
         throw CommandException.badArguments(
             "too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
       }
-      return new KeyRange(key, Typed.bytes(arguments.get(1)));
+      return new KeyRange(key, UserInput.bytes(arguments.get(1)));
     }
     if (isPrefix) {
       return prefix(arguments.get(0));

@@ -21,7 +21,7 @@ import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.ctl.text.GoJson;
-import io.quorate.tools.ctl.text.Typed;
+import io.quorate.tools.ctl.text.UserInput;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -161,7 +161,7 @@ final class LeaseCommands {
     String left =
         " granted with TTL(%ds), remaining(%ds)"
             .formatted(response.getGrantedTTL(), response.getTTL());
-    List<String> keys = response.getKeysList().stream().map(Typed::of).toList();
+    List<String> keys = response.getKeysList().stream().map(UserInput::of).toList();
     return lease + left + (withKeys ? ", attached keys([" + String.join(" ", keys) + "])" : "");
   }
 

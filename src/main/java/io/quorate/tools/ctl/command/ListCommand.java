@@ -18,7 +18,7 @@ import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.RevisionFlags;
 import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.ctl.text.GoJson;
-import io.quorate.tools.ctl.text.Typed;
+import io.quorate.tools.ctl.text.UserInput;
 import io.quorate.tools.inspect.Inspector;
 import java.util.List;
 
@@ -51,7 +51,7 @@ final class ListCommand {
     if (arguments.size() > 1) {
       throw CommandException.badArguments(command + " command takes at most one prefix");
     }
-    return arguments.isEmpty() ? ByteString.EMPTY : Typed.bytes(arguments.get(0));
+    return arguments.isEmpty() ? ByteString.EMPTY : UserInput.bytes(arguments.get(0));
   }
 
   static ByteString separator(Flags flags) {

@@ -88,7 +88,7 @@ final class MirrorCommand {
         new MirrorCommand(flags, session.connector().connectToDestination(arguments.get(0)));
     long revision = RevisionFlags.first(flags, source);
     Watch all = Watch.prefix(flags.text("prefix"));
-    Items<WatchSignal> signals = new Items<>();
+    BlockingSubscriber<WatchSignal> signals = new BlockingSubscriber<>();
     source.client().watch(revision > 1 ? all.at(revision) : all.withList()).subscribe(signals);
     ScheduledExecutorService reports = Executors.newSingleThreadScheduledExecutor();
     try {

@@ -3,7 +3,7 @@ package io.quorate.tools.ctl.command;
 import com.google.protobuf.ByteString;
 import io.quorate.proto.etcd.Permission;
 import io.quorate.tools.ctl.output.Output;
-import io.quorate.tools.ctl.text.Typed;
+import io.quorate.tools.ctl.text.UserInput;
 import java.util.List;
 
 /** Prints the permissions of a role for people: first what it may read, then what it may write. */
@@ -31,7 +31,7 @@ final class PermissionText {
   private static void print(List<Permission> permissions, Permission.Type left, Output to) {
     for (Permission permission : permissions) {
       if (permission.getPermType() != left) {
-        String key = Typed.of(permission.getKey());
+        String key = UserInput.of(permission.getKey());
         ByteString end = permission.getRangeEnd();
         boolean isPrefix = !key.isEmpty() && KeyRange.prefix(key).end().equals(end);
         String text = end.isEmpty() ? key : range(key, end);
@@ -42,6 +42,6 @@ final class PermissionText {
 
   /** A range such as {@code [a, b)}. */
   static String range(String key, ByteString end) {
-    return "[" + key + ", " + (end.equals(NO_END) ? "<open ended>" : Typed.of(end) + ")");
+    return "[" + key + ", " + (end.equals(NO_END) ? "<open ended>" : UserInput.of(end) + ")");
   }
 }

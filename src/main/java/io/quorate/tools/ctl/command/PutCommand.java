@@ -12,7 +12,7 @@ import io.quorate.tools.ctl.output.Fields;
 import io.quorate.tools.ctl.output.Report;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Session;
-import io.quorate.tools.ctl.text.Typed;
+import io.quorate.tools.ctl.text.UserInput;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -66,7 +66,7 @@ final class PutCommand {
     }
     ByteString value = ByteString.EMPTY;
     if (arguments.size() > 1) {
-      value = Typed.bytes(arguments.get(1));
+      value = UserInput.bytes(arguments.get(1));
     } else if (!keepsValue) {
       value = ByteString.copyFrom(input.get());
       if (value.isEmpty()) {
@@ -74,7 +74,7 @@ final class PutCommand {
       }
     }
     return PutRequest.newBuilder()
-        .setKey(Typed.bytes(arguments.get(0)))
+        .setKey(UserInput.bytes(arguments.get(0)))
         .setValue(value)
         .setLease(lease(flags.text("lease")))
         .setPrevKv(flags.isSet("prev-kv"))

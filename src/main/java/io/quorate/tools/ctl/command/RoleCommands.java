@@ -26,7 +26,7 @@ import io.quorate.tools.ctl.output.Report;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Session;
-import io.quorate.tools.ctl.text.Typed;
+import io.quorate.tools.ctl.text.UserInput;
 import java.util.List;
 import java.util.Locale;
 
@@ -157,7 +157,7 @@ final class RoleCommands {
             .setKey(range.key())
             .setRangeEnd(range.end())
             .build();
-    String role = Typed.text("the role", arguments.get(0));
+    String role = UserInput.text("the role", arguments.get(0));
     AuthRoleGrantPermissionRequest request =
         AuthRoleGrantPermissionRequest.newBuilder().setName(role).setPerm(permission).build();
     AuthRoleGrantPermissionResponse response =
@@ -179,7 +179,7 @@ final class RoleCommands {
       throw CommandException.badArguments(
           "role revoke-permission command requires role name and key [endkey] as its argument");
     }
-    String role = Typed.text("the role", arguments.get(0));
+    String role = UserInput.text("the role", arguments.get(0));
     KeyRange range = range(session.flags(), arguments.subList(1, arguments.size()));
     AuthRoleRevokePermissionRequest request =
         AuthRoleRevokePermissionRequest.newBuilder()
@@ -214,7 +214,7 @@ final class RoleCommands {
           "unexpected endkey argument with --" + (isPrefix ? "prefix" : "from-key") + " flag");
     }
     if (keys.size() > 1) {
-      return new KeyRange(Typed.bytes(key), Typed.bytes(keys.get(1)));
+      return new KeyRange(UserInput.bytes(key), UserInput.bytes(keys.get(1)));
     }
     return KeyRange.of(flags, keys);
   }

@@ -11,7 +11,7 @@ import io.quorate.tools.cli.SnapshotSave;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Session;
-import io.quorate.tools.ctl.text.Typed;
+import io.quorate.tools.ctl.text.UserInput;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -48,7 +48,7 @@ final class SnapshotCommand {
         session.flags().isGiven("command-timeout")
             ? session.connector().timeout()
             : ClientBuilder.TIMEOUT_MAX;
-    Path file = Typed.path("the name of the file", arguments.get(0));
+    Path file = UserInput.path("the name of the file", arguments.get(0));
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     ProgressBar bar = ProgressBar.of(err, "saving");
     StatusResponse status;

@@ -75,7 +75,7 @@ final class TxnCommand {
   }
 
   private static RequestOp requestOp(String line, Connection connection) {
-    List<String> words = Words.of(line);
+    List<String> words = ArgumentSplitter.of(line);
     if (words.size() < 2) {
       throw new CommandException(Exit.INVALID_INPUT, "invalid txn compare request: " + line);
     }

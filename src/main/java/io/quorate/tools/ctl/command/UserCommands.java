@@ -25,7 +25,7 @@ import io.quorate.tools.ctl.output.Report;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Session;
-import io.quorate.tools.ctl.text.Typed;
+import io.quorate.tools.ctl.text.UserInput;
 import java.util.List;
 
 /** {@code user}. */
@@ -122,7 +122,7 @@ final class UserCommands {
       return session.in().newPassword(user);
     }
     String line = session.in().line();
-    return line == null ? "" : Typed.text("the password", line.strip());
+    return line == null ? "" : UserInput.text("the password", line.strip());
   }
 
   private static void delete(Session session, List<String> arguments) {

@@ -17,7 +17,7 @@ import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.RevisionFlags;
 import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.ctl.text.GoJson;
-import io.quorate.tools.ctl.text.Typed;
+import io.quorate.tools.ctl.text.UserInput;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -105,9 +105,9 @@ final class WatchCommand {
     if (keys.size() == 2 && isPrefix) {
       throw CommandException.badArguments("`range_end` and `--prefix` are mutually exclusive");
     }
-    ByteString end = keys.size() == 2 ? Typed.bytes(keys.get(1)) : ByteString.EMPTY;
+    ByteString end = keys.size() == 2 ? UserInput.bytes(keys.get(1)) : ByteString.EMPTY;
     KeyRange range =
-        isPrefix ? KeyRange.prefix(keys.get(0)) : new KeyRange(Typed.bytes(keys.get(0)), end);
+        isPrefix ? KeyRange.prefix(keys.get(0)) : new KeyRange(UserInput.bytes(keys.get(0)), end);
     return new Target(
         WatchCreateRequest.newBuilder()
             .setKey(range.key())
@@ -124,7 +124,7 @@ final class WatchCommand {
     Connection connection = session.connect();
     List<WatchFeed> feeds = new ArrayList<>();
     for (String line = session.in().line(); line != null; line = session.in().line()) {
-      List<String> words = Words.of(line);
+      List<String> words = ArgumentSplitter.of(line);
       String verb = words.isEmpty() ? "" : words.get(0);
       if (verb.equals("progress")) {
         feeds.forEach(WatchFeed::requestProgress);

@@ -1,6 +1,6 @@
 package io.quorate.tools.ctl.doctor;
 
-import io.quorate.tools.ctl.doctor.Facts.Visit;
+import io.quorate.tools.ctl.doctor.Facts.Probe;
 import io.quorate.tools.ctl.output.Output;
 import io.quorate.tools.ctl.text.GoJson;
 import java.io.ByteArrayOutputStream;
@@ -58,16 +58,16 @@ final class Bundle {
     files.put("report.json", report.json());
     facts.members().value().ifPresent(list -> files.put("members.json", GoJson.of(list)));
     int number = 0;
-    for (Visit visit : facts.visits()) {
+    for (Probe probe : facts.probes()) {
       String folder = "endpoint-" + ++number + "/";
-      files.put(folder + "url.txt", visit.endpoint() + "\n");
-      add(files, folder + "first-", visit.first());
-      add(files, folder + "last-", visit.last());
-      visit
+      files.put(folder + "url.txt", probe.endpoint() + "\n");
+      add(files, folder + "first-", probe.first());
+      add(files, folder + "last-", probe.last());
+      probe
           .pages()
           .forEach(
               (path, page) -> {
-                boolean isFleet = path.equals(Visit.FLEET);
+                boolean isFleet = path.equals(Probe.FLEET);
                 files.put(
                     folder + (isFleet ? "fleet.json" : "flags.txt"), isFleet ? page : flags(page));
               });
@@ -76,9 +76,12 @@ final class Bundle {
     return files;
   }
 
-  private static void add(Map<String, String> files, String prefix, Look look) {
-    look.status().value().ifPresent(status -> files.put(prefix + "status.json", GoJson.of(status)));
-    look.ownScrape().ifPresent(page -> files.put(prefix + "metrics.txt", page.text()));
+  private static void add(Map<String, String> files, String prefix, Reading reading) {
+    reading
+        .status()
+        .value()
+        .ifPresent(status -> files.put(prefix + "status.json", GoJson.of(status)));
+    reading.ownScrape().ifPresent(page -> files.put(prefix + "metrics.txt", page.text()));
   }
 
   /** The flags in a page of {@code /debug/vars}, one in a line. */

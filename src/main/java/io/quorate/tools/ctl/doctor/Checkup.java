@@ -19,7 +19,7 @@ public record Checkup(List<Item> findings, List<String> unchecked) {
 
   /** Looks at each member twice. Blocks for at most three time-outs and {@code window}. */
   public static Checkup of(Target target, Duration window) {
-    try (Examiner examiner = new Examiner(target)) {
+    try (FactCollector examiner = new FactCollector(target)) {
       Findings found = Diagnosis.of(examiner.examine(window, id -> Optional.empty())).findings();
       return new Checkup(
           found.all().stream().map(each -> item(each, found)).toList(), found.uncheckedLines());

@@ -2,7 +2,7 @@ package io.quorate.tools.ctl.doctor;
 
 import static io.quorate.tools.ctl.doctor.Diagnosis.span;
 
-import io.quorate.tools.ctl.doctor.Facts.Visit;
+import io.quorate.tools.ctl.doctor.Facts.Probe;
 import io.quorate.tools.ctl.doctor.Roster.Down;
 import io.quorate.tools.ctl.doctor.Roster.Up;
 import io.quorate.tools.ctl.session.MemberMetrics.Sample;
@@ -34,19 +34,19 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
     if (facts.members().value().isEmpty()) {
       findings.skip("other members", "there is no member list; name all of them in --endpoints");
     }
-    for (Visit visit : facts.visits()) {
-      if (visit.last().isDenied() && !roster.strangers().contains(visit)) {
+    for (Probe probe : facts.probes()) {
+      if (probe.last().isDenied() && !roster.strangers().contains(probe)) {
         findings.problem(
             Fault.NO_ACCESS,
-            visit.endpoint() + " denies access: " + visit.last().status().reason(),
+            probe.endpoint() + " denies access: " + probe.last().status().reason(),
             "Run the doctor with the --user and password of a user, or with a --cert and --key"
                 + " that members accept.");
       }
     }
-    for (Visit visit : roster.strangers()) {
+    for (Probe probe : roster.strangers()) {
       findings.problem(
           Fault.DIFFERENT_CLUSTERS,
-          visit.endpoint() + " is not a member of the cluster that is shown above",
+          probe.endpoint() + " is not a member of the cluster that is shown above",
           "Correct --endpoints. If it should be a member, it was removed or has formed its own"
               + " cluster: keep clients away from it.");
     }
@@ -67,7 +67,7 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
   private String lastReport(String id) {
     Pattern age = Pattern.compile("\"id\":\"" + Pattern.quote(id) + "\"[^{}]*\"age_ms\":(\\d+)");
     return roster.up().stream()
-        .map(member -> age.matcher(member.visit().pages().getOrDefault(Visit.FLEET, "")))
+        .map(member -> age.matcher(member.probe().pages().getOrDefault(Probe.FLEET, "")))
         .filter(Matcher::find)
         .map(found -> Double.parseDouble(found.group(1)) / 1000)
         .min(Double::compare)
@@ -78,7 +78,7 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
   private void reportNoLeader() {
     if (roster.up().isEmpty()) {
       findings.skip("the health of members", "no member has reported its state");
-      if (facts.visits().stream().noneMatch(visit -> visit.last().isDenied())) {
+      if (facts.probes().stream().noneMatch(probe -> probe.last().isDenied())) {
         findings.problem(
             Fault.NO_LEADER,
             "no member responds",
@@ -105,7 +105,7 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
   }
 
   private void checkFollows(Up member) {
-    Look look = member.last();
+    Reading reading = member.last();
     Optional<Up> leader = leaderBehind(member);
     if (leader.isPresent()) {
       findings.problem(
@@ -113,28 +113,28 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
           "%s has no leader and has committed %.0f entries, but the leader %s only %.0f"
               .formatted(
                   member.name(),
-                  look.committed(),
+                  reading.committed(),
                   leader.get().name(),
                   leader.get().last().committed()),
           "Delete nothing, and stop the clients. The others may have started with empty disks and"
               + " formed a new cluster, so that only this member has the old data. Read its log.");
       return;
     }
-    if (look.value("quorate_disk_full") > 0) {
+    if (reading.value("quorate_disk_full") > 0) {
       // That finding explains why it lags or has no leader.
       return;
     }
-    if (!look.hasLeader()) {
+    if (!reading.hasLeader()) {
       findings.problem(
           Fault.MEMBER_ISOLATED,
           member.name() + " runs but has no leader, while others have one",
           "Check the network to and from its peer URL, its peer certificate and its log.");
       return;
     }
-    if (look.isQuarantined() || member.visit().last().isDenied()) {
+    if (reading.isQuarantined() || member.probe().last().isDenied()) {
       return;
     }
-    // Under load, a member is always a little behind, but not behind the earlier look.
+    // Under load, a member is always a little behind, but not behind the earlier reading.
     double committed =
         roster.up().stream()
             .filter(other -> leaderBehind(other).isEmpty())
@@ -144,15 +144,16 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
     String remedy =
         "Run the doctor again: a member that catches up needs only time. Otherwise check its"
             + " disk, processor and network, and its log.";
-    if (look.applied() < committed) {
+    if (reading.applied() < committed) {
       findings.problem(
           Fault.MEMBER_LAGGING,
-          "%s is at least %.0f entries behind".formatted(member.name(), committed - look.applied()),
+          "%s is at least %.0f entries behind"
+              .formatted(member.name(), committed - reading.applied()),
           remedy);
-    } else if (member.visit().readFailure().isPresent()) {
+    } else if (member.probe().readFailure().isPresent()) {
       findings.problem(
           Fault.MEMBER_LAGGING,
-          member.name() + " has a leader but serves no read: " + member.visit().readFailure().get(),
+          member.name() + " has a leader but serves no read: " + member.probe().readFailure().get(),
           remedy);
     }
   }

@@ -40,7 +40,7 @@ public final class DoctorCommand {
     String bundle = flags.file("bundle");
     Duration ageMax = flags.duration("backup-max-age");
     Facts facts;
-    try (Examiner examiner = new Examiner(session.connector().target())) {
+    try (FactCollector examiner = new FactCollector(session.connector().target())) {
       facts =
           examiner.examine(
               flags.duration("window"),

@@ -48,14 +48,14 @@ record DoctorText(Roster roster, Findings findings) {
   private void printMembers(Output to) {
     Columns table = new Columns(to, "ID", "STATE", "VERSION", "UP", "APPLIED", "IN USE", "MEMBER");
     for (Up member : roster.up()) {
-      Look look = member.last();
+      Reading reading = member.last();
       table.add(
           safe(member.id()),
-          state(look),
-          safe(look.version().orElse(Cells.NONE)),
-          span(look.uptimeSeconds()),
-          Long.toString((long) look.applied()),
-          size(look.usedBytes()),
+          state(reading),
+          safe(reading.version().orElse(Cells.NONE)),
+          span(reading.uptimeSeconds()),
+          Long.toString((long) reading.applied()),
+          size(reading.usedBytes()),
           safe((member.name().equals(member.id()) ? "" : member.name() + " ") + endpoint(member)));
     }
     for (Down member : roster.down()) {
@@ -67,20 +67,20 @@ record DoctorText(Roster roster, Findings findings) {
   }
 
   private static String endpoint(Up member) {
-    return member.visit().endpoint().toString();
+    return member.probe().endpoint().toString();
   }
 
-  private static String state(Look look) {
-    if (look.isQuarantined()) {
+  private static String state(Reading reading) {
+    if (reading.isQuarantined()) {
       return "quarantined";
-    } else if (!look.hasLeader()) {
+    } else if (!reading.hasLeader()) {
       return "no leader";
-    } else if (look.isLeader()) {
+    } else if (reading.isLeader()) {
       return "leader";
-    } else if (look.isReplica()) {
+    } else if (reading.isReplica()) {
       return "replica";
     }
-    return look.isLearner() ? "learner" : "follower";
+    return reading.isLearner() ? "learner" : "follower";
   }
 
   /** Names and errors come from members, so they may be long and may address the terminal. */

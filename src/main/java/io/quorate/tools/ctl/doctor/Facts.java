@@ -12,7 +12,7 @@ import java.util.Optional;
  * All that was collected.
  *
  * @param members the member list
- * @param visits first the endpoints of the flags, then those that members advertise
+ * @param probes first the endpoints of the flags, then those that members advertise
  * @param hasAuth whether authentication is enabled
  * @param hasApiServer whether the keys of a kube-apiserver were found
  * @param hasClientCertificate whether the doctor has shown one
@@ -20,9 +20,9 @@ import java.util.Optional;
  */
 record Facts(
     Instant now,
-    Answer<MemberListResponse> members,
-    List<Visit> visits,
-    Answer<Boolean> hasAuth,
+    Observation<MemberListResponse> members,
+    List<Probe> probes,
+    Observation<Boolean> hasAuth,
     boolean hasApiServer,
     boolean hasClientCertificate,
     Optional<Backups> backups) {
@@ -38,15 +38,15 @@ record Facts(
   /**
    * What one endpoint has told.
    *
-   * @param last a later look; the first one if no member has responded to that
+   * @param last a later reading; the first one if no member has responded to that
    * @param readFailure why a linearizable read has failed; empty if none has, or none was tried
    * @param certificates the chain of the TLS handshake
    * @param pages further pages by their paths, as far as they could be read
    */
-  record Visit(
+  record Probe(
       Endpoint endpoint,
-      Look first,
-      Look last,
+      Reading first,
+      Reading last,
       Optional<String> readFailure,
       List<Certificate> certificates,
       Map<String, String> pages) {
@@ -57,5 +57,5 @@ record Facts(
   record Certificate(String subject, Instant end) {}
 
   /** The time of the last backup of this cluster in a folder or a metrics file. */
-  record Backups(String path, Answer<Instant> last, Duration ageMax) {}
+  record Backups(String path, Observation<Instant> last, Duration ageMax) {}
 }

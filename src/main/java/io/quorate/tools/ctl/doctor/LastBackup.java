@@ -2,8 +2,8 @@ package io.quorate.tools.ctl.doctor;
 
 import io.quorate.platform.files.FileErrors;
 import io.quorate.tools.backup.BackupPart;
-import io.quorate.tools.ctl.doctor.Answer.Known;
-import io.quorate.tools.ctl.doctor.Answer.Missing;
+import io.quorate.tools.ctl.doctor.Observation.Known;
+import io.quorate.tools.ctl.doctor.Observation.Missing;
 import io.quorate.tools.ctl.session.MemberMetrics;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,7 +26,7 @@ final class LastBackup {
    *
    * @param cluster the id of the cluster; empty to accept any
    */
-  static Answer<Instant> in(Path path, Optional<Long> cluster) {
+  static Observation<Instant> in(Path path, Optional<Long> cluster) {
     try {
       return Files.isDirectory(path) ? inFolder(path, cluster) : inMetrics(path);
     } catch (IOException e) {
@@ -34,21 +34,22 @@ final class LastBackup {
     }
   }
 
-  private static Answer<Instant> inFolder(Path folder, Optional<Long> cluster) throws IOException {
+  private static Observation<Instant> inFolder(Path folder, Optional<Long> cluster)
+      throws IOException {
     try (Stream<Path> files = Files.list(folder)) {
       return files
           .flatMap(file -> BackupPart.parse(String.valueOf(file.getFileName())).stream())
           .filter(part -> cluster.map(id -> id == part.cluster()).orElse(true))
           .map(BackupPart::time)
           .max(Instant::compareTo)
-          .<Answer<Instant>>map(Known::new)
+          .<Observation<Instant>>map(Known::new)
           .orElse(new Missing<>("it has no backup of this cluster"));
     } catch (UncheckedIOException e) {
       throw new IOException(e.getMessage(), e);
     }
   }
 
-  private static Answer<Instant> inMetrics(Path file) throws IOException {
+  private static Observation<Instant> inMetrics(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       double seconds =
           new MemberMetrics(new String(in.readNBytes(METRICS_BYTES_MAX), StandardCharsets.UTF_8))

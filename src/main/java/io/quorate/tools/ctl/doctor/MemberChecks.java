@@ -12,7 +12,9 @@ record MemberChecks(Up member, Findings findings) {
   private static final double QUOTA_SHARE_MAX = 0.8;
   private static final double HEAP_SHARE_MAX = 0.85;
 
-  /** The live heap includes garbage until the collector has marked it, so one look may mislead. */
+  /**
+   * The live heap includes garbage until the collector has marked it, so one reading may mislead.
+   */
   private static final double HEAP_SHARE_CERTAIN = 0.9;
 
   private static final double BUDGET_SHARE_MAX = 0.95;
@@ -20,7 +22,7 @@ record MemberChecks(Up member, Findings findings) {
   private static final double SLOW_SYNC_SHARE_MAX = 0.01;
   private static final int SLOW_SYNCS_MIN = 2;
 
-  /** So many fast syncs between the looks show that the disk has recovered. */
+  /** So many fast syncs between the readings show that the disk has recovered. */
   private static final int FAST_SYNCS_MIN = 10;
 
   private static final String SYNCS = "etcd_disk_wal_fsync_duration_seconds";
@@ -56,11 +58,11 @@ record MemberChecks(Up member, Findings findings) {
 
   /** Whether the member has a metric; if not, the check is listed as skipped. */
   static boolean tells(Up member, String metric, String what, Findings findings) {
-    Look look = member.last();
-    if (look.ownScrape().isPresent() && look.samples(metric).isEmpty()) {
-      findings.skip(what, look.version().orElse("the member") + " does not report them");
+    Reading reading = member.last();
+    if (reading.ownScrape().isPresent() && reading.samples(metric).isEmpty()) {
+      findings.skip(what, reading.version().orElse("the member") + " does not report them");
     }
-    return !look.samples(metric).isEmpty();
+    return !reading.samples(metric).isEmpty();
   }
 
   private double value(String metric) {
@@ -81,17 +83,17 @@ record MemberChecks(Up member, Findings findings) {
   }
 
   private void checkQuota() {
-    Look look = member.last();
+    Reading reading = member.last();
     // Quorate limits the size in use, and etcd that of the file.
-    double counted = look.isEtcd() ? look.fileBytes() : look.usedBytes();
-    if (counted > QUOTA_SHARE_MAX * look.quotaBytes()) {
+    double counted = reading.isEtcd() ? reading.fileBytes() : reading.usedBytes();
+    if (counted > QUOTA_SHARE_MAX * reading.quotaBytes()) {
       findings.problem(
           Fault.QUOTA_NEARLY_FULL,
           "%s uses %s of its quota of %s"
-              .formatted(member.name(), size(counted), size(look.quotaBytes())),
+              .formatted(member.name(), size(counted), size(reading.quotaBytes())),
           "\"quorate ctl usage\" shows what takes the space. Compact"
               + " the history, which deletes old revisions for good,"
-              + (look.isEtcd() ? " and defragment," : "")
+              + (reading.isEtcd() ? " and defragment," : "")
               + " or raise --quota-backend-bytes.");
     }
   }
@@ -123,9 +125,9 @@ record MemberChecks(Up member, Findings findings) {
     return slow >= SLOW_SYNCS_MIN && slow > SLOW_SYNC_SHARE_MAX * all;
   }
 
-  private static double slowSyncs(Look look) {
-    return look.value(SYNCS + "_count")
-        - look.samples(SYNCS + "_bucket").stream()
+  private static double slowSyncs(Reading reading) {
+    return reading.value(SYNCS + "_count")
+        - reading.samples(SYNCS + "_bucket").stream()
             .filter(bucket -> bucket.bound() >= SLOW_SYNC_SECONDS)
             .mapToDouble(Sample::value)
             .min()

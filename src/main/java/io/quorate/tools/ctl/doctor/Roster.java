@@ -2,7 +2,7 @@ package io.quorate.tools.ctl.doctor;
 
 import io.quorate.client.wire.Endpoint;
 import io.quorate.proto.etcd.Member;
-import io.quorate.tools.ctl.doctor.Facts.Visit;
+import io.quorate.tools.ctl.doctor.Facts.Probe;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,19 +17,19 @@ import java.util.stream.Stream;
  * @param down those that have not; without a member list, the endpoints and the peers that are lost
  * @param strangers the endpoints that lead to no member of the list
  */
-record Roster(List<Up> up, List<Down> down, List<Visit> strangers) {
+record Roster(List<Up> up, List<Down> down, List<Probe> strangers) {
   /** A member; without a member list, its name is its id. */
-  record Up(String name, String id, Visit visit) {
-    /** The earlier look, unless a load balancer has led that one to another member. */
-    Look first() {
-      return visit.first().id().equals(visit.last().id()) ? visit.first() : visit.last();
+  record Up(String name, String id, Probe probe) {
+    /** The earlier reading, unless a load balancer has led that one to another member. */
+    Reading first() {
+      return probe.first().id().equals(probe.last().id()) ? probe.first() : probe.last();
     }
 
-    Look last() {
-      return visit.last();
+    Reading last() {
+      return probe.last();
     }
 
-    /** By how much a counter has grown between the looks. */
+    /** By how much a counter has grown between the readings. */
     double growth(String metric) {
       return last().value(metric) - first().value(metric);
     }
@@ -41,22 +41,22 @@ record Roster(List<Up> up, List<Down> down, List<Visit> strangers) {
   static Roster of(Facts facts) {
     Roster roster = new Roster(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     if (facts.members().value().isEmpty()) {
-      roster.addUnlisted(facts.visits());
+      roster.addUnlisted(facts.probes());
       return roster;
     }
     var list = facts.members().value().get();
     List<String> ids = list.getMembersList().stream().map(Roster::id).toList();
-    List<Visit> own = new ArrayList<>();
-    for (Visit visit : facts.visits()) {
+    List<Probe> own = new ArrayList<>();
+    for (Probe probe : facts.probes()) {
       boolean isOwn =
-          visit.last().id().map(ids::contains).orElse(true)
-              && visit.last().status().value().stream()
+          probe.last().id().map(ids::contains).orElse(true)
+              && probe.last().status().value().stream()
                   .allMatch(s -> s.getHeader().getClusterId() == list.getHeader().getClusterId());
-      (isOwn ? own : roster.strangers).add(visit);
+      (isOwn ? own : roster.strangers).add(probe);
     }
     list.getMembersList().stream()
         .sorted(Comparator.comparing(Member::getName).thenComparing(Member::getID))
-        .forEach(member -> roster.add(member, own, facts.visits()));
+        .forEach(member -> roster.add(member, own, facts.probes()));
     return roster;
   }
 
@@ -64,42 +64,42 @@ record Roster(List<Up> up, List<Down> down, List<Visit> strangers) {
     return Long.toHexString(member.getID());
   }
 
-  private void add(Member member, List<Visit> own, List<Visit> all) {
+  private void add(Member member, List<Probe> own, List<Probe> all) {
     String name = member.getName().isEmpty() ? id(member) : member.getName();
     best(id(member), own)
         .ifPresentOrElse(
-            visit -> up.add(new Up(name, id(member), visit)),
+            probe -> up.add(new Up(name, id(member), probe)),
             () -> down.add(new Down(name, id(member), whyDown(member, all))));
   }
 
   /** Prefers an endpoint that has led to this member twice, unlike a load balancer. */
-  private static Optional<Visit> best(String id, List<Visit> visits) {
-    return visits.stream()
-        .filter(visit -> visit.last().id().equals(Optional.of(id)))
+  private static Optional<Probe> best(String id, List<Probe> probes) {
+    return probes.stream()
+        .filter(probe -> probe.last().id().equals(Optional.of(id)))
         .min(
-            Comparator.comparing((Visit visit) -> !visit.first().id().equals(visit.last().id()))
-                .thenComparing(visit -> visit.last().ownScrape().isEmpty()));
+            Comparator.comparing((Probe probe) -> !probe.first().id().equals(probe.last().id()))
+                .thenComparing(probe -> probe.last().ownScrape().isEmpty()));
   }
 
-  private static String whyDown(Member member, List<Visit> visits) {
+  private static String whyDown(Member member, List<Probe> probes) {
     if (member.getClientURLsList().isEmpty()) {
       return "it was added, but has never started";
     }
     List<Endpoint> advertised = member.getClientURLsList().stream().flatMap(Roster::parse).toList();
-    return visits.stream()
-        .filter(visit -> advertised.contains(visit.endpoint()))
+    return probes.stream()
+        .filter(probe -> advertised.contains(probe.endpoint()))
         .map(Roster::whyDown)
         .findFirst()
         .orElse("none of its URLs can be used from here; name it in --endpoints");
   }
 
-  private static String whyDown(Visit visit) {
-    return visit.endpoint()
-        + visit
+  private static String whyDown(Probe probe) {
+    return probe.endpoint()
+        + probe
             .last()
             .id()
             .map(other -> " leads to the member " + other)
-            .orElse(": " + visit.last().status().reason());
+            .orElse(": " + probe.last().status().reason());
   }
 
   static Stream<Endpoint> parse(String url) {
@@ -110,14 +110,14 @@ record Roster(List<Up> up, List<Down> down, List<Visit> strangers) {
     }
   }
 
-  private void addUnlisted(List<Visit> visits) {
-    visits.stream()
-        .flatMap(visit -> visit.last().id().stream())
+  private void addUnlisted(List<Probe> probes) {
+    probes.stream()
+        .flatMap(probe -> probe.last().id().stream())
         .distinct()
-        .forEach(id -> up.add(new Up(id, id, best(id, visits).orElseThrow())));
-    visits.stream()
-        .filter(visit -> visit.last().id().isEmpty())
-        .filter(visit -> !visit.last().isDenied())
+        .forEach(id -> up.add(new Up(id, id, best(id, probes).orElseThrow())));
+    probes.stream()
+        .filter(probe -> probe.last().id().isEmpty())
+        .filter(probe -> !probe.last().isDenied())
         .forEach(v -> down.add(new Down(v.endpoint().toString(), "", v.last().status().reason())));
     if (down.isEmpty()) {
       up.stream()

@@ -6,8 +6,8 @@ import static io.quorate.tools.ctl.doctor.Diagnosis.span;
 import io.quorate.client.wire.Endpoint;
 import io.quorate.tools.ctl.doctor.Facts.Backups;
 import io.quorate.tools.ctl.doctor.Facts.Certificate;
-import io.quorate.tools.ctl.doctor.Facts.Visit;
-import io.quorate.tools.ctl.doctor.Look.Scrape;
+import io.quorate.tools.ctl.doctor.Facts.Probe;
+import io.quorate.tools.ctl.doctor.Reading.Scrape;
 import io.quorate.tools.ctl.doctor.Roster.Up;
 import io.quorate.tools.ctl.output.Cells;
 import io.quorate.tools.ctl.session.MemberMetrics.Sample;
@@ -85,7 +85,7 @@ record SetupChecks(Facts facts, Roster roster, Findings findings) {
   /** etcd shows its arguments in {@code /debug/vars}. */
   private void checkForceFlag(Up member) {
     if (member.last().value("quorate_force_new_cluster") > 0
-        || FORCE_FLAG.matcher(member.visit().pages().getOrDefault(Visit.VARS, "")).find()) {
+        || FORCE_FLAG.matcher(member.probe().pages().getOrDefault(Probe.VARS, "")).find()) {
       findings.problem(
           Fault.FORCE_FLAG_SET,
           member.name() + " runs with --force-new-cluster, so a restart removes all other members",
@@ -211,16 +211,16 @@ record SetupChecks(Facts facts, Roster roster, Findings findings) {
         checkExpiry(which + " of " + member.name(), sample.value());
       }
       if (member.last().samples(EXPIRY).isEmpty()
-          && (member.visit().endpoint().isTls() || peersUseTls())) {
+          && (member.probe().endpoint().isTls() || peersUseTls())) {
         findings.skip("peer and CA certificates", "only those of the TLS handshake are visible");
       }
     }
     // An expired certificate keeps the doctor from reading the metrics.
-    for (Visit visit : facts.visits()) {
-      if (visit.last().samples(EXPIRY).isEmpty()) {
-        for (Certificate shown : visit.certificates()) {
+    for (Probe probe : facts.probes()) {
+      if (probe.last().samples(EXPIRY).isEmpty()) {
+        for (Certificate shown : probe.certificates()) {
           checkExpiry(
-              "certificate " + shown.subject() + " at " + visit.endpoint(),
+              "certificate " + shown.subject() + " at " + probe.endpoint(),
               Duration.between(facts.now(), shown.end()).toMillis() / 1e3);
         }
       }
@@ -256,7 +256,7 @@ record SetupChecks(Facts facts, Roster roster, Findings findings) {
               .flatMap(member -> member.getClientURLsList().stream())
               .flatMap(Roster::parse);
       List<Endpoint> exposed =
-          Stream.concat(advertised, facts.visits().stream().map(Visit::endpoint))
+          Stream.concat(advertised, facts.probes().stream().map(Probe::endpoint))
               .filter(url -> !url.isUnix() && !LOOPBACK.matcher(url.host()).matches())
               .toList();
       Optional<Endpoint> open =
@@ -274,16 +274,17 @@ record SetupChecks(Facts facts, Roster roster, Findings findings) {
 
   private void checkCompaction() {
     for (Up member : roster.up()) {
-      Look look = member.last();
-      double compacted = Math.max(0, look.value("etcd_debugging_mvcc_compact_revision"));
-      double history = look.value("etcd_debugging_mvcc_current_revision") - compacted;
+      Reading reading = member.last();
+      double compacted = Math.max(0, reading.value("etcd_debugging_mvcc_compact_revision"));
+      double history = reading.value("etcd_debugging_mvcc_current_revision") - compacted;
       boolean isOff =
           MemberChecks.tells(member, RETENTION, "compaction settings", findings)
-              ? look.value(RETENTION) + look.value("quorate_auto_compaction_retention_revisions")
+              ? reading.value(RETENTION)
+                          + reading.value("quorate_auto_compaction_retention_revisions")
                       == 0
                   && (compacted == 0 || history > HISTORY_REVISIONS_MAX)
               : compacted == 0 && history > HISTORY_REVISIONS_MAX;
-      boolean isOverdue = compacted == 0 && look.uptimeSeconds() > FIRST_COMPACTION_SECONDS_MAX;
+      boolean isOverdue = compacted == 0 && reading.uptimeSeconds() > FIRST_COMPACTION_SECONDS_MAX;
       if (isOff && !facts.hasApiServer()) {
         findings.advice(
             Fault.COMPACTION_OFF,

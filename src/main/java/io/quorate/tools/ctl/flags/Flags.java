@@ -7,7 +7,7 @@ import io.quorate.base.GoText;
 import io.quorate.base.RawText;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
-import io.quorate.tools.ctl.text.Typed;
+import io.quorate.tools.ctl.text.UserInput;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -175,7 +175,7 @@ public final class Flags {
 
   /** The value of a text, or of any other flag as it was given; refused unless it is UTF-8. */
   public String text(String name) {
-    return Typed.text("--" + name, typed(name));
+    return UserInput.text("--" + name, typed(name));
   }
 
   /** The value of a text that is a key. */
@@ -185,7 +185,7 @@ public final class Flags {
 
   /** The value of a text that is a path; refused if it would name another file. */
   public String file(String name) {
-    return Typed.path("--" + name, typed(name)).toString();
+    return UserInput.path("--" + name, typed(name)).toString();
   }
 
   private String typed(String name) {

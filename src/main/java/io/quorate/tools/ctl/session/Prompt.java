@@ -4,7 +4,7 @@ import io.quorate.base.RawText;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.output.Output;
-import io.quorate.tools.ctl.text.Typed;
+import io.quorate.tools.ctl.text.UserInput;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -69,7 +69,7 @@ public final class Prompt {
     if (line == null) {
       throw CommandException.badArguments("failed to ask password: no input");
     }
-    return Typed.text("the password", line.strip());
+    return UserInput.text("the password", line.strip());
   }
 
   /** Asks twice for the new password of a user. */

@@ -36,7 +36,7 @@ class JournalAppenderTest {
   private Appender<ILoggingEvent> open() throws ConfigException {
     String socket = dir.resolve("journal").toString();
     return LogOutputs.open(
-            LOGGING, new LogOutputs.Surroundings(err, err, dir, socket), new LoggerContext())
+            LOGGING, new LogOutputs.Destinations(err, err, dir, socket), new LoggerContext())
         .get(0);
   }
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.wire.Endpoint;
 import io.quorate.proto.etcd.MemberListResponse;
-import io.quorate.tools.ctl.doctor.Answer.Known;
-import io.quorate.tools.ctl.doctor.Answer.Missing;
 import io.quorate.tools.ctl.doctor.Facts.Backups;
-import io.quorate.tools.ctl.doctor.Facts.Visit;
+import io.quorate.tools.ctl.doctor.Facts.Probe;
+import io.quorate.tools.ctl.doctor.Observation.Known;
+import io.quorate.tools.ctl.doctor.Observation.Missing;
 import io.quorate.tools.ctl.output.Output;
 import io.quorate.tools.ctl.session.MemberMetrics;
 import java.io.ByteArrayOutputStream;
@@ -63,16 +63,16 @@ class DiagnosisTest {
       """;
 
   private final MemberListResponse.Builder members = MemberListResponse.newBuilder();
-  private final List<Visit> visits = new ArrayList<>();
+  private final List<Probe> probes = new ArrayList<>();
   private boolean hasAuth = true;
   private boolean hasApiServer;
   private boolean hasCertificate;
-  private Answer<Instant> backup = new Known<>(NOW);
+  private Observation<Instant> backup = new Known<>(NOW);
 
   DiagnosisTest() {
     for (int id = 1; id <= 3; id++) {
       members.addMembersBuilder().setID(id).setName("m" + id).addClientURLs(url(id));
-      visits.add(visit(id, look(id, ""), look(id, "")));
+      probes.add(probe(id, reading(id, ""), reading(id, "")));
     }
   }
 
@@ -80,12 +80,12 @@ class DiagnosisTest {
     return "http://127.0.0.1:" + id;
   }
 
-  private static Visit visit(int id, Look first, Look last) {
-    return new Visit(Endpoint.parse(url(id)), first, last, Optional.empty(), List.of(), Map.of());
+  private static Probe probe(int id, Reading first, Reading last) {
+    return new Probe(Endpoint.parse(url(id)), first, last, Optional.empty(), List.of(), Map.of());
   }
 
   /** A healthy member with changes such as {@code name 1; 3:name 4}, where 3 is an id. */
-  private static Look look(int id, String changes) {
+  private static Reading reading(int id, String changes) {
     Map<String, String> lines = new LinkedHashMap<>();
     Stream.concat(HEALTHY.lines(), Stream.of(changes.split(";", -1)))
         .map(String::strip)
@@ -95,16 +95,17 @@ class DiagnosisTest {
     lines.put("id", "etcd_server_id{server_id=\"" + id + "\"} 1");
     String page = String.join("\n", lines.values());
     long millis = NOW.toEpochMilli();
-    return new Look(
+    return new Reading(
         new Missing<>("not asked"),
-        new Known<>(new Look.Scrape(page, new MemberMetrics(page), millis - 100, millis + 100, 0)));
+        new Known<>(
+            new Reading.Scrape(page, new MemberMetrics(page), millis - 100, millis + 100, 0)));
   }
 
   private Facts facts() {
     return new Facts(
         NOW,
         new Known<>(members.build()),
-        visits,
+        probes,
         new Known<>(hasAuth),
         hasApiServer,
         hasCertificate,
@@ -141,7 +142,7 @@ class DiagnosisTest {
     for (int id = 1; id <= 3; id++) {
       String both = atBothLooks == null ? "" : atBothLooks;
       String last = both + ";" + (atTheLastLook == null ? "" : atTheLastLook);
-      visits.set(id - 1, visit(id, look(id, both), look(id, last)));
+      probes.set(id - 1, probe(id, reading(id, both), reading(id, last)));
     }
     assertThat(found()).isEqualTo(expected == null ? "" : expected);
   }
@@ -189,16 +190,16 @@ class DiagnosisTest {
   void leavesCompactionToAnApiServer(String changes, String expected) {
     hasApiServer = true;
     for (int id = 1; id <= 3; id++) {
-      Look look = look(id, "quorate_auto_compaction_retention_seconds 0;" + changes);
-      visits.set(id - 1, visit(id, look, look));
+      Reading reading = reading(id, "quorate_auto_compaction_retention_seconds 0;" + changes);
+      probes.set(id - 1, probe(id, reading, reading));
     }
     assertThat(found()).isEqualTo(expected);
   }
 
   @Test
   void doesNotTakeAnotherMemberAtAnAdvertisedUrlForTheRightOne() {
-    visits.set(1, visit(2, look(1, ""), look(1, "")));
-    visits.set(2, visit(3, look(9, ""), look(9, "")));
+    probes.set(1, probe(2, reading(1, ""), reading(1, "")));
+    probes.set(2, probe(3, reading(9, ""), reading(9, "")));
     members.addMembersBuilder().setID(4);
     assertThat(found())
         .contains(
@@ -210,15 +211,15 @@ class DiagnosisTest {
   @Test
   void doesNotCompareTheCountersOfTwoMembersBehindABalancer() {
     String dropped = "quorate_audit_dropped_lines_total ";
-    visits.set(0, visit(1, look(2, dropped + 0), look(1, dropped + 5)));
+    probes.set(0, probe(1, reading(2, dropped + 0), reading(1, dropped + 5)));
     assertThat(found()).startsWith("ADVICE QuorateAuditLinesDropped");
   }
 
   @Test
   void reportsAMemberThatServesNoRead() {
-    Look look = look(1, "");
-    Endpoint endpoint = visits.get(0).endpoint();
-    visits.set(0, new Visit(endpoint, look, look, Optional.of("late"), List.of(), Map.of()));
+    Reading reading = reading(1, "");
+    Endpoint endpoint = probes.get(0).endpoint();
+    probes.set(0, new Probe(endpoint, reading, reading, Optional.of("late"), List.of(), Map.of()));
     assertThat(found())
         .isEqualTo("PROBLEM QuorateMemberLagging: m1 has a leader but serves no read: late");
   }
@@ -241,10 +242,10 @@ class DiagnosisTest {
         "other": ["--secret"]
         }
         """;
-    Visit old = visits.get(0);
-    Map<String, String> pages = Map.of(Visit.VARS, vars);
-    visits.set(
-        0, new Visit(old.endpoint(), old.first(), old.last(), old.readFailure(), List.of(), pages));
+    Probe old = probes.get(0);
+    Map<String, String> pages = Map.of(Probe.VARS, vars);
+    probes.set(
+        0, new Probe(old.endpoint(), old.first(), old.last(), old.readFailure(), List.of(), pages));
     Map<String, String> files = Bundle.entries(facts(), new DoctorText(Diagnosis.of(facts())));
     assertThat(files.toString()).doesNotContainIgnoringCase("secret");
     assertThat(files.get("members.json")).contains("[\"http://host:1\"]");

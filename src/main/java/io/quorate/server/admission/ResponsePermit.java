@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  * a part is read, but not while the client takes it. A response that has begun is never shed.
  * Thread-safe.
  */
-final class Turns {
+final class ResponsePermit {
   /** How much of a response needs no turn. A range is long if its response is larger. */
   static final int FREE_BYTES = 512 * 1024;
 
@@ -25,7 +25,7 @@ final class Turns {
   /**
    * @param flow whom the response belongs to, asked when it has to wait
    */
-  Turns(Gate gate, CallStages stages, Supplier<List<String>> flow) {
+  ResponsePermit(Gate gate, CallStages stages, Supplier<List<String>> flow) {
     this.gate = gate;
     this.stages = stages;
     this.flow = flow;
@@ -37,13 +37,13 @@ final class Turns {
   }
 
   /** Whether the response is that of a long range, as far as it is known. */
-  synchronized boolean areNeeded() {
+  synchronized boolean isNeeded() {
     return sentBytes > FREE_BYTES;
   }
 
-  /** Runs {@code part} when it is its turn, which lasts until {@link #giveBack}. */
+  /** Runs {@code part} when it is its turn, which lasts until {@link #release}. */
   void take(Runnable part) {
-    if (!areNeeded()) {
+    if (!isNeeded()) {
       part.run();
     } else if (gate.pass(1)) {
       begin(part);
@@ -81,7 +81,7 @@ final class Turns {
   }
 
   /** Ends a turn, if there is one. */
-  void giveBack() {
+  void release() {
     synchronized (this) {
       if (!taken) {
         return;
@@ -96,6 +96,6 @@ final class Turns {
     synchronized (this) {
       over = true;
     }
-    giveBack();
+    release();
   }
 }

@@ -3,12 +3,12 @@ package io.quorate.node.integrity;
 import io.quorate.base.Bytes;
 
 /** What a member says of a part of its store, or of its state at an index. */
-public sealed interface Answer {
+public sealed interface DigestReply {
   /** The member knows of no damage, and the part has this {@code digest}. */
-  record Sound(long digest) implements Answer {}
+  record Sound(long digest) implements DigestReply {}
 
   /** The member has a finding, in this part or in another one. */
-  record Damaged() implements Answer {}
+  record Damaged() implements DigestReply {}
 
   /** The encoding for other members. */
   default Bytes encode() {
@@ -16,7 +16,7 @@ public sealed interface Answer {
   }
 
   /** Decodes what {@link #encode} has encoded. */
-  static Answer decode(Bytes bytes) {
+  static DigestReply decode(Bytes bytes) {
     return bytes.isEmpty() ? new Damaged() : new Sound(bytes.longAt(0));
   }
 }

@@ -4,9 +4,9 @@ import com.google.protobuf.Message;
 import io.quorate.base.EtcdError.Code;
 
 /** What a server answers to a {@link Call}. */
-public sealed interface Answer {
+public sealed interface CallResult {
   /** The call succeeded. */
-  record Response(Message message) implements Answer {
+  record Response(Message message) implements CallResult {
     @Override
     public String toString() {
       return "{ " + MessageText.of(message) + " }";
@@ -14,7 +14,7 @@ public sealed interface Answer {
   }
 
   /** The call was refused, and had no effect. */
-  record Refusal(Code code, String text) implements Answer {
+  record Refusal(Code code, String text) implements CallResult {
     @Override
     public String toString() {
       return code + ": " + text;

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * or a link that the member itself needs. Connections take turns, and nothing begins for a call
  * that has ended. Thread-safe.
  */
-public final class CallTurns {
+public final class CallQueue {
   /** One runs, and the next one is ready. */
   static final int RUNNING_MAX = 2;
 
@@ -29,7 +29,7 @@ public final class CallTurns {
   /**
    * @param threads begin the work
    */
-  public CallTurns(Executor threads) {
+  public CallQueue(Executor threads) {
     turns = new FairExecutor(threads, RUNNING_MAX);
   }
 

@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
       "idle connections and watches. Then checks that all of these still work.",
       ""
     })
-final class RestScenario extends Scenario {
+final class IdleScenario extends Scenario {
   private static final int COUNT_MAX = 100_000_000;
   private static final int CONNECTIONS_MAX = 50_000;
   private static final int SECONDS_MAX = 3_600;
@@ -70,7 +70,7 @@ final class RestScenario extends Scenario {
       description = "duration of the rest; default: ${DEFAULT-VALUE}")
   private int seconds = 120;
 
-  RestScenario() {
+  IdleScenario() {
     super(1);
   }
 
@@ -91,56 +91,58 @@ final class RestScenario extends Scenario {
   }
 
   @Override
-  void run(MeasuredCluster cluster, Sheet sheet) throws IOException {
-    sheet.put("anonymous memory after the start, MiB", cluster.anonymousMebibytes());
+  void run(MeasuredCluster cluster, Collector collector) throws IOException {
+    collector.put("anonymous memory after the start, MiB", cluster.anonymousMebibytes());
     List<ChannelSettings> members = cluster.clientSettings();
     if (puts > 0) {
       try (Connections writers = new Connections(members, WRITER_CONNECTIONS)) {
-        sheet.time("write", () -> Loads.randomPuts().run(writers, WRITERS, puts, sheet));
+        collector.time("write", () -> Loads.randomPuts().run(writers, WRITERS, puts, collector));
       }
     }
     int streams = (watches + WATCHES_PER_STREAM - 1) / WATCHES_PER_STREAM;
     List<Watcher> watchers = new ArrayList<>();
     try (Connections idle = new Connections(members, connections);
         Connections watching = new Connections(members, Math.min(streams, WATCH_CONNECTIONS_MAX))) {
-      sheet.begin("connect");
-      readOnAll(idle, sheet);
+      collector.begin("connect");
+      readOnAll(idle, collector);
       for (int i = 0; i < streams; i++) {
         int first = i * WATCHES_PER_STREAM;
         watchers.add(new Watcher(first, Math.min(watches, first + WATCHES_PER_STREAM)));
         GrpcChannel channel = watching.of(i).channel();
         channel.open(channel.stream(RpcMethods.WATCH, watchers.get(i)));
       }
-      sheet.begin("create the watches");
-      awaitAll(watchers.stream().map(each -> each.created), sheet);
-      rest(cluster, sheet);
-      sheet.begin("check the clients");
-      readOnAll(idle, sheet);
+      collector.begin("create the watches");
+      awaitAll(watchers.stream().map(each -> each.created), collector);
+      rest(cluster, collector);
+      collector.begin("check the clients");
+      readOnAll(idle, collector);
       if (streams > 0) {
         PutRequest put = PutRequest.newBuilder().setKey(SHARED).build();
-        sheet.call(watching.of(0).channel(), RpcMethods.PUT, put);
-        awaitAll(watchers.stream().map(each -> each.notified), sheet);
+        collector.call(watching.of(0).channel(), RpcMethods.PUT, put);
+        awaitAll(watchers.stream().map(each -> each.notified), collector);
       }
     }
   }
 
-  private void rest(MeasuredCluster cluster, Sheet sheet) throws IOException {
-    sheet.begin("rest");
+  private void rest(MeasuredCluster cluster, Collector collector) throws IOException {
+    collector.begin("rest");
     int measured = Math.min(seconds, MEASURED_SECONDS_MAX);
     sleep(Duration.ofSeconds(seconds - measured));
     double cpu = cluster.cpuSeconds();
     sleep(Duration.ofSeconds(measured));
-    sheet.put("CPU at rest, % of a core", (cluster.cpuSeconds() - cpu) * 100 / measured);
-    sheet.put("anonymous memory at rest, MiB", cluster.anonymousMebibytes());
+    collector.put("CPU at rest, % of a core", (cluster.cpuSeconds() - cpu) * 100 / measured);
+    collector.put("anonymous memory at rest, MiB", cluster.anonymousMebibytes());
   }
 
-  private static void readOnAll(Connections all, Sheet sheet) throws IOException {
-    awaitAll(IntStream.range(0, all.count()).mapToObj(i -> Loads.read(all.of(i).channel())), sheet);
+  private static void readOnAll(Connections all, Collector collector) throws IOException {
+    awaitAll(
+        IntStream.range(0, all.count()).mapToObj(i -> Loads.read(all.of(i).channel())), collector);
   }
 
-  private static void awaitAll(Stream<CompletionStage<?>> all, Sheet sheet) throws IOException {
+  private static void awaitAll(Stream<CompletionStage<?>> all, Collector collector)
+      throws IOException {
     for (CompletionStage<?> each : all.toList()) {
-      Load.await(each, sheet);
+      Load.await(each, collector);
     }
   }
 

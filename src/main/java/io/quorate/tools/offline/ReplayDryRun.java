@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param line the result, in one line
  * @param failed whether an entry could not be applied
  */
-record ReplayTrial(String line, boolean failed) {
+record ReplayDryRun(String line, boolean failed) {
   /** The folder of the copies, in that of the store. */
   private static final String FOLDER = "trial";
 
@@ -25,7 +25,7 @@ record ReplayTrial(String line, boolean failed) {
   private static final long SPARE_BYTES = 256L << 20;
 
   /** Runs the trial for {@code files}, whose log and store are intact. Blocks. */
-  static ReplayTrial of(MemberFiles files) throws IOException, DataDirException {
+  static ReplayDryRun of(MemberFiles files) throws IOException, DataDirException {
     Path trial = files.store().resolve(FOLDER);
     FileTrees.delete(trial);
     List<Path> segments;
@@ -35,7 +35,8 @@ record ReplayTrial(String line, boolean failed) {
     long bytes = SPARE_BYTES + Files.size(files.storeFile());
     bytes += segments.stream().mapToLong(segment -> segment.toFile().length()).sum();
     if (files.store().toFile().getUsableSpace() < bytes) {
-      return new ReplayTrial("replay: skipped, since a copy needs " + bytes + " free bytes", false);
+      return new ReplayDryRun(
+          "replay: skipped, since a copy needs " + bytes + " free bytes", false);
     }
     try {
       Path log = Files.createDirectories(trial.resolve("journal"));
@@ -49,13 +50,13 @@ record ReplayTrial(String line, boolean failed) {
     }
   }
 
-  private static ReplayTrial replay(Path dir, Path log) throws IOException {
+  private static ReplayDryRun replay(Path dir, Path log) throws IOException {
     try (StoppedStore store = StoppedStore.open(dir)) {
       try {
         store.catchUp(log);
-        return new ReplayTrial("replay: entries up to " + store.appliedIndex() + " apply", false);
+        return new ReplayDryRun("replay: entries up to " + store.appliedIndex() + " apply", false);
       } catch (RuntimeException | OutOfMemoryError e) {
-        return new ReplayTrial("applying entry " + store.applyingIndex() + " fails: " + e, true);
+        return new ReplayDryRun("applying entry " + store.applyingIndex() + " fails: " + e, true);
       }
     }
   }

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
  * How members and clients open TCP connections. The addresses of a host are tried one after the
  * other, without waiting for the end of an attempt, and the first that accepts wins (RFC 8305).
  */
-public final class Dialling {
+public final class DialPolicy {
   /** How long an address may stay silent until the next one is tried as well, as in Go. */
   public static final Duration NEXT_ADDRESS_AFTER = Duration.ofMillis(300);
 
@@ -22,7 +22,7 @@ public final class Dialling {
   /** The pause between unanswered keep-alives, as in Go. */
   public static final int KEEP_ALIVE_INTERVAL_SECONDS = 15;
 
-  private Dialling() {}
+  private DialPolicy() {}
 
   /**
    * The addresses in the order to try them. The families take turns, since a firewall or a missing

@@ -14,15 +14,15 @@ import java.util.List;
  * @param file the damaged segment
  * @param offset the end of its part that is kept, in bytes; 0 removes the segment
  */
-public record LogCut(Path file, long offset) {
+public record LogTruncation(Path file, long offset) {
   /** The cut at the place that {@code damage} names. */
-  public static LogCut at(CorruptJournalException damage) {
-    return new LogCut(damage.file(), damage.offset());
+  public static LogTruncation at(CorruptJournalException damage) {
+    return new LogTruncation(damage.file(), damage.offset());
   }
 
   /** The cut that removes the log in {@code directory}, which is not empty. */
-  public static LogCut whole(Path directory) throws IOException {
-    return new LogCut(JournalDisk.REAL.list(directory, Segment.SUFFIX).get(0), 0);
+  public static LogTruncation whole(Path directory) throws IOException {
+    return new LogTruncation(JournalDisk.REAL.list(directory, Segment.SUFFIX).get(0), 0);
   }
 
   /** Whether {@code path} of the same directory is gone after the cut. */

@@ -9,14 +9,14 @@ import java.util.PriorityQueue;
  * The first rows of a range in the order that it asks for. It holds no more rows than the limit,
  * however many it is offered. Rows that the order does not tell apart are in key order.
  */
-final class BestPairs {
+final class TopRows {
   private final Comparator<RevisionRow> order;
   private final long limit;
   private final PairMeter meter;
   private final PriorityQueue<RevisionRow> worstFirst;
   private boolean cut;
 
-  BestPairs(KvOp.Range range, PairMeter meter) {
+  TopRows(KvOp.Range range, PairMeter meter) {
     this.order = Comparator.comparing(RevisionRow::kv, order(range.sort()));
     this.limit = range.limit() > 0 ? range.limit() : Long.MAX_VALUE;
     this.meter = meter;

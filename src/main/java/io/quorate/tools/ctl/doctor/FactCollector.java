@@ -18,12 +18,12 @@ import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.etcd.StatusResponse;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
-import io.quorate.tools.ctl.doctor.Answer.Denied;
-import io.quorate.tools.ctl.doctor.Answer.Known;
-import io.quorate.tools.ctl.doctor.Answer.Missing;
 import io.quorate.tools.ctl.doctor.Facts.Certificate;
-import io.quorate.tools.ctl.doctor.Facts.Visit;
-import io.quorate.tools.ctl.doctor.Look.Scrape;
+import io.quorate.tools.ctl.doctor.Facts.Probe;
+import io.quorate.tools.ctl.doctor.Observation.Denied;
+import io.quorate.tools.ctl.doctor.Observation.Known;
+import io.quorate.tools.ctl.doctor.Observation.Missing;
+import io.quorate.tools.ctl.doctor.Reading.Scrape;
 import io.quorate.tools.ctl.output.Cells;
 import io.quorate.tools.ctl.session.Connector.Target;
 import io.quorate.tools.ctl.session.MemberMetrics;
@@ -52,7 +52,7 @@ import java.util.function.Function;
  * after a pause all that have responded. The questions of a round are asked at once, and each ends
  * with the command's time-out. Not thread-safe.
  */
-final class Examiner implements AutoCloseable {
+final class FactCollector implements AutoCloseable {
   private static final int ENDPOINTS_MAX = 64;
 
   /** The read of {@code endpoint health}. */
@@ -76,15 +76,15 @@ final class Examiner implements AutoCloseable {
   private final Target target;
   private final Map<Endpoint, Line> lines = new LinkedHashMap<>();
 
-  /** The connection to an endpoint, and the questions of the first look. */
+  /** The connection to an endpoint, and the questions of the first reading. */
   private record Line(
       Endpoint endpoint,
       GrpcChannel channel,
-      CompletableFuture<Look> first,
-      CompletableFuture<Answer<MemberListResponse>> members,
-      CompletableFuture<Answer<List<Certificate>>> certificates) {}
+      CompletableFuture<Reading> first,
+      CompletableFuture<Observation<MemberListResponse>> members,
+      CompletableFuture<Observation<List<Certificate>>> certificates) {}
 
-  Examiner(Target target) {
+  FactCollector(Target target) {
     this.target = target;
   }
 
@@ -95,24 +95,24 @@ final class Examiner implements AutoCloseable {
    */
   Facts examine(Duration window, Function<Optional<Long>, Optional<Facts.Backups>> backups) {
     target.settings().endpoints().forEach(this::open);
-    Answer<MemberListResponse> members = members();
+    Observation<MemberListResponse> members = members();
     members.value().stream()
         .flatMap(list -> list.getMembersList().stream())
         .flatMap(member -> member.getClientURLsList().stream())
         .flatMap(url -> target.usable(url).stream())
         .forEach(this::open);
-    List<Line> responding = lines.values().stream().filter(Examiner::responds).toList();
+    List<Line> responding = lines.values().stream().filter(FactCollector::responds).toList();
     if (!responding.isEmpty()) {
       pause(window);
     }
-    CompletableFuture<Answer<Boolean>> hasAuth = hasAuth(responding);
+    CompletableFuture<Observation<Boolean>> hasAuth = hasAuth(responding);
     CompletableFuture<Boolean> hasApiServer = hasApiServer(responding);
-    List<CompletableFuture<Visit>> visits = lines.values().stream().map(this::visit).toList();
-    List<Visit> visited = visits.stream().map(CompletableFuture::join).toList();
+    List<CompletableFuture<Probe>> probes = lines.values().stream().map(this::probe).toList();
+    List<Probe> probed = probes.stream().map(CompletableFuture::join).toList();
     return new Facts(
         Instant.now(),
         members,
-        visited,
+        probed,
         hasAuth.join(),
         hasApiServer.join(),
         target.tls().identity().isPresent(),
@@ -147,12 +147,13 @@ final class Examiner implements AutoCloseable {
       channel.useToken(target.token());
     }
     var members = call(channel, RpcMethods.MEMBER_LIST, MemberListRequest.getDefaultInstance());
-    CompletableFuture<Look> first = look(endpoint, channel, Optional.empty());
+    CompletableFuture<Reading> first = reading(endpoint, channel, Optional.empty());
     // A mere learner and a member without a status have no list; the call would only be retried.
     var unused =
         first.thenAccept(
-            look -> {
-              if (look.status().value().isEmpty() || (look.isLearner() && !look.isReplica())) {
+            reading -> {
+              if (reading.status().value().isEmpty()
+                  || (reading.isLearner() && !reading.isReplica())) {
                 members.complete(new Missing<>("it has no member list"));
               }
             });
@@ -170,7 +171,7 @@ final class Examiner implements AutoCloseable {
   }
 
   /** The list of the first endpoint that has a leader, since that of another may be outdated. */
-  private Answer<MemberListResponse> members() {
+  private Observation<MemberListResponse> members() {
     return lines.values().stream()
         .filter(line -> line.members().join().value().isPresent())
         .min(Comparator.comparing(line -> !line.first().join().hasLeader()))
@@ -178,16 +179,16 @@ final class Examiner implements AutoCloseable {
         .orElse(new Missing<>("no endpoint has returned it"));
   }
 
-  /** Looks at an endpoint. A status that was not available at an earlier look is not awaited. */
-  private CompletableFuture<Look> look(
-      Endpoint endpoint, GrpcChannel channel, Optional<Look> earlier) {
-    CompletableFuture<Answer<StatusResponse>> status =
+  /** Reads an endpoint. A status that was not available at an earlier reading is not awaited. */
+  private CompletableFuture<Reading> reading(
+      Endpoint endpoint, GrpcChannel channel, Optional<Reading> earlier) {
+    CompletableFuture<Observation<StatusResponse>> status =
         earlier
-            .map(Look::status)
+            .map(Reading::status)
             .filter(before -> before.value().isEmpty())
             .map(CompletableFuture::completedFuture)
             .orElseGet(() -> call(channel, RpcMethods.STATUS, StatusRequest.getDefaultInstance()));
-    CompletableFuture<Answer<Scrape>> scrape =
+    CompletableFuture<Observation<Scrape>> scrape =
         answer(
             inThread(() -> scrape(endpoint)),
             failure -> {
@@ -197,7 +198,7 @@ final class Examiner implements AutoCloseable {
               }
               return reason(failure);
             });
-    return status.thenCombine(scrape, Look::new);
+    return status.thenCombine(scrape, Reading::new);
   }
 
   private Scrape scrape(Endpoint endpoint) throws IOException {
@@ -208,17 +209,17 @@ final class Examiner implements AutoCloseable {
         page.text(), new MemberMetrics(page.text()), sent, received, page.dateMillis());
   }
 
-  private CompletableFuture<Visit> visit(Line line) {
-    Look first = line.first().join();
+  private CompletableFuture<Probe> probe(Line line) {
+    Reading first = line.first().join();
     List<Certificate> certificates = line.certificates().join().value().orElse(List.of());
     if (!responds(line)) {
       return CompletableFuture.completedFuture(
-          new Visit(line.endpoint(), first, first, Optional.empty(), certificates, Map.of()));
+          new Probe(line.endpoint(), first, first, Optional.empty(), certificates, Map.of()));
     }
-    CompletableFuture<Look> last = look(line.endpoint(), line.channel(), Optional.of(first));
+    CompletableFuture<Reading> last = reading(line.endpoint(), line.channel(), Optional.of(first));
     CompletableFuture<Optional<String>> read = readFailure(line, first);
-    Map<String, CompletableFuture<Answer<String>>> asked = new LinkedHashMap<>();
-    for (String path : List.of(Visit.FLEET, Visit.VARS)) {
+    Map<String, CompletableFuture<Observation<String>>> asked = new LinkedHashMap<>();
+    for (String path : List.of(Probe.FLEET, Probe.VARS)) {
       var page = inThread(() -> MemberPage.read(target.tls(), line.endpoint(), path));
       asked.put(path, answer(page, this::reason));
     }
@@ -229,22 +230,23 @@ final class Examiner implements AutoCloseable {
             done -> {
               Map<String, String> pages = new LinkedHashMap<>();
               asked.forEach((path, page) -> page.join().value().ifPresent(t -> pages.put(path, t)));
-              return new Visit(
+              return new Probe(
                   line.endpoint(), first, last.join(), read.join(), certificates, pages);
             });
   }
 
   /** A member checks the permission only after the leader has confirmed the read. */
-  private CompletableFuture<Optional<String>> readFailure(Line line, Look first) {
+  private CompletableFuture<Optional<String>> readFailure(Line line, Reading first) {
     if (!serves(first)) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     return call(line.channel(), RpcMethods.RANGE, READ)
-        .thenApply(read -> Optional.of(read).filter(Missing.class::isInstance).map(Answer::reason));
+        .thenApply(
+            read -> Optional.of(read).filter(Missing.class::isInstance).map(Observation::reason));
   }
 
-  private static boolean serves(Look look) {
-    return look.hasLeader() && !look.isLearner() && !look.isQuarantined();
+  private static boolean serves(Reading reading) {
+    return reading.hasLeader() && !reading.isLearner() && !reading.isQuarantined();
   }
 
   private CompletableFuture<Boolean> hasApiServer(List<Line> responding) {
@@ -264,7 +266,7 @@ final class Examiner implements AutoCloseable {
   }
 
   /** Asks only one member, since etcd writes this question to its log. */
-  private CompletableFuture<Answer<Boolean>> hasAuth(List<Line> responding) {
+  private CompletableFuture<Observation<Boolean>> hasAuth(List<Line> responding) {
     if (lines.values().stream().anyMatch(l -> l.first().join().status() instanceof Denied<?>)) {
       return CompletableFuture.completedFuture(new Known<>(true));
     }
@@ -284,7 +286,7 @@ final class Examiner implements AutoCloseable {
                     : new Known<>(status.value().map(known -> known.getEnabled()).orElse(true)));
   }
 
-  private <Q extends MessageLite, A extends MessageLite> CompletableFuture<Answer<A>> call(
+  private <Q extends MessageLite, A extends MessageLite> CompletableFuture<Observation<A>> call(
       GrpcChannel channel, RpcMethod<Q, A> method, Q request) {
     return answer(
         channel.call(method.with(Idempotency.ANY_ENDPOINT), request, response -> response),
@@ -314,9 +316,9 @@ final class Examiner implements AutoCloseable {
   }
 
   /** Ends a question with the time-out, and never fails. */
-  private <T> CompletableFuture<Answer<T>> answer(
+  private <T> CompletableFuture<Observation<T>> answer(
       CompletableFuture<T> question, Function<Throwable, String> reason) {
-    CompletableFuture<Answer<T>> answer = new CompletableFuture<>();
+    CompletableFuture<Observation<T>> answer = new CompletableFuture<>();
     var unused =
         question
             .orTimeout(timeout().toMillis(), TimeUnit.MILLISECONDS)

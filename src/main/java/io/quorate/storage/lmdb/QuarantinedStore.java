@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * its place. That folder has the layout of a store. Only names change, and each method can be
  * repeated after a crash. The store must not be open. Blocks.
  */
-public final class KeptStore {
+public final class QuarantinedStore {
   private static final String KEPT = "quarantined";
 
   /** The folder while generations move into it, or out of it. */
@@ -22,7 +22,7 @@ public final class KeptStore {
   /** The last store that was replaced. */
   private static final String ASIDE = "damaged";
 
-  private KeptStore() {}
+  private QuarantinedStore() {}
 
   /** Whether a store is kept in {@code dir}. */
   public static boolean isKept(Path dir) {

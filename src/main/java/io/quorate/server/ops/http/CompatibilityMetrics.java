@@ -10,7 +10,7 @@ import java.util.List;
  * The metrics of etcd's internals and of Go that dashboards and agents ask for. They show the JVM's
  * counterpart where there is one, and are constant otherwise.
  */
-final class StandInMetrics implements MetricsSource {
+final class CompatibilityMetrics implements MetricsSource {
   private static final String CONSTANT = "A constant, for dashboards and agents of etcd.";
   private static final Histogram DURATIONS = Histogram.exponential(0.001, 14);
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of items
  */
-final class Items<T> implements Subscriber<T> {
+final class BlockingSubscriber<T> implements Subscriber<T> {
   private final BlockingQueue<Optional<T>> waiting = new LinkedBlockingQueue<>();
   private @Nullable Subscription subscription;
   private volatile @Nullable Throwable failure;

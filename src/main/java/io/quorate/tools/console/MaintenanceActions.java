@@ -15,13 +15,13 @@ import java.time.Duration;
  * The maintenance of the cluster. A call to one member follows a new sample, which confirms who is
  * at the endpoint, and precedes another, so that the page shows the effect at once.
  */
-final class Upkeep {
+final class MaintenanceActions {
   /** Longer than a member waits for a transfer of leadership. */
   private static final Duration TRANSFER_MAX = Duration.ofSeconds(20);
 
   private final Monitor monitor;
 
-  Upkeep(Monitor monitor) {
+  MaintenanceActions(Monitor monitor) {
     this.monitor = monitor;
   }
 

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * An endpoint at one moment. Either source may be missing: a Unix socket has no metrics, and the
  * status needs a login, which needs a majority. An unknown number is NaN.
  */
-record Look(Answer<StatusResponse> status, Answer<Scrape> scrape) {
+record Reading(Observation<StatusResponse> status, Observation<Scrape> scrape) {
   private static final MemberMetrics NONE = new MemberMetrics("");
 
   /** How a channel says that a server has rejected the client's certificate, or wants one. */
@@ -62,7 +62,7 @@ record Look(Answer<StatusResponse> status, Answer<Scrape> scrape) {
 
   /** Whether the member runs, but rejects the doctor's login or certificate. */
   boolean isDenied() {
-    return status instanceof Answer.Denied<?> || REJECTED.matcher(status.reason()).find();
+    return status instanceof Observation.Denied<?> || REJECTED.matcher(status.reason()).find();
   }
 
   boolean hasLeader() {

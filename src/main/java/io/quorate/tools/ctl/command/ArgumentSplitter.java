@@ -11,11 +11,11 @@ import java.util.regex.Pattern;
  * Splits a line of {@code txn} or {@code watch -i} into arguments. Those with blanks stand in
  * single quotes, or in double quotes with Go's escapes.
  */
-final class Words {
+final class ArgumentSplitter {
   private static final Pattern WORD =
       Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*\"|'[^']*'|[^'\"\\s]\\S*[^'\"\\s]?");
 
-  private Words() {}
+  private ArgumentSplitter() {}
 
   static List<String> of(String line) {
     return WORD.matcher(line).results().map(found -> plain(found.group())).toList();

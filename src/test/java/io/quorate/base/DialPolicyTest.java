@@ -7,9 +7,9 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class DiallingTest {
+class DialPolicyTest {
   private static List<String> order(List<String> addresses) {
-    return Dialling.order(addresses, address -> address.startsWith("6"));
+    return DialPolicy.order(addresses, address -> address.startsWith("6"));
   }
 
   @Test
@@ -23,6 +23,6 @@ class DiallingTest {
   void manyAddressesOfOneFamilyDoNotDisplaceTheOther() {
     List<String> many = new ArrayList<>(Collections.nCopies(100, "4"));
     many.add("6");
-    assertThat(order(many)).hasSize(Dialling.ADDRESSES_MAX).contains("6");
+    assertThat(order(many)).hasSize(DialPolicy.ADDRESSES_MAX).contains("6");
   }
 }

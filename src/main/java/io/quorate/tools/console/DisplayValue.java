@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A value as the page may see it. */
-final class Shown {
+final class DisplayValue {
   private static final int TEXT_CHARS_MAX = 256 * 1024;
   private static final int PREVIEW_CHARS_MAX = 200;
 
@@ -25,7 +25,7 @@ final class Shown {
   private final Decoded natural;
   private final boolean isSecret;
 
-  Shown(ByteString key, ByteString value) {
+  DisplayValue(ByteString key, ByteString value) {
     this.value = Bytes.wrap(value.toByteArray());
     this.natural = Values.decode(this.value);
     this.isSecret = natural.isSecret() || SECRET_KEY.matcher(key.toString(ISO_8859_1)).find();
@@ -90,7 +90,7 @@ final class Shown {
             .text("kind", natural.description())
             .flag("secret", isSecret)
             .flag("hidden", isHidden(request))
-            .labels("formats", formats.map(Shown::name).toList())
+            .labels("formats", formats.map(DisplayValue::name).toList())
             .flag("editable", isEditable());
     if (isHidden(request)) {
       return json;

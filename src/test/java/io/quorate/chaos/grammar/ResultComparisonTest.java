@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What the comparison tolerates hides nothing else. */
-class AnswersTest {
+class ResultComparisonTest {
   private static final RangeRequest BY_VERSION =
       RangeRequest.newBuilder().setSortTarget(RangeRequest.SortTarget.VERSION).build();
 
@@ -22,12 +22,13 @@ class AnswersTest {
         .build();
   }
 
-  private static Answer range(long count, boolean more, KeyValue... kvs) {
-    return new Answer.Response(
+  private static CallResult range(long count, boolean more, KeyValue... kvs) {
+    return new CallResult.Response(
         RangeResponse.newBuilder().setCount(count).setMore(more).addAllKvs(List.of(kvs)).build());
   }
 
-  private static boolean match(Answers answers, RangeRequest request, Answer one, Answer other) {
+  private static boolean match(
+      ResultComparison answers, RangeRequest request, CallResult one, CallResult other) {
     return answers.match(new Call(Call.Method.RANGE, request), List.of(one), other);
   }
 
@@ -36,7 +37,7 @@ class AnswersTest {
     KeyValue a = pair("a", 1, 0);
     KeyValue b = pair("b", 1, 0);
     KeyValue c = pair("c", 2, 0);
-    Answers exact = Answers.EXACT;
+    ResultComparison exact = ResultComparison.EXACT;
     assertThat(match(exact, BY_VERSION, range(13, false, a, b, c), range(13, false, b, a, c)))
         .isTrue();
     assertThat(match(exact, BY_VERSION, range(12, false, a, b, c), range(12, false, b, a, c)))
@@ -51,10 +52,11 @@ class AnswersTest {
   @Test
   void onlyEtcdMayLeaveOutTheLeaseAndOnlyWithKeysOnly() {
     RangeRequest keysOnly = RangeRequest.newBuilder().setKeysOnly(true).build();
-    Answer with = range(1, false, pair("a", 1, 7));
-    Answer without = range(1, false, pair("a", 1, 0));
-    assertThat(match(Answers.OF_ETCD, keysOnly, with, without)).isTrue();
-    assertThat(match(Answers.EXACT, keysOnly, with, without)).isFalse();
-    assertThat(match(Answers.OF_ETCD, RangeRequest.getDefaultInstance(), with, without)).isFalse();
+    CallResult with = range(1, false, pair("a", 1, 7));
+    CallResult without = range(1, false, pair("a", 1, 0));
+    assertThat(match(ResultComparison.OF_ETCD, keysOnly, with, without)).isTrue();
+    assertThat(match(ResultComparison.EXACT, keysOnly, with, without)).isFalse();
+    assertThat(match(ResultComparison.OF_ETCD, RangeRequest.getDefaultInstance(), with, without))
+        .isFalse();
   }
 }

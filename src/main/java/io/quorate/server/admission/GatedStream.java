@@ -6,38 +6,38 @@ import io.quorate.net.grpc.FramedMessage;
 import io.quorate.net.grpc.ResponseStream;
 
 /** A response whose sender waits for its turn, once the client has taken the previous part. */
-final class TurnStream extends ForwardingStream {
-  private final Turns turns;
+final class GatedStream extends ForwardingStream {
+  private final ResponsePermit permit;
 
-  TurnStream(ResponseStream out, Turns turns) {
+  GatedStream(ResponseStream out, ResponsePermit permit) {
     super(out);
-    this.turns = turns;
+    this.permit = permit;
   }
 
   @Override
   public boolean offer(FramedMessage message) {
     boolean accepted = super.offer(message);
     if (accepted) {
-      turns.sent(message.length());
+      permit.sent(message.length());
     }
     return accepted;
   }
 
   @Override
   public void onWritable(Runnable action) {
-    turns.giveBack();
-    super.onWritable(() -> turns.take(action));
+    permit.release();
+    super.onWritable(() -> permit.take(action));
   }
 
   @Override
   public void onWritable(long bytesLow, Runnable action) {
-    turns.giveBack();
-    super.onWritable(bytesLow, () -> turns.take(action));
+    permit.release();
+    super.onWritable(bytesLow, () -> permit.take(action));
   }
 
   @Override
   public void close(Code code, String text) {
     super.close(code, text);
-    turns.end();
+    permit.end();
   }
 }

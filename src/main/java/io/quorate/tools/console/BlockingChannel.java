@@ -21,13 +21,13 @@ import java.util.concurrent.TimeoutException;
  * @param timeout the time-out of a call
  * @param givesUp whether a read ends early if the channel has no member that serves
  */
-record Link(GrpcChannel channel, Duration timeout, boolean givesUp) {
+record BlockingChannel(GrpcChannel channel, Duration timeout, boolean givesUp) {
   /** A member without a leader does not serve, and yet reports its status within this time. */
   private static final long PATIENCE_MILLIS = 1_000;
 
   /** Returns a copy with another time-out, which that of the channel limits. */
-  Link within(Duration other) {
-    return new Link(channel, other, givesUp);
+  BlockingChannel within(Duration other) {
+    return new BlockingChannel(channel, other, givesUp);
   }
 
   <Q extends MessageLite, A extends MessageLite> A call(RpcMethod<Q, A> method, Q request) {

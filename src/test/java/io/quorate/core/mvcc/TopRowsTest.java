@@ -6,7 +6,7 @@ import io.quorate.base.Bytes;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-class BestPairsTest {
+class TopRowsTest {
   private static RevisionRow row(long revision) {
     Bytes key = Bytes.ofLong(revision);
     return new RevisionRow(new MvccKeyValue(key, revision, revision, 1, key, 0), 0, null);
@@ -17,8 +17,8 @@ class BestPairsTest {
     KvOp.Sort newestFirst = new KvOp.Sort(KvOp.SortOrder.DESCEND, KvOp.SortTarget.MOD);
     KeyRange all = new KeyRange(Bytes.EMPTY, null);
     AtomicLong held = new AtomicLong();
-    BestPairs best =
-        new BestPairs(
+    TopRows best =
+        new TopRows(
             new KvOp.Range(all, 2, 0, newestFirst, false, false, KvOp.RevisionBounds.NONE),
             held::addAndGet);
     for (long revision = 1; revision <= 100; revision++) {

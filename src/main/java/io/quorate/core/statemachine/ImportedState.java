@@ -11,7 +11,7 @@ import io.quorate.core.mvcc.SystemTable;
  * The replicated state besides the keys, as it comes from the store of another program. {@link
  * #toMemtable} has its rows. Used by one thread.
  */
-public final class ForeignState {
+public final class ImportedState {
   private final KvStore store =
       new KvStore(KvStore.FIRST_REVISION, KvStore.NEVER_COMPACTED, /* diskBytes= */ 0);
   private final LeaseTable leases = new LeaseTable(store, 0);

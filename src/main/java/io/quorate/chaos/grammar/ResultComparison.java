@@ -24,7 +24,7 @@ import java.util.List;
  * except for what the API leaves open: the ids and the term in the header, the time that a lease
  * has left, the order of leases and of their keys, and the order of pairs that a sort finds equal.
  */
-public enum Answers {
+public enum ResultComparison {
   /** For Quorate. */
   EXACT,
   /** For etcd, whose ranges with {@code keys_only} lack the lease. */
@@ -37,13 +37,13 @@ public enum Answers {
   private static final int CONTEXT_CHARS_MAX = 200;
 
   /** Whether {@code actual} is one of the {@code allowed} answers to {@code call}. */
-  public boolean match(Call call, List<Answer> allowed, Answer actual) {
-    Answer canonical = canonical(call, actual);
+  public boolean match(Call call, List<CallResult> allowed, CallResult actual) {
+    CallResult canonical = canonical(call, actual);
     return allowed.stream().anyMatch(each -> canonical(call, each).equals(canonical));
   }
 
   /** The call, and the part in which {@code actual} differs from the first allowed answer. */
-  public String describeDifference(Call call, List<Answer> allowed, Answer actual) {
+  public String describeDifference(Call call, List<CallResult> allowed, CallResult actual) {
     String expected = canonical(call, allowed.get(0)).toString();
     String got = canonical(call, actual).toString();
     int differsAt = Arrays.mismatch(expected.toCharArray(), got.toCharArray());
@@ -58,12 +58,12 @@ public enum Answers {
   }
 
   /** {@code answer} without what is not compared. */
-  private Answer canonical(Call call, Answer answer) {
-    if (!(answer instanceof Answer.Response response)) {
+  private CallResult canonical(Call call, CallResult answer) {
+    if (!(answer instanceof CallResult.Response response)) {
       return answer;
     }
     Message message = withoutIds(response.message());
-    return new Answer.Response(
+    return new CallResult.Response(
         switch (call.method()) {
           case RANGE -> range((RangeRequest) call.request(), (RangeResponse) message);
           case RANGE_STREAM -> rangeStream((RangeRequest) call.request(), (RangeResponse) message);

@@ -11,8 +11,8 @@ import java.util.Optional;
  * Converts what was typed, a {@link RawText}, for its use. Keys and values take any bytes. Names,
  * passwords and paths cannot, and are refused instead of changed.
  */
-public final class Typed {
-  private Typed() {}
+public final class UserInput {
+  private UserInput() {}
 
   /** A key or value. */
   public static ByteString bytes(String typed) {
