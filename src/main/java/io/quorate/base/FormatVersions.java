@@ -85,7 +85,7 @@ public final class FormatVersions {
    */
   public static final String READER = "0.2.0";
 
-  private static final String ONLY_KNOWS = ", but this version only knows formats up to ";
+  private static final String TOO_NEW_TEXT = ", but this version only knows formats up to ";
 
   private FormatVersions() {}
 
@@ -98,13 +98,13 @@ public final class FormatVersions {
   public static String refusal(int version, int known, String reader) {
     return "format "
         + version
-        + ONLY_KNOWS
+        + TOO_NEW_TEXT
         + known
         + (reader.isEmpty() ? "" : "; Quorate " + LogSanitizer.sanitize(reader) + " reads it");
   }
 
   /** Whether {@code message} contains a {@link #refusal}. */
   public static boolean isRefusal(String message) {
-    return message.contains(ONLY_KNOWS);
+    return message.contains(TOO_NEW_TEXT);
   }
 }

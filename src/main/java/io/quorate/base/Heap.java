@@ -25,7 +25,7 @@ public final class Heap {
       Math.min(32L << 20, Long.highestOneBit(2 * Math.max(1L << 20, MAX_BYTES / 2048) - 1));
 
   /** The part of a region that is assumed to hold the small objects between large arrays. */
-  private static final long NEIGHBOURS_BYTES = REGION_BYTES / 32;
+  private static final long SMALL_OBJECTS_BYTES = REGION_BYTES / 32;
 
   private static final int ARRAY_HEADER_BYTES = 16;
 
@@ -87,7 +87,7 @@ public final class Heap {
       return length;
     }
     return size <= REGION_BYTES
-        ? REGION_BYTES / Math.max(1, (REGION_BYTES - NEIGHBOURS_BYTES) / size)
+        ? REGION_BYTES / Math.max(1, (REGION_BYTES - SMALL_OBJECTS_BYTES) / size)
         : ((size - 1) / REGION_BYTES + 1) * REGION_BYTES;
   }
 }

@@ -46,7 +46,7 @@ final class EventFieldRules {
     String wrong =
         event.isRemoval()
             ? wrongRemoval(before, isKnown)
-            : first(wrongAlone(row), wrongAfter(row, before, isKnown));
+            : first(invalidFields(row), invalidTransition(row, before, isKnown));
     if (!wrong.isEmpty()) {
       findings.fields.broken(
           row.key() + " at " + row.modRevision() + " " + wrong, evidence(message, before));
@@ -68,7 +68,7 @@ final class EventFieldRules {
         : "";
   }
 
-  private static String wrongAlone(KeyState row) {
+  private static String invalidFields(KeyState row) {
     boolean isFirst = row.createRevision() == row.modRevision();
     return row.version() < 1
             || row.createRevision() < 1
@@ -79,7 +79,8 @@ final class EventFieldRules {
         : "";
   }
 
-  private static String wrongAfter(KeyState row, @Nullable ObservedChange before, boolean isKnown) {
+  private static String invalidTransition(
+      KeyState row, @Nullable ObservedChange before, boolean isKnown) {
     boolean isFirst = row.createRevision() == row.modRevision();
     if (before == null || before.isRemoval()) {
       if (isKnown && !isFirst) {

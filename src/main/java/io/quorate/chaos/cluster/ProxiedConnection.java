@@ -75,13 +75,13 @@ final class ProxiedConnection {
    * @param address the address of the target
    */
   ProxiedConnection(
-      NetworkConditions weather,
+      NetworkConditions conditions,
       Selector selector,
       SocketChannel accepted,
       DirectedLink link,
       InetSocketAddress address)
       throws IOException {
-    this.network = weather;
+    this.network = conditions;
     this.selector = selector;
     this.address = address;
     Pipe there = new Pipe(link);

@@ -95,10 +95,10 @@ final class ProcessFaults {
     return new ActiveFault(
         List.of(member.name()),
         () -> {
-          boolean stoodStill = member.isPaused();
+          boolean wasPaused = member.isPaused();
           member.resume();
           return Evidence.of(
-              stoodStill, "pid " + member.pid() + (stoodStill ? " was paused" : " kept running"));
+              wasPaused, "pid " + member.pid() + (wasPaused ? " was paused" : " kept running"));
         });
   }
 

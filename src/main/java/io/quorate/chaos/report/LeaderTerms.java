@@ -32,13 +32,13 @@ final class LeaderTerms {
     List<LeaderTerm> terms = new ArrayList<>();
     Map<String, LeaderView> views = new HashMap<>();
     Set<String> all = new HashSet<>(members);
-    boolean isToldWho = !members.isEmpty();
+    boolean hasMemberList = !members.isEmpty();
     LeaderView current = new LeaderView("", 0);
     long since = 0;
     List<Fact.Leader> inOrder = new ArrayList<>(reports);
     inOrder.sort(Comparator.comparingLong(Fact.Leader::at));
     for (Fact.Leader each : inOrder) {
-      if (!isToldWho) {
+      if (!hasMemberList) {
         all.add(each.member());
       }
       views.put(each.member(), new LeaderView(each.leader(), each.term()));

@@ -34,7 +34,7 @@ final class DialDiagnosis extends ChannelInboundHandlerAdapter {
   private final Optional<ClientTls.Handshake> tls;
   private final Consumer<String> close;
   private Optional<X509Certificate> certificate;
-  private boolean hasShakenHands;
+  private boolean isHandshakeDone;
 
   /**
    * @param tls empty for an endpoint without TLS
@@ -60,7 +60,7 @@ final class DialDiagnosis extends ChannelInboundHandlerAdapter {
   }
 
   private void onHandshake(ClientTls.Handshake done) {
-    hasShakenHands = true;
+    isHandshakeDone = true;
     Certificate[] shown = done.engine().getSession().getLocalCertificates();
     if (shown != null && shown[0] instanceof X509Certificate own) {
       certificate = Optional.of(own);
@@ -116,7 +116,7 @@ final class DialDiagnosis extends ChannelInboundHandlerAdapter {
       return "it closed the connection without an answer; if it expects TLS, use "
           + endpoint.scheme(true);
     }
-    return hasShakenHands
+    return isHandshakeDone
         ? "it closed the connection after the TLS handshake; probably " + refusal()
         : "it closed the connection during the TLS handshake; if it does not use TLS, use "
             + endpoint.scheme(false);
@@ -129,7 +129,7 @@ final class DialDiagnosis extends ChannelInboundHandlerAdapter {
     String message = String.valueOf(failure.getMessage());
     int at = message.indexOf(ALERT);
     if (at < 0) {
-      return hasShakenHands ? explainClose() : "the TLS handshake failed: " + withCause(failure);
+      return isHandshakeDone ? explainClose() : "the TLS handshake failed: " + withCause(failure);
     }
     String alert = message.substring(at + ALERT.length());
     return "the TLS handshake failed: " + explainAlert(alert) + " (" + alert + ")";
@@ -157,7 +157,7 @@ final class DialDiagnosis extends ChannelInboundHandlerAdapter {
           refusal();
       case "decrypt_error" -> foreignKey();
       case "handshake_failure" ->
-          hasShakenHands && certificate.isPresent()
+          isHandshakeDone && certificate.isPresent()
               ? foreignKey()
               : refusal() + ", or has no cipher suite of this client";
       case "protocol_version" -> "it has no TLS version of this client";

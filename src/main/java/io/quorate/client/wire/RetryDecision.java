@@ -81,8 +81,8 @@ public record RetryDecision(Action action, boolean isMemberSuspect) {
     return text.startsWith(ETCD_ERROR_PREFIX);
   }
 
-  private static RetryDecision retryIfIdempotent(Idempotency idempotency, boolean isSick) {
+  private static RetryDecision retryIfIdempotent(Idempotency idempotency, boolean isSuspect) {
     return new RetryDecision(
-        idempotency == Idempotency.NOT_IDEMPOTENT ? Action.AMBIGUOUS : Action.RETRY, isSick);
+        idempotency == Idempotency.NOT_IDEMPOTENT ? Action.AMBIGUOUS : Action.RETRY, isSuspect);
   }
 }

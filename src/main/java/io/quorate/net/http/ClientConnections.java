@@ -27,7 +27,7 @@ public final class ClientConnections {
    * How many connections stay open although the account has no room for them, so that health checks
    * and operators still get in. A further one closes the oldest.
    */
-  static final int GUESTS_MAX = 32;
+  static final int OVER_BUDGET_MAX = 32;
 
   /** Refusals are logged again after so many sweeps. */
   private static final int QUIET_SWEEPS = 60;
@@ -38,7 +38,7 @@ public final class ClientConnections {
 
   private final HeapAccount account;
   private final Set<ConnectionMemory> connections = ConcurrentHashMap.newKeySet();
-  private final Map<ConnectionMemory, Integer> guests = new LinkedHashMap<>();
+  private final Map<ConnectionMemory, Integer> overBudget = new LinkedHashMap<>();
   private volatile boolean isPaused;
 
   // Used by the sweep.
@@ -61,16 +61,16 @@ public final class ClientConnections {
     return connection;
   }
 
-  /** Draws the {@code bytes} of an idle connection, or else makes it a guest. */
+  /** Reserves the {@code bytes} of an idle connection, or else admits it over budget. */
   void admit(ConnectionMemory connection, int bytes) {
     if (connection.admit(bytes)) {
       return;
     }
-    synchronized (guests) {
-      guests.put(connection, bytes);
-      if (guests.size() > GUESTS_MAX) {
-        ConnectionMemory oldest = guests.keySet().iterator().next();
-        guests.remove(oldest);
+    synchronized (overBudget) {
+      overBudget.put(connection, bytes);
+      if (overBudget.size() > OVER_BUDGET_MAX) {
+        ConnectionMemory oldest = overBudget.keySet().iterator().next();
+        overBudget.remove(oldest);
         oldest.abort();
       }
     }
@@ -78,8 +78,8 @@ public final class ClientConnections {
 
   /** Removes a closed connection. */
   void close(ConnectionMemory connection) {
-    synchronized (guests) {
-      guests.remove(connection);
+    synchronized (overBudget) {
+      overBudget.remove(connection);
     }
     connections.remove(connection);
     connection.close();
@@ -88,8 +88,8 @@ public final class ClientConnections {
   /** Closes the connections that keep others from their share. For one thread at a time. */
   public void sweep() {
     account.refresh();
-    synchronized (guests) {
-      guests.entrySet().removeIf(guest -> guest.getKey().admitLater(guest.getValue()));
+    synchronized (overBudget) {
+      overBudget.entrySet().removeIf(entry -> entry.getKey().admitLater(entry.getValue()));
     }
     connections.forEach(ConnectionMemory::sweep);
     logRefusals();

@@ -156,7 +156,7 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
 
     @Override
     public void postStop() {
-      ready.stayAwake(); // nobody is woken any more
+      ready.suppressWakeups(); // nobody is woken any more
       var unused = channel.close();
       clients.close(memory);
       registry.closed(control);
@@ -190,13 +190,13 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
           return;
         }
       }
-      takeTurns();
+      sendAndRead();
     }
 
-    /** Sends what is ready, and reads on. */
-    private void takeTurns() {
+    /** Sends the ready responses, then resumes reading if memory allows. */
+    private void sendAndRead() {
       do {
-        ready.stayAwake();
+        ready.suppressWakeups();
         ready.send();
         channel.flush();
       } while (!ready.endTurn());
@@ -224,9 +224,9 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
     @Override
     public void onTimer(Object key) {
       if (key == Timer.RETRY) {
-        ready.stayAwake();
+        ready.suppressWakeups();
         waiting.retry(System.nanoTime());
-        takeTurns();
+        sendAndRead();
         return;
       }
       if (key == Timer.PING_TIMEOUT) {
@@ -247,7 +247,7 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
         if (isPinged) {
           scheduleOnce(Timer.PING_TIMEOUT, policy.pings().timeout());
         }
-        takeTurns();
+        sendAndRead();
       }
       isSilent = true;
     }
@@ -258,16 +258,16 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
         isSilent = false;
         isPinged = false;
 
-        ready.stayAwake();
+        ready.suppressWakeups();
         ByteString bytes = grab(in);
         memory.received(bytes.size());
         channel.receive(bytes);
-        takeTurns();
+        sendAndRead();
       }
 
       @Override
       public void onPull() {
-        takeTurns();
+        sendAndRead();
       }
 
       @Override
@@ -277,7 +277,7 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
           completeStage();
         } else {
           connection.onInputClosed();
-          takeTurns();
+          sendAndRead();
         }
       }
 

@@ -30,7 +30,7 @@ final class ReadyExchanges {
   }
 
   /** The connection's thread will call {@link #send} without being woken. */
-  void stayAwake() {
+  void suppressWakeups() {
     awake.set(true);
   }
 

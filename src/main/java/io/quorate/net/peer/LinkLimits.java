@@ -34,7 +34,7 @@ public final class LinkLimits {
    * non-members. One more closes the oldest of them, since members send their preface at once. So a
    * peer port stays below its {@link ConnectionLimit}, and members can always connect.
    */
-  public static final int STRANGERS_MAX = Math.min(128, ConnectionLimit.PEER.max() / 3);
+  public static final int UNIDENTIFIED_MAX = Math.min(128, ConnectionLimit.PEER.max() / 3);
 
   /** The most appends and proposals that are queued for one connection. */
   public static final int LARGE_FRAMES_MAX = 4096;

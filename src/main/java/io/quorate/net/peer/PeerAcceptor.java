@@ -40,7 +40,7 @@ final class PeerAcceptor {
   private final LongConsumer onRaftConnection;
   private final Map<Long, Set<InboundConnection>> connections = new HashMap<>();
   // The connections that are not known to be those of members, the oldest first.
-  private final Set<InboundConnection> strangers = new LinkedHashSet<>();
+  private final Set<InboundConnection> unidentified = new LinkedHashSet<>();
   private final AtomicLong accepted = new AtomicLong();
   private int transfers;
   private volatile @Nullable HttpFlow http;
@@ -81,7 +81,7 @@ final class PeerAcceptor {
   Flow<ByteString, ByteString, NotUsed> accept(String address, boolean tls) {
     HttpFlow served = http;
     InboundConnection inbound = new InboundConnection(accepted.incrementAndGet());
-    limitStrangers(address, inbound);
+    limitUnidentified(address, inbound);
     Flow<ByteString, ByteString, NotUsed> flow =
         Flow.of(ByteString.class)
             .via(new PrefaceStage(timing, tls, served != null, () -> {}))
@@ -103,18 +103,19 @@ final class PeerAcceptor {
     http = flow;
   }
 
-  private void limitStrangers(String address, InboundConnection inbound) {
+  private void limitUnidentified(String address, InboundConnection inbound) {
     InboundConnection oldest;
     synchronized (this) {
-      strangers.add(inbound);
-      oldest = strangers.size() > LinkLimits.STRANGERS_MAX ? strangers.iterator().next() : null;
+      unidentified.add(inbound);
+      oldest =
+          unidentified.size() > LinkLimits.UNIDENTIFIED_MAX ? unidentified.iterator().next() : null;
       if (oldest != null) {
-        strangers.remove(oldest);
+        unidentified.remove(oldest);
       }
     }
     if (oldest != null) {
       oldest.kill.shutdown();
-      String text = "more than " + LinkLimits.STRANGERS_MAX + " connections of non-members";
+      String text = "more than " + LinkLimits.UNIDENTIFIED_MAX + " connections of non-members";
       refusals.logInbound(address, new RefusedException(Refusal.OVERLOADED, text));
     }
   }
@@ -186,7 +187,7 @@ final class PeerAcceptor {
       }
       transfers++;
     }
-    strangers.remove(inbound);
+    unidentified.remove(inbound);
     inbound.preface = preface;
     inbound.traffic = metrics.of(preface.sender());
     Set<InboundConnection> ofSender =
@@ -241,7 +242,7 @@ final class PeerAcceptor {
 
   private void ended(String address, InboundConnection inbound, @Nullable Throwable error) {
     synchronized (this) {
-      strangers.remove(inbound);
+      unidentified.remove(inbound);
       Preface preface = inbound.preface;
       if (preface != null) {
         Set<InboundConnection> ofSender = connections.get(preface.sender());

@@ -40,7 +40,7 @@ public final class PeerTransport implements PeerNetwork {
   private static final Logger LOG = FieldLogger.of(PeerTransport.class);
 
   /** Logs refused requests of non-members, which may repeat them often. */
-  private static final RefusalLog STRANGER_REFUSALS = new RefusalLog(System::nanoTime);
+  private static final RefusalLog NON_MEMBER_REFUSALS = new RefusalLog(System::nanoTime);
 
   /**
    * Where a member listens.
@@ -343,7 +343,7 @@ public final class PeerTransport implements PeerNetwork {
             new PeerSockets(system, tls),
             materializer(system),
             LinkTiming.DEFAULT,
-            STRANGER_REFUSALS,
+            NON_MEMBER_REFUSALS,
             open,
             (member, incarnation) -> {});
     PeerRequestClient client =

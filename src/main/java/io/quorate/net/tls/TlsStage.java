@@ -46,7 +46,7 @@ public final class TlsStage
   private static final int CHECKS_MAX = 10;
 
   /** After this many checks, a slow remote side loses its turn to one that waits. */
-  private static final int CHECKS_IN_A_CROWD_MAX = 3;
+  private static final int CONTENDED_CHECKS_MAX = 3;
 
   /** How long the socket stays open after the last data or an alert, so that they are sent. */
   public static final Duration LINGER = Duration.ofSeconds(1);
@@ -260,7 +260,7 @@ public final class TlsStage
         return;
       }
       checks++;
-      if (checks >= CHECKS_MAX || (checks >= CHECKS_IN_A_CROWD_MAX && handshake.delaysOthers())) {
+      if (checks >= CHECKS_MAX || (checks >= CONTENDED_CHECKS_MAX && handshake.delaysOthers())) {
         long seconds = handshakes.timeout().toSeconds() * checks / CHECKS_MAX;
         fail(new SSLException("no TLS handshake within " + seconds + " s"));
       }

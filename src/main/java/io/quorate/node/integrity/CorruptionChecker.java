@@ -115,7 +115,7 @@ public final class CorruptionChecker implements MetricsSource {
 
   /** A read has met a damaged row, and has failed. The scrub finds out what that means. */
   public void readFailed(CorruptStoreException cause) {
-    if (scrub.hurry() && !scrub.hasFinding()) {
+    if (scrub.expedite() && !scrub.hasFinding()) {
       LOG.atError().addKeyValue("finding", cause.getMessage()).log("a read has found damage");
     }
   }

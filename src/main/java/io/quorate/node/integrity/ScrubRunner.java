@@ -74,7 +74,7 @@ final class ScrubRunner implements MetricsSource {
   }
 
   /** Begins the next pass without the usual pause; false if that was requested already. */
-  boolean hurry() {
+  boolean expedite() {
     boolean before = urgent;
     urgent = true;
     return !before;
@@ -98,7 +98,7 @@ final class ScrubRunner implements MetricsSource {
             throw new EtcdException(EtcdError.Code.FAILED_PRECONDITION, "these rows are unknown");
           }
           if (answer instanceof DigestReply.Damaged) {
-            hurry();
+            expedite();
           }
           return answer.encode();
         },
@@ -124,7 +124,7 @@ final class ScrubRunner implements MetricsSource {
     return (int) Math.min(SLOW_STEPS_MAX, took.toNanos() * PAUSE_FACTOR / STEP_EVERY.toNanos());
   }
 
-  /** Sleeps through the steps to skip, but ticks often enough to notice {@link #hurry}. */
+  /** Sleeps through the steps to skip, but ticks often enough to notice {@link #expedite}. */
   private void scheduleTick() {
     int skipped = Math.min(idle, AGAIN_STEPS);
     idle -= skipped;

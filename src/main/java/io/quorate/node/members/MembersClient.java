@@ -110,7 +110,7 @@ public final class MembersClient {
    * @throws EtcdException the last error, if all have refused
    */
   public ClusterMembers replace(List<String> peerUrls, ClusterMember lost) {
-    return requestInTurn(peerUrls, PeerRequest.REPLACE, MemberChanges.replaceRequest(lost));
+    return requestFromAny(peerUrls, PeerRequest.REPLACE, MemberChanges.replaceRequest(lost));
   }
 
   /**
@@ -121,7 +121,7 @@ public final class MembersClient {
    * @throws EtcdException the last error, if all have refused
    */
   public ClusterMembers join(List<String> peerUrls, List<String> ownUrls) {
-    return requestInTurn(peerUrls, PeerRequest.JOIN, MemberChanges.joinRequest(ownUrls));
+    return requestFromAny(peerUrls, PeerRequest.JOIN, MemberChanges.joinRequest(ownUrls));
   }
 
   /**
@@ -131,10 +131,10 @@ public final class MembersClient {
    * @throws EtcdException the last error, if none has confirmed that
    */
   public ClusterMembers confirm(List<String> peerUrls) {
-    return requestInTurn(peerUrls, PeerRequest.CONFIRMED_MEMBERS, Bytes.EMPTY);
+    return requestFromAny(peerUrls, PeerRequest.CONFIRMED_MEMBERS, Bytes.EMPTY);
   }
 
-  private ClusterMembers requestInTurn(List<String> peerUrls, PeerRequest type, Bytes request) {
+  private ClusterMembers requestFromAny(List<String> peerUrls, PeerRequest type, Bytes request) {
     EtcdException error = EtcdError.NO_LEADER.exception();
     for (String url : peerUrls) {
       try {

@@ -43,7 +43,7 @@ final class EarlyElection {
    * campaign restarts the timers of the others. So a member that lags, and whose link flaps, would
    * keep those that can win from campaigning.
    */
-  private static final int FRUITLESS_TERMS_MAX = 16;
+  private static final int FAILED_TERMS_MAX = 16;
 
   private final Duration tick;
   private final boolean advancesFirstElection;
@@ -102,7 +102,7 @@ final class EarlyElection {
     if (!advancesFirstElection || raft.leader() != HardState.NOBODY || !isLinkedToQuorum(raft)) {
       return null;
     }
-    if (!raft.config().preVote() && raft.term() - raft.log().lastTerm() > FRUITLESS_TERMS_MAX) {
+    if (!raft.config().preVote() && raft.term() - raft.log().lastTerm() > FAILED_TERMS_MAX) {
       return null;
     }
     // A leader would send a heartbeat within this delay.

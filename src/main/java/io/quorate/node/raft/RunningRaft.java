@@ -126,18 +126,18 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
    * for disk space. It neither wins an election that it cannot use nor takes more entries, and its
    * clients learn that it has no leader. A leader resigns first.
    */
-  private boolean sitsOut() {
+  private boolean isSuspended() {
     return diskSpace.isWriteWaiting() && raft.roleKind() != RoleKind.LEADER;
   }
 
   private void campaignEarly() {
-    if (!sitsOut()) {
+    if (!isSuspended()) {
       campaignAfter(actor.earlyElection.campaign(raft, stalls.isWriting(), clock.nanoTime()));
     }
   }
 
   private void tick() {
-    if (sitsOut()) {
+    if (isSuspended()) {
       raft.forgetLeader();
     } else if (raft.leader() != HardState.NOBODY || !stalls.isWriting()) {
       // An election waits for the disk, so its time-out does, too.
@@ -209,7 +209,7 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
   // ---- other members
 
   private Behavior<RaftCommand> onReceived(RaftCommand.Received received) {
-    if (sitsOut()) {
+    if (isSuspended()) {
       return this;
     }
     if (received.message() instanceof Message.AppendReply reply

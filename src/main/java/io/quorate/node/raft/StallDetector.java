@@ -134,8 +134,8 @@ final class StallDetector {
     tickedAt = nowNanos;
     if (isTickLate()) {
       // Time in which the process did not run says nothing about its parts.
-      writingSince = excused(writingSince, nowNanos);
-      applyingSince = excused(applyingSince, nowNanos);
+      writingSince = discountLateTick(writingSince, nowNanos);
+      applyingSince = discountLateTick(applyingSince, nowNanos);
     }
     long writing = age(writingSince, nowNanos);
     if (writing > limitNanos) {
@@ -148,7 +148,7 @@ final class StallDetector {
     return null;
   }
 
-  private long excused(long since, long nowNanos) {
+  private long discountLateTick(long since, long nowNanos) {
     return since == NOTHING ? NOTHING : Math.min(since + sinceTick - tickNanos, nowNanos);
   }
 

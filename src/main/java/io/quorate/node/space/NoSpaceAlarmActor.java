@@ -180,7 +180,7 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
 
   private Behavior<Command> onCheck() {
     StateSummary state = cluster.summary();
-    VoterSpace tally = survey(state);
+    VoterSpace tally = voterSpace(state);
     checksInDoubt = tally.isInDoubt() ? Math.min(checksInDoubt + 1, CHECKS_IN_DOUBT_MAX) : 0;
     stopWritesIfDue(state, tally);
     handOverIfDue(tally.withRoom());
@@ -190,12 +190,12 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
 
   private Behavior<Command> onGrown() {
     StateSummary state = cluster.summary();
-    stopWritesIfDue(state, survey(state));
+    stopWritesIfDue(state, voterSpace(state));
     return this;
   }
 
   /** Measures the disks, and asks the others if there is a reason; counts the answers so far. */
-  private VoterSpace survey(StateSummary state) {
+  private VoterSpace voterSpace(StateSummary state) {
     dependencies.disk().measure(cluster.unwrittenBytes());
     if (dependencies.disk().isShort() || !state.raised().byQuota().isEmpty()) {
       state.members().forEach(member -> ask(member.id()));
@@ -265,7 +265,7 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
   private void disarmIfDue(StateSummary state, boolean majorityHasRoom) {
     Optional<Alarm> obsolete =
         state.raised().byQuota().stream()
-            .filter(alarm -> isMine(alarm, state))
+            .filter(alarm -> mayDisarm(alarm, state))
             .filter(alarm -> majorityHasRoom || !isForDisk(alarm))
             .findFirst();
     boolean couldDisarm = obsolete.isPresent() && isWithinQuota(state);
@@ -276,7 +276,7 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
   }
 
   /** Whether it is up to this member to disarm {@code alarm}. */
-  private boolean isMine(Alarm alarm, StateSummary state) {
+  private boolean mayDisarm(Alarm alarm, StateSummary state) {
     boolean isRemoved = state.members().stream().noneMatch(member -> member.id() == alarm.member());
     return alarm.equals(ownAlarm) || (leads() && (isRemoved || roomOf(alarm.member()) == Room.NO));
   }

@@ -45,14 +45,14 @@ public final class ThrottledCopy {
   private void next() {
     try {
       checkRoom.run();
-      throttle.run(copy::next).thenAcceptAsync(this::went, readerPool);
+      throttle.run(copy::next).thenAcceptAsync(this::onStepDone, readerPool);
     } catch (RuntimeException e) {
       copy.close();
       result.completeExceptionally(e);
     }
   }
 
-  private void went(boolean more) {
+  private void onStepDone(boolean more) {
     if (more) {
       next();
     } else {

@@ -377,7 +377,7 @@ public final class RelayPool extends AbstractExecutorService {
         }
       }
       if (runNextQueue != urgent) {
-        Runnable first = urgentInTurn();
+        Runnable first = pollUrgentFairly();
         if (first != null) {
           return first;
         }
@@ -397,18 +397,18 @@ public final class RelayPool extends AbstractExecutorService {
           return poll;
         }
       }
-      Runnable task = urgentInTurn();
+      Runnable task = pollUrgentFairly();
       if (task == null) {
         task = queue.poll();
       }
       if (task == null) {
-        task = urgentInTurn();
+        task = pollUrgentFairly();
       }
       return task != null ? task : pollTasks.poll();
     }
 
     /** An urgent task, unless the last task was urgent. */
-    private @Nullable Runnable urgentInTurn() {
+    private @Nullable Runnable pollUrgentFairly() {
       Runnable task = wasUrgent ? null : urgent.poll();
       wasUrgent = task != null;
       return task;

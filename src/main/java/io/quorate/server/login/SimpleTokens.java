@@ -30,7 +30,7 @@ final class SimpleTokens implements TokenProvider {
   static final int TOKENS_PER_USER_MAX = 10_000;
 
   /** A use prolongs a token if at least this part of its lifetime has passed: one in so many. */
-  private static final int PROLONGATIONS = 16;
+  private static final int REFRESH_DIVISOR = 16;
 
   private static final int PREFIX_LETTERS = 16;
   private static final String LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
@@ -97,7 +97,7 @@ final class SimpleTokens implements TokenProvider {
       end(token);
       return null;
     }
-    if (login.deadlineNanos() - now <= ttlNanos - ttlNanos / PROLONGATIONS) {
+    if (login.deadlineNanos() - now <= ttlNanos - ttlNanos / REFRESH_DIVISOR) {
       logins.remove(token);
       logins.put(token, new Login(login.username(), now + ttlNanos));
     }

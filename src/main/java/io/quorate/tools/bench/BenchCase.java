@@ -15,14 +15,14 @@ import java.util.List;
 record BenchCase(
     String name, int connections, int clients, int requests, Load load, String meaning) {
   /** The first writes of new members, which {@link Turns} starts for each turn. */
-  static final BenchCase YOUNG =
+  static final BenchCase COLD_START =
       new BenchCase(
           "young", 1, 1, 1_000, Loads.sequentialPuts(), "the first 1,000 of put-1 after a start");
 
   /** All cases, in the order of the table. */
   static final List<BenchCase> ALL =
       List.of(
-          YOUNG,
+          COLD_START,
           new BenchCase(
               "put-1",
               1,

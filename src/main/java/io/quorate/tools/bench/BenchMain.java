@@ -125,7 +125,7 @@ public final class BenchMain extends Benchmark {
     cases =
         BenchCase.ALL.stream()
             .filter(each -> names.contains(each.name()))
-            .map(each -> each.equals(BenchCase.YOUNG) ? each : each.scaled(scale))
+            .map(each -> each.equals(BenchCase.COLD_START) ? each : each.scaled(scale))
             .toList();
   }
 

@@ -22,10 +22,10 @@ record FigureTable(List<String> columns, List<List<String>> rows) {
    * @param title its heading
    * @param figure its value
    * @param decimals the most decimals to show
-   * @param isOursByTheirs whether the ratio is Quorate's figure by the other one, or the reverse
+   * @param isQuorateNumerator whether the ratio divides Quorate's figure by the other server's
    */
   private record Column(
-      String title, ToDoubleFunction<Figures> figure, int decimals, boolean isOursByTheirs) {}
+      String title, ToDoubleFunction<Figures> figure, int decimals, boolean isQuorateNumerator) {}
 
   private static final List<Column> FIGURES =
       List.of(
@@ -46,7 +46,7 @@ record FigureTable(List<String> columns, List<List<String>> rows) {
       List<String> cells = new ArrayList<>(List.of(row.name()));
       for (Column each : FIGURES) {
         List<Double> figures = medians.stream().map(each.figure()::applyAsDouble).toList();
-        addCells(cells, figures, each.decimals(), each.isOursByTheirs());
+        addCells(cells, figures, each.decimals(), each.isQuorateNumerator());
       }
       rows.add(cells);
     }
@@ -80,12 +80,12 @@ record FigureTable(List<String> columns, List<List<String>> rows) {
   }
 
   private static void addCells(
-      List<String> cells, List<Double> figures, int decimals, boolean isOursByTheirs) {
+      List<String> cells, List<Double> figures, int decimals, boolean isQuorateNumerator) {
     figures.forEach(each -> cells.add(number(each, decimals)));
     if (figures.size() > 1) {
       double theirs = figures.get(0);
       double ours = figures.get(1);
-      double ratio = isOursByTheirs ? ours / theirs : theirs / ours;
+      double ratio = isQuorateNumerator ? ours / theirs : theirs / ours;
       cells.add(Double.isFinite(ratio) ? String.format(Locale.ROOT, "%.2f", ratio) : UNKNOWN);
     }
   }

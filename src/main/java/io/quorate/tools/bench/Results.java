@@ -19,7 +19,7 @@ record Results(
     List<Total> totals,
     List<String> failures) {
   /** Rates of one server that differ by more than this factor are no basis for a verdict. */
-  static final double WAVERING = 3;
+  static final double RATE_SPREAD_MAX = 3;
 
   /** A condition of the measurement. */
   record Fact(String name, String value) {}
@@ -39,9 +39,9 @@ record Results(
       return turns.isEmpty();
     }
 
-    boolean wavers() {
+    boolean isUnstable() {
       double[] rates = turns.stream().mapToDouble(Figures::rate).sorted().toArray();
-      return !hasFailed() && rates[rates.length - 1] > WAVERING * rates[0];
+      return !hasFailed() && rates[rates.length - 1] > RATE_SPREAD_MAX * rates[0];
     }
   }
 
@@ -71,11 +71,11 @@ record Results(
 
   /**
    * Returns the cases in which Quorate has less than this share of the other server's rate, unless
-   * the other one {@link Turns#wavers}.
+   * the other one {@link Turns#isUnstable}.
    */
   List<String> slowerThan(double share) {
     return rows.stream()
-        .filter(row -> isComparison() && !row.servers().get(0).wavers())
+        .filter(row -> isComparison() && !row.servers().get(0).isUnstable())
         .filter(
             row ->
                 row.servers().get(1).median().rate() < share * row.servers().get(0).median().rate())

@@ -15,7 +15,7 @@ import org.HdrHistogram.Histogram;
 /**
  * The turns of a run. The servers run side by side, so that other load of the machine affects both,
  * but only one of them gets requests at a time. The order alternates between rounds, and the first
- * round only warms up. {@link BenchCase#YOUNG} comes before, while no other server runs.
+ * round only warms up. {@link BenchCase#COLD_START} comes before, while no other server runs.
  *
  * <p>If a turn fails, its server has no figures in that case, and the run goes on.
  */
@@ -61,14 +61,14 @@ final class Turns {
   Results run() throws IOException {
     List<Row> rows = new ArrayList<>();
     List<Total> totals = new ArrayList<>();
-    if (plan.cases().contains(BenchCase.YOUNG)) {
-      List<List<Measured>> young = rounds(BenchCase.YOUNG, this::young);
-      rows.add(row(BenchCase.YOUNG, young));
-      totals.add(total("start to the first answer, s", young, Measured::startSeconds));
-      totals.add(total("CPU of that start, s", young, Measured::startCpuSeconds));
+    if (plan.cases().contains(BenchCase.COLD_START)) {
+      List<List<Measured>> coldStart = rounds(BenchCase.COLD_START, this::coldStart);
+      rows.add(row(BenchCase.COLD_START, coldStart));
+      totals.add(total("start to the first answer, s", coldStart, Measured::startSeconds));
+      totals.add(total("CPU of that start, s", coldStart, Measured::startCpuSeconds));
     }
     List<BenchCase> others =
-        plan.cases().stream().filter(each -> !each.equals(BenchCase.YOUNG)).toList();
+        plan.cases().stream().filter(each -> !each.equals(BenchCase.COLD_START)).toList();
     if (!others.isEmpty()) {
       List<MeasuredCluster> pair = startAll();
       for (BenchCase each : others) {
@@ -144,14 +144,14 @@ final class Turns {
   }
 
   /** Starts new members, and measures their start and their first requests. */
-  private Measured young(int server, String label) throws IOException {
+  private Measured coldStart(int server, String label) throws IOException {
     long begin = System.nanoTime();
     MeasuredCluster cluster = clusters.start(plan.servers().get(server));
     try {
       cluster.awaitAnswers(new Meter(cluster, label));
       double seconds = (System.nanoTime() - begin) / 1e9;
       double cpu = cluster.cpuSeconds();
-      Measured measured = warm(cluster, BenchCase.YOUNG, label);
+      Measured measured = warm(cluster, BenchCase.COLD_START, label);
       return new Measured(measured.figures(), measured.latencies(), seconds, cpu);
     } finally {
       clusters.stop(cluster);

@@ -65,7 +65,7 @@ final class LoadViews {
         failures.add(e);
       }
     }
-    throw clearest(sample, failures);
+    throw mostSpecific(sample, failures);
   }
 
   private static BlockingChannel link(Cluster cluster, Sample sample, MemberSample seen) {
@@ -77,7 +77,7 @@ final class LoadViews {
   }
 
   /** The refusal of one member says more than the silence of another. */
-  private static Failure clearest(Sample sample, List<Failure> failures) {
+  private static Failure mostSpecific(Sample sample, List<Failure> failures) {
     Failure failure =
         failures.stream()
             .min(
@@ -135,7 +135,7 @@ final class LoadViews {
       }
     }
     if (tops.isEmpty()) {
-      throw clearest(sample, failures);
+      throw mostSpecific(sample, failures);
     }
     slow.sort(Comparator.comparing(call -> -call.getValue().getStartUnixMillis()));
     return new Json()

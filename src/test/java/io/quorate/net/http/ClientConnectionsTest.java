@@ -94,7 +94,7 @@ class ClientConnectionsTest {
   void withoutRoomANewConnectionReplacesTheOldestOneThatFoundNone() {
     clients.admit(connection("early"), ConnectionMemory.PLAIN_BYTES);
     account.newHolder().claim(HeapUse.CONNECTIONS).add(96 * MIB);
-    for (int i = 0; i < ClientConnections.GUESTS_MAX + 2; i++) {
+    for (int i = 0; i < ClientConnections.OVER_BUDGET_MAX + 2; i++) {
       clients.admit(connection("late" + i), ConnectionMemory.PLAIN_BYTES);
     }
     assertThat(closed).containsExactly("late0", "late1");
@@ -108,7 +108,7 @@ class ClientConnectionsTest {
     others.set(0);
     clients.sweep();
     others.add(96 * MIB);
-    for (int i = 0; i <= ClientConnections.GUESTS_MAX; i++) {
+    for (int i = 0; i <= ClientConnections.OVER_BUDGET_MAX; i++) {
       clients.admit(connection("late" + i), ConnectionMemory.PLAIN_BYTES);
     }
     assertThat(closed).containsExactly("late0");

@@ -95,7 +95,7 @@ class PeerPortHttpTest {
     List<Socket> requests = new ArrayList<>();
     try (TestPeer a = peer(1, TestPeer.PATIENT);
         TestPeer b = peer(2, TestPeer.PATIENT)) {
-      for (int i = 0; i < LinkLimits.STRANGERS_MAX; i++) {
+      for (int i = 0; i < LinkLimits.UNIDENTIFIED_MAX; i++) {
         requests.add(open(b));
         send(requests.get(i), "GET ");
         assertReceives(requests.get(i), "GET ");

@@ -266,7 +266,7 @@ class PeerTlsRefusalsTest {
     List<Socket> sockets = new ArrayList<>();
     try (LogCapture log = new LogCapture();
         TestPeer dialled = tls(4, TestAuthority.mutual(issue("m4"), trusted))) {
-      for (int i = 0; i <= LinkLimits.STRANGERS_MAX; i++) {
+      for (int i = 0; i <= LinkLimits.UNIDENTIFIED_MAX; i++) {
         sockets.add(RawPeerSocket.open(dialled));
       }
       RawPeerSocket.awaitEnd(sockets.get(0));

@@ -183,7 +183,7 @@ class RefusedConnectionsTest {
     List<Socket> leaked = new ArrayList<>();
     try (TestPeer a = new TestPeer(system, TestPeer.CLUSTER, 1, 0, TestPeer.PATIENT);
         TestPeer b = new TestPeer(system, 2)) {
-      for (int i = 0; i <= LinkLimits.STRANGERS_MAX; i++) {
+      for (int i = 0; i <= LinkLimits.UNIDENTIFIED_MAX; i++) {
         leaked.add(RawPeerSocket.open(a, Preface.ofNonMember()));
       }
       RawPeerSocket.awaitEnd(leaked.get(0));

@@ -35,7 +35,7 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
       findings.skip("other members", "there is no member list; name all of them in --endpoints");
     }
     for (Probe probe : facts.probes()) {
-      if (probe.last().isDenied() && !roster.strangers().contains(probe)) {
+      if (probe.last().isDenied() && !roster.nonMembers().contains(probe)) {
         findings.problem(
             Fault.NO_ACCESS,
             probe.endpoint() + " denies access: " + probe.last().status().reason(),
@@ -43,7 +43,7 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
                 + " that members accept.");
       }
     }
-    for (Probe probe : roster.strangers()) {
+    for (Probe probe : roster.nonMembers()) {
       findings.problem(
           Fault.DIFFERENT_CLUSTERS,
           probe.endpoint() + " is not a member of the cluster that is shown above",

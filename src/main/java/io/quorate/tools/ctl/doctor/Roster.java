@@ -15,9 +15,9 @@ import java.util.stream.Stream;
  *
  * @param up the members that have responded, by name
  * @param down those that have not; without a member list, the endpoints and the peers that are lost
- * @param strangers the endpoints that lead to no member of the list
+ * @param nonMembers the endpoints that lead to no member of the list
  */
-record Roster(List<Up> up, List<Down> down, List<Probe> strangers) {
+record Roster(List<Up> up, List<Down> down, List<Probe> nonMembers) {
   /** A member; without a member list, its name is its id. */
   record Up(String name, String id, Probe probe) {
     /** The earlier reading, unless a load balancer has led that one to another member. */
@@ -52,7 +52,7 @@ record Roster(List<Up> up, List<Down> down, List<Probe> strangers) {
           probe.last().id().map(ids::contains).orElse(true)
               && probe.last().status().value().stream()
                   .allMatch(s -> s.getHeader().getClusterId() == list.getHeader().getClusterId());
-      (isOwn ? own : roster.strangers).add(probe);
+      (isOwn ? own : roster.nonMembers).add(probe);
     }
     list.getMembersList().stream()
         .sorted(Comparator.comparing(Member::getName).thenComparing(Member::getID))
