@@ -100,7 +100,7 @@ public record Url(String scheme, String host, int port, String path, String text
     return url;
   }
 
-  /** Host and port as they stand in a URL. */
+  /** Host and port as written in a URL. */
   public static String authority(String host, int port) {
     String escaped = host.replace("%", PERCENT);
     return bracketed(escaped) + ":" + port;

@@ -40,8 +40,8 @@ public final class Node implements MemberFacts {
   /**
    * The listeners of a member, which are called from the first entry on.
    *
-   * @param proposals hears of this member's proposals
-   * @param logins hears of the logins at all members
+   * @param proposals observes this member's proposals
+   * @param logins observes the logins at all members
    * @param dataDirVersion makes a version of the data directory durable, as {@link
    *     io.quorate.node.raft.RaftOwner#raiseDataDir}
    * @param storeFile see {@link io.quorate.storage.lmdb.LmdbStore#observeFile}

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * it. Not thread-safe.
  */
 public final class PossibleStores {
-  /** A write without an answer is taken to be lost once so many later ones had none either. */
+  /** An unanswered write counts as lost after this many later unanswered writes. */
   static final int UNANSWERED_MAX = 4;
 
   /** A state, and the writes that have not taken effect in it. The store is never changed. */

@@ -31,7 +31,7 @@ public record RetryDecision(Action action, boolean isMemberSuspect) {
   /** The status text when the server did not speak gRPC. */
   static final String NOT_GRPC_PREFIX = "HTTP status code";
 
-  /** All error texts of etcd begin so. */
+  /** The prefix of all of etcd's error messages. */
   private static final String ETCD_ERROR_PREFIX = "etcdserver:";
 
   /**

@@ -102,7 +102,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
     CLOSED
   }
 
-  /** What a member has shown on its connection. */
+  /** Whether the connected member may get calls, and if not, why. */
   private sealed interface Eligibility permits Status, OtherCluster {}
 
   private record OtherCluster(ReplacementDetector.ForeignMember member) implements Eligibility {}
@@ -338,7 +338,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
         });
   }
 
-  /** The client has a new auth token, so the member may say now who it is. */
+  /** The client has a new auth token, so a probe may now identify the member. */
   void onLogin() {
     if (state instanceof Connected now
         && is(Status.READY)
@@ -429,7 +429,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
           });
     }
 
-    /** Asks the member who it is. */
+    /** Probes the member for its identity. */
     private void sendProbe() {
       // Read first: a linearizable request reflects only what was committed before it was sent.
       long known = store.revision();

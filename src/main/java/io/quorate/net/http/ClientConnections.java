@@ -29,7 +29,7 @@ public final class ClientConnections {
    */
   static final int OVER_BUDGET_MAX = 32;
 
-  /** Refusals are logged again after so many sweeps. */
+  /** Refusals are logged again after this many sweeps. */
   private static final int QUIET_SWEEPS = 60;
 
   private static final Logger LOG = FieldLogger.of(ClientConnections.class);

@@ -160,7 +160,7 @@ final class TcpConnector {
     var unused = connected.whenComplete((channel, failure) -> timer.cancel());
   }
 
-  /** Asks the system how the attempt stands. */
+  /** Asks the operating system for the state of the attempt. */
   private synchronized void check(SocketChannel channel, Runnable ifSilent) {
     if (!pending.contains(channel)) {
       return;

@@ -85,7 +85,7 @@ public final class TlsStage
   private final Consumer<SSLSession> onHandshake;
   private final Side side;
 
-  /** Who has opened the connection. */
+  /** The side that opened the connection. */
   public enum Side {
     /** This side has dialled. */
     DIALLING,

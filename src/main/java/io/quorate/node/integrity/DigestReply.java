@@ -2,7 +2,7 @@ package io.quorate.node.integrity;
 
 import io.quorate.base.Bytes;
 
-/** What a member says of a part of its store, or of its state at an index. */
+/** A member's digest of a part of its store or of its state at an index, unless it is damaged. */
 public sealed interface DigestReply {
   /** The member knows of no damage, and the part has this {@code digest}. */
   record Sound(long digest) implements DigestReply {}

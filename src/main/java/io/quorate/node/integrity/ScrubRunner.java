@@ -80,7 +80,7 @@ final class ScrubRunner implements MetricsSource {
     return !before;
   }
 
-  /** Whether the scrub stands at a finding. */
+  /** Whether the scrub has stopped at a finding. */
   boolean hasFinding() {
     return scrub.finding() != null;
   }

@@ -65,7 +65,7 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
     UNKNOWN
   }
 
-  /** The voters, as far as this member knows their room. */
+  /** The voters, those known to have disk space, and how many have not answered. */
   private record VoterSpace(List<Long> voters, List<Long> withRoom, int silent) {
     int majority() {
       return voters.size() / 2 + 1;
@@ -132,7 +132,7 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
   private static final int CHECKS_WITH_SPACE_MIN =
       1 + (int) DISARM_DELAY_MIN.dividedBy(CHECK_INTERVAL);
 
-  /** After so many checks, five seconds, voters that do not answer count as without room. */
+  /** After this many checks (five seconds), voters that do not answer count as full. */
   static final int CHECKS_IN_DOUBT_MAX = 25;
 
   /** The checks between two attempts to hand over, each of which may delay writes. */

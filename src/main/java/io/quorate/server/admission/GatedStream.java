@@ -5,7 +5,7 @@ import io.quorate.net.grpc.ForwardingStream;
 import io.quorate.net.grpc.FramedMessage;
 import io.quorate.net.grpc.ResponseStream;
 
-/** A response whose sender waits for its turn, once the client has taken the previous part. */
+/** A response whose sender needs a permit for each part, once the client has read the last. */
 final class GatedStream extends ForwardingStream {
   private final ResponsePermit permit;
 

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The turns of a response that is sent in parts. From a certain size on it occupies its gate while
- * a part is read, but not while the client takes it. A response that has begun is never shed.
- * Thread-safe.
+ * The permit of a response that is sent in parts. Beyond {@link #FREE_BYTES}, it occupies its gate
+ * while a part is read from the store, but not while the client receives it. A response that has
+ * begun is never shed. Thread-safe.
  */
 final class ResponsePermit {
-  /** How much of a response needs no turn. A range is long if its response is larger. */
+  /** How much of a response needs no permit. A range is long if its response is larger. */
   static final int FREE_BYTES = 512 * 1024;
 
   private final Gate gate;
@@ -41,7 +41,7 @@ final class ResponsePermit {
     return sentBytes > FREE_BYTES;
   }
 
-  /** Runs {@code part} when it is its turn, which lasts until {@link #release}. */
+  /** Runs {@code part} once it has the permit, which it holds until {@link #release}. */
   void take(Runnable part) {
     if (!isNeeded()) {
       part.run();
@@ -80,7 +80,7 @@ final class ResponsePermit {
     part.run();
   }
 
-  /** Ends a turn, if there is one. */
+  /** Releases the permit, if it is held. */
   void release() {
     synchronized (this) {
       if (!taken) {

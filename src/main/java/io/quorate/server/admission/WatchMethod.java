@@ -30,7 +30,7 @@ record WatchMethod(StreamMethod next, Gate gate, Flows flows) implements StreamM
     return new Handler(next.open(context, beginning), context, beginning);
   }
 
-  /** The response of a stream, which gives its room back with the first message. */
+  /** A response stream that releases its permit with the first message. */
   private final class PermitStream extends ForwardingStream {
     // Guarded by this.
     private boolean occupied;

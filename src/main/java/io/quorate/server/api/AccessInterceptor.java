@@ -21,7 +21,7 @@ import java.util.Map;
 final class AccessInterceptor implements MethodTable.Interceptor {
   private static final String ALARM = "/etcdserverpb.Maintenance/Alarm";
 
-  /** What a call needs of its client. */
+  /** The authorization that a call requires. */
   private enum Requirement {
     LOGIN,
     ROOT

@@ -29,7 +29,7 @@ final class SimpleTokens implements TokenProvider {
   /** The most tokens of one user; a further login ends the user's oldest one. */
   static final int TOKENS_PER_USER_MAX = 10_000;
 
-  /** A use prolongs a token if at least this part of its lifetime has passed: one in so many. */
+  /** A use refreshes a token once its TTL divided by this has passed. */
   private static final int REFRESH_DIVISOR = 16;
 
   private static final int PREFIX_LETTERS = 16;

@@ -38,7 +38,7 @@ public final class SnapshotPages implements AutoCloseable {
   }
 
   /**
-   * The begin of the file.
+   * The head of the file.
    *
    * @param transaction sees the commit to read
    * @param block the first block, with the meta page of that commit twice

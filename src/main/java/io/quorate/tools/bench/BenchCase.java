@@ -104,7 +104,7 @@ record BenchCase(
     return new BenchCase(name, 2, 20, 5_000, load, meaning);
   }
 
-  /** The least requests in a turn, with any scale. */
+  /** The minimum number of requests in a turn, at any scale. */
   private static final int REQUESTS_MIN = 20;
 
   /** Returns a copy with a multiple of the requests, but at least {@value #REQUESTS_MIN}. */

@@ -40,7 +40,7 @@ final class GreedyClient implements AutoCloseable {
   /** All keys, as a key and as the end of a range. */
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
-  /** What the client does again and again. */
+  /** The action that the client repeats. */
   interface Action {
     /** Does it once. */
     CompletionStage<?> repeat(GrpcChannel channel);

@@ -40,7 +40,7 @@ final class IdleScenario extends Scenario {
   private static final int WATCHES_PER_STREAM = 100;
   private static final int WATCH_CONNECTIONS_MAX = 100;
 
-  /** CPU is measured during this many last seconds of the rest. */
+  /** CPU is measured during this many last seconds of the idle period. */
   private static final int MEASURED_SECONDS_MAX = 10;
 
   /** The first watch of each stream has this key; all others have one of their own. */

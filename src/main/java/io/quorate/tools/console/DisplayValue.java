@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A value as the page may see it. */
+/** A value as the console displays it. */
 final class DisplayValue {
   private static final int TEXT_CHARS_MAX = 256 * 1024;
   private static final int PREVIEW_CHARS_MAX = 200;

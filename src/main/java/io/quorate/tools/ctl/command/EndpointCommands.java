@@ -135,7 +135,7 @@ final class EndpointCommands {
     }
   }
 
-  /** Healthy is who can read with a majority, and knows no alarm. */
+  /** A member is healthy if a quorum read succeeds and it has no alarm. */
   private static Health health(Session session, String endpoint) {
     long begin = System.nanoTime();
     String error = "";

@@ -36,7 +36,7 @@ record Facts(
   }
 
   /**
-   * What one endpoint has told.
+   * The results of probing one endpoint.
    *
    * @param last a later reading; the first one if no member has responded to that
    * @param readFailure why a linearizable read has failed; empty if none has, or none was tried

@@ -22,7 +22,7 @@ record MemberChecks(Up member, Findings findings) {
   private static final double SLOW_SYNC_SHARE_MAX = 0.01;
   private static final int SLOW_SYNCS_MIN = 2;
 
-  /** So many fast syncs between the readings show that the disk has recovered. */
+  /** This many fast syncs between the readings show that the disk has recovered. */
   private static final int FAST_SYNCS_MIN = 10;
 
   private static final String SYNCS = "etcd_disk_wal_fsync_duration_seconds";

@@ -43,7 +43,7 @@ record SetupChecks(Facts facts, Roster roster, Findings findings) {
   private static final Pattern FORCE_FLAG = Pattern.compile("\"--?force-new-cluster(=true)?\"");
   private static final Pattern LOOPBACK = Pattern.compile("(?i)localhost|127(\\.\\d+){3}|\\[::1]");
 
-  /** A member's clock is ahead of this machine's by at least and at most so many seconds. */
+  /** The bounds, in seconds, of how far a member's clock is ahead of this machine's. */
   private record Offset(String member, double least, double most) {}
 
   void run() {

@@ -90,7 +90,7 @@ public final class Flags {
     return others;
   }
 
-  /** How many of the other arguments stand before {@code --}; -1 without it. */
+  /** How many of the other arguments precede {@code --}; -1 without it. */
   public int argumentsBeforeDash() {
     return beforeDash;
   }
