@@ -2,8 +2,10 @@ package io.quorate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.WaitLimit;
+import io.quorate.net.peer.LogCapture;
 import io.quorate.net.tls.TestAuthority;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.node.datadir.DataDir;
@@ -97,7 +99,15 @@ class ClientTlsTest {
   @Test
   void refusesCertificatesWithOtherCommonNames() throws Exception {
     assertThat(version(named("carol"), "https")).isEqualTo(200);
-    assertThatThrownBy(() -> version(named("bob"), "https")).isInstanceOf(IOException.class);
+    assertRefused(named("bob"), url("https") + "/version", "has the common name \"bob\"");
+  }
+
+  /** A client may see an alert, a reset or just the end, so only the member can tell the reason. */
+  private static void assertRefused(HttpClient.Builder client, String url, String reason) {
+    try (LogCapture log = LogCapture.of("io.quorate.net")) {
+      assertThatThrownBy(() -> status(client, url)).isInstanceOf(IOException.class);
+      await().untilAsserted(() -> assertThat(log.withValues()).anyMatch(it -> it.contains(reason)));
+    }
   }
 
   private static WebSocket webSocket(HttpClient.Builder client, String scheme) throws Exception {
@@ -122,6 +132,6 @@ class ClientTlsTest {
     assertThat(status(named("bob").version(HttpClient.Version.HTTP_1_1), url)).isEqualTo(200);
     TlsContext nobody = TlsContext.open(TlsContext.Settings.trustingCa(dir.resolve("ca.pem")));
     HttpClient.Builder client = HttpClient.newBuilder().sslContext(nobody.context(HERE));
-    assertThatThrownBy(() -> status(client, url)).isInstanceOf(IOException.class);
+    assertRefused(client.version(HttpClient.Version.HTTP_1_1), url, "no certificate was presented");
   }
 }

@@ -53,7 +53,7 @@ public final class LogCapture extends AppenderBase<ILoggingEvent> implements Aut
   }
 
   /** All lines, each as its message and the values of its fields, separated by colons. */
-  List<String> withValues() {
+  public List<String> withValues() {
     return List.copyOf(withValues);
   }
 

@@ -99,10 +99,11 @@ class FleetIT {
   void membersServeWithoutAFleetWhosePortIsTaken() throws Exception {
     servers = new ArrayList<>(ServerProcess.cluster(3, Servers.underTest(), folder, List.of()));
     int port = FreePorts.find(1).get(0);
-    ServerProcess blocked = servers.get(0).withFlags(List.of("--fleet-port=" + port));
-    servers.set(0, blocked);
     // Accepts connections, but never sends a byte.
     try (ServerSocket silent = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {
+      ServerProcess blocked =
+          servers.get(0).withFlags(List.of("--fleet-port=" + silent.getLocalPort()));
+      servers.set(0, blocked);
       ServerProcess.startAll(servers);
       for (ServerProcess server : servers) {
         put(server);
@@ -116,7 +117,6 @@ class FleetIT {
       assertThat(get(blocked, "/fleet")).contains("\"running\":false");
       assertThat(count(log(blocked), "serving without a fleet")).isEqualTo(1);
       put(blocked);
-      assertThat(silent.isBound()).isTrue();
     }
   }
 

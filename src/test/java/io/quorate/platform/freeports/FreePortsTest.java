@@ -23,7 +23,10 @@ class FreePortsTest {
     for (int reserved : new int[] {port, port + 1, port}) {
       try (ServerSocket server = new ServerSocket()) {
         server.bind(at(reserved));
-        new Socket(server.getInetAddress(), reserved).close();
+        try (Socket client = new Socket(server.getInetAddress(), reserved);
+            Socket accepted = server.accept()) {
+          assertThat(accepted.getPort()).isEqualTo(client.getLocalPort());
+        }
       }
     }
   }
