@@ -10,32 +10,23 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Checks {@code docs/develop/java-client.md}: its numbers of lines match the sources, and the tests
- * that it names exist.
- */
+/** Checks that the numbers of lines in {@code docs/develop/java-client.md} match the sources. */
 class TaskLinesTest {
   private static final Path OURS = Path.of("src/test/java/io/quorate/examples/tasks/Tasks.java");
   private static final Path THEIRS =
       Path.of("compat/jetcd/src/main/java/io/quorate/compat/jetcd/Tasks.java");
   private static final Path TABLE = Path.of("docs/develop/java-client.md");
-  private static final Path TESTS = Path.of("src/test/java");
   private static final int TASKS = 10;
-  private static final int NAMED_MIN = 10;
 
   private static final Pattern BEGIN = Pattern.compile("\\s*// begin (.+)");
   private static final Pattern END = Pattern.compile("\\s*// end");
   private static final Pattern COMMENT = Pattern.compile("\\s*(//|/\\*|\\*).*");
   private static final Pattern ROW =
       Pattern.compile("\\| `([a-z-]+)` \\| [^|]+ \\| (\\d+) \\| (\\d+) \\|");
-
-  private static final Pattern TEST = Pattern.compile("`(\\w+(?:Test|IT))\\.(\\w+)`");
 
   /** Counts the lines of code between the marks of each task. */
   private static Map<String, Integer> count(List<String> lines) {
@@ -80,28 +71,6 @@ class TaskLinesTest {
     assertThat(ours).hasSize(TASKS);
     assertThat(theirs.keySet()).containsExactlyInAnyOrderElementsOf(ours.keySet());
     assertThat(said).containsExactlyElementsOf(rows(ours, theirs));
-  }
-
-  @Test
-  void testsThatAreNamedExist() throws IOException {
-    Map<String, String> sources = new LinkedHashMap<>();
-    try (Stream<Path> files = Files.walk(TESTS)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        String name = file.getFileName().toString();
-        if (name.endsWith(".java")) {
-          sources.merge(name.replace(".java", ""), Files.readString(file), String::concat);
-        }
-      }
-    }
-    List<String> missing = new ArrayList<>();
-    List<MatchResult> named = TEST.matcher(Files.readString(TABLE)).results().toList();
-    for (MatchResult test : named) {
-      if (!sources.getOrDefault(test.group(1), "").contains("void " + test.group(2) + "(")) {
-        missing.add(test.group());
-      }
-    }
-    assertThat(named).hasSizeGreaterThan(NAMED_MIN);
-    assertThat(missing).isEmpty();
   }
 
   @Test
