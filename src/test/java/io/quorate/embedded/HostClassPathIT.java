@@ -108,7 +108,7 @@ class HostClassPathIT {
     public static void main(String[] args) {
       var events =
           EngineTestKit.engine("junit-jupiter")
-              .selectors(selectClass("io.quorate.chaos.junit.OrdersIT"))
+              .selectors(selectClass("io.quorate.examples.OrdersIT"))
               .execute();
       events.allEvents().failed().debug();
       System.out.println("succeeded: " + events.testEvents().succeeded().count());

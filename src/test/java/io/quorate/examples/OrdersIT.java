@@ -1,7 +1,9 @@
-package io.quorate.chaos.junit;
+package io.quorate.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorate.chaos.junit.Chaos;
+import io.quorate.chaos.junit.ChaosTest;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.KeyValue;
