@@ -1,6 +1,7 @@
 package io.quorate.tools.cli;
 
 import java.io.PrintWriter;
+import java.util.function.Consumer;
 
 /**
  * Progress on a terminal: a last line that is rewritten, below lines that stay. Without a terminal
@@ -15,17 +16,22 @@ public final class ProgressLine {
 
   private static final String ERASE_LINE = "\r\033[K";
 
-  private final PrintWriter out;
+  private final Consumer<String> out;
   private final boolean isTerminal;
   private boolean isShown;
 
-  ProgressLine(PrintWriter out, boolean isTerminal) {
+  ProgressLine(Consumer<String> out, boolean isTerminal) {
     this.out = out;
     this.isTerminal = isTerminal;
   }
 
   /** The progress on standard error. */
   public static ProgressLine of(PrintWriter err) {
+    return of(text -> err.append(text).flush());
+  }
+
+  /** The same for an {@code err} that prints each text at once. */
+  public static ProgressLine of(Consumer<String> err) {
     return new ProgressLine(err, isTerminal());
   }
 
@@ -37,8 +43,7 @@ public final class ProgressLine {
   /** Replaces the last line. */
   public synchronized void update(String text) {
     if (isTerminal) {
-      out.print(ERASE_LINE + text.substring(0, Math.min(text.length(), COLUMNS_MAX)));
-      out.flush();
+      out.accept(ERASE_LINE + text.substring(0, Math.min(text.length(), COLUMNS_MAX)));
       isShown = true;
     }
   }
@@ -46,15 +51,13 @@ public final class ProgressLine {
   /** Prints a line that stays. */
   public synchronized void print(String text) {
     clear();
-    out.println(text);
-    out.flush();
+    out.accept(text + System.lineSeparator());
   }
 
   /** Removes the last line. */
   public synchronized void clear() {
     if (isShown) {
-      out.print(ERASE_LINE);
-      out.flush();
+      out.accept(ERASE_LINE);
       isShown = false;
     }
   }

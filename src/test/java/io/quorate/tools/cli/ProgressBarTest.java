@@ -2,7 +2,6 @@ package io.quorate.tools.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -12,7 +11,7 @@ class ProgressBarTest {
   private long now = TimeUnit.SECONDS.toNanos(5);
 
   private ProgressBar bar(boolean shown) {
-    return new ProgressBar(new ProgressLine(new PrintWriter(text), shown), "restoring", () -> now);
+    return new ProgressBar(new ProgressLine(text::write, shown), "restoring", () -> now);
   }
 
   @Test

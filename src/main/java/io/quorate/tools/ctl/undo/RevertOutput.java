@@ -25,28 +25,28 @@ final class RevertOutput {
   private static final Duration PROGRESS_EVERY =
       Duration.ofMillis(ProgressLine.isTerminal() ? 100 : 5_000);
 
-  private static final String ERASE_LINE = "\r\033[K";
   private static final String ROW = "%-9s  %-13s  ";
 
   private final Session session;
   private final Output out;
+  private final ProgressLine progressLine;
   private final boolean isJson;
   private final long limit;
   private final Tally planned = new Tally();
   private final Tally written = new Tally();
   private long shownNanos = System.nanoTime();
-  private boolean hasProgressLine;
 
   RevertOutput(Session session) {
     this.session = session;
     this.out = session.out();
+    this.progressLine = ProgressLine.of(text -> session.err().print(text).flush());
     this.isJson = session.format().isJsonInsteadOfColumns();
     long given = session.flags().number("limit");
     this.limit = given == 0 ? Long.MAX_VALUE : given;
   }
 
   void note(String text) {
-    clearProgress();
+    progressLine.clear();
     session.err().line(text).flush();
   }
 
@@ -64,7 +64,7 @@ final class RevertOutput {
 
   /** Returns the number of keys to write. */
   long endPreview(long past, long present) {
-    clearProgress();
+    progressLine.clear();
     if (isJson) {
       GoJson json = counts("planned", planned).name("revision").raw(Long.toString(past));
       out.line(json.name("unchanged_since").raw(Long.toString(present)).end('}').toString());
@@ -111,7 +111,7 @@ final class RevertOutput {
 
   /** Ends with the {@code command} that undoes the writes; empty if there was none. */
   void endWrites(String command) {
-    clearProgress();
+    progressLine.clear();
     if (isJson) {
       out.line(counts("written", written).end('}').toString());
     } else {
@@ -130,7 +130,7 @@ final class RevertOutput {
   }
 
   private void list(Step step) {
-    clearProgress();
+    progressLine.clear();
     Step.Kind kind = step.kind();
     byte[] key = step.key().unsafeArray();
     if (isJson) {
@@ -196,14 +196,10 @@ final class RevertOutput {
   private void progress(String text) {
     out.flush();
     shownNanos = System.nanoTime();
-    hasProgressLine = ProgressLine.isTerminal();
-    session.err().print(hasProgressLine ? ERASE_LINE + text : text + "\n").flush();
-  }
-
-  private void clearProgress() {
-    if (hasProgressLine) {
-      session.err().print(ERASE_LINE).flush();
-      hasProgressLine = false;
+    if (ProgressLine.isTerminal()) {
+      progressLine.update(text);
+    } else {
+      note(text);
     }
   }
 }
