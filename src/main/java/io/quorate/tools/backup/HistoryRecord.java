@@ -16,31 +16,8 @@ import io.quorate.core.mvcc.MvccKeyValue;
  */
 sealed interface HistoryRecord {
   /** A write of one key. The writes of a revision follow each other, in their order. */
-  record Write(MvccKeyValue pair) implements HistoryRecord {}
-
-  /**
-   * A lease that some of the next writes name.
-   *
-   * @param id its id
-   * @param ttl its time to live when the part was made, in seconds; or {@link #ENDED}
-   */
-  record Lease(long id, long ttl) implements HistoryRecord {
-    /** The lease had ended, so its time to live is unknown. Format 1 has 60 instead. */
-    static final long ENDED = 0;
-  }
-
-  /**
-   * A time at which the cluster had reached a revision.
-   *
-   * @param millis the time since 1970, in milliseconds
-   * @param revision the revision
-   */
-  record Moment(long millis, long revision) implements HistoryRecord {}
-
-  /** Encodes this record. */
-  default Bytes encode() {
-    if (this instanceof Write write) {
-      MvccKeyValue pair = write.pair();
+  record Write(MvccKeyValue pair) implements HistoryRecord {
+    Bytes encode() {
       return new ByteWriter(64 + pair.key().size() + pair.value().size())
           .put(1)
           .putBytes(pair.key())
@@ -51,16 +28,30 @@ sealed interface HistoryRecord {
           .putLong(pair.lease())
           .toBytes();
     }
-    if (this instanceof Lease lease) {
-      return new ByteWriter(32).put(2).putLong(lease.id()).putVarLong(lease.ttl()).toBytes();
-    }
-    Moment moment = (Moment) this;
-    return new ByteWriter(32)
-        .put(3)
-        .putVarLong(moment.millis())
-        .putVarLong(moment.revision())
-        .toBytes();
   }
+
+  /**
+   * A lease that some of the next writes name.
+   *
+   * @param id its id
+   * @param ttl its time to live when the part was made, in seconds; or {@link #ENDED}
+   */
+  record Lease(long id, long ttl) implements HistoryRecord {
+    /** The lease had ended, so its time to live is unknown. Format 1 has 60 instead. */
+    static final long ENDED = 0;
+
+    Bytes encode() {
+      return new ByteWriter(32).put(2).putLong(id).putVarLong(ttl).toBytes();
+    }
+  }
+
+  /**
+   * A time at which the cluster had reached a revision. Only earlier releases write it.
+   *
+   * @param millis the time since 1970, in milliseconds
+   * @param revision the revision
+   */
+  record Moment(long millis, long revision) implements HistoryRecord {}
 
   /** Decodes a record; throws {@link IllegalArgumentException} for anything else. */
   static HistoryRecord decode(Bytes bytes) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.client.Client;
 import io.quorate.client.Op;
@@ -75,6 +76,33 @@ class BackupHistoryTest extends BackupFixture {
     backUp();
     assertThat(names()).filteredOn(name -> name.endsWith(".base")).hasSize(2);
     assertThat(run("backup", "verify", "--target=" + backups)).as("%s", text).isZero();
+  }
+
+  @Test
+  void findsARevisionByTheMomentsThatEarlierReleasesNoted() throws Exception {
+    long revision = put("a", "1");
+    backUp();
+    BackupPart base = last();
+    PartHead head = files().head(base).orElseThrow();
+    Instant noted = base.time().plusSeconds(1);
+    Bytes moment =
+        new ByteWriter(32)
+            .put(3)
+            .putVarLong(noted.toEpochMilli())
+            .putVarLong(revision + 1)
+            .toBytes();
+    files()
+        .write(
+            base.next(revision + 2, noted.plusSeconds(1)),
+            new PartHead(head.end(), head.end(), -1, head.auth(), List.of()),
+            out -> PartReader.write(moment, out));
+    assertThat(revisionAt(noted.minusMillis(1))).isEqualTo(revision);
+    assertThat(revisionAt(noted)).isEqualTo(revision + 1);
+  }
+
+  private long revisionAt(Instant moment) throws IOException {
+    List<Chain> chains = Chain.of(files().list());
+    return RestorePoint.ofMoment(files(), chains, moment, warning -> {}).revision();
   }
 
   @Test
