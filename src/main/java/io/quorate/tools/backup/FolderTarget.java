@@ -39,10 +39,7 @@ public final class FolderTarget implements BackupTarget {
     this.folder = folder;
     if (!Files.isDirectory(folder)) {
       throw new BackupException(
-          folder
-              + (Files.exists(folder)
-                  ? " is not a directory"
-                  : " does not exist; create it first"));
+          folder + (Files.exists(folder) ? " is not a directory" : " does not exist"));
     }
   }
 

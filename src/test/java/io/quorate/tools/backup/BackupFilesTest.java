@@ -216,6 +216,6 @@ class BackupFilesTest {
         .hasMessage("the member has gone");
     assertThat(folder).isEmptyDirectory();
     assertThatThrownBy(() -> new FolderTarget(folder.resolve("none")))
-        .hasMessageEndingWith("none does not exist; create it first");
+        .hasMessageEndingWith("none does not exist");
   }
 }

@@ -257,6 +257,7 @@ class BackupTest extends BackupFixture {
     String to = "--target=" + backups;
     refused("--target is required: the directory or bucket of the backups", "backup");
     refused("%s/none does not exist; create it first".formatted(backups), "backup", to + "/none");
+    refused("%s/none does not exist".formatted(backups), "backup", "restore", to + "/none");
     refused("there is no backup", "backup", "restore", to);
     refused("there is no backup", "backup", "verify", to);
     refused("--keep is 0, but must be at least 1", "backup", to, "--keep=0");

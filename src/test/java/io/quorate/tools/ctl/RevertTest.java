@@ -249,6 +249,8 @@ class RevertTest {
     assertThat(refusal(command + flags)).contains("is only for --backup");
     assertThat(refusal("revert f --time=2020-01-01T00:00Z --backup=" + backups + flags))
         .contains("no backup covers", "give a time from");
+    assertThat(refusal(command + " --backup=" + backups + "/none"))
+        .endsWith("none does not exist\n");
     ok(ok(command + " --backup=" + backups + flags).proposed());
     assertThat(pairs("f/")).isEqualTo(before);
     assertThat(work).isEmptyDirectory();

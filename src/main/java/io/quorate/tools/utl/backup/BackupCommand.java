@@ -88,7 +88,7 @@ public final class BackupCommand implements Callable<Integer> {
   private void run() throws IOException {
     Duration baseAge = TimeSpan.parse("--base-every", baseEvery);
     Retention kept = retention();
-    try (BackupTarget open = target.open();
+    try (BackupTarget open = target.openToWrite();
         BackupClients clients = new BackupClients(member)) {
       ClusterHistory cluster = new ClusterHistory(clients);
       Backup backup =

@@ -7,6 +7,7 @@ import io.quorate.tools.backup.BackupTarget;
 import io.quorate.tools.backup.FolderTarget;
 import io.quorate.tools.backup.s3.S3Options;
 import io.quorate.tools.backup.s3.S3Target;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -102,6 +103,14 @@ final class TargetFlags {
     S3Options.KeySource key = new S3Options.KeySource(credentials, profile, mayAskMetadata);
     return S3Target.open(
         new S3Options(target, endpoint, region, addressing, caFile, key, System.getenv()));
+  }
+
+  /** Opens the target for new backups. Only here does it help to create a missing directory. */
+  BackupTarget openToWrite() throws BackupException {
+    if (!S3Options.isBucket(target) && !Files.exists(Path.of(target))) {
+      throw new BackupException(Path.of(target) + " does not exist; create it first");
+    }
+    return open();
   }
 
   /** The parts in an open target. */
