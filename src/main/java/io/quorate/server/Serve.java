@@ -336,7 +336,7 @@ public final class Serve {
   /** A removed member rejoins only as a pod: Kubernetes started it because it wants it again. */
   private static boolean mayRejoin(MemberGoneException gone, MemberStarter.Request request) {
     ServerConfig config = request.config();
-    boolean isForced = config.bootstrap().forceNew() || request.dataDir().forcesNew();
+    boolean isForced = StartMode.isForced(config, request.dataDir());
     return switch (gone.kind()) {
       // The data of a forced member may be the last copy.
       case REMOVED -> config.bootstrap().pods().isPresent() && !isForced;

@@ -28,7 +28,7 @@ public sealed interface StartMode {
       OwnerCheck.check(config, dataDir, owner.get());
       MemberIdentity identity =
           new MemberIdentity(stored.clusterId(), stored.memberId(), fromFlags.name());
-      return config.bootstrap().forceNew() || dataDir.forcesNew()
+      return isForced(config, dataDir)
           ? new Restart(alone(config, identity), true)
           : new Restart(new DataDir.Owner(identity, owner.get().initialMembers()), false);
     }
@@ -43,6 +43,11 @@ public sealed interface StartMode {
     return config.bootstrap().existing()
         ? new ExistingCluster(config.name(), config.bootstrap().initialCluster())
         : new NewCluster(new DataDir.Owner(fromFlags, config.initialMembers()));
+  }
+
+  /** Whether the flags or the data directory now ask the member to continue its cluster alone. */
+  static boolean isForced(ServerConfig config, DataDir dataDir) {
+    return config.bootstrap().forceNew() || dataDir.forcesNew();
   }
 
   private static DataDir.Owner alone(ServerConfig config, MemberIdentity identity) {
