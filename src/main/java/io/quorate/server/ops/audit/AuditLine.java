@@ -139,7 +139,7 @@ final class AuditLine {
 
   /** Ends the line, and counts the operations for which it has no room. */
   byte[] finish() {
-    return end(list("writes", operations(true)).size());
+    return end(list("writes", operations(true), CHARS_MAX).size());
   }
 
   /**
@@ -148,7 +148,7 @@ final class AuditLine {
    */
   List<AuditFile.Line> finishWithAllWrites() {
     String head = json.toString();
-    List<Operation> rest = list("writes", operations(true));
+    List<Operation> rest = list("writes", operations(true), CHARS_MAX);
     List<AuditFile.Line> lines = new ArrayList<>(List.of(AuditFile.Line.of(end(0))));
     for (int at = 0; at < rest.size(); ) {
       List<Operation> writes = new ArrayList<>();
@@ -173,17 +173,12 @@ final class AuditLine {
 
   private static byte[] continuation(String head, int part, List<Operation> writes) {
     AuditLine line = new AuditLine(head).number("part", part);
-    line.name("writes").append('[');
-    for (int i = 0; i < writes.size(); i++) {
-      line.json.append(i == 0 ? "" : ",");
-      line.append(writes.get(i));
-    }
-    line.json.append(']');
+    line.list("writes", writes, Integer.MAX_VALUE);
     return line.end(0);
   }
 
   private byte[] end(int omittedWrites) {
-    int omitted = omittedWrites + list("reads", operations(false)).size();
+    int omitted = omittedWrites + list("reads", operations(false), CHARS_MAX).size();
     if (omitted > 0) {
       number("omitted", omitted);
     }
@@ -195,9 +190,9 @@ final class AuditLine {
   }
 
   /** Returns the operations for which there was no room. */
-  private List<Operation> list(String name, List<Operation> all) {
+  private List<Operation> list(String name, List<Operation> all, int charsMax) {
     int listed = 0;
-    for (; listed < all.size() && json.length() < CHARS_MAX; listed++) {
+    for (; listed < all.size() && json.length() < charsMax; listed++) {
       (listed == 0 ? name(name) : json).append(listed == 0 ? '[' : ',');
       append(all.get(listed));
     }
