@@ -16,6 +16,7 @@ import grpc.reflection.v1alpha.reflection.ServerReflection;
 import grpc.reflection.v1alpha.reflection.ServerReflectionRequest;
 import grpc.reflection.v1alpha.reflection.ServerReflectionResponse;
 import grpc.reflection.v1alpha.reflection.ServiceResponse;
+import io.quorate.base.EtcdError.Code;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -34,9 +35,6 @@ import scala.jdk.javaapi.CollectionConverters;
  * types and errors, which the specification demands. Immutable.
  */
 final class ReflectionAnswers implements ServerReflection {
-  private static final int INVALID_ARGUMENT = 3;
-  private static final int NOT_FOUND = 5;
-
   private final List<ServiceResponse> services = new ArrayList<>();
   private final Map<String, FileDescriptor> byName = new HashMap<>();
   private final Map<String, FileDescriptor> bySymbol = new HashMap<>();
@@ -135,19 +133,23 @@ final class ReflectionAnswers implements ServerReflection {
               ExtensionNumberResponse.defaultInstance().withBaseTypeName(type))
           : withFile(response, null, "type");
     }
-    return response.withErrorResponse(ErrorResponse.of(INVALID_ARGUMENT, "empty request"));
+    return response.withErrorResponse(error(Code.INVALID_ARGUMENT, "empty request"));
   }
 
   private static ServerReflectionResponse withFile(
       ServerReflectionResponse response, @Nullable FileDescriptor file, String asked) {
     if (file == null) {
-      return response.withErrorResponse(ErrorResponse.of(NOT_FOUND, asked + " not found"));
+      return response.withErrorResponse(error(Code.NOT_FOUND, asked + " not found"));
     }
     List<ByteString> files =
         withImports(file, new LinkedHashSet<>()).stream()
             .map(each -> each.toProto().toByteString())
             .toList();
     return response.withFileDescriptorResponse(FileDescriptorResponse.of(seq(files)));
+  }
+
+  private static ErrorResponse error(Code code, String message) {
+    return ErrorResponse.of(code.number(), message);
   }
 
   private static <T> Seq<T> seq(List<T> elements) {
