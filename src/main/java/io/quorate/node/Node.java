@@ -11,7 +11,6 @@ import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.request.ProposalObserver;
 import io.quorate.node.space.UsageScanner;
-import io.quorate.node.store.CompactionHold;
 import io.quorate.node.store.StoreReader;
 import io.quorate.node.threads.FairExecutor;
 import io.quorate.node.threads.MemberThreads;
@@ -166,11 +165,6 @@ public final class Node implements MemberFacts {
   /** Reads of the newest applied state. */
   public StoreReader store() {
     return parts.reader;
-  }
-
-  /** Keeps rows that a read in several steps still needs. */
-  public CompactionHold compactionHold() {
-    return parts.holds;
   }
 
   /** What reads of the API need. */

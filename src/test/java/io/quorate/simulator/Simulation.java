@@ -225,7 +225,7 @@ final class Simulation {
     return node.heap().bytes(HeapUse.PROPOSALS)
             + node.heap().bytes(HeapUse.EVENTS)
             + node.heap().bytes(HeapUse.RESPONSES)
-            + node.compactionHold().size()
+            + node.readAccess().holds().size()
         == 0;
   }
 }

@@ -57,10 +57,6 @@ public final class Memtable {
     return keys;
   }
 
-  RowsByRevision byRevision() {
-    return byRevision;
-  }
-
   /** The number of rows of keys. */
   public int rows() {
     return byRevision.size();

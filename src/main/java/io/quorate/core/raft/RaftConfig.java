@@ -31,11 +31,6 @@ public record RaftConfig(
     return new RaftConfig(id, 10, 1, true, Limits.DEFAULT);
   }
 
-  /** These settings with other limits. */
-  public RaftConfig withLimits(Limits other) {
-    return new RaftConfig(id, electionTicks, heartbeatTicks, preVote, other);
-  }
-
   /**
    * Limits. Bytes are counted by {@link LogEntry#sizeBytes}; a single entry above a limit still
    * passes, alone.

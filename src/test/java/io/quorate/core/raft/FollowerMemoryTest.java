@@ -16,7 +16,7 @@ class FollowerMemoryTest {
 
   private final RaftCore follower =
       new RaftCore(
-          RaftConfig.of(2).withLimits(new RaftConfig.Limits(1000, 10, 1000, 700, 1000, 10)),
+          new RaftConfig(2, 10, 1, true, new RaftConfig.Limits(1000, 10, 1000, 700, 1000, 10)),
           new RaftLog(LogSource.NONE, 300),
           new HardState(1, HardState.NOBODY, 0),
           Membership.of(Set.of(1L, 2L, 3L)),

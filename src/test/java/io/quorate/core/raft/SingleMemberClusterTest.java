@@ -73,7 +73,7 @@ class SingleMemberClusterTest {
   @Test
   void refusesProposalsBeyondTheLimitUntilTheyAreApplied() {
     RaftConfig.Limits limits = new RaftConfig.Limits(1000, 8, 1000, 100, 1000, 10);
-    RaftCore small = start(RaftConfig.of(1).withLimits(limits));
+    RaftCore small = start(new RaftConfig(1, 10, 1, true, limits));
     small.campaign();
     drain(small);
     Bytes payload = Bytes.wrap(new byte[60]);

@@ -62,7 +62,7 @@ class LargeRevisionTest {
   @AfterEach
   void compactionIsNotHeld() throws IOException {
     deleteAll(false);
-    await().until(() -> member.node().compactionHold().size() == 0);
+    await().until(() -> member.node().readAccess().holds().size() == 0);
   }
 
   private static ByteString text(String text) {

@@ -216,7 +216,7 @@ public final class SimWatcher {
       node.tryRead(
               view -> {
                 long compacted =
-                    node.node().compactionHold().compactedFor(revision, view.compacted());
+                    node.node().readAccess().holds().compactedFor(revision, view.compacted());
                 if (revision < compacted) {
                   return new Delivery.Compacted(stored.watchId(), compacted);
                 }

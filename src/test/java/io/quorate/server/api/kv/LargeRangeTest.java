@@ -95,7 +95,7 @@ class LargeRangeTest {
   @AfterEach
   void allMemoryIsReleased() {
     await().untilAsserted(() -> assertThat(ACCOUNT.bytes(HeapUse.RESPONSES)).isZero());
-    await().untilAsserted(() -> assertThat(node.compactionHold().size()).isZero());
+    await().untilAsserted(() -> assertThat(node.readAccess().holds().size()).isZero());
     await().untilAsserted(() -> assertThat(server.server().pendingCalls()).isZero());
   }
 
@@ -233,7 +233,7 @@ class LargeRangeTest {
   void compactionWaitsForRowsThatAreStillToBeSent() throws Exception {
     RangeResponse whole = range(all());
     TestCall call = stalled(all());
-    await().untilAsserted(() -> assertThat(node.compactionHold().size()).isEqualTo(1));
+    await().untilAsserted(() -> assertThat(node.readAccess().holds().size()).isEqualTo(1));
     for (int round = 0; round < 2; round++) {
       fill();
     }
@@ -251,7 +251,7 @@ class LargeRangeTest {
   void aRangeIsCompleteAlthoughKeysAreDeletedCompactedAndCreated() throws Exception {
     RangeResponse whole = range(all());
     TestCall call = stalled(all());
-    await().until(() -> node.compactionHold().size() == 1);
+    await().until(() -> node.readAccess().holds().size() == 1);
     String recreated = "k/%06d".formatted(KEYS - 20);
     String added = recreated + "-new";
     for (int round = 0; round < 2; round++) {
@@ -270,7 +270,7 @@ class LargeRangeTest {
     String huge = "h".repeat(1 << 20);
     assertThat(put(huge).isOk()).isTrue();
     TestCall call = stalled(all());
-    await().until(() -> node.compactionHold().size() == 1);
+    await().until(() -> node.readAccess().holds().size() == 1);
     deleteAndCompact(huge);
     assertThat(put("k/%06d-new".formatted(KEYS - 20)).isOk()).isTrue();
     assertThat(call.read(2).status().isOk()).isFalse();
