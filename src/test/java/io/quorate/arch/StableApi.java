@@ -1,0 +1,118 @@
+package io.quorate.arch;
+
+import java.io.IOException;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
+import java.lang.reflect.Member;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Describes the stable Java API, one line for each fact that a program can rely on. The API
+ * consists of the public types of the stable packages, and of Quorate's types in their signatures.
+ */
+final class StableApi {
+  private static final String ROOT = "io.quorate.";
+  private static final Pattern STABLE =
+      Pattern.compile(
+          "io\\.quorate\\.(client(?!\\.(wire|flow)\\.)|embedded|junit|chaos\\.junit)\\..*");
+  private static final Pattern OWN_TYPE = Pattern.compile("io\\.quorate\\.[\\w.$]+");
+  private static final Pattern PACKAGE = Pattern.compile("\\b(io\\.quorate|java(\\.[a-z]+)+)\\.");
+
+  /** These members of records and enums follow from the kind of the type. */
+  private static final Set<String> IMPLIED =
+      Set.of("equals", "hashCode", "toString", "values", "valueOf");
+
+  private final SortedSet<String> lines = new TreeSet<>();
+  private final Deque<String> pending = new ArrayDeque<>();
+  private final Set<String> seen = new HashSet<>();
+
+  private StableApi() {}
+
+  /** The API of the classes in the directory {@code classes}, which is on the class path. */
+  static SortedSet<String> of(Path classes) throws IOException, ClassNotFoundException {
+    StableApi api = new StableApi();
+    try (Stream<Path> files = Files.walk(classes)) {
+      files
+          .map(file -> classes.relativize(file).toString().replace('/', '.'))
+          .filter(name -> name.endsWith(".class") && STABLE.matcher(name).matches())
+          .forEach(name -> api.pending.add(name.replaceFirst("\\.class$", "")));
+    }
+    while (!api.pending.isEmpty()) {
+      String name = api.pending.remove();
+      if (api.seen.add(name)) {
+        api.describe(Class.forName(name, false, StableApi.class.getClassLoader()));
+      }
+    }
+    return api.lines;
+  }
+
+  private static boolean isPublic(Class<?> type) {
+    return Modifier.isPublic(type.getModifiers())
+        && (type.getEnclosingClass() == null || isPublic(type.getEnclosingClass()));
+  }
+
+  private void describe(Class<?> type) {
+    if (!isPublic(type)) {
+      return;
+    }
+    add(type, type.isInterface() ? "interface" : "class");
+    Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
+        .filter(parent -> isPublic(parent) && parent != Object.class && parent != Record.class)
+        .forEach(parent -> add(type, "extends " + parent.getName()));
+    for (Field field : type.getFields()) {
+      if (isOwn(field)) {
+        add(type, head(field, field.getGenericType()));
+      }
+    }
+    Stream.of(type.getConstructors()).forEach(each -> add(type, "new" + parameters(each)));
+    for (Method method : type.getMethods()) {
+      if (isOwn(method) && !IMPLIED.contains(method.getName())) {
+        add(type, head(method, method.getGenericReturnType()) + parameters(method));
+      }
+    }
+  }
+
+  private static boolean isOwn(Member member) {
+    return !member.isSynthetic() && member.getDeclaringClass().getName().startsWith(ROOT);
+  }
+
+  private static String head(Member member, Type type) {
+    String modifier = Modifier.isStatic(member.getModifiers()) ? "static " : "";
+    return modifier + type.getTypeName() + " " + member.getName();
+  }
+
+  private static String parameters(Executable executable) {
+    List<Type> thrown = List.of(executable.getGenericExceptionTypes());
+    return "(%s%s)%s"
+        .formatted(
+            names(List.of(executable.getGenericParameterTypes())),
+            executable.isVarArgs() ? "..." : "",
+            thrown.isEmpty() ? "" : " throws " + names(thrown));
+  }
+
+  private static String names(List<Type> types) {
+    return types.stream().map(Type::getTypeName).collect(Collectors.joining(", "));
+  }
+
+  private void add(Class<?> type, String fact) {
+    OWN_TYPE
+        .matcher(fact)
+        .results()
+        .forEach(named -> pending.add(named.group().replace("...", "")));
+    lines.add(PACKAGE.matcher(type.getName() + ": " + fact).replaceAll(""));
+  }
+}
