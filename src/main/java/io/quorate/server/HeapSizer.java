@@ -52,11 +52,14 @@ final class HeapSizer {
   /** The checks for which a lower load must last, by when the last memtable has been flushed. */
   static final int LOWER_CHECKS = 4;
 
-  /** The checks for which shrinking lasts. G1 needs several cycles to compact the old regions. */
-  static final int SHRINK_CHECKS = 3;
+  /**
+   * The checks after which shrinking is repeated under a light load, since the first one may have
+   * met the end of a burst. The interval then doubles.
+   */
+  static final int REPEAT_CHECKS_MIN = 6;
 
-  /** Shrinking is repeated every hour, since even a light load may leave garbage. */
-  static final int REPEAT_CHECKS = 720;
+  /** Shrinking is repeated at least every hour, since even an idle member leaves garbage. */
+  static final int REPEAT_CHECKS_MAX = 720;
 
   private static final String FREE_MIN = "MinHeapFreeRatio";
   private static final String FREE_MAX = "MaxHeapFreeRatio";
@@ -68,6 +71,7 @@ final class HeapSizer {
   // The checks in a row that found less than the load of the mode, and the most that they found.
   private int lowerChecks;
   private Load lower = Load.IDLE;
+  private int repeatChecks = REPEAT_CHECKS_MAX;
   private int checksSinceShrink;
 
   /**
@@ -122,7 +126,8 @@ final class HeapSizer {
       jvm.setVMOption(FREE_MIN, "0");
       jvm.setVMOption(FREE_MAX, free.max());
       jvm.setVMOption(FREE_MIN, free.min());
-      jvm.setVMOption(PERIODIC_MILLIS, mode.isShrinking() ? "1000" : periodicMillis);
+      // G1 needs several cycles to compact the old regions.
+      jvm.setVMOption(PERIODIC_MILLIS, mode.isShrinking() ? "500" : periodicMillis);
     };
   }
 
@@ -131,12 +136,14 @@ final class HeapSizer {
     Load load = settled(Load.of(totalBytes - allocatedBytes));
     allocatedBytes = totalBytes;
     checksSinceShrink++;
-    if (load.compareTo(mode.load()) > 0) {
-      checksSinceShrink = SHRINK_CHECKS;
-    } else if (load != mode.load() || checksSinceShrink == REPEAT_CHECKS) {
+    if (load.compareTo(mode.load()) < 0) {
       checksSinceShrink = 0;
+      repeatChecks = load == Load.IDLE ? REPEAT_CHECKS_MAX : REPEAT_CHECKS_MIN;
+    } else if (checksSinceShrink == repeatChecks) {
+      checksSinceShrink = 0;
+      repeatChecks = Math.min(2 * repeatChecks, REPEAT_CHECKS_MAX);
     }
-    Mode next = new Mode(load, load != Load.HEAVY && checksSinceShrink < SHRINK_CHECKS);
+    Mode next = new Mode(load, load != Load.HEAVY && checksSinceShrink == 0);
     if (!next.equals(mode)) {
       mode = next;
       collector.accept(next);

@@ -28,7 +28,7 @@ class HeapSizerTest {
 
   @Test
   void leavesABusyHeapAloneThroughShortBreaks() {
-    for (int i = 0; i < HeapSizer.REPEAT_CHECKS; i++) {
+    for (int i = 0; i < HeapSizer.REPEAT_CHECKS_MAX; i++) {
       check(1, LIGHT.bytesMax + 1);
       check(HeapSizer.LOWER_CHECKS - 1, 0);
     }
@@ -39,12 +39,24 @@ class HeapSizerTest {
   void shrinksAnIdleHeapOnceAnHour() {
     Mode shrinking = new Mode(IDLE, true);
     Mode resting = new Mode(IDLE, false);
-    check(HeapSizer.LOWER_CHECKS + HeapSizer.SHRINK_CHECKS - 1, IDLE.bytesMax);
+    check(HeapSizer.LOWER_CHECKS, IDLE.bytesMax);
     assertThat(modes).containsExactly(shrinking);
     check(1, 0);
     assertThat(modes).containsExactly(shrinking, resting);
-    check(HeapSizer.REPEAT_CHECKS, 0);
+    check(HeapSizer.REPEAT_CHECKS_MAX, 0);
     assertThat(modes).containsExactly(shrinking, resting, shrinking, resting);
+  }
+
+  @Test
+  void repeatsShrinkingLessAndLessOftenUnderALightLoad() {
+    List<Integer> shrunkAt = new ArrayList<>();
+    for (int i = 1; i <= 100; i++) {
+      check(1, LIGHT.bytesMax);
+      if (modes.remove(new Mode(LIGHT, true))) {
+        shrunkAt.add(i);
+      }
+    }
+    assertThat(shrunkAt).containsExactly(4, 10, 22, 46, 94);
   }
 
   @Test
@@ -73,7 +85,7 @@ class HeapSizerTest {
     Consumer<Mode> collector = HeapSizer.flagsOf(jvm);
     try {
       collector.accept(new Mode(IDLE, true));
-      assertThat(flags(jvm)).containsExactly("15", "25", "1000");
+      assertThat(flags(jvm)).containsExactly("15", "25", "500");
       collector.accept(new Mode(LIGHT, false));
       assertThat(flags(jvm)).containsExactly("35", "45", configured.get(2));
     } finally {
