@@ -46,7 +46,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <bcrypt.version>7.2.1</bcrypt.version>
     <jose4j.version>0.9.7</jose4j.version>
-    <aws.version>2.59.16</aws.version>
+    <aws.version>2.59.7</aws.version>
     <htm.version>3.1.1</htm.version>
     <uplot.version>1.6.30</uplot.version>
     <jspecify.version>1.0.1</jspecify.version>

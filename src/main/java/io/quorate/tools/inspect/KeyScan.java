@@ -38,7 +38,7 @@ public final class KeyScan {
   private static final int PAGE_READ_KEYS_MAX = 100_000;
   private static final int PAGE_COUNTED_KEYS_MAX = 2_000_000;
 
-  /** The first key, but as the end of a range "no end". */
+  /** The smallest key; as a range end, it means no upper bound. */
   private static final Bytes ZERO = Bytes.wrap(new byte[1]);
 
   private final Function<RangeRequest, RangeResponse> store;
