@@ -2,8 +2,10 @@ package io.quorate.server;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.ThreadMXBean;
+import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -12,8 +14,8 @@ import java.util.function.Consumer;
 /**
  * Makes the size of the heap follow the load. No fixed flags of G1 do that: with little free heap a
  * busy member marks it all the time, and with much it stays as large as the last burst of requests
- * has made it. So this class changes the flags by the rate of allocation. It never requests a full
- * collection, whose pause could cause an election.
+ * has made it. So this class changes the flags by the rate of allocation and the cost of
+ * collections. It never requests a full collection, whose pause could cause an election.
  */
 final class HeapSizer {
   /** The load of the process, by the bytes that it allocates between two checks. */
@@ -49,6 +51,12 @@ final class HeapSizer {
 
   private static final int CHECK_SECONDS = 5;
 
+  /**
+   * With longer pauses between two checks, the load is heavy for this machine, however little it
+   * allocates.
+   */
+  static final long LIGHT_PAUSE_MILLIS_MAX = 125;
+
   /** The checks for which a lower load must last, by when the last memtable has been flushed. */
   static final int LOWER_CHECKS = 4;
 
@@ -67,6 +75,7 @@ final class HeapSizer {
 
   private final Consumer<Mode> collector;
   private long allocatedBytes;
+  private long pausedMillis;
   private Mode mode = new Mode(Load.HEAVY, false);
   // The checks in a row that found less than the load of the mode, and the most that they found.
   private int lowerChecks;
@@ -101,11 +110,14 @@ final class HeapSizer {
       return;
     }
     ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+    List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
     HeapSizer heap = new HeapSizer(flagsOf(jvm));
     Runnable check =
         () -> {
           long[] bytes = threads.getThreadAllocatedBytes(threads.getAllThreadIds());
-          heap.check(Arrays.stream(bytes).sum());
+          heap.check(
+              Arrays.stream(bytes).sum(),
+              collectors.stream().mapToLong(GarbageCollectorMXBean::getCollectionTime).sum());
         };
     var unused = timer.scheduleWithFixedDelay(check, 0, CHECK_SECONDS, TimeUnit.SECONDS);
   }
@@ -119,7 +131,7 @@ final class HeapSizer {
       FreePercent free =
           switch (mode.load()) {
             case IDLE -> new FreePercent("15", "25");
-            case LIGHT -> new FreePercent("35", "45");
+            case LIGHT -> new FreePercent("50", "55");
             case HEAVY -> configured;
           };
       // The JVM rejects a minimum above the maximum at every step.
@@ -131,10 +143,18 @@ final class HeapSizer {
     };
   }
 
-  /** Takes the bytes that the living threads have allocated so far; called at each interval. */
-  void check(long totalBytes) {
-    Load load = settled(Load.of(totalBytes - allocatedBytes));
+  /**
+   * Called at each interval.
+   *
+   * @param totalBytes what the living threads have allocated so far
+   * @param totalPauseMillis how long the collector has paused them so far
+   */
+  void check(long totalBytes, long totalPauseMillis) {
+    boolean isCostly =
+        !mode.isShrinking() && totalPauseMillis - pausedMillis > LIGHT_PAUSE_MILLIS_MAX;
+    Load load = settled(isCostly ? Load.HEAVY : Load.of(totalBytes - allocatedBytes));
     allocatedBytes = totalBytes;
+    pausedMillis = totalPauseMillis;
     checksSinceShrink++;
     if (load.compareTo(mode.load()) < 0) {
       checksSinceShrink = 0;

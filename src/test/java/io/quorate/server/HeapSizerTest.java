@@ -18,11 +18,12 @@ class HeapSizerTest {
   private final List<Mode> modes = new ArrayList<>();
   private final HeapSizer heap = new HeapSizer(modes::add);
   private long allocated;
+  private long pausedMillis;
 
   private void check(int times, long bytesEach) {
     for (int i = 0; i < times; i++) {
       allocated += bytesEach;
-      heap.check(allocated);
+      heap.check(allocated, pausedMillis);
     }
   }
 
@@ -78,6 +79,17 @@ class HeapSizerTest {
   }
 
   @Test
+  void takesLongPausesForAHeavyLoadUnlessItCausesThem() {
+    check(HeapSizer.LOWER_CHECKS, LIGHT.bytesMax);
+    for (int i = 0; i < 2; i++) {
+      pausedMillis += HeapSizer.LIGHT_PAUSE_MILLIS_MAX + 1;
+      check(1, LIGHT.bytesMax);
+    }
+    assertThat(modes)
+        .containsExactly(new Mode(LIGHT, true), new Mode(LIGHT, false), new Mode(HEAVY, false));
+  }
+
+  @Test
   void restoresTheFlagsOfTheCommandLineUnderLoad() {
     HotSpotDiagnosticMXBean jvm =
         ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
@@ -87,7 +99,7 @@ class HeapSizerTest {
       collector.accept(new Mode(IDLE, true));
       assertThat(flags(jvm)).containsExactly("15", "25", "500");
       collector.accept(new Mode(LIGHT, false));
-      assertThat(flags(jvm)).containsExactly("35", "45", configured.get(2));
+      assertThat(flags(jvm)).containsExactly("50", "55", configured.get(2));
     } finally {
       collector.accept(new Mode(HEAVY, false));
     }
