@@ -21,7 +21,7 @@ final class NextSegment {
   /** A preallocated segment takes at most the free space divided by this. */
   private static final int FREE_SPACE_DIVISOR = 16;
 
-  /** A file that is to become a segment of {@code capacity} bytes. */
+  /** A file of {@code capacity} zeros that is to become a segment. */
   record Preallocated(Path path, JournalDisk.DiskFile file, long capacity) {}
 
   /** While {@code segment} is active, {@code dueBytes} of {@code wantedBytes} are to be filled. */
@@ -37,8 +37,8 @@ final class NextSegment {
 
   // The state of the background thread.
   private @Nullable Preallocated partial;
-  private long filledBytes;
   private long finishedDuring;
+  private long completedFiles;
 
   /**
    * @param background runs one task at a time
@@ -93,25 +93,27 @@ final class NextSegment {
   }
 
   private void fill(FillTarget goal) throws IOException {
-    Preallocated next = partial != null ? partial : create(goal.wantedBytes());
-    boolean isLast = goal.dueBytes() >= Math.min(goal.wantedBytes(), next.capacity());
-    long end = isLast ? next.capacity() : Math.max(filledBytes, goal.dueBytes());
+    Preallocated next = partial != null ? partial : create();
     partial = null;
-    Segment.fillOrDelete(disk, next.path(), next.file(), filledBytes, end);
-    filledBytes = end;
-    if (isLast) {
+    // Hours may lie between two steps, so each looks at the free space.
+    long share = (freeBytes.getAsLong() + next.capacity()) / FREE_SPACE_DIVISOR;
+    long capacity = Math.min(goal.wantedBytes(), Math.max(share, settings.firstSegmentBytes()));
+    long end = Math.max(next.capacity(), Math.min(goal.dueBytes(), capacity));
+    Segment.fillOrDelete(disk, next.path(), next.file(), next.capacity(), end);
+    Preallocated filled = new Preallocated(next.path(), next.file(), end);
+    if (end >= capacity) {
       finishedDuring = goal.segment();
-      complete.set(next);
+      completedFiles++;
+      complete.set(filled);
     } else {
-      partial = next;
+      partial = filled;
     }
   }
 
-  private Preallocated create(long wantedBytes) throws IOException {
-    long share = freeBytes.getAsLong() / FREE_SPACE_DIVISOR;
-    long capacity = Math.min(wantedBytes, Math.max(share, settings.firstSegmentBytes()));
-    Path path = settings.directory().resolve("next" + SegmentedLog.TEMPORARY_SUFFIX);
-    filledBytes = 0;
-    return new Preallocated(path, disk.create(path), capacity);
+  /** Alternates between two names, since the writer may not have renamed the last file yet. */
+  private Preallocated create() throws IOException {
+    String name = "next-" + completedFiles % 2 + SegmentedLog.TEMPORARY_SUFFIX;
+    Path path = settings.directory().resolve(name);
+    return new Preallocated(path, disk.create(path), 0);
   }
 }

@@ -263,7 +263,7 @@ class SegmentedLogTest {
   @Test
   void preallocatesInStepWithTheActiveSegment() throws IOException {
     JournalSettings growing = new JournalSettings(directory, 8 << 20, 1 << 20, 16 << 20, 64 << 10);
-    Path next = directory.resolve("next.tmp");
+    Path next = directory.resolve("next-0.tmp");
     Set<Long> mebibytes = new LinkedHashSet<>();
     try (SegmentedLog log = SegmentedLog.open(growing)) {
       for (long index = 1; log.state().segments().size() == 1; index += 20) {

@@ -1,0 +1,61 @@
+package io.quorate.storage.journal;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.storage.journal.NextSegment.Preallocated;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NextSegmentTest {
+  private static final int MIB = 1 << 20;
+
+  @TempDir Path directory;
+  private long freeBytes = 1L << 40;
+  private NextSegment next;
+
+  @BeforeEach
+  void create() {
+    JournalSettings settings = new JournalSettings(directory, 8 * MIB, MIB, 16 * MIB, 64 << 10);
+    next = new NextSegment(settings, JournalDisk.WITHOUT_FSYNC, Runnable::run, () -> freeBytes);
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    next.close();
+  }
+
+  private void follow(long segment, long end) {
+    next.follow(new Segment(directory, new SegmentHeader(segment, 0, List.of()), MIB, end));
+  }
+
+  /** On a slow disk, a step for a later segment may run before the writer has renamed the file. */
+  @Test
+  void leavesAFileAloneOnceItIsTaken() throws IOException {
+    follow(1, MIB / 2);
+    Preallocated taken = requireNonNull(next.take());
+    try (JournalDisk.DiskFile file = taken.file()) {
+      file.write(ByteBuffer.wrap(new byte[] {7}), 0);
+      follow(2, MIB / 2);
+      assertThat(Files.readAllBytes(taken.path())[0]).isEqualTo((byte) 7);
+    }
+  }
+
+  @Test
+  void endsEarlyIfTheDiskFillsBetweenTwoSteps() throws IOException {
+    follow(1, MIB / 8);
+    assertThat(next.take()).isNull();
+    freeBytes = MIB;
+    follow(1, MIB / 4);
+    Preallocated taken = requireNonNull(next.take());
+    taken.file().close();
+    assertThat(taken.capacity()).isEqualTo(2 * MIB).isEqualTo(Files.size(taken.path()));
+  }
+}
