@@ -47,7 +47,7 @@ final class HeapSizer {
    */
   record Mode(Load load, boolean isShrinking) {}
 
-  private record FreePercent(String min, String max) {}
+  private record FreePercent(int min, int max) {}
 
   private static final int CHECK_SECONDS = 5;
 
@@ -125,19 +125,21 @@ final class HeapSizer {
   /** Sets the flags of {@code jvm} for a mode. Their present values are those of a busy member. */
   static Consumer<Mode> flagsOf(HotSpotDiagnosticMXBean jvm) {
     FreePercent configured =
-        new FreePercent(jvm.getVMOption(FREE_MIN).getValue(), jvm.getVMOption(FREE_MAX).getValue());
+        new FreePercent(
+            Integer.parseInt(jvm.getVMOption(FREE_MIN).getValue()),
+            Integer.parseInt(jvm.getVMOption(FREE_MAX).getValue()));
     String periodicMillis = jvm.getVMOption(PERIODIC_MILLIS).getValue();
     return mode -> {
       FreePercent free =
           switch (mode.load()) {
-            case IDLE -> new FreePercent("15", "25");
-            case LIGHT -> new FreePercent("50", "55");
+            case IDLE -> new FreePercent(15, 25);
+            case LIGHT -> new FreePercent(50, 55);
             case HEAVY -> configured;
           };
       // The JVM rejects a minimum above the maximum at every step.
       jvm.setVMOption(FREE_MIN, "0");
-      jvm.setVMOption(FREE_MAX, free.max());
-      jvm.setVMOption(FREE_MIN, free.min());
+      jvm.setVMOption(FREE_MAX, String.valueOf(Math.min(free.max(), configured.max())));
+      jvm.setVMOption(FREE_MIN, String.valueOf(Math.min(free.min(), configured.min())));
       // G1 needs several cycles to compact the old regions.
       jvm.setVMOption(PERIODIC_MILLIS, mode.isShrinking() ? "500" : periodicMillis);
     };

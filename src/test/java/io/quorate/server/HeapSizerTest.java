@@ -99,7 +99,8 @@ class HeapSizerTest {
       collector.accept(new Mode(IDLE, true));
       assertThat(flags(jvm)).containsExactly("15", "25", "500");
       collector.accept(new Mode(LIGHT, false));
-      assertThat(flags(jvm)).containsExactly("50", "55", configured.get(2));
+      // The default minimum of the JVM, 40, is lower than that of the mode.
+      assertThat(flags(jvm)).containsExactly(configured.get(0), "55", configured.get(2));
     } finally {
       collector.accept(new Mode(HEAVY, false));
     }
