@@ -73,6 +73,9 @@ final class StableApi {
     Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
         .filter(parent -> isPublic(parent) && parent != Object.class && parent != Record.class)
         .forEach(parent -> add(type, "extends " + parent.getName()));
+    if (!type.isEnum() && !type.isSealed() && !Modifier.isFinal(type.getModifiers())) {
+      add(type, "requires " + required(type));
+    }
     for (Field field : type.getFields()) {
       if (isOwn(field)) {
         add(type, head(field, field.getGenericType()));
@@ -84,6 +87,16 @@ final class StableApi {
         add(type, head(method, method.getGenericReturnType()) + parameters(method));
       }
     }
+  }
+
+  /** What an implementation must define, or a use of an annotation must give. */
+  private static List<String> required(Class<?> type) {
+    return Stream.of(type.getMethods())
+        .filter(method -> isOwn(method) && Modifier.isAbstract(method.getModifiers()))
+        .filter(method -> method.getDefaultValue() == null)
+        .map(Method::getName)
+        .sorted()
+        .toList();
   }
 
   private static boolean isOwn(Member member) {
