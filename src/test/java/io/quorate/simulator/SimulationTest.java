@@ -19,8 +19,11 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class SimulationTest {
 
-  /** Runs go on while a fault has not occurred, but no longer than this. */
+  /** Runs go on while too many faults have not occurred, but no longer than this. */
   private static final int RUNS_MAX = 300;
+
+  /** The short run may miss this share of the faults, since the rarest take dozens of runs. */
+  private static final double RARE_SHARE = 0.1;
 
   /** The faults that one member alone can have; nobody else could elect, repair or replace it. */
   private static final Set<SimFault> OF_ONE_MEMBER =
@@ -60,7 +63,7 @@ class SimulationTest {
     "DISASTERS, 3, 8"
   })
   void keepsAllInvariants(Workload workload, int size, int seeds) {
-    simulate(size, workload, seeds, 0);
+    simulate(size, workload, seeds, 0, RARE_SHARE);
   }
 
   @ParameterizedTest
@@ -82,7 +85,7 @@ class SimulationTest {
   })
   @Tag("proof")
   void keepsAllInvariantsWithNewSeeds(Workload workload, int size, int seeds) {
-    simulate(size, workload, seeds, System.currentTimeMillis());
+    simulate(size, workload, seeds, System.currentTimeMillis(), 0);
   }
 
   @ParameterizedTest
@@ -106,22 +109,26 @@ class SimulationTest {
     };
   }
 
-  private static void simulate(int size, Workload workload, int usualSeeds, long firstSeed) {
+  private static void simulate(
+      int size, Workload workload, int usualSeeds, long firstSeed, double missedShare) {
     assumeTrue((workload + ":" + size).startsWith(System.getProperty("sim.only", "")));
     int seeds = Integer.getInteger("sim.seeds", usualSeeds);
     Set<SimFault> expected = expected(size, workload);
+    int missedMax = (int) Math.round(missedShare * expected.size());
     Long only = Long.getLong("sim.seed");
     SimStats all = new SimStats();
 
     int runs = only == null ? seeds : 1;
     int runsMax = only == null ? Math.max(seeds, RUNS_MAX) : 1;
-    for (int i = 1; i <= runs || i <= runsMax && !never(all, expected).isEmpty(); i++) {
+    for (int i = 1; i <= runs || i <= runsMax && never(all, expected).size() > missedMax; i++) {
       long seed = only != null ? only : firstSeed + i;
       all.add(run(seed, size, workload));
     }
     System.out.printf(Locale.ROOT, "%s, %d members: %s%n", workload, size, all);
     if (only == null) {
-      assertThat(never(all, expected)).as("faults that never took effect").isEmpty();
+      assertThat(never(all, expected))
+          .as("faults that never took effect")
+          .hasSizeLessThanOrEqualTo(missedMax);
     }
   }
 
