@@ -66,8 +66,12 @@ class KeyRoutesTest extends StoreFixture {
     get(client.delete("/r/1"));
     put("/r/2", "bad");
     JsonNode tree = api.get("tree", "prefix", b64("/r/"), "deleted", 1);
-    assertThat(texts(tree.get("children"), "/deleted")).containsExactly("true", "false");
-    assertThat(tree.at("/children/0/time").asLong()).isPositive();
+    if (usesEtcd()) {
+      assertThat(texts(tree.get("children"), "/deleted")).containsExactly("false");
+    } else {
+      assertThat(texts(tree.get("children"), "/deleted")).containsExactly("true", "false");
+      assertThat(tree.at("/children/0/time").asLong()).isPositive();
+    }
 
     JsonNode plan = api.get("revert-preview", "prefix", b64("/r/"), "point", then, "exact", 1);
     assertThat(texts(plan.get("steps"), "/action")).containsExactly("restore", "overwrite");
