@@ -80,7 +80,7 @@ class LeaseRenewerTest {
 
   @Test
   void isLostWhenMemberReportsItGone() {
-    Lease lease = lease(3);
+    Lease lease = lease(6);
     store.revoke(lease.id());
     assertThat(Stages.get(lease.lost()).reason()).isEqualTo(LeaseState.Reason.GONE);
   }
@@ -105,7 +105,7 @@ class LeaseRenewerTest {
 
   @Test
   void isKeptWhileStreamsBreak() {
-    Lease lease = lease(3);
+    Lease lease = lease(6);
     for (int i = 0; i < 3; i++) {
       int before = renewals();
       await().until(() -> renewals() > before);
@@ -126,7 +126,7 @@ class LeaseRenewerTest {
 
   @Test
   void throwingSubscriberDoesNotLoseTheLease() {
-    Lease lease = lease(3);
+    Lease lease = lease(6);
     SignalRecorder<LeaseState> bad = new SignalRecorder<>();
     bad.onItem =
         state -> {

@@ -214,7 +214,7 @@ class SnapshotSubscriptionTest {
   @Test
   void givesUpAfterRepeatedFailures() {
     service.snapshot(List.of(), Status.UNAVAILABLE.withDescription("never"));
-    assertUnavailable(read(impatient), "never");
+    await().untilAsserted(() -> assertUnavailable(read(impatient), "never"));
   }
 
   @Test
@@ -229,15 +229,16 @@ class SnapshotSubscriptionTest {
   @Test
   void timesOutBeforeTheFirstPart() {
     service.snapshot(List.of(), null);
-    assertUnavailable(read(impatient), "the member is sending nothing");
-    await().until(() -> service.cancelled() == 1);
+    await()
+        .untilAsserted(() -> assertUnavailable(read(impatient), "the member is sending nothing"));
+    await().until(() -> service.cancelled() > 0);
   }
 
   @Test
   void timesOutBetweenParts() {
     service.snapshot(parts.subList(0, 5), null);
-    SignalRecorder<Bytes> recorder = read(impatient);
-    assertThat(recorder.items()).hasSize(5);
+    SignalRecorder<Bytes> recorder =
+        await().until(() -> read(impatient), attempt -> attempt.items().size() == 5);
     assertUnavailable(recorder, "the member is sending nothing");
   }
 

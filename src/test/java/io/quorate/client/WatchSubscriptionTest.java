@@ -110,10 +110,13 @@ class WatchSubscriptionTest {
     SignalRecorder<WatchSignal> recorder = watch(Watch.of("k").withList(), 1);
     await().until(() -> recorder.items().size() == 1);
     FakeWatchStream stream = running();
-    stream.end(Status.UNAVAILABLE);
-    store.put("k", "b");
-    store.put("k", "c");
-    store.compact(4);
+    // The client reopens the watch at once, and must find its revision compacted.
+    synchronized (store) {
+      stream.end(Status.UNAVAILABLE);
+      store.put("k", "b");
+      store.put("k", "c");
+      store.compact(4);
+    }
     recorder.request(Long.MAX_VALUE);
     await().until(() -> recorder.items().size() >= 3);
     assertThat(recorder.items().get(0))

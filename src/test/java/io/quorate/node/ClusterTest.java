@@ -89,7 +89,7 @@ class ClusterTest extends InProcessCluster {
     bootstrap(3);
     long last = follower().memberId();
     Node alone = nodes.get(last);
-    assertThat(alone.readiness().isServing()).isTrue();
+    await().until(alone.readiness()::isServing);
     for (long id : List.copyOf(nodes.keySet())) {
       if (id != last) {
         stop(id);

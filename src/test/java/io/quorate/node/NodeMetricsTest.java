@@ -146,10 +146,10 @@ class NodeMetricsTest extends InProcessCluster {
     assertThat(of(metrics, "etcd_debugging_lease_revoked_total")).isEqualTo(1);
     assertThat(of(metrics, "etcd_debugging_lease_ttl_total_sum")).isEqualTo(60);
     assertThat(of(metrics, "etcd_disk_wal_write_bytes_total")).isGreaterThan(100);
-    assertThat(of(metrics, "etcd_mvcc_hash_duration_seconds_count")).isEqualTo(1);
-    assertThat(of(metrics, "etcd_mvcc_hash_rev_duration_seconds_count")).isEqualTo(1);
-    assertThat(of(metrics, "etcd_disk_backend_defrag_duration_seconds_count")).isEqualTo(1);
-    assertThat(of(metrics, "etcd_disk_defrag_inflight")).isZero();
+    await().until(() -> of(metrics, "etcd_mvcc_hash_duration_seconds_count") == 1);
+    await().until(() -> of(metrics, "etcd_mvcc_hash_rev_duration_seconds_count") == 1);
+    await().until(() -> of(metrics, "etcd_disk_backend_defrag_duration_seconds_count") == 1);
+    await().until(() -> of(metrics, "etcd_disk_defrag_inflight") == 0);
     assertThat(of(metrics, "etcd_server_leader_changes_seen_total")).isEqualTo(1);
     assertThat(of(metrics, "etcd_debugging_mvcc_db_compaction_last")).isZero();
     join(node.requests().propose(new StateMachineCommand.Compact(3)));

@@ -25,9 +25,13 @@ class LostQuorumTest {
   @TempDir Path dir;
 
   private static Client client(TestMember of) {
+    return client(of, WaitLimit.MAX);
+  }
+
+  private static Client client(TestMember of, Duration callTimeout) {
     return Client.at("127.0.0.1:" + of.clients())
         .withoutMemberSync()
-        .callTimeout(Duration.ofSeconds(1))
+        .callTimeout(callTimeout)
         .open();
   }
 
@@ -50,9 +54,10 @@ class LostQuorumTest {
     }
     try (TestMember member =
             TestMember.start(dir.resolve("lenient"), "--strict-reconfig-check=false");
-        Client client = client(member)) {
+        Client client = client(member);
+        Client impatient = client(member, Duration.ofSeconds(1))) {
       get(client.cluster().add(NOBODY, false));
-      assertThat(refusal(client.cluster().add(List.of("http://127.0.0.1:2"), false)))
+      assertThat(refusal(impatient.cluster().add(List.of("http://127.0.0.1:2"), false)))
           .doesNotContain(refused);
     }
   }

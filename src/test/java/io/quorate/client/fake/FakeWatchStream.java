@@ -69,10 +69,15 @@ public final class FakeWatchStream extends ServerCall.Listener<WatchRequest> {
     }
   }
 
-  private synchronized void progress() {
-    progressRequests++;
-    if (created != null && !member.isMute) {
-      send(response().setWatchId(-1).build());
+  /** Takes the locks in the order in which a write of the store does. */
+  private void progress() {
+    synchronized (store) {
+      synchronized (this) {
+        progressRequests++;
+        if (created != null && !member.isMute) {
+          send(response().setWatchId(-1).build());
+        }
+      }
     }
   }
 

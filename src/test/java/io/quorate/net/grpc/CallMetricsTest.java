@@ -92,11 +92,14 @@ class CallMetricsTest {
 
   private static void awaitHandled(String method, String type, String code, long calls) {
     String handled = "grpc_code=\"" + code + "\"," + labels(method, type);
-    await().until(() -> page().contains(of("grpc_server_handled_total", handled, calls)));
-    assertThat(page())
-        .contains(
-            of("grpc_server_started_total", labels(method, type), calls),
-            of("grpc_server_handling_seconds_count", labels(method, type), calls));
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(page())
+                    .contains(
+                        of("grpc_server_handled_total", handled, calls),
+                        of("grpc_server_started_total", labels(method, type), calls),
+                        of("grpc_server_handling_seconds_count", labels(method, type), calls)));
   }
 
   private static void assertMessages(String method, String type, long received, long sent) {

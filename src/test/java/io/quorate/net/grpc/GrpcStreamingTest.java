@@ -202,7 +202,7 @@ class GrpcStreamingTest {
               return !opened.isEmpty();
             });
     await().until(() -> opened.element().events.contains("<cancel>"));
-    assertThat(server.server().pendingCalls()).isZero();
+    await().until(() -> server.server().pendingCalls() == 0);
   }
 
   @Test

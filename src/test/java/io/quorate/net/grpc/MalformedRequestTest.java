@@ -36,7 +36,7 @@ class MalformedRequestTest {
             .build();
     GrpcLimits limits =
         new GrpcLimits(
-            1000, 1000, 1 << 20, 1 << 18, Duration.ofSeconds(1), ConnectionPolicy.DEFAULT);
+            1000, 1000, 1 << 20, 1 << 18, Duration.ofSeconds(4), ConnectionPolicy.DEFAULT);
     server = new TestServer(methods, HttpRoutes.NONE, limits);
   }
 

@@ -62,10 +62,10 @@ class PeerPortHttpTest {
         TestPeer b = peer(2, impatient);
         Socket http = open(b);
         Socket silent = open(b)) {
-      a.connect(b);
       send(http, "G");
       send(http, "ET /version");
       assertReceives(http, "GET /version");
+      a.connect(b);
       // This connection is closed when a preface or the next data would be overdue.
       assertThat(RawPeerSocket.awaitEnd(silent)).isZero();
       send(http, "?");

@@ -273,9 +273,14 @@ class LeaseServiceTest {
     }
   }
 
+  /** Returns once the actor has started the lease's timer, so that the clock may advance. */
   private LeaseGrantResponse grant(long id, long ttl) throws Exception {
-    return LeaseGrantResponse.parseFrom(
-        call("LeaseGrant", LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl).build()));
+    byte[] response =
+        call("LeaseGrant", LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl).build());
+    CompletableFuture<List<Long>> listed = new CompletableFuture<>();
+    actor.tell(new LeaseActor.ListIds(listed));
+    await().until(listed::isDone);
+    return LeaseGrantResponse.parseFrom(response);
   }
 
   private LeaseTimeToLiveResponse timeToLive(long id, boolean keys) throws Exception {

@@ -248,9 +248,9 @@ class WatchServiceTest {
   @Test
   void notifiesIdleWatchesOfTheProgress() throws Exception {
     start(WatchLimits.DEFAULT.withProgressInterval(1), WatchGuard.NONE);
-    create(key("a").setProgressNotify(true));
     create(key("b"));
-    assertThat(response(2).getWatchId()).isZero();
+    create(key("a").setProgressNotify(true));
+    assertThat(response(2).getWatchId()).isOne();
     assertThat(response(3).getEventsCount()).isZero();
     assertThat(response(3).getCreated()).isFalse();
   }
