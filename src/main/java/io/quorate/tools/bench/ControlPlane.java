@@ -148,27 +148,36 @@ final class ControlPlane implements AutoCloseable {
   }
 
   private void repeat(Duration period, Call call) {
-    long begin = System.nanoTime();
-    long nanos = period.toNanos();
-    AtomicLong turns = new AtomicLong();
-    Runnable send =
+    schedule(1, System.nanoTime() + period.toNanos(), period, call);
+  }
+
+  /**
+   * Each turn is scheduled for its own due time. A task at a fixed rate would count from a later
+   * start than ours, and add the difference to every latency.
+   */
+  private void schedule(int turn, long dueNanos, Duration period, Call call) {
+    Runnable task =
         () -> {
-          long turn = turns.incrementAndGet();
-          if (!room.tryAcquire()) {
-            failure.complete("more than " + IN_FLIGHT_MAX + " calls are unanswered");
-            return;
-          }
-          var unused =
-              call.send((int) turn, begin + turn * nanos)
-                  .whenComplete(
-                      (answer, error) -> {
-                        room.release();
-                        if (error != null) {
-                          failure.complete(String.valueOf(error.getMessage()));
-                        }
-                      });
+          send(turn, dueNanos, call);
+          schedule(turn + 1, dueNanos + period.toNanos(), period, call);
         };
-    var unused = timer.scheduleAtFixedRate(send, nanos, nanos, TimeUnit.NANOSECONDS);
+    var unused = timer.schedule(task, dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+  }
+
+  private void send(int turn, long dueNanos, Call call) {
+    if (!room.tryAcquire()) {
+      failure.complete("more than " + IN_FLIGHT_MAX + " calls are unanswered");
+      return;
+    }
+    var unused =
+        call.send(turn, dueNanos)
+            .whenComplete(
+                (answer, error) -> {
+                  room.release();
+                  if (error != null) {
+                    failure.complete(String.valueOf(error.getMessage()));
+                  }
+                });
   }
 
   private static CompletionStage<?> timed(Latencies into, long dueNanos, CompletionStage<?> call) {
