@@ -33,7 +33,8 @@ public record ConnectionPolicy(
    *
    * @param clientInterval the shortest interval at which a client may ping; 0 for any
    * @param interval after how long a silent client is pinged; 0 for never
-   * @param timeout how long it may take to answer before it counts as dead
+   * @param timeout how long it may take to answer before it counts as dead; also how long a full
+   *     pipeline of HTTP/1 may wait behind a silent response; 0 for no limit
    */
   public record Pings(Duration clientInterval, Duration interval, Duration timeout) {}
 

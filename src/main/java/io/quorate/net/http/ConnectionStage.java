@@ -35,6 +35,8 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
     PING_TIMEOUT,
     /** A client that has not begun a request is sent away. */
     FIRST_REQUEST,
+    /** Closes a connection that is neither read nor written, since its end would go unnoticed. */
+    BLOCKED,
     /** Tries again to read what has waited for memory. */
     RETRY
   }
@@ -131,6 +133,7 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
     private final CodecChannel channel;
     private boolean isSilent;
     private boolean isPinged;
+    private boolean hasWritten;
 
     Logic() throws Exception {
       super(shape);
@@ -172,6 +175,7 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
     public void write(ByteString bytes) {
       memory.sent(bytes.size());
       push(out, bytes);
+      hasWritten = true;
     }
 
     private void onSignal(Signal signal) {
@@ -206,8 +210,22 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
         completeStage();
       } else if (memory.holdBuffers(retained, channel.unsentBytes())) {
         readOn(connection == null || connection.isReading());
+        limitBlocking(connection);
       } else {
         failStage(new StalledReaderException());
+      }
+    }
+
+    /** A write that is pending fails if the client is gone, so a slow reader needs no limit. */
+    private void limitBlocking(@Nullable HttpConnection connection) {
+      Duration timeout = policy.pings().timeout();
+      if (connection != null
+          && connection.isBlocked()
+          && isWritable()
+          && !timeout.isZero()
+          && !isTimerActive(Timer.BLOCKED)) {
+        hasWritten = false;
+        scheduleOnce(Timer.BLOCKED, timeout);
       }
     }
 
@@ -227,6 +245,14 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
         ready.suppressWakeups();
         waiting.retry(System.nanoTime());
         sendAndRead();
+        return;
+      }
+      if (key == Timer.BLOCKED) {
+        if (hasWritten) {
+          sendAndRead();
+        } else {
+          completeStage();
+        }
         return;
       }
       if (key == Timer.PING_TIMEOUT) {

@@ -254,16 +254,17 @@ final class Http1ServerHandler extends SimpleChannelInboundHandler<HttpObject>
 
   @Override
   public boolean ping() {
-    if (pipelined.size() >= PIPELINED_MAX) {
-      // The response may never end, and the connection is not read on.
-      var unused = ctx.close();
-    }
     return false; // The socket's keep-alive finds a dead client.
   }
 
   @Override
   public boolean isReading() {
-    return pipelined.size() < PIPELINED_MAX && (exchange == null || !exchange.hasUnread());
+    return !isBlocked() && (exchange == null || !exchange.hasUnread());
+  }
+
+  @Override
+  public boolean isBlocked() {
+    return pipelined.size() >= PIPELINED_MAX;
   }
 
   @Override

@@ -17,6 +17,11 @@ interface HttpConnection {
   /** Whether the client is to send more. */
   boolean isReading();
 
+  /** Whether reading has stopped until a response ends, which may never happen. */
+  default boolean isBlocked() {
+    return false;
+  }
+
   /** The heap of input that is kept for later, besides an incomplete head or frame. */
   default long retainedBytes() {
     return 0;
