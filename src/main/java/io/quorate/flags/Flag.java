@@ -106,7 +106,8 @@ public enum Flag {
   GRPC_KEEPALIVE_TIMEOUT(
       DURATION,
       "20s",
-      "time to wait for the reply to a ping before closing the connection; 0 disables pings"),
+      "time to wait for the reply to a ping, or for a response that blocks an HTTP/1 pipeline,"
+          + " before closing the connection; 0 disables pings and this limit"),
   SOCKET_REUSE_PORT(
       BOOL,
       "false",

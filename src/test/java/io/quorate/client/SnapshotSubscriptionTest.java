@@ -86,6 +86,15 @@ class SnapshotSubscriptionTest {
     return joined(List.of(Bytes.copyOf(content), Bytes.wrap(FakeMaintenance.sha256(content))));
   }
 
+  /** Repeats the call, since the short time-out may expire before the member is reached. */
+  private void awaitUnavailable(String text) {
+    assertUnavailable(
+        await()
+            .until(
+                () -> read(impatient), attempt -> String.valueOf(attempt.failure()).contains(text)),
+        text);
+  }
+
   private static void assertUnavailable(SignalRecorder<Bytes> recorder, String text) {
     assertThat(recorder.failure())
         .isExactlyInstanceOf(ClientException.Unavailable.class)
@@ -214,7 +223,7 @@ class SnapshotSubscriptionTest {
   @Test
   void givesUpAfterRepeatedFailures() {
     service.snapshot(List.of(), Status.UNAVAILABLE.withDescription("never"));
-    await().untilAsserted(() -> assertUnavailable(read(impatient), "never"));
+    awaitUnavailable("never");
   }
 
   @Test
@@ -229,8 +238,7 @@ class SnapshotSubscriptionTest {
   @Test
   void timesOutBeforeTheFirstPart() {
     service.snapshot(List.of(), null);
-    await()
-        .untilAsserted(() -> assertUnavailable(read(impatient), "the member is sending nothing"));
+    awaitUnavailable("the member is sending nothing");
     await().until(() -> service.cancelled() > 0);
   }
 

@@ -56,6 +56,7 @@ class LostQuorumTest {
             TestMember.start(dir.resolve("lenient"), "--strict-reconfig-check=false");
         Client client = client(member);
         Client impatient = client(member, Duration.ofSeconds(1))) {
+      await().ignoreExceptions().until(() -> get(impatient.cluster().members()).size() == 1);
       get(client.cluster().add(NOBODY, false));
       assertThat(refusal(impatient.cluster().add(List.of("http://127.0.0.1:2"), false)))
           .doesNotContain(refused);
