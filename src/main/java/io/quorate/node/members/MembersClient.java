@@ -6,6 +6,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.net.peer.LinkException;
 import io.quorate.net.peer.PeerTransport;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.node.request.EtcdExceptions;
@@ -13,6 +14,7 @@ import io.quorate.platform.pekko.ApplicationConf;
 import io.quorate.platform.pekko.TemporarySystem;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -97,9 +99,32 @@ public final class MembersClient {
   /**
    * Like {@link #fetch}, but returns all answers. These may name several clusters if disks were
    * lost. Blocks.
+   *
+   * @throws EtcdException if there is no answer and a request has timed out, since that member may
+   *     be slow rather than absent
    */
   public List<ClusterMembers> fetchAll(List<String> peerUrls) {
-    return ask(peerUrls, Bytes.EMPTY).toCompletableFuture().join();
+    Map<String, CompletionStage<ClusterMembers>> requests = new LinkedHashMap<>();
+    peerUrls.forEach(url -> requests.put(url, request(url, Bytes.EMPTY)));
+    List<ClusterMembers> answers = new ArrayList<>();
+    List<String> silent = new ArrayList<>();
+    requests.forEach(
+        (url, response) -> {
+          try {
+            answers.add(response.toCompletableFuture().join());
+          } catch (CompletionException e) {
+            logFailure(url, e);
+            if (e.getCause() instanceof LinkException link
+                && link.reason() == LinkException.Reason.TIMED_OUT) {
+              silent.add(url);
+            }
+          }
+        });
+    if (answers.isEmpty() && !silent.isEmpty()) {
+      throw new EtcdException(
+          EtcdError.Code.UNAVAILABLE, "no response from " + String.join(", ", silent));
+    }
+    return answers;
   }
 
   /**
@@ -149,7 +174,7 @@ public final class MembersClient {
   }
 
   /**
-   * Like {@link #fetchAll}, but does not block. The answers are in the order of the URLs.
+   * Collects the answers of the members at {@code peerUrls}, in that order, and ignores failures.
    *
    * @param sender the cluster with the member that asks, encoded; or empty
    */
@@ -167,9 +192,13 @@ public final class MembersClient {
         .thenApply(List::of)
         .exceptionally(
             failure -> {
-              LOG.debug("{} did not return its member list: {}", url, failure.getMessage());
+              logFailure(url, failure);
               return List.of();
             });
+  }
+
+  private static void logFailure(String url, Throwable failure) {
+    LOG.debug("{} did not return its member list: {}", url, failure.getMessage());
   }
 
   /** Asks the member at {@code url} once; fails with the reason. */

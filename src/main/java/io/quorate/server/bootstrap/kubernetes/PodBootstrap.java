@@ -41,7 +41,8 @@ import org.slf4j.Logger;
  *   <li>Other pods are forming a new cluster that includes this pod: it takes part.
  *   <li>No pod knows of a cluster, and this is the first pod: it forms a new cluster with as many
  *       pods as the StatefulSet has replicas. Only the first pod does so. Otherwise pods that read
- *       different numbers of replicas, or cannot reach each other, could form two clusters.
+ *       different numbers of replicas, or cannot reach each other, could form two clusters. It
+ *       waits while another pod accepts connections but does not respond.
  * </ul>
  *
  * Blocks. Not thread-safe.
@@ -125,7 +126,7 @@ public final class PodBootstrap {
           pods.others(pods.ordinal() == ordinals.first() ? around(ordinals) : ordinals).stream()
               .filter(ClusterJoin::isListening)
               .toList();
-      List<ClusterMembers> clusters = others.isEmpty() ? List.of() : peers.fetchAll(others);
+      List<ClusterMembers> clusters = peers.fetchAll(others);
       Optional<ClusterMembers> existing =
           clusters.stream().filter(ClusterMembers::hasStartedMember).findFirst();
       if (existing.isPresent()) {
