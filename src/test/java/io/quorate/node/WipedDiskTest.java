@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.base.EtcdError;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.members.MemberGoneException;
@@ -21,6 +22,7 @@ class WipedDiskTest extends InProcessCluster {
       members.put(id, member(id, false));
     }
     Node first = start(1, new ArrayList<>(members.values()), false);
+    await().until(() -> first.term() > 0);
     await().during(Duration.ofSeconds(1)).until(() -> !first.hasLeader());
     assertThat(first.term()).as("the term of one that may not stand").isEqualTo(1);
     start(2, new ArrayList<>(members.values()), false);
@@ -117,6 +119,7 @@ class WipedDiskTest extends InProcessCluster {
     for (long id : lost) {
       start(id, new ArrayList<>(members.values()), false);
     }
+    await().until(() -> lost.stream().allMatch(id -> nodes.get(id).term() > 0));
     // Longer than the time-out of a request: a running member that does not answer must not count
     // as consent.
     await()
@@ -141,7 +144,13 @@ class WipedDiskTest extends InProcessCluster {
     stop(id);
     wipe(id);
     await().until(() -> leader().cluster().connectedFor(id).isZero());
-    ClusterMembers after = peers().replace(others, lost);
+    ClusterMembers after =
+        await().ignoreExceptions().until(() -> peers().replace(others, lost), any -> true);
+    // A process whose request has timed out repeats it.
+    await()
+        .ignoreExceptionsMatching(e -> !String.valueOf(e.getMessage()).contains("not found"))
+        .untilAsserted(
+            () -> assertThat(peers().replace(others, lost).members()).isEqualTo(after.members()));
     ClusterMember fresh =
         after.members().stream().filter(ClusterMember::learner).findFirst().orElseThrow();
     assertThat(fresh.peerUrls()).isEqualTo(lost.peerUrls());
@@ -154,6 +163,12 @@ class WipedDiskTest extends InProcessCluster {
     await().until(() -> again.state().members().stream().noneMatch(ClusterMember::learner));
     put(again, "b", "2");
     assertThat(keys(again)).containsExactly("a=1", "b=2");
+    // The id of a member that votes is never handed out again.
+    await()
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(() -> peers().replace(others, lost))
+                    .hasMessage(EtcdError.MEMBER_NOT_FOUND.text()));
   }
 
   @Test

@@ -258,10 +258,7 @@ public final class MemberChanges {
         .thenCompose(
             confirmed -> {
               List<ClusterMember> members = state.members();
-              boolean known =
-                  members.stream()
-                      .anyMatch(m -> m.peerUrls().equals(peerUrls) && m.clientUrls().isEmpty());
-              if (known) {
+              if (members.stream().anyMatch(member -> isUnstartedAt(member, peerUrls))) {
                 return CompletableFuture.completedFuture(new CommandResponse.Members(0, members));
               }
               LOG.info("adding a learner at {}, which asked to join", peerUrls);
@@ -270,12 +267,23 @@ public final class MemberChanges {
         .thenApply(this::encodeMembers);
   }
 
+  private static boolean isUnstartedAt(ClusterMember member, List<String> peerUrls) {
+    return member.peerUrls().equals(peerUrls) && member.clientUrls().isEmpty();
+  }
+
   private CompletionStage<CommandResponse> replaceAtLeader(ClusterMember lost) {
     boolean known =
         state.members().stream()
             .anyMatch(m -> m.id() == lost.id() && m.peerUrls().equals(lost.peerUrls()));
     if (!known) {
-      return refused(EtcdError.MEMBER_NOT_FOUND);
+      // The process repeats its request if it got no response.
+      List<ClusterMember> members = state.members();
+      boolean isReplaced =
+          state.summary().removed().contains(lost.id())
+              && members.stream().anyMatch(m -> m.learner() && isUnstartedAt(m, lost.peerUrls()));
+      return isReplaced
+          ? CompletableFuture.completedFuture(new CommandResponse.Members(0, members))
+          : refused(EtcdError.MEMBER_NOT_FOUND);
     }
     if (lost.id() == state.memberId() || !cluster.connectedFor(lost.id()).isZero()) {
       return CompletableFuture.failedFuture(
