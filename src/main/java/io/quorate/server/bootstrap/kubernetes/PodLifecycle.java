@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 /**
  * The duties of a member that is a pod of a StatefulSet. On a scale-down it leaves the cluster
  * before it stops. As leader it removes pods that were scaled down and could not leave. It exits if
- * the other pods belong to another cluster. Thread-safe.
+ * too many other pods belong to another cluster. Thread-safe.
  */
 public final class PodLifecycle {
   /** How often it checks the replicas and the other pods. */
@@ -122,16 +122,24 @@ public final class PodLifecycle {
             .filter(member -> member.id() != state.memberId())
             .flatMap(member -> member.peerUrls().stream())
             .toList();
-    peers.ask(urls, Bytes.EMPTY).thenAccept(answers -> answers.forEach(this::checkCluster));
+    peers.ask(urls, Bytes.EMPTY).thenAccept(this::checkClusters);
   }
 
-  private void checkCluster(ClusterMembers members) {
-    if (members.id() == state.clusterId() || !members.hasStartedMember()) {
+  private void checkClusters(List<ClusterMembers> answers) {
+    List<ClusterMembers> foreign =
+        answers.stream()
+            .filter(each -> each.id() != state.clusterId() && each.hasStartedMember())
+            .toList();
+    if (foreign.isEmpty()) {
       return;
     }
-    // Only a member without any data may start anew.
-    otherCluster.complete(
-        state.isBlank() ? MemberGoneException.otherCluster(members.id()) : mismatch(members));
+    if (state.isBlank()) {
+      // Only a member without any data may start anew.
+      otherCluster.complete(MemberGoneException.otherCluster(foreign.get(0).id()));
+    } else if (2 * foreign.size() >= state.members().size()) {
+      // With fewer foreign pods, the others can still elect a leader.
+      otherCluster.complete(mismatch(foreign.get(0)));
+    }
   }
 
   private IllegalStateException mismatch(ClusterMembers other) {

@@ -256,7 +256,16 @@ class StatefulSetIT {
     set.loseVolume(0);
     set.create(0);
     set.awaitReady(0);
-    set.scale(3);
+    set.want(3);
+    int logged = set.log(1).length();
+    set.create(1);
+    // Pod 1 has no leader, but keeps waiting for pod 2 beyond its first check.
+    Awaitility.await("the refusal by pod 0")
+        .until(() -> set.log(1).substring(logged).contains("cluster id is"));
+    Awaitility.await("no exit of pod 1")
+        .during(Duration.ofSeconds(8))
+        .until(() -> !set.log(1).contains("the data directory belongs to cluster"));
+    set.create(2);
     awaitLine(0, "the data directory belongs to cluster");
     set.awaitReady(1);
     assertThat(get(1, "k")).isEqualTo("v");
@@ -330,7 +339,9 @@ class StatefulSetIT {
     awaitHealthy(test, 5);
 
     set.apply(helm.template("--set", values + 3));
-    assertThat(passed(pods.ctl(test, "member", "list"))).hasLineCount(3);
+    // A pod that cannot read the replicas in time is removed by the leader.
+    Awaitility.await("three members")
+        .untilAsserted(() -> assertThat(passed(pods.ctl(test, "member", "list"))).hasLineCount(3));
   }
 
   @Test
