@@ -152,16 +152,16 @@ public final class HttpServer {
   public CompletionStage<Void> stop(Duration grace) {
     CompletionStage<Void> unbound = listener.close();
     connections.shutDown();
-    Cancellable abort =
-        system
-            .scheduler()
-            .scheduleOnce(
-                grace.plus(FLUSH_GRACE),
-                () -> connections.open.forEach(ConnectionStage.Control::abort),
-                system.dispatcher());
+    Runnable abortAll = () -> connections.open.forEach(ConnectionStage.Control::abort);
+    // Two timers, so that a pause of the process does not use up the time for flushing.
+    Cancellable abort = schedule(grace, () -> schedule(FLUSH_GRACE, abortAll));
     return connections
         .allClosed()
         .whenComplete((done, failure) -> abort.cancel())
         .thenCompose(closed -> unbound);
+  }
+
+  private Cancellable schedule(Duration delay, Runnable task) {
+    return system.scheduler().scheduleOnce(delay, task, system.dispatcher());
   }
 }

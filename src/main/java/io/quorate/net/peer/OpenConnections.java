@@ -34,8 +34,11 @@ final class OpenConnections {
           opened(closer);
           ended.whenComplete(
               (done, error) -> {
-                ended(closer);
-                onEnd.accept(done, error);
+                try {
+                  onEnd.accept(done, error);
+                } finally {
+                  ended(closer);
+                }
               });
           return NotUsed.getInstance();
         });

@@ -44,8 +44,8 @@ class RefusedConnectionsTest {
   /** Two members whose connection must stay open during the misbehaviour of a third party. */
   private static void staysConnected(String reason, Misbehaviour attack) throws IOException {
     try (LogCapture log = new LogCapture();
-        TestPeer a = new TestPeer(system, 1);
-        TestPeer b = new TestPeer(system, 2)) {
+        TestPeer b = new TestPeer(system, 2);
+        TestPeer a = new TestPeer(system, 1)) {
       a.connect(b);
       try (Socket socket = RawPeerSocket.open(b)) {
         attack.on(socket);
@@ -218,8 +218,8 @@ class RefusedConnectionsTest {
   })
   void logsTheReasonOnBothSides(String cluster, long id, String text) {
     try (LogCapture log = new LogCapture();
-        TestPeer a = new TestPeer(system, 1);
-        TestPeer b = new TestPeer(system, Long.parseLong(cluster, 16), id, 0, TestPeer.PATIENT)) {
+        TestPeer b = new TestPeer(system, Long.parseLong(cluster, 16), id, 0, TestPeer.PATIENT);
+        TestPeer a = new TestPeer(system, 1)) {
       b.banned.add(1L);
       a.links.connect(2, List.of(b.url()));
       String here = "refused a peer connection: 127.0.0.1: " + text;
