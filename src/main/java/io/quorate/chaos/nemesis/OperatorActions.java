@@ -24,6 +24,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Actions of operators during normal work. They are no failures, but must not break guarantees. */
 final class OperatorActions {
@@ -81,28 +82,33 @@ final class OperatorActions {
   }
 
   static ActiveFault compact(FaultContext context, Random random, Duration duration)
-      throws IOException {
+      throws IOException, InterruptedException {
     MemberEndpoint member = context.anyEndpoint(random);
-    long newest = await(context.client().range(Range.of("nothing"))).revision();
-    long to = newest - REVISIONS_KEPT;
-    String compaction = to > 1 ? "compacted to " + to : "too few revisions to compact";
-    boolean isDone = true;
-    if (to > 1) {
-      try {
-        await(context.client().compact(to, random.nextBoolean()));
-      } catch (IOException e) {
-        compaction = "not compacted to " + to + ": " + e.getMessage();
-        // Generated calls compact too.
-        isDone =
-            e.getCause() instanceof ClientException.Refused refused
-                && refused.error().equals(Optional.of(EtcdError.COMPACTED));
-      }
-    }
+    boolean isPhysical = random.nextBoolean();
+    AtomicReference<String> result = new AtomicReference<>("");
+    boolean isDone = context.await(ANSWER_WITHIN, () -> tryCompact(context, isPhysical, result));
     try (Client client = clientOf(context, member)) {
       await(client.maintenance().defragment());
     }
-    Evidence evidence = Evidence.of(isDone, compaction + ", " + member.name() + " defragmented");
+    Evidence evidence = Evidence.of(isDone, result.get() + ", " + member.name() + " defragmented");
     return new ActiveFault(context.names(), () -> evidence);
+  }
+
+  private static boolean tryCompact(
+      FaultContext context, boolean isPhysical, AtomicReference<String> result) {
+    try {
+      long to = await(context.client().range(Range.of("nothing"))).revision() - REVISIONS_KEPT;
+      if (to > 1) {
+        await(context.client().compact(to, isPhysical));
+      }
+      result.set(to > 1 ? "compacted to " + to : "too few revisions to compact");
+      return true;
+    } catch (IOException e) {
+      result.set("not compacted: " + e.getMessage());
+      // Generated calls compact too, and so may an earlier attempt that got no answer.
+      return e.getCause() instanceof ClientException.Refused refused
+          && refused.error().equals(Optional.of(EtcdError.COMPACTED));
+    }
   }
 
   static ActiveFault snapshot(FaultContext context, Random random, Duration duration) {

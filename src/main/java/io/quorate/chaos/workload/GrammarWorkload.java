@@ -100,11 +100,20 @@ final class GrammarWorkload implements Workload {
         answers == ResultComparison.EXACT
             || !EtcdDifferences.concern(hash, possible.stores().get(0));
     for (String member : members) {
-      if (!send(member, Call.READ_ALL) || (hashes && !send(member, hash))) {
-        throw new IOException("no answer to the final read of " + member);
+      sendFinal(member, Call.READ_ALL);
+      if (hashes) {
+        sendFinal(member, hash);
       }
     }
     recorder.record(new Fact.Checked(recorder.now(), "", PROMISE, compared, ""));
+  }
+
+  private void sendFinal(String member, Call call) throws IOException, InterruptedException {
+    for (int attempt = 1; !send(member, call); attempt++) {
+      if (attempt == FinalReads.ATTEMPTS_MAX) {
+        throw new IOException("no answer to the final read of " + member);
+      }
+    }
   }
 
   /** Returns whether the member has answered. */
