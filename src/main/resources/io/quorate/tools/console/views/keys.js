@@ -1,4 +1,4 @@
-import { html, useEffect, useRef } from '/lib/preact.js';
+import { html, useEffect, useLayoutEffect, useRef } from '/lib/preact.js';
 import { leaderless } from '/api.js';
 import { shown, typed } from '/bytes.js';
 import { go, href, hrefWith } from '/route.js';
@@ -25,7 +25,8 @@ function Filter({ root, separator, search, deleted }) {
     if (wantsSearch) field.current.select();
     wantsSearch = false;
   }, []);
-  useEffect(() => {
+  // Before the fields are shown, or it could overwrite what the user has typed.
+  useLayoutEffect(() => {
     const fields = field.current.form.elements;
     Object.entries({ root, separator, search }).forEach(([name, bytes]) => {
       fields[name].value = shown(bytes);

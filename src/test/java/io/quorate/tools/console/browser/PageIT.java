@@ -359,7 +359,7 @@ class PageIT {
     tab.button("Save").click();
     tab.answer("Save");
     tab.shows("Nothing was written");
-    assertThat(tab.page.locator(".diff .added")).containsText("theirs");
+    assertThat(tab.page.locator("main .diff .added")).containsText("theirs");
     assertThat(text).hasValue("mine\nü");
     assertThat(valueOf("/race")).isEqualTo("theirs");
 
@@ -524,7 +524,7 @@ class PageIT {
     tab.open("keys");
     tab.find(AriaRole.SEARCHBOX, "Search keys").fill(shown);
     tab.press("Enter");
-    assertThat(tab.page.locator(".tree .key .name")).hasText(shown);
+    assertThat(tab.find(AriaRole.TREE, "Matches").locator(".key .name")).hasText(shown);
     tab.page.locator(".tree .key").click();
     assertThat(tab.page.locator(".path")).hasText(shown);
   }
