@@ -40,7 +40,6 @@ class EtcdctlIT {
   private static final Path COMMANDS = Path.of("compat/recorded/etcdctl.commands");
   private static final Path CLUSTER = Path.of("compat/recorded/etcdctl-cluster.commands");
   private static final int MEMBERS = 3;
-  private static final String STORAGE_VERSION = "3.7.0";
 
   /** The prefix of a command that is repeated until it succeeds. */
   private static final String RETRY = "retry ";
@@ -166,12 +165,12 @@ class EtcdctlIT {
   private List<String> runCluster(String label, List<String> command, List<String> commands)
       throws Exception {
     Path own = Files.createDirectories(folder.resolve("cluster-" + label));
-    List<ServerProcess> servers = ServerProcess.cluster(MEMBERS, command, own, List.of());
+    List<ServerProcess> servers =
+        ServerProcess.cluster(MEMBERS, command, own, ServerProcess.STABLE_LEADER);
     List<String> results = new ArrayList<>();
     Map<String, String> names = new TreeMap<>();
     try {
       ServerProcess.startAll(servers);
-      awaitOneStorageVersion(servers);
       for (String line : commands) {
         ProgramRunner.Result result = inCluster(own, servers, names, line);
         note(GRANTED, "$lease", result.output(), names);
@@ -188,17 +187,6 @@ class EtcdctlIT {
       servers.forEach(ServerProcess::close);
     }
     return results;
-  }
-
-  /** A member of etcd reports its storage version some seconds after it is ready. */
-  private static void awaitOneStorageVersion(List<ServerProcess> servers) {
-    await()
-        .atMost(COMMAND_WITHIN)
-        .untilAsserted(
-            () ->
-                assertThat(servers)
-                    .extracting(server -> status(server).getStorageVersion())
-                    .containsOnly(STORAGE_VERSION));
   }
 
   private static StatusResponse status(ServerProcess server) {
@@ -227,6 +215,7 @@ class EtcdctlIT {
     long until = System.nanoTime() + COMMAND_WITHIN.toNanos();
     ProgramRunner.Result result;
     do {
+      awaitSameState(servers);
       noteLeader(servers, names);
       String[] parts = (retry ? line.substring(RETRY.length()) : line).split(" ", 2);
       String text = parts[1];
@@ -236,6 +225,19 @@ class EtcdctlIT {
       result = bounded(own, names.get(parts[0]), text);
     } while (retry && result.exit() != 0 && System.nanoTime() - until < 0);
     return result;
+  }
+
+  /** A leader drops a membership change until it has applied the previous one. */
+  private static void awaitSameState(List<ServerProcess> servers) {
+    await("one leader and one applied index")
+        .until(
+            () ->
+                servers.stream()
+                    .map(EtcdctlIT::status)
+                    .map(status -> List.of(status.getLeader(), status.getRaftAppliedIndex()))
+                    .distinct()
+                    .toList(),
+            states -> states.size() == 1 && states.get(0).get(0) != 0);
   }
 
   private static void noteLeader(List<ServerProcess> servers, Map<String, String> names) {
@@ -283,7 +285,7 @@ class EtcdctlIT {
     if (words.get(0).equals("etcdutl")) {
       program = words.remove(0);
     } else {
-      words.add(0, "--endpoints=" + endpoint);
+      words.addAll(0, List.of("--endpoints=" + endpoint, "--command-timeout=25s"));
     }
     words.add(0, Servers.etcdProgram(program).orElseThrow().toString());
     String input = parts.length > 1 ? parts[1].replace("\\n", "\n") : "";

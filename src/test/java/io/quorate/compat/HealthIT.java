@@ -106,20 +106,7 @@ class HealthIT {
   private ServerProcess startOne(List<String> command, Path own) {
     ServerProcess server = ServerProcess.start(command, own, List.of());
     started.add(server);
-    awaitVersions(server);
     return server;
-  }
-
-  /** The leader decides the cluster and storage versions some time after the start. */
-  private void awaitVersions(ServerProcess server) {
-    Awaitility.await("the cluster and storage versions")
-        .atMost(WITHIN)
-        .until(
-            () -> {
-              String versions = request(server, "GET /version");
-              return !versions.contains("not_decided")
-                  && versions.contains("\"storage\":\"3.7.0\"");
-            });
   }
 
   private List<ServerProcess> createCluster(int members, List<String> command, Path own)
@@ -268,7 +255,6 @@ class HealthIT {
   private ServerProcess memberWithoutQuorum(List<String> command, Path own) throws IOException {
     List<ServerProcess> all = createCluster(3, command, own);
     ServerProcess.startAll(all);
-    awaitVersions(all.get(0));
     all.get(1).kill();
     all.get(2).kill();
     ServerProcess left = all.get(0);

@@ -1,12 +1,19 @@
 package io.quorate.testkit;
 
+import static org.awaitility.Awaitility.await;
+
 import io.quorate.base.WaitLimit;
+import io.quorate.core.statemachine.ClusterVersion;
 import io.quorate.platform.freeports.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.io.Writer;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 public final class ServerProcess implements AutoCloseable {
   /** The line that a server prints when it has a leader and serves clients. */
   static final String READY = "ready to serve client requests";
+
+  /** Flags for tests in which a member that stalls must not cause an election. */
+  public static final List<String> STABLE_LEADER = List.of("--election-timeout=6000");
 
   private static final int LOG_LINES_SHOWN_MAX = 30;
 
@@ -107,6 +118,7 @@ public final class ServerProcess implements AutoCloseable {
     ServerProcess server = new ServerProcess("m0", command, List.copyOf(flags), folder);
     try {
       server.start();
+      server.awaitStorageVersion();
       return server;
     } catch (RuntimeException e) {
       server.close();
@@ -122,6 +134,25 @@ public final class ServerProcess implements AutoCloseable {
                 .map(server -> CompletableFuture.runAsync(server::start))
                 .toArray(CompletableFuture[]::new))
         .join();
+    servers.forEach(ServerProcess::awaitStorageVersion);
+  }
+
+  /**
+   * A new etcd cluster decides its cluster and storage versions only after it is ready, and reports
+   * others until then. A server with TLS is not asked.
+   */
+  private void awaitStorageVersion() {
+    if (!Servers.etcd().equals(Optional.of(command)) || clientUrl().startsWith("https:")) {
+      return;
+    }
+    // Not by gRPC, since tests compare the metrics of calls with those of etcd.
+    HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    HttpRequest version = HttpRequest.newBuilder(URI.create(clientUrl() + "/version")).build();
+    String storage = "\"storage\":\"" + ClusterVersion.SUPPORTED.withPatch() + "\"";
+    await("the storage version of etcd")
+        .until(
+            () -> http.send(version, HttpResponse.BodyHandlers.ofString()).body(),
+            body -> body.contains(storage));
   }
 
   /** Starts the server; returns the time until it was ready. */
