@@ -94,6 +94,7 @@ class ClientArtifactIT {
         }
 
         static void call(ClientBuilder builder) throws Exception {
+          builder = builder.withoutConnectionLog();
           try (Client client = builder.callTimeout(Duration.ofMinutes(1)).open()) {
             client.put("large", "x".repeat(1 << 20)).toCompletableFuture().get();
             client.get("large").toCompletableFuture().get();

@@ -1,6 +1,5 @@
 package io.quorate.client;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
@@ -18,10 +17,12 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -97,7 +98,8 @@ class ClientKillIT {
         check(client, mirror);
         long lost = lost();
         servers.forEach(ServerProcess::kill);
-        leases.values().forEach(ClientKillIT::awaitLoss);
+        long killed = System.nanoTime();
+        leases.values().forEach(lease -> awaitLoss(lease, killed));
         System.out.println(
             "leader kills of "
                 + members
@@ -130,11 +132,24 @@ class ClientKillIT {
   /**
    * Without members no lease can be renewed, and the client reports the loss before the TTL ends.
    */
-  private static void awaitLoss(Lease lease) {
-    LeaseState.Lost lost =
-        lease.lost().toCompletableFuture().orTimeout(LEASE_TTL.toSeconds(), SECONDS).join();
+  private static void awaitLoss(Lease lease, long killedNanos) {
+    Awaitility.await()
+        .until(
+            () -> {
+              boolean isExpired = System.nanoTime() - killedNanos >= LEASE_TTL.toNanos();
+              boolean isHeld = lease.isHeld();
+              assertThat(isExpired && isHeld).as("held after its TTL").isFalse();
+              return !isHeld;
+            });
+    LeaseState.Lost lost = Stages.get(lease.lost());
     assertThat(lost.reason()).isIn(LeaseState.Reason.UNRENEWED, LeaseState.Reason.GONE);
-    assertThat(lease.isHeld()).isFalse();
+  }
+
+  /** Repeats a call while the cluster recovers from a kill. */
+  private static <T> T whenAvailable(Supplier<CompletionStage<T>> call) {
+    return Awaitility.await()
+        .ignoreExceptionsMatching(e -> e.getCause() instanceof ClientException.Unavailable)
+        .until(() -> call.get().toCompletableFuture().join(), any -> true);
   }
 
   private List<Thread> begin(Client client, int seed) {
@@ -169,7 +184,7 @@ class ClientKillIT {
 
   /** Puts a key with a lease. The lease is recorded first, so that a watch finds it. */
   private void putWithLease(Client client, String key) {
-    Lease lease = client.lease(LEASE_TTL).toCompletableFuture().join();
+    Lease lease = whenAvailable(() -> client.lease(LEASE_TTL));
     leases.put(key, lease);
     write(client, Put.of(key, key).withLease(lease.id()));
   }
@@ -220,7 +235,7 @@ class ClientKillIT {
   }
 
   private void check(Client client, Mirror mirror) {
-    RangeResult all = client.range(Range.of(Interval.all())).toCompletableFuture().join();
+    RangeResult all = whenAvailable(() -> client.range(Range.of(Interval.all())));
     Awaitility.await("watches up to " + all.revision())
         .atMost(WITHIN)
         .until(() -> mirror.revision >= all.revision() && watchedTo() >= all.revision());
@@ -247,7 +262,7 @@ class ClientKillIT {
       mirrored = new TreeMap<>(mirror.state);
       revision = mirror.revision;
     }
-    RangeResult stored = Stages.get(client.range(Range.of(Interval.all()).at(revision)));
+    RangeResult stored = whenAvailable(() -> client.range(Range.of(Interval.all()).at(revision)));
     assertThat(mirrored).as("listed, then watched").isEqualTo(byKey(stored));
   }
 

@@ -164,11 +164,12 @@ class MaintenanceIT {
   @ParameterizedTest(name = "{0}")
   @MethodSource("servers")
   void eachMemberAnswersEvenWithoutALeader(String name, List<String> command) throws Exception {
-    List<ServerProcess> servers = ServerProcess.cluster(MEMBERS, command, folder, List.of());
+    List<ServerProcess> servers =
+        ServerProcess.cluster(MEMBERS, command, folder, ServerProcess.STABLE_LEADER);
     List<Client> clients = new ArrayList<>();
     try {
       ServerProcess.startAll(servers);
-      servers.forEach(server -> clients.add(only(server, Duration.ofSeconds(5))));
+      servers.forEach(server -> clients.add(only(server, WITHIN)));
       long revision = Stages.get(clients.get(0).put("k", "v")).revision();
       moveLeader(clients);
       assertHashes(clients, revision);
@@ -184,10 +185,12 @@ class MaintenanceIT {
           .isEqualTo(GrpcCalls.memberId(servers.get(0)));
       assertThat(Stages.get(left.hashKv(revision)).hashRevision()).isEqualTo(revision);
       assertSnapshot(snapshot(left));
-      assertThat(Stages.failure(clients.get(0).get("k")))
-          .isInstanceOf(ClientException.Unavailable.class);
-      assertThat(Stages.failure(clients.get(1).maintenance().status()))
-          .isInstanceOf(ClientException.Unavailable.class);
+      try (Client alone = only(servers.get(0), Duration.ofSeconds(3));
+          Client killed = only(servers.get(1), Duration.ofSeconds(3))) {
+        assertThat(Stages.failure(alone.get("k"))).isInstanceOf(ClientException.Unavailable.class);
+        assertThat(Stages.failure(killed.maintenance().status()))
+            .isInstanceOf(ClientException.Unavailable.class);
+      }
       assertThat(Stages.get(left.status()).hasLeader()).isFalse();
     } finally {
       clients.forEach(Client::close);

@@ -134,11 +134,16 @@ class MaintenanceTest {
   @Test
   void statusIsReadFromMemberThatAnswersNothingElse() {
     one.on(RpcMethods.MEMBER_LIST, call -> call.fail(EtcdError.NOT_SUPPORTED_FOR_LEARNER));
-    try (Client other = open(Duration.ofSeconds(2), one)) {
+    try (Client other = open(one);
+        Client impatient = open(Duration.ofMillis(500), one)) {
       assertThat(Stages.get(other.maintenance().status()).memberId()).isEqualTo(one.id());
-      assertThat(Stages.failure(other.maintenance().hashKv(0)))
-          .isInstanceOf(ClientException.Unavailable.class)
-          .hasMessageContaining(EtcdError.NOT_SUPPORTED_FOR_LEARNER.text());
+      // The short time-out may expire before the member has answered a probe.
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(Stages.failure(impatient.maintenance().hashKv(0)))
+                      .isInstanceOf(ClientException.Unavailable.class)
+                      .hasMessageContaining(EtcdError.NOT_SUPPORTED_FOR_LEARNER.text()));
       assertThat(one.count(RpcMethods.HASH_KV)).isZero();
     }
   }

@@ -253,12 +253,19 @@ class SnapshotSubscriptionTest {
   @Test
   void slowSubscriberDoesNotTimeOut() {
     service.snapshot(FakeMaintenance.parts(Arrays.copyOf(content, 2), 1), Status.OK);
-    SignalRecorder<Bytes> recorder = subscribe(impatient, 1);
-    await().until(() -> recorder.items().size() == 1);
+    // The short time-out may expire before the first part.
+    SignalRecorder<Bytes> recorder =
+        await().until(this::readFirstPart, attempt -> attempt.items().size() == 1);
     // Longer than the time-out for a part.
     await().during(Duration.ofSeconds(1)).until(() -> !recorder.isOver());
     recorder.request(Long.MAX_VALUE);
     await().until(recorder::isComplete);
+  }
+
+  private SignalRecorder<Bytes> readFirstPart() {
+    SignalRecorder<Bytes> recorder = subscribe(impatient, 1);
+    await().until(() -> recorder.items().size() == 1 || recorder.isOver());
+    return recorder;
   }
 
   @Test

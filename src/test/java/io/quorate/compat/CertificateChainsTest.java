@@ -1,6 +1,7 @@
 package io.quorate.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.base.WaitLimit;
@@ -21,6 +22,7 @@ import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -41,6 +43,9 @@ import org.junit.jupiter.api.io.TempDir;
 class CertificateChainsTest {
   private static final String HERE = "127.0.0.1";
   private static final int WAIT_MILLIS = (int) WaitLimit.MAX.toMillis();
+
+  /** That of the Java client. */
+  private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(2);
 
   @TempDir static Path dir;
   private static Path trusted;
@@ -169,21 +174,34 @@ class CertificateChainsTest {
       Path authorities =
           Files.writeString(
               Files.createTempFile(dir, "ca", ".pem"), TestChain.pem(chain.trusted()));
-      try (ServerSocket server =
-          context.getServerSocketFactory().createServerSocket(0, 1, InetAddress.getByName(HERE))) {
-        server.setSoTimeout(WAIT_MILLIS);
-        AutoCloseable dialling =
-            client.dial("https://" + chain.host() + ":" + server.getLocalPort(), authorities);
-        try (dialling;
-            SSLSocket socket = (SSLSocket) server.accept()) {
-          SSLParameters parameters = socket.getSSLParameters();
-          parameters.setApplicationProtocols(new String[] {"h2"});
-          socket.setSSLParameters(parameters);
-          outcomes.add(RecordedOutcomes.outcome(chain, answers(socket, "", "PRI * HTTP/2.0")));
-        }
-      }
+      Optional<Boolean> admitted =
+          await()
+              .pollInSameThread()
+              .until(() -> admits(client, chain, context, authorities), Optional::isPresent);
+      outcomes.add(RecordedOutcomes.outcome(chain, admitted.orElseThrow()));
     }
     return outcomes;
+  }
+
+  /** Empty if the client may have closed the connection because its dial timed out. */
+  private static Optional<Boolean> admits(
+      Dialler client, TestChain chain, SSLContext context, Path authorities) throws Exception {
+    try (ServerSocket server =
+        context.getServerSocketFactory().createServerSocket(0, 1, InetAddress.getByName(HERE))) {
+      server.setSoTimeout(WAIT_MILLIS);
+      long begin = System.nanoTime();
+      AutoCloseable dialling =
+          client.dial("https://" + chain.host() + ":" + server.getLocalPort(), authorities);
+      try (dialling;
+          SSLSocket socket = (SSLSocket) server.accept()) {
+        SSLParameters parameters = socket.getSSLParameters();
+        parameters.setApplicationProtocols(new String[] {"h2"});
+        socket.setSSLParameters(parameters);
+        boolean admitted = answers(socket, "", "PRI * HTTP/2.0");
+        boolean isInTime = System.nanoTime() - begin < DIAL_TIMEOUT.toNanos();
+        return admitted || isInTime ? Optional.of(admitted) : Optional.empty();
+      }
+    }
   }
 
   private static boolean answers(Socket socket, String request, String answer) throws IOException {

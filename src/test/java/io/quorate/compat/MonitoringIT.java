@@ -51,7 +51,9 @@ class MonitoringIT {
   private List<ServerProcess> cluster(String name, List<String> command, List<String> flags)
       throws IOException {
     Path own = Files.createDirectory(folder.resolve(name));
-    List<ServerProcess> servers = ServerProcess.cluster(3, command, own, flags);
+    List<String> all = new ArrayList<>(ServerProcess.STABLE_LEADER);
+    all.addAll(flags);
+    List<ServerProcess> servers = ServerProcess.cluster(3, command, own, all);
     started.addAll(servers);
     ServerProcess.startAll(servers);
     return servers;

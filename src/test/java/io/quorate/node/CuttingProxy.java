@@ -10,6 +10,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * connection until the test resumes or disconnects it, and counts the bytes sent to the member.
  */
 final class CuttingProxy extends TcpProxy {
+  /** A connection that has carried less is taken for one of Raft, and is not held. */
+  private static final int TRANSFER_BYTES_MIN = 1 << 20;
+
   private final AtomicLong passed = new AtomicLong();
   private volatile long holdAfterBytes = Long.MAX_VALUE;
   private final CountDownLatch held = new CountDownLatch(1);
@@ -21,7 +24,7 @@ final class CuttingProxy extends TcpProxy {
     begin();
   }
 
-  /** Holds the first connection that has carried {@code bytes}. */
+  /** Holds a snapshot transfer once the member has received {@code bytes}, from any leaders. */
   void holdAfter(long bytes) {
     holdAfterBytes = bytes;
   }
@@ -66,8 +69,7 @@ final class CuttingProxy extends TcpProxy {
       if (!isTowards) {
         return true;
       }
-      passed.addAndGet(length);
-      if (all < holdAfterBytes) {
+      if (passed.addAndGet(length) < holdAfterBytes || all < TRANSFER_BYTES_MIN) {
         return true;
       }
       held.countDown();

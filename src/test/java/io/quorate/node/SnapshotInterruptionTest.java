@@ -110,6 +110,7 @@ class SnapshotInterruptionTest extends InProcessCluster {
     Node fourth = nodes.get(4L);
     await().until(() -> join(leader().cluster().progressOf(4)) >= 90);
     writer.shutdown();
+    await().until(writer::isTerminated);
     assertThat(hash(fourth)).isNotZero();
     await().until(() -> hash(fourth) == hash(leader()));
     assertThat(proxy.passed()).isLessThan(WHOLE_BYTES - KEPT_BYTES + SMALL_BYTES);

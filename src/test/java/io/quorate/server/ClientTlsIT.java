@@ -136,7 +136,7 @@ class ClientTlsIT {
     // The running server reads the new list. Open connections stay, as with etcd.
     authority.revoke(list, revoked);
     assertRefused(client(strict, revoked));
-    awaitLine(strict, "revoked");
+    awaitLine(strict, "certificate serial ");
     assertServed(client(strict, good));
   }
 
@@ -226,6 +226,8 @@ class ClientTlsIT {
             "--cacert=" + trusted,
             "--cert=" + good.certificate(),
             "--key=" + good.key(),
+            "--dial-timeout=" + WITHIN.toSeconds() + "s",
+            "--command-timeout=" + WITHIN.toSeconds() + "s",
             "endpoint",
             "health");
     Process process = new ProcessBuilder(line).redirectErrorStream(true).start();

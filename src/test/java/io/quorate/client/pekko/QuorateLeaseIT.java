@@ -56,7 +56,7 @@ class QuorateLeaseIT extends SingleServerFixture {
 
   private ActorSystem system(String... settings) {
     ActorSystem system = systems.start(proxy.endpoint(), settings);
-    get(SharedClient.of(system).get(key));
+    await().ignoreExceptions().untilAsserted(() -> get(SharedClient.of(system).get(key)));
     return system;
   }
 

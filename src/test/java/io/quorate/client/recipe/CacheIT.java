@@ -81,10 +81,12 @@ class CacheIT extends SingleServerFixture {
     long last = writeMuch(client, "each/", 2);
     assertThat(Stages.get(cache.awaitRevision(last, WITHIN))).isGreaterThanOrEqualTo(last);
     await().atMost(WITHIN).until(() -> newest(subscriber).keys().equals(cache.snapshot().keys()));
+    await().atMost(WITHIN).until(() -> newest(subscriber).standing() == Standing.FOLLOWING);
     assertThat(subscriber.items()).hasSizeGreaterThan(WRITES / 10);
     assertThat(subscriber.items()).extracting(Snapshot::revision).isSorted();
     for (Snapshot snapshot : subscriber.items()) {
-      assertThat(snapshot.standing()).isEqualTo(Standing.FOLLOWING);
+      // The cache watches again if the member stalls.
+      assertThat(snapshot.standing()).isIn(Standing.FOLLOWING, Standing.RESYNCING);
       assertThat(snapshot.keys())
           .as("revision %s", snapshot.revision())
           .isEqualTo(stored(client, "each/", snapshot.revision()));

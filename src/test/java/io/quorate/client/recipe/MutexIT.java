@@ -3,6 +3,7 @@ package io.quorate.client.recipe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
 import io.quorate.client.Interval;
 import io.quorate.client.LeaseState;
@@ -227,8 +228,8 @@ class MutexIT extends SingleServerFixture {
   void survivesARestart() throws Exception {
     Path own = Files.createDirectories(folder.resolve("restart"));
     try (ServerProcess other = ServerProcess.start(Servers.underTest(), own, List.of());
-        Client restarted = Client.at(other.clientUrl()).callTimeout(WITHIN).open()) {
-      Mutex mutex = Mutex.of(restarted, "restart", LONG_TTL);
+        Client restarted = Client.at(other.clientUrl()).callTimeout(WaitLimit.MAX).open()) {
+      Mutex mutex = Mutex.of(restarted, "restart", Duration.ofMinutes(10));
       Held held = Stages.get(mutex.acquire());
       CompletionStage<Held> waiting = mutex.acquire();
       await()
@@ -255,7 +256,7 @@ class MutexIT extends SingleServerFixture {
     try {
       ServerProcess.startAll(members);
       List<String> urls = members.stream().map(ServerProcess::clientUrl).toList();
-      try (Client all = Client.at(urls).open()) {
+      try (Client all = Client.at(urls).callTimeout(WaitLimit.MAX).open()) {
         Turns turns = new Turns(all);
         List<CompletableFuture<Void>> contenders =
             IntStream.range(0, CONTENDERS)

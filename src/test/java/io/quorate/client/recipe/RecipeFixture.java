@@ -62,7 +62,7 @@ abstract class RecipeFixture {
   }
 
   static Client open() {
-    return Client.at(server.clientUrl()).callTimeout(WITHIN).open();
+    return Client.at(server.clientUrl()).callTimeout(WITHIN).attemptTimeout(WITHIN).open();
   }
 
   static Client open(InterceptingProxy between) {

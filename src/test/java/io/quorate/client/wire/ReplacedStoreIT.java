@@ -115,6 +115,7 @@ class ReplacedStoreIT {
           product.ctl(),
           "--endpoints=" + server.clientUrl(),
           "--user=root:secret",
+          "--dial-timeout=" + WaitLimit.SECONDS + "s",
           "snapshot",
           "save",
           "saved.db");

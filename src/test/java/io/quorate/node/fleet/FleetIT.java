@@ -49,7 +49,8 @@ class FleetIT {
     ServerProcess.startAll(servers);
     for (ServerProcess server : servers) {
       awaitFleet(server, 3, 0);
-      assertThat(count(get(server, "/fleet"), "\"leads\":true")).isEqualTo(1);
+      Awaitility.await("one leader")
+          .until(() -> count(get(server, "/fleet"), "\"leads\":true") == 1);
     }
     ServerProcess first = servers.get(0);
     ServerProcess lost = servers.get(2);
@@ -143,9 +144,9 @@ class FleetIT {
             () -> {
               String metrics = get(server, "/metrics");
               return metrics.contains("\nquorate_fleet_members " + members + "\n")
-                  && metrics.contains("\nquorate_fleet_unreachable " + unreachable + "\n");
+                  && metrics.contains("\nquorate_fleet_unreachable " + unreachable + "\n")
+                  && count(get(server, "/fleet"), "\"reach\":\"unreachable\"") == unreachable;
             });
-    assertThat(count(get(server, "/fleet"), "\"reach\":\"unreachable\"")).isEqualTo(unreachable);
   }
 
   private String get(ServerProcess server, String path) throws Exception {

@@ -94,8 +94,7 @@ class FleetTest {
     awaitTogether(1, 2, 3);
     fleets.remove(3L).stop().toCompletableFuture().join();
     await().until(() -> reach(1, 3) == Reach.UNREACHABLE);
-    assertThat(fleets.get(1L).view().size()).isEqualTo(3);
-    assertThat(fleets.get(1L).view().unreachable()).isEqualTo(1);
+    await().until(fleets.get(1L)::view, view -> view.size() == 3 && view.unreachable() == 1);
     start(3, Optional.empty());
     awaitTogether(1, 2, 3);
     group.remove(3);
@@ -152,7 +151,8 @@ class FleetTest {
       await().until(() -> reach(3, 1) == Reach.REACHABLE);
       assertThat(reach(1, 2)).isEqualTo(Reach.ABSENT);
       assertThat(fleets.get(2L).view().running()).isFalse();
-      assertThat(group.announced).containsEntry(2L, FleetFacts.NO_PORT);
+      await()
+          .untilAsserted(() -> assertThat(group.announced).containsEntry(2L, FleetFacts.NO_PORT));
       assertThat(silent.isBound()).isTrue();
     }
   }

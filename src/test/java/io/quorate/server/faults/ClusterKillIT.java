@@ -30,7 +30,7 @@ class ClusterKillIT {
   void historyThroughManyLeaderKillsIsLinearizable() throws Exception {
     int rounds = Servers.intProperty("compat.cluster.kills", 5);
     List<ServerProcess> servers =
-        ServerProcess.cluster(MEMBERS, Servers.underTest(), folder, List.of());
+        ServerProcess.cluster(MEMBERS, Servers.underTest(), folder, ServerProcess.STABLE_LEADER);
     try {
       ServerProcess.startAll(servers);
       try (ClusterLoad load = new ClusterLoad(servers, Servers.intProperty("compat.seed", 1))) {

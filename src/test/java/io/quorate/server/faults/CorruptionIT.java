@@ -110,6 +110,8 @@ class CorruptionIT {
     assertThat(Tampering.setDuplicatesFlag(store.resolve(generation), 100)).isPositive();
     startToRead(damaged);
     Awaitility.await("the end of the process").atMost(WITHIN).until(() -> !damaged.isAlive());
+    Awaitility.await("the crash report")
+        .until(() -> Files.readString(damaged.logFile()).contains("hs_err_pid"));
     Matcher report =
         Pattern.compile("# (/.*hs_err_pid.*)").matcher(Files.readString(damaged.logFile()));
     assertThat(report.find()).isTrue();

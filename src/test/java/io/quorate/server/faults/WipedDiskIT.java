@@ -54,7 +54,9 @@ class WipedDiskIT {
       assertThatThrownBy(lost.withFlags(List.of("--replace-lost-member=false"))::start)
           .hasMessageContaining(
               "member " + Long.toHexString(id) + " has already been bootstrapped");
-      assertThat(Files.exists(lost.dataDir().resolve("member/identity"))).isFalse();
+      // If no peer answers in time, it starts, and is rejected before it votes.
+      assertThat(Files.exists(lost.dataDir().resolve("member/identity")))
+          .isEqualTo(lost.logTail().contains("stopped by a failure"));
       awaitWritten(written.get() + 100);
       lost.start();
       assertThat(GrpcCalls.memberId(lost)).isNotEqualTo(id);

@@ -101,13 +101,16 @@ final class FailingDisk implements JournalDisk {
 
     @Override
     public void write(ByteBuffer from, long offset) throws IOException {
-      if (from.remaining() > freeBytes) {
-        from.limit(from.position() + (int) freeBytes);
-        freeBytes = 0;
-        file.write(from, offset);
-        throw new IOException("No space left on device");
+      // Another thread preallocates segments.
+      synchronized (FailingDisk.this) {
+        if (from.remaining() > freeBytes) {
+          from.limit(from.position() + (int) freeBytes);
+          freeBytes = 0;
+          file.write(from, offset);
+          throw new IOException("No space left on device");
+        }
+        freeBytes -= from.remaining();
       }
-      freeBytes -= from.remaining();
       file.write(from, offset);
     }
 

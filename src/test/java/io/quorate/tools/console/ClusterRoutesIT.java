@@ -38,6 +38,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -242,7 +243,15 @@ class ClusterRoutesIT {
     assertThat(findings(api, "QuorateQuotaFull")).contains("the NOSPACE alarm is raised");
     get(client.compact(get(client.maintenance().status()).revision(), true));
     JsonNode sizes =
-        api.overview(all -> all.at("/members/0/dbSizeInUse").asLong() < 2_000_000).at("/members/0");
+        api.overview(
+                all -> {
+                  if (product.equals("etcd")) {
+                    // It may count freed pages only at a later commit. The alarm allows roles.
+                    get(client.auth().addRole(UUID.randomUUID().toString()));
+                  }
+                  return all.at("/members/0/dbSizeInUse").asLong() < 2_000_000;
+                })
+            .at("/members/0");
     assertThat(sizes.get("counted"))
         .isEqualTo(sizes.get(product.equals("etcd") ? "dbSize" : "dbSizeInUse"));
     assertThat(api.post("defragment", "member", id).get("message").asText())
@@ -268,7 +277,8 @@ class ClusterRoutesIT {
     get(auth.enable());
 
     ApiClient api = own(new ApiClient(member.url(), "--allow-writes"));
-    assertThat(api.get("session").get("login").asBoolean()).isTrue();
+    // A session asks for no login if its short probe times out.
+    await().until(() -> api.get("session").get("login").asBoolean());
     assertThat(error(api.get("tree"))).isEqualTo("login");
     assertThat(error(api.post("login", "user", "app", "password", "wrong"))).isEqualTo("login");
     JsonNode session = api.post("login", "user", "app", "password", "right");
@@ -293,13 +303,16 @@ class ClusterRoutesIT {
     assertThat(texts(access.get("users"), "/roles/0")).containsExactly("app", "root");
     assertThat(access.at("/roles/0/permissions/0/scope").asText()).isEqualTo("prefix");
     api.overview(all -> all.at("/members/0/up").asBoolean());
-    assertThat(api.post("logout").get("login").asBoolean()).isTrue();
+    await().until(() -> api.post("logout").get("login").asBoolean());
     assertThat(api.get("overview").at("/members/0/up").asBoolean()).isFalse();
 
     assertThat(error(own(new ApiClient(member.url(), "--user=root:right")).get("access")))
         .isEmpty();
     ApiClient refused = own(new ApiClient(member.url(), "--user=root:wrong"));
-    assertThat(refused.get("session").get("loginMessage").asText()).contains("invalid user");
+    await()
+        .until(
+            () -> refused.get("session").path("loginMessage").asText(),
+            text -> text.contains("invalid user"));
     assertThat(refused.get("overview").at("/problem/code").asText()).isEqualTo("login");
   }
 

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -92,6 +93,11 @@ class S3ServerTest {
     // It then keeps each version of an object, as for Object Lock at AWS.
     bucket.call(
         "", s3 -> s3.createBucket(to -> to.bucket(BUCKET).objectLockEnabledForBucket(true)));
+    // It accepts objects only once its volume server has registered.
+    BackupTarget probe = S3Target.open(options("probe").build());
+    Awaitility.await()
+        .ignoreExceptions()
+        .untilAsserted(() -> probe.write(UUID.randomUUID().toString(), out -> out.write(1)));
   }
 
   @AfterAll

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -80,8 +81,11 @@ class DoctorIT {
 
     servers.get(2).kill();
     servers.get(1).kill();
-    assertThat(until(finds("QuorateNoLeader", "QuorateMemberDown"), endpoint, SOON).text())
-        .contains("1 of 3 voters respond, and 2 are needed", "Connection refused");
+    Consumer<DoctorRun> explains =
+        run ->
+            assertThat(run.text())
+                .contains("1 of 3 voters respond, and 2 are needed", "Connection refused");
+    until(finds("QuorateNoLeader", "QuorateMemberDown").andThen(explains), endpoint, SOON);
   }
 
   @ParameterizedTest
