@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * both orders.
  */
 @Tag("proof")
+@Timeout(value = 45, unit = TimeUnit.MINUTES) // A test builds the project and two programs.
 class InstallIT {
   /** Includes the download of all libraries and plugins. */
   private static final Duration INSTALL_WITHIN = Duration.ofMinutes(15);
