@@ -139,7 +139,13 @@ run_in_training() {
 # Writes the archive of the prepared command, which with the argument $1 only prints something.
 train() {
   part=$dist/archive/.train.$$ usual=$flags write=-XX:ArchiveClassesAtExit
-  [ "$archive_flag" != -XX:AOTCache ] || write=-XX:AOTCacheOutput
+  if [ "$archive_flag" = -XX:AOTCache ]; then
+    write=-XX:AOTCacheOutput
+  else
+    # JDK 17 never compiles a method that was queued for compilation when the archive was written
+    # (JDK-8306460). These flags keep the queue empty.
+    add -Xbatch -XX:TieredStopAtLevel=1
+  fi
   mkdir -p "$part" 2> /dev/null || die "cannot write to $dist/archive"
   add "-Dquorate.train=$part" "-Dquorate.train.members=$members"
   run_in_training "$write=$part/classes"

@@ -16,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How {@code bin/build.sh} compiles a checkout and trains the CDS archives. */
 class LauncherBuildTest extends LauncherTree {
@@ -167,6 +169,22 @@ class LauncherBuildTest extends LauncherTree {
     Run run = run(env, launcher.toString(), "ctl");
     assertThat(run.err()).contains("building");
     assertThat(run.out()).contains("-XX:SharedArchiveFile=").doesNotContain("-Dquorate.train");
+  }
+
+  /** An AOT cache stores profiles, so its training needs the compilers as they are. */
+  @ParameterizedTest
+  @CsvSource({"17, true", "25, false"})
+  void trainingOfADynamicArchiveQueuesNoCompilations(String version, boolean isBatch)
+      throws Exception {
+    makeJar();
+    Path java = jdk("training", version).resolve("bin/java");
+    Path seen = temp.resolve("seen");
+    script(java, Files.readString(java) + "echo \"$*\" >> '" + seen + "'\n");
+    run(Map.of("QUORATE_JAVA", java.toString()), launcher.toString(), "archive");
+    assertThat(Files.readAllLines(seen))
+        .filteredOn(line -> line.contains("-Dquorate.train="))
+        .hasSize(2)
+        .allMatch(line -> line.contains(" -Xbatch ") == isBatch);
   }
 
   @Test
