@@ -68,20 +68,27 @@
 
     <!-- Where the client's artifact keeps the libraries that it brings. -->
     <client.shaded>io.quorate.client.shaded</client.shaded>
-    <client.skip>false</client.skip>
 
     <!-- Where everything is built; bin/quorate builds aside and moves the result. -->
     <build.folder>${project.basedir}/target</build.folder>
     <dist>${build.folder}/dist</dist>
-    <!-- Tests that are slow by nature have a tag, and a profile of that name runs them alone. -->
+    <!-- Tests that mvn verify leaves out have a tag, and a profile of that name runs them alone. -->
     <test.groups/>
-    <test.excluded.groups>clusters | proof | examples | browser</test.excluded.groups>
+    <test.excluded.groups>slow | clusters | proof | examples | browser</test.excluded.groups>
     <!-- These tests need Playwright, which only the profile browser downloads. -->
     <test.uncompiled>**/console/browser/**</test.uncompiled>
     <!-- One more than the cores that the build is made for, since many tests wait. -->
     <test.forks>3</test.forks>
     <!-- Tests and their members live for seconds, in which C2 costs more time than it saves. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
+    <test.member.flags>${test.compiler}</test.member.flags>
+    <test.process.forks>2</test.process.forks>
+    <!-- The JDK reads disabledSchemes once, which in a test JVM may be before HttpTransport sets it. -->
+    <test.flags>"@${build.folder}/test-jvm.options" "-Dtest.skips=${test.skips}" ${test.compiler} -Djdk.http.auth.tunneling.disabledSchemes=</test.flags>
+    <!-- The file in which SkipRecorder lists the skipped tests. -->
+    <test.skips/>
+    <!-- Training the CDS archives takes a minute, which pays off only if tests start many members. -->
+    <archive.skip>true</archive.skip>
     <skipTests>false</skipTests>
     <generated.messages>${build.folder}/generated-sources/messages</generated.messages>
   </properties>
@@ -430,108 +437,6 @@
       <scope>provided</scope>
       <optional>true</optional>
     </dependency>
-
-    <!-- Tests. -->
-    <dependency>
-      <groupId>io.opentelemetry</groupId>
-      <artifactId>opentelemetry-sdk-testing</artifactId>
-      <version>${opentelemetry.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.platform</groupId>
-      <artifactId>junit-platform-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty-shaded</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-protobuf</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <version>${assertj.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <version>${awaitility.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.projectreactor.tools</groupId>
-      <artifactId>blockhound</artifactId>
-      <version>${blockhound.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.jetbrains.lincheck</groupId>
-      <artifactId>lincheck</artifactId>
-      <version>${lincheck.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>net.bytebuddy</groupId>
-          <artifactId>byte-buddy</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.java-websocket</groupId>
-          <artifactId>Java-WebSocket</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.jetbrains</groupId>
-          <artifactId>annotations</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.jetbrains.kotlin</groupId>
-          <artifactId>kotlin-stdlib-common</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.jetbrains.kotlin</groupId>
-          <artifactId>kotlin-stdlib-jdk8</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
-      <version>${archunit.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-actor-testkit-typed_${scala.binary}</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-cluster-sharding_${scala.binary}</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-persistence-tck_${scala.binary}</artifactId>
-      <version>${pekko.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.reactivestreams</groupId>
-      <artifactId>reactive-streams-tck-flow</artifactId>
-      <version>${reactive.streams.version}</version>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -552,40 +457,6 @@
       </resource>
     </resources>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
-        <executions>
-          <execution>
-            <id>rules</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <requireJavaVersion>
-                  <version>[17,)</version>
-                </requireJavaVersion>
-                <banDuplicatePomDependencyVersions/>
-                <!-- Maven takes the nearest version and Gradle the highest. This makes them agree. -->
-                <requireUpperBoundDeps/>
-                <dependencyConvergence>
-                  <!-- Libraries that others request in older, compatible versions. -->
-                  <excludes>
-                    <exclude>com.google.errorprone:error_prone_annotations</exclude>
-                    <exclude>com.google.protobuf:protobuf-java</exclude>
-                    <exclude>com.typesafe:config</exclude>
-                    <exclude>org.lmdbjava:lmdbjava</exclude>
-                    <exclude>org.scala-lang:scala-library</exclude>
-                    <exclude>org.slf4j:slf4j-api</exclude>
-                  </excludes>
-                </dependencyConvergence>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-grpc-maven-plugin</artifactId>
@@ -645,6 +516,15 @@
               </target>
             </configuration>
           </execution>
+          <!-- Makes the compiler start afresh; the profiles lint and fast need that. -->
+          <execution>
+            <id>recompile</id>
+            <configuration>
+              <target>
+                <delete dir="${build.folder}/maven-status" includes="**/default-*/inputFiles.lst" quiet="true"/>
+              </target>
+            </configuration>
+          </execution>
           <!-- Tests use LMDB as members do. -->
           <execution>
             <id>test-flags</id>
@@ -664,7 +544,6 @@
               </target>
             </configuration>
           </execution>
-          <!-- The launcher loads every jar in lib, so none may remain from an earlier build. -->
           <execution>
             <id>dist</id>
             <phase>prepare-package</phase>
@@ -673,8 +552,7 @@
             </goals>
             <configuration>
               <target>
-                <delete dir="${dist}"/>
-                <copy file="${project.build.outputDirectory}/io/quorate/version.txt" todir="${dist}"/>
+                <ant antfile="src/packages/artifacts.xml" target="dist" inheritRefs="true"/>
               </target>
             </configuration>
           </execution>
@@ -787,69 +665,6 @@
           </archive>
         </configuration>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
-        <configuration>
-          <includeScope>runtime</includeScope>
-          <!-- Annotations, and parts of Guava, ASM and ScalaPB that nothing loads. Exclusions would
-               take them from the projects that depend on Quorate, too. -->
-          <excludeArtifactIds>
-            annotations, checker-qual, error_prone_annotations, j2objc-annotations, jspecify,
-            jsr305, failureaccess, listenablefuture, asm-commons, scala-collection-compat_2.13
-          </excludeArtifactIds>
-        </configuration>
-        <executions>
-          <execution>
-            <id>lib</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${dist}/lib</outputDirectory>
-              <excludeGroupIds>software.amazon,org.bouncycastle,org.mvnpm,org.webjars.npm</excludeGroupIds>
-            </configuration>
-          </execution>
-          <!-- Off the class path of members; SelfSignedCertificate says why. -->
-          <execution>
-            <id>signed</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${dist}/lib/signed</outputDirectory>
-              <includeGroupIds>org.bouncycastle</includeGroupIds>
-            </configuration>
-          </execution>
-          <!-- Only quorate utl has the AWS SDK on its class path. -->
-          <execution>
-            <id>s3</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${dist}/lib/s3</outputDirectory>
-              <includeGroupIds>software.amazon</includeGroupIds>
-            </configuration>
-          </execution>
-          <!-- Only quorate console has the scripts on its class path. -->
-          <execution>
-            <id>console</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${dist}/lib/console</outputDirectory>
-              <includeGroupIds>org.mvnpm,org.webjars.npm</includeGroupIds>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- The client as an artifact of its own, in need of nothing: its libraries are inside, under
            other names, so that a program may have others of them. -->
       <plugin>
@@ -864,7 +679,6 @@
               <goal>shade</goal>
             </goals>
             <configuration>
-              <skip>${client.skip}</skip>
               <outputFile>${project.build.directory}/client/quorate-client.jar</outputFile>
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <artifactSet>
@@ -1054,7 +868,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>${skipTests}</skip>
+              <skip>${archive.skip}</skip>
               <executable>${project.basedir}/bin/quorate</executable>
               <arguments>
                 <argument>archive</argument>
@@ -1071,8 +885,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <!-- The JDK reads disabledSchemes once, which in a test JVM may be before HttpTransport sets it. -->
-          <argLine>@{argLine} "@${build.folder}/test-jvm.options" ${test.compiler} -Xmx1g -Djdk.http.auth.tunneling.disabledSchemes= -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</argLine>
+          <argLine>@{argLine} ${test.flags} -Xmx1g -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</argLine>
           <failIfNoTests>true</failIfNoTests>
           <trimStackTrace>false</trimStackTrace>
           <forkCount>${test.forks}</forkCount>
@@ -1087,20 +900,29 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>@{argLine} ${test.compiler}</argLine>
+          <argLine>@{argLine} ${test.flags}</argLine>
           <environmentVariables>
-            <QUORATE_JAVA_OPTS>${test.compiler}</QUORATE_JAVA_OPTS>
+            <QUORATE_JAVA_OPTS>${test.member.flags}</QUORATE_JAVA_OPTS>
           </environmentVariables>
           <trimStackTrace>false</trimStackTrace>
-          <forkCount>2</forkCount>
+          <forkCount>${test.process.forks}</forkCount>
           <groups>${test.groups}</groups>
           <excludedGroups>${test.excluded.groups}</excludedGroups>
           <skipTests>${skipTests}</skipTests>
         </configuration>
         <executions>
+          <!-- Without the phases, every build would download the plugin to look them up. -->
           <execution>
+            <id>run</id>
+            <phase>integration-test</phase>
             <goals>
               <goal>integration-test</goal>
+            </goals>
+          </execution>
+          <execution>
+            <id>verify</id>
+            <phase>verify</phase>
+            <goals>
               <goal>verify</goal>
             </goals>
           </execution>
@@ -1127,17 +949,172 @@
   </build>
 
   <profiles>
-    <!-- Warnings, Error Prone, NullAway and the format; .mvn/jvm.config opens the compiler to them. -->
+    <!-- The libraries of the tests, which -DskipTests does not download. -->
     <profile>
-      <id>checked</id>
+      <id>tests</id>
       <activation>
         <property>
           <name>skipTests</name>
           <value>!true</value>
         </property>
       </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.opentelemetry</groupId>
+          <artifactId>opentelemetry-sdk-testing</artifactId>
+          <version>${opentelemetry.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.junit.platform</groupId>
+          <artifactId>junit-platform-testkit</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.grpc</groupId>
+          <artifactId>grpc-netty-shaded</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.grpc</groupId>
+          <artifactId>grpc-protobuf</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.assertj</groupId>
+          <artifactId>assertj-core</artifactId>
+          <version>${assertj.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.awaitility</groupId>
+          <artifactId>awaitility</artifactId>
+          <version>${awaitility.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.projectreactor.tools</groupId>
+          <artifactId>blockhound</artifactId>
+          <version>${blockhound.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.jetbrains.lincheck</groupId>
+          <artifactId>lincheck</artifactId>
+          <version>${lincheck.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>net.bytebuddy</groupId>
+              <artifactId>byte-buddy</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>org.java-websocket</groupId>
+              <artifactId>Java-WebSocket</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>org.jetbrains</groupId>
+              <artifactId>annotations</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>org.jetbrains.kotlin</groupId>
+              <artifactId>kotlin-stdlib-common</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>org.jetbrains.kotlin</groupId>
+              <artifactId>kotlin-stdlib-jdk8</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>com.tngtech.archunit</groupId>
+          <artifactId>archunit</artifactId>
+          <version>${archunit.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>pekko-actor-testkit-typed_${scala.binary}</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>pekko-cluster-sharding_${scala.binary}</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>pekko-persistence-tck_${scala.binary}</artifactId>
+          <version>${pekko.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.reactivestreams</groupId>
+          <artifactId>reactive-streams-tck-flow</artifactId>
+          <version>${reactive.streams.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <!-- The static checks: dependency versions, warnings, Error Prone, NullAway and the format.
+         .mvn/jvm.config opens the compiler to them. -->
+    <profile>
+      <id>lint</id>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>3.7.0</version>
+            <executions>
+              <execution>
+                <id>rules</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireJavaVersion>
+                      <version>[17,)</version>
+                    </requireJavaVersion>
+                    <banDuplicatePomDependencyVersions/>
+                    <!-- Maven takes the nearest version and Gradle the highest. This makes them agree. -->
+                    <requireUpperBoundDeps/>
+                    <dependencyConvergence>
+                      <!-- Libraries that others request in older, compatible versions. -->
+                      <excludes>
+                        <exclude>com.google.errorprone:error_prone_annotations</exclude>
+                        <exclude>com.google.protobuf:protobuf-java</exclude>
+                        <exclude>com.typesafe:config</exclude>
+                        <exclude>org.lmdbjava:lmdbjava</exclude>
+                        <exclude>org.scala-lang:scala-library</exclude>
+                        <exclude>org.slf4j:slf4j-api</exclude>
+                      </excludes>
+                    </dependencyConvergence>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- After a build without the checks, the compiler would find nothing to do. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>recompile</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
@@ -1193,10 +1170,9 @@
         </plugins>
       </build>
     </profile>
-    <!-- -DskipTests: for those who only want the artifacts. It neither compiles tests nor checks the
-         sources, since the checks are slow and do not run on every Java that can compile. -->
+    <!-- -DskipTests does not compile the tests either. -->
     <profile>
-      <id>unchecked</id>
+      <id>no-tests</id>
       <activation>
         <property>
           <name>skipTests</name>
@@ -1206,6 +1182,17 @@
       <properties>
         <maven.test.skip>true</maven.test.skip>
       </properties>
+    </profile>
+    <!-- mvn -DskipTests -Pdist, which bin/quorate runs: builds only target/dist. Maven would
+         download other plugins to look up a short name of a goal. -->
+    <profile>
+      <id>dist</id>
+      <build>
+        <defaultGoal>
+          process-classes org.apache.maven.plugins:maven-antrun-plugin:run@dist
+          org.apache.maven.plugins:maven-jar-plugin:jar
+        </defaultGoal>
+      </build>
     </profile>
     <!-- mvn -DskipTests -Pclient, which bin/quorate install-client runs: compiles and installs only
          the client. The jar of quorate is then incomplete, so it is built aside and never installed. -->
@@ -1251,33 +1238,25 @@
       </properties>
       <build>
         <defaultGoal>
-          antrun:run@recheck resources:resources compiler:compile resources:testResources
+          antrun:run@recompile resources:resources compiler:compile resources:testResources
           compiler:testCompile surefire:test
         </defaultGoal>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <executions>
-              <!-- Otherwise the next regular build would find nothing to compile, and check nothing. -->
-              <execution>
-                <id>recheck</id>
-                <configuration>
-                  <target>
-                    <delete dir="${build.folder}/maven-status" includes="**/default-*/inputFiles.lst"/>
-                  </target>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
       </build>
+    </profile>
+    <!-- Tests inside the JVM that take seconds each, mostly because they start members. -->
+    <profile>
+      <id>slow</id>
+      <properties>
+        <test.groups>slow</test.groups>
+        <test.excluded.groups>clusters | proof</test.excluded.groups>
+      </properties>
     </profile>
     <!-- Clusters under faults, members as processes, etcd's own command line. -->
     <profile>
       <id>clusters</id>
       <properties>
         <test.groups>clusters</test.groups>
+        <archive.skip>false</archive.skip>
         <test.excluded.groups/>
       </properties>
     </profile>
@@ -1286,6 +1265,7 @@
       <id>proof</id>
       <properties>
         <test.groups>proof | scaled</test.groups>
+        <archive.skip>false</archive.skip>
         <argLine>-Dtest.full=true</argLine>
         <test.compiler>-XX:TieredStopAtLevel=4</test.compiler>
         <test.excluded.groups/>
@@ -1315,6 +1295,7 @@
       <id>browser</id>
       <properties>
         <test.groups>browser</test.groups>
+        <archive.skip>false</archive.skip>
         <test.excluded.groups/>
         <test.uncompiled>none</test.uncompiled>
       </properties>

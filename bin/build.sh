@@ -100,8 +100,10 @@ run_maven() {
   maven=$(command -v mvn) || maven=$home/mvnw
   part=$home/target/.build.$$ log=$home/target/build.log downloads=0
   : > "$log"
-  # The C2 compiler would take more time than it saves in so short a run.
+  # The C2 compiler would take more time than it saves in so short a run. From version 3.9 on,
+  # Maven can download POMs in parallel.
   JAVA_HOME=$jdk MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" "$maven" -B \
+    -Daether.dependencyCollector.impl=bf \
     -f "$home/pom.xml" -DskipTests "$@" -Dbuild.folder="$part" < /dev/null >> "$log" 2>&1 &
   child=$!
   while kill -0 "$child" 2> /dev/null; do
@@ -114,7 +116,7 @@ run_maven() {
 compile() {
   find_java
   say "building $home/target/dist; this takes a minute or two"
-  run_maven -Dclient.skip package
+  run_maven -Pdist
   [ ! -e "$home/target/dist" ] || mv "$home/target/dist" "$part/old"
   mv "$part/dist" "$home/target/dist" || die "cannot write to $home/target/dist"
 }
@@ -195,8 +197,8 @@ install_client() {
   say "installed io.quorate:quorate-client:${version##* } in the local Maven repository"
 }
 
-# Builds a checkout for the command $1 if it lacks the jar of its version. A member does not wait
-# for the archives.
+# Builds a checkout if it lacks the jar of its version. No command waits for
+# the archives.
 build_on_demand() {
   ! is_built || return 0
   [ "$called" != etcd ] && [ -z "${QUORATE_NO_BUILD:-}" ] \
@@ -206,12 +208,8 @@ build_on_demand() {
   if ! is_built; then
     compile
     clean_up
-    if [ "$1" = serve ]; then
-      say "training the CDS archives in the background; they shorten later starts"
-      (nice "$home/bin/quorate" archive < /dev/null >> "$log" 2>&1 &)
-    else
-      train_both
-    fi
+    say "training the CDS archives in the background; they shorten later starts"
+    (nice "$home/bin/quorate" archive < /dev/null >> "$log" 2>&1 &)
   fi
   clean_up
   trap - EXIT INT TERM HUP

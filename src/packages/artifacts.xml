@@ -55,6 +55,49 @@
     </concat>
   </target>
 
+  <!-- Copies the runtime libraries whose path in the Maven repository matches. -->
+  <macrodef name="libraries">
+    <attribute name="todir"/>
+    <attribute name="path"/>
+    <sequential>
+      <local name="jars"/>
+      <pathconvert property="jars" refid="maven.runtime.classpath">
+        <regexpmapper from="^(?=.*[.]jar$).*?@{path}.*" to="\0" handledirsep="true"/>
+      </pathconvert>
+      <copy todir="@{todir}" flatten="true">
+        <path path="${jars}"/>
+      </copy>
+    </sequential>
+  </macrodef>
+
+  <target name="dist" description="The distribution, except for quorate.jar">
+    <!-- The launcher loads every jar in lib, so none may remain from an earlier build. -->
+    <delete dir="${dist}"/>
+    <copy file="${classes}/io/quorate/version.txt" todir="${dist}"/>
+    <libraries todir="${dist}/lib" path="^(?!.*/(org/bouncycastle|software/amazon|org/mvnpm|org/webjars)/)"/>
+    <!-- Off the class path of members; SelfSignedCertificate says why. -->
+    <libraries todir="${dist}/lib/signed" path="/org/bouncycastle/"/>
+    <!-- Only quorate utl has the AWS SDK on its class path, and only quorate console the scripts. -->
+    <libraries todir="${dist}/lib/s3" path="/software/amazon/"/>
+    <libraries todir="${dist}/lib/console" path="/org/(mvnpm|webjars)/"/>
+    <!-- Annotations, and parts of Guava, ASM and ScalaPB that nothing loads. Exclusions in the POM
+         would take them from the projects that depend on Quorate, too. -->
+    <delete>
+      <fileset dir="${dist}/lib">
+        <include name="**/annotations-*"/>
+        <include name="checker-qual-*"/>
+        <include name="error_prone_annotations-*"/>
+        <include name="j2objc-annotations-*"/>
+        <include name="jspecify-*"/>
+        <include name="jsr305-*"/>
+        <include name="failureaccess-*"/>
+        <include name="listenablefuture-*"/>
+        <include name="asm-commons-*"/>
+        <include name="scala-collection-compat_*"/>
+      </fileset>
+    </delete>
+  </target>
+
   <target name="client" description="Sources and Javadoc of quorate-client">
     <delete file="${client}/quorate-client-sources.jar"/>
     <jar destfile="${client}/quorate-client-sources.jar" modificationtime="${project.build.outputTimestamp}">

@@ -1,13 +1,11 @@
 package io.quorate.arch;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorate.testkit.Programs;
 import java.io.File;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,7 +23,6 @@ class BuildChecksTest {
   @TempDir Path tree;
 
   private String build(String goal, String body) throws Exception {
-    assumeTrue(hasMaven(), "skipped: the checks of the build, since mvn is not on PATH");
     Files.copy(Path.of("pom.xml"), tree.resolve("pom.xml"));
     Files.copy(
         Path.of(".mvn/jvm.config"),
@@ -39,7 +36,7 @@ class BuildChecksTest {
         "package a;\n\nfinal class A {\n  private A() {}\n\n" + body + "}\n");
     Path log = tree.resolve("log");
     ProcessBuilder maven =
-        new ProcessBuilder(List.of("mvn", "-B", "-ntp", goal))
+        new ProcessBuilder(Programs.require("mvn").toString(), "-B", "-ntp", "-Plint", goal)
             .directory(tree.toFile())
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
@@ -53,15 +50,6 @@ class BuildChecksTest {
       process.destroyForcibly();
     }
     return process.exitValue() + "\n" + Files.readString(log);
-  }
-
-  private static boolean hasMaven() throws IOException {
-    for (String folder : System.getenv().getOrDefault("PATH", "").split(File.pathSeparator)) {
-      if (Files.isExecutable(Path.of(folder, "mvn"))) {
-        return true;
-      }
-    }
-    return false;
   }
 
   @Test

@@ -76,10 +76,10 @@ class PublishedPomTest {
 
   /** Maven downloads a plugin that has an execution, even if that is then skipped. */
   @Test
-  void onlyACheckedBuildNeedsTheFormatter() throws XPathExpressionException {
+  void onlyTheStaticChecksNeedTheFormatter() throws XPathExpressionException {
     String executions = "/build/plugins/plugin[artifactId='spotless-maven-plugin']//execution";
     assertThat(texts("/project" + executions)).isEmpty();
-    assertThat(texts("//profile[id='checked']" + executions + "/phase")).containsExactly("verify");
+    assertThat(texts("//profile[id='lint']" + executions + "/phase")).containsExactly("verify");
   }
 
   /** They would have to match the versions of the application's own Pekko modules. */

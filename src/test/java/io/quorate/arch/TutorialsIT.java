@@ -35,6 +35,9 @@ class TutorialsIT {
   /** The script enters the checkout, which is already built, instead. {@code InstallIT} runs it. */
   private static final String BUILD = "mvn install -DskipTests\n";
 
+  /** The build has trained the archives, and {@code CdsArchiveIT} tests them. */
+  private static final String TRAINING = "quorate archive\n";
+
   private static final int SCRIPT_MINUTES_MAX = 15;
 
   @TempDir Path folder;
@@ -46,12 +49,12 @@ class TutorialsIT {
   @Timeout(value = SCRIPT_MINUTES_MAX + 1, unit = TimeUnit.MINUTES)
   void commandsPrintWhatThePageShows(Path page) throws Exception {
     Result probe = run("command -v openssl");
-    assumeTrue(probe.succeeded(), "needs unshare, ip, bash and openssl: " + probe.output());
+    assumeTrue(probe.succeeded(), "missing namespaces, ip or openssl: " + probe.output());
     StringBuilder script = new StringBuilder("PATH=$CHECKOUT/bin:$PATH\n");
     List<String> shown = new ArrayList<>();
     for (Matcher block = BLOCK.matcher(Files.readString(page)); block.find(); ) {
       if (block.group(1).equals("sh")) {
-        script.append(block.group(2).replace(BUILD, "cd \"$CHECKOUT\"\n"));
+        script.append(block.group(2).replace(BUILD, "cd \"$CHECKOUT\"\n").replace(TRAINING, ""));
       } else {
         script.append("echo '" + DIVIDER + "'\n");
         shown.add(block.group(2));

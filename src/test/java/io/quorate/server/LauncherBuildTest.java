@@ -92,7 +92,7 @@ class LauncherBuildTest extends LauncherTree {
     assertThat(Files.readAllLines(tools.resolve("calls")))
         .singleElement()
         .asString()
-        .contains("-DskipTests -Dclient.skip");
+        .contains("-DskipTests -Pdist");
     awaitArchives();
     assertThat(files("target")).containsExactly("build.log", "dist");
     assertThat(run(env, launcher.toString(), "serve").out()).contains("-XX:SharedArchiveFile=");
@@ -157,18 +157,33 @@ class LauncherBuildTest extends LauncherTree {
     assertThat(files("target/dist")).containsExactly("quorate.jar");
   }
 
-  @Test
-  void onlyAJarOfAnotherVersionIsBuiltAgain() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"quorate-ctl.jar", "version.txt"})
+  void onlyAJarOfAnotherVersionIsBuiltAgain(String outdated) throws Exception {
     makeJar();
     Files.writeString(home.resolve("target/dist/version.txt"), Version.text());
     assertThat(run(env, launcher.toString(), "ctl").err()).isEmpty();
-    Path split = Files.createFile(home.resolve("target/dist/quorate-ctl.jar"));
+    Path file = Files.writeString(home.resolve("target/dist").resolve(outdated), "1\n");
     assertThat(run(env, launcher.toString(), "ctl").err()).contains("building");
-    assertThat(split).doesNotExist();
-    Files.writeString(home.resolve("target/dist/version.txt"), "etcd Version: 1\n");
-    Run run = run(env, launcher.toString(), "ctl");
-    assertThat(run.err()).contains("building");
-    assertThat(run.out()).contains("-XX:SharedArchiveFile=").doesNotContain("-Dquorate.train");
+    assertThat(file).doesNotExist();
+    awaitArchives();
+  }
+
+  @Test
+  void commandDoesNotWaitForTheTraining() throws Exception {
+    Path hold = Files.createFile(temp.resolve("hold"));
+    Path java = temp.resolve("jdk/bin/java");
+    String waits = "case $* in *quorate.train*) while [ -e '%s' ]; do sleep 0.05; done ;; esac\n";
+    script(java, Files.readString(java) + waits.formatted(hold));
+    try {
+      assertThat(run(env, launcher.toString(), "ctl", "get", "k").out())
+          .endsWith("get\nk\n")
+          .doesNotContain("-XX:SharedArchiveFile=", "-Dquorate.train");
+    } finally {
+      Files.delete(hold);
+    }
+    awaitArchives();
+    assertThat(run(env, launcher.toString(), "ctl").out()).contains("-XX:SharedArchiveFile=");
   }
 
   /** An AOT cache stores profiles, so its training needs the compilers as they are. */

@@ -8,12 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that the archive of {@code quorate archive} has the classes that a start loads. */
+/** Tests that the archive that the build trains has the classes that a start loads. */
 @Tag("clusters")
 class CdsArchiveIT {
   private static final String ARCHIVED = "shared objects file";
@@ -23,32 +22,11 @@ class CdsArchiveIT {
 
   @TempDir Path folder;
 
-  private Path dist;
-
-  @BeforeEach
-  void archive() throws Exception {
-    dist = folder.resolve("dist");
-    Path built = Path.of("target/dist");
-    try (Stream<Path> files = Files.walk(built)) {
-      for (Path file : (Iterable<Path>) files::iterator) {
-        if (!file.startsWith(built.resolve("archive"))) {
-          Files.copy(file, dist.resolve(built.relativize(file)));
-        }
-      }
-    }
-    Process process =
-        new ProcessBuilder("env", "QUORATE_DIST=" + dist, "bin/quorate", "archive")
-            .inheritIO()
-            .start();
-    assertThat(process.waitFor()).isZero();
-  }
-
   @Test
   void archiveHasTheClassesThatAStartLoads() throws Exception {
     List<String> command =
         List.of(
             "env",
-            "QUORATE_DIST=" + dist,
             "QUORATE_JAVA_OPTS=-Xlog:class+load:file=" + folder + "/classes-%p.log",
             Path.of("bin/quorate").toAbsolutePath().toString(),
             "serve");
