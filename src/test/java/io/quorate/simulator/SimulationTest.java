@@ -1,8 +1,8 @@
 package io.quorate.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -11,19 +11,22 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Simulates clusters with each workload. {@code -Dsim.seed=S} repeats the run of one seed, {@code
- * -Dsim.seeds=N} runs N seeds for each row, and {@code -Dsim.only=API:3} selects a row. The short
- * run has the same seeds in every build, the long one new ones; a failure names its seed.
+ * Simulates clusters with each workload. A failure names its seed.
+ *
+ * <ul>
+ *   <li>{@code sim.first}: the first seed of the long run; by default a new one
+ *   <li>{@code sim.seeds}: the number of seeds for each row of the long run
+ *   <li>{@code sim.only}, {@code sim.seed}: the workload and size, such as {@code API:3}, and the
+ *       seed that replace those of the short run, to replay a failure
+ * </ul>
  */
 class SimulationTest {
 
-  /** Runs go on while too many faults have not occurred, but no longer than this. */
+  /** Runs go on while a kind of fault has not occurred, but no longer than this. */
   private static final int RUNS_MAX = 300;
-
-  /** The short run may miss this share of the faults, since the rarest take dozens of runs. */
-  private static final double RARE_SHARE = 0.1;
 
   /** The faults that one member alone can have; nobody else could elect, repair or replace it. */
   private static final Set<SimFault> OF_ONE_MEMBER =
@@ -51,19 +54,20 @@ class SimulationTest {
 
   private static final long SECONDS = Long.getLong("sim.seconds", Simulation.SECONDS);
 
+  static List<String> rows() {
+    String only = System.getProperty("sim.only");
+    return only != null
+        ? List.of(only)
+        : List.of("CONSENSUS:3", "ELECTIONS:3", "API:3", "SITES:3", "WAITS:3", "DISASTERS:3");
+  }
+
   @ParameterizedTest
-  @CsvSource({
-    "CONSENSUS, 1, 2",
-    "CONSENSUS, 3, 8",
-    "CONSENSUS, 5, 4",
-    "ELECTIONS, 3, 2",
-    "API, 3, 3",
-    "SITES, 3, 2",
-    "WAITS, 3, 2",
-    "DISASTERS, 3, 8"
-  })
-  void keepsAllInvariants(Workload workload, int size, int seeds) {
-    simulate(size, workload, seeds, 0, RARE_SHARE);
+  @MethodSource("rows")
+  void keepsAllInvariants(String row) {
+    String[] parts = row.split(":");
+    SimStats stats =
+        run(Long.getLong("sim.seed", 1), Integer.parseInt(parts[1]), Workload.valueOf(parts[0]));
+    assertThat(stats.acknowledged).as("acknowledged operations").isPositive();
   }
 
   @ParameterizedTest
@@ -84,12 +88,22 @@ class SimulationTest {
     "DISASTERS, 5, 20"
   })
   @Tag("proof")
-  void keepsAllInvariantsWithNewSeeds(Workload workload, int size, int seeds) {
-    simulate(size, workload, seeds, System.currentTimeMillis(), 0);
+  void keepsAllInvariantsWithNewSeeds(Workload workload, int size, int usualSeeds) {
+    long firstSeed = Long.getLong("sim.first", System.currentTimeMillis());
+    int seeds = Integer.getInteger("sim.seeds", usualSeeds);
+    List<SimFault> missed = new ArrayList<>(expected(size, workload));
+    SimStats all = new SimStats();
+    for (int i = 0; i < seeds || i < RUNS_MAX && !missed.isEmpty(); i++) {
+      all.add(run(firstSeed + i, size, workload));
+      missed.retainAll(all.never());
+    }
+    System.out.printf(Locale.ROOT, "%s, %d members: %s%n", workload, size, all);
+    assertThat(missed).as("faults that never took effect from seed %d on", firstSeed).isEmpty();
   }
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void repeatsARunExactly(Workload workload) {
     assertThat(run(3, 3, workload))
         .usingRecursiveComparison()
@@ -109,41 +123,13 @@ class SimulationTest {
     };
   }
 
-  private static void simulate(
-      int size, Workload workload, int usualSeeds, long firstSeed, double missedShare) {
-    assumeTrue((workload + ":" + size).startsWith(System.getProperty("sim.only", "")));
-    int seeds = Integer.getInteger("sim.seeds", usualSeeds);
-    Set<SimFault> expected = expected(size, workload);
-    int missedMax = (int) Math.round(missedShare * expected.size());
-    Long only = Long.getLong("sim.seed");
-    SimStats all = new SimStats();
-
-    int runs = only == null ? seeds : 1;
-    int runsMax = only == null ? Math.max(seeds, RUNS_MAX) : 1;
-    for (int i = 1; i <= runs || i <= runsMax && never(all, expected).size() > missedMax; i++) {
-      long seed = only != null ? only : firstSeed + i;
-      all.add(run(seed, size, workload));
-    }
-    System.out.printf(Locale.ROOT, "%s, %d members: %s%n", workload, size, all);
-    if (only == null) {
-      assertThat(never(all, expected))
-          .as("faults that never took effect")
-          .hasSizeLessThanOrEqualTo(missedMax);
-    }
-  }
-
-  private static List<SimFault> never(SimStats stats, Set<SimFault> expected) {
-    return stats.never().stream().filter(expected::contains).toList();
-  }
-
   private static SimStats run(long seed, int size, Workload workload) {
     Simulation simulation = new Simulation(seed, size, workload);
     try {
       return simulation.run(SECONDS);
     } catch (AssertionError | RuntimeException | OutOfMemoryError e) {
       throw new AssertionError(
-          "seed %d of %d members, workload %s: %s".formatted(seed, size, workload, e.getMessage()),
-          e);
+          "-Dsim.only=%s:%d -Dsim.seed=%d: %s".formatted(workload, size, seed, e.getMessage()), e);
     }
   }
 }
