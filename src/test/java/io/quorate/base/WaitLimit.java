@@ -8,7 +8,8 @@ import org.junit.platform.launcher.LauncherSessionListener;
 /**
  * How long tests wait before they call something hung. No test measures how quick the machine is,
  * so every wait has this limit, which a busy machine does not reach either. JUnit finds this class
- * as a service and applies the limit to {@link Awaitility}, whose first poll it makes immediate.
+ * as a service and applies the limit to {@link Awaitility}, which it also makes poll at once and
+ * often.
  */
 public final class WaitLimit implements LauncherSessionListener {
   /** The limit in seconds; {@code -Dwait.seconds=N} changes it. */
@@ -21,5 +22,6 @@ public final class WaitLimit implements LauncherSessionListener {
   public void launcherSessionOpened(LauncherSession session) {
     Awaitility.setDefaultTimeout(MAX);
     Awaitility.setDefaultPollDelay(Duration.ZERO);
+    Awaitility.setDefaultPollInterval(Duration.ofMillis(20));
   }
 }
