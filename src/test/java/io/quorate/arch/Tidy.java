@@ -60,7 +60,7 @@ final class Tidy {
   private static final Pattern MAY_SLEEP =
       Pattern.compile("src/main/java/io/quorate/(tools|chaos)/.*");
 
-  /** Tests may print what they skipped. */
+  /** Tests may print their seeds and results. */
   private static final Pattern PRINT = Pattern.compile("System\\.(out|err)\\.pri" + "nt");
 
   private static final Pattern HIDDEN_HASH =

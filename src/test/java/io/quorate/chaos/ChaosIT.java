@@ -105,11 +105,7 @@ class ChaosIT {
 
   @Test
   void etcdKeepsItsGuarantees() throws IOException {
-    if (Servers.etcd().isEmpty()) {
-      Servers.printSkipped("the chaos harness over etcd", "QUORATE_PEERS is not set");
-      return;
-    }
-    int status = run(Servers.etcd().get(), FAULTS_OF_ETCD);
+    int status = run(Servers.etcd(), FAULTS_OF_ETCD);
     assertThat(status).as(why()).isEqualTo(ChaosMain.HELD);
   }
 

@@ -11,8 +11,8 @@ import io.quorate.client.recipe.Election;
 import io.quorate.client.recipe.Mutex;
 import io.quorate.net.tls.TestAuthority;
 import io.quorate.net.tls.TlsContext;
+import io.quorate.testkit.Product;
 import io.quorate.testkit.ServerProcess;
-import io.quorate.testkit.Servers;
 import io.quorate.testkit.SignalRecorder;
 import io.quorate.testkit.Stages;
 import java.nio.file.Files;
@@ -21,12 +21,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests users, roles and logins of the client with Quorate and etcd. */
 @Tag("clusters")
@@ -42,15 +40,6 @@ class AuthIT {
       new Permission(Access.READ_WRITE, Interval.prefix("jobs/"));
 
   @TempDir Path folder;
-
-  static Stream<Arguments> servers() {
-    Arguments ours = Arguments.of("ours", Servers.underTest());
-    if (Servers.etcd().isEmpty()) {
-      Servers.printSkipped("users and roles with etcd", "QUORATE_PEERS is not set");
-      return Stream.of(ours);
-    }
-    return Stream.of(ours, Arguments.of("etcd", Servers.etcd().get()));
-  }
 
   private static Client open(ServerProcess server) {
     return Client.at(server.clientUrl()).callTimeout(WITHIN).open();
@@ -78,9 +67,9 @@ class AuthIT {
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("servers")
-  void usersAndRolesAreManaged(String name, List<String> command) {
-    try (ServerProcess server = ServerProcess.start(command, folder, FLAGS);
+  @EnumSource
+  void usersAndRolesAreManaged(Product product) {
+    try (ServerProcess server = ServerProcess.start(product.server(), folder, FLAGS);
         Client client = open(server)) {
       Auth auth = client.auth();
       assertThat(refusal(auth.authenticate("root", "secret")))
@@ -126,9 +115,9 @@ class AuthIT {
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("servers")
-  void clientLogsInWhenAuthenticationIsEnabled(String name, List<String> command) {
-    try (ServerProcess server = ServerProcess.start(command, folder, FLAGS);
+  @EnumSource
+  void clientLogsInWhenAuthenticationIsEnabled(Product product) {
+    try (ServerProcess server = ServerProcess.start(product.server(), folder, FLAGS);
         Client nobody = open(server);
         Client alice = open(server, "alice", "wonder");
         Client root = open(server, "root", "secret")) {
@@ -161,8 +150,8 @@ class AuthIT {
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("servers")
-  void certificateNamesTheUserUnlessATokenDoes(String name, List<String> command) throws Exception {
+  @EnumSource
+  void certificateNamesTheUserUnlessATokenDoes(Product product) throws Exception {
     TestAuthority authority = new TestAuthority("authority");
     Path trusted = authority.writeTo(folder.resolve("ca.pem"));
     TlsContext.KeyFiles own = authority.issue(folder.resolve("server"), "server", "127.0.0.1");
@@ -171,7 +160,7 @@ class AuthIT {
     flags.addAll(List.of("--cert-file", own.certificate().toString()));
     flags.addAll(List.of("--key-file", own.key().toString()));
     flags.addAll(List.of("--client-cert-auth", "--trusted-ca-file", trusted.toString()));
-    try (ServerProcess server = ServerProcess.start(command, folder, flags)) {
+    try (ServerProcess server = ServerProcess.start(product.server(), folder, flags)) {
       ClientBuilder shown =
           Client.at(server.clientUrl())
               .trusting(trusted)
@@ -189,9 +178,9 @@ class AuthIT {
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("servers")
-  void callsWatchesAndLeasesSurviveTheEndOfTheToken(String name, List<String> command) {
-    try (ServerProcess server = ServerProcess.start(command, folder, FLAGS);
+  @EnumSource
+  void callsWatchesAndLeasesSurviveTheEndOfTheToken(Product product) {
+    try (ServerProcess server = ServerProcess.start(product.server(), folder, FLAGS);
         Client root = open(server, "root", "secret");
         Client alice = open(server, "alice", "wonder")) {
       addUsers(root.auth());
@@ -237,12 +226,12 @@ class AuthIT {
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("servers")
-  void locksAndElectionsNeedOnlyTheirKeys(String name, List<String> command) throws Exception {
+  @EnumSource
+  void locksAndElectionsNeedOnlyTheirKeys(Product product) throws Exception {
     Path key = Files.writeString(folder.resolve("key"), "of signed tokens");
     List<String> flags =
         List.of("--bcrypt-cost=4", "--auth-token=jwt,sign-method=HS256,priv-key=" + key);
-    try (ServerProcess server = ServerProcess.start(command, folder, flags);
+    try (ServerProcess server = ServerProcess.start(product.server(), folder, flags);
         Client root = open(server, "root", "secret");
         Client alice = open(server, "alice", "wonder")) {
       addUsers(root.auth());

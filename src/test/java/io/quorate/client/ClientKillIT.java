@@ -66,11 +66,7 @@ class ClientKillIT {
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   void nothingIsLostRepeatedOrMisreportedWithEtcd(int members) throws Exception {
-    if (Servers.etcd().isEmpty()) {
-      Servers.printSkipped("kills of etcd's leader under the client", "QUORATE_PEERS is not set");
-      return;
-    }
-    run(members, Servers.etcd().get());
+    run(members, Servers.etcd());
   }
 
   private void run(int members, List<String> command) throws Exception {

@@ -10,6 +10,7 @@ import io.quorate.client.Maintenance.Hash;
 import io.quorate.client.Maintenance.Status;
 import io.quorate.testkit.GrpcCalls;
 import io.quorate.testkit.OpenLoopWriter;
+import io.quorate.testkit.Product;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
 import io.quorate.testkit.SignalRecorder;
@@ -21,13 +22,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the maintenance API of the client with Quorate and etcd. */
 @Tag("clusters")
@@ -45,15 +44,6 @@ class MaintenanceIT {
   private static final int VALUES_MAX = 4 * QUOTA_BYTES / VALUE_BYTES;
 
   @TempDir Path folder;
-
-  static Stream<Arguments> servers() {
-    Arguments ours = Arguments.of("ours", Servers.underTest());
-    if (Servers.etcd().isEmpty()) {
-      Servers.printSkipped("the maintenance API with etcd", "QUORATE_PEERS is not set");
-      return Stream.of(ours);
-    }
-    return Stream.of(ours, Arguments.of("etcd", Servers.etcd().get()));
-  }
 
   private static Client only(ServerProcess server, Duration timeout) {
     return Client.at(server.clientUrl()).withoutMemberSync().callTimeout(timeout).open();
@@ -96,9 +86,9 @@ class MaintenanceIT {
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("servers")
-  void readsStatusHashesAndSnapshotOfOneMember(String name, List<String> command) throws Exception {
-    try (ServerProcess server = ServerProcess.start(command, folder, List.of());
+  @EnumSource
+  void readsStatusHashesAndSnapshotOfOneMember(Product product) throws Exception {
+    try (ServerProcess server = ServerProcess.start(product.server(), folder, List.of());
         Client client = only(server, WITHIN)) {
       Maintenance maintenance = client.maintenance();
       for (int i = 0; i < 10; i++) {
@@ -134,11 +124,11 @@ class MaintenanceIT {
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("servers")
-  void nospaceAlarmIsListedAndDisarmed(String name, List<String> command) throws Exception {
+  @EnumSource
+  void nospaceAlarmIsListedAndDisarmed(Product product) throws Exception {
     try (ServerProcess server =
             ServerProcess.start(
-                command, folder, List.of("--quota-backend-bytes", "" + QUOTA_BYTES));
+                product.server(), folder, List.of("--quota-backend-bytes", "" + QUOTA_BYTES));
         Client client = only(server, WITHIN)) {
       Maintenance maintenance = client.maintenance();
       assertThat(Stages.get(maintenance.alarms())).isEmpty();
@@ -162,10 +152,10 @@ class MaintenanceIT {
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("servers")
-  void eachMemberAnswersEvenWithoutALeader(String name, List<String> command) throws Exception {
+  @EnumSource
+  void eachMemberAnswersEvenWithoutALeader(Product product) throws Exception {
     List<ServerProcess> servers =
-        ServerProcess.cluster(MEMBERS, command, folder, ServerProcess.STABLE_LEADER);
+        ServerProcess.cluster(MEMBERS, product.server(), folder, ServerProcess.STABLE_LEADER);
     List<Client> clients = new ArrayList<>();
     try {
       ServerProcess.startAll(servers);

@@ -2,7 +2,6 @@ package io.quorate.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
@@ -109,9 +108,7 @@ class CertificateChainsTest {
 
   @Test
   void etcdDecidesAsRecorded() throws Exception {
-    Optional<List<String>> command = Servers.etcd();
-    assumeTrue(command.isPresent(), "QUORATE_PEERS is not set");
-    ServerProcess plain = ServerProcess.cluster(1, command.get(), dir, FLAGS).get(0);
+    ServerProcess plain = ServerProcess.cluster(1, Servers.etcd(), dir, FLAGS).get(0);
     String peerUrl = "https://" + HERE + ":" + plain.peerPort();
     List<List<String>> columns = new ArrayList<>();
     try (ServerProcess etcd =
@@ -134,7 +131,7 @@ class CertificateChainsTest {
   }
 
   private static AutoCloseable etcdctl(String url, Path authorities) throws IOException {
-    String program = Servers.etcdProgram("etcdctl").orElseThrow().toString();
+    String program = Servers.etcdProgram("etcdctl").toString();
     Process process =
         new ProcessBuilder(program, "--endpoints=" + url, "--cacert=" + authorities, "get", "k")
             .redirectErrorStream(true)

@@ -48,10 +48,6 @@ class EtcdDifferentialIT {
 
   @TestFactory
   List<DynamicTest> answersEqualThoseOfEtcd() {
-    if (Servers.etcd().isEmpty()) {
-      Servers.printSkipped("the comparison of answers with etcd", "QUORATE_PEERS is not set");
-      return List.of();
-    }
     int first = Servers.intProperty("compat.seed", 1);
     List<DynamicTest> tests = new ArrayList<>();
     for (int seed = first; seed < first + Servers.intProperty("compat.seeds", 4); seed++) {
@@ -66,7 +62,7 @@ class EtcdDifferentialIT {
   }
 
   private static void checkEtcd(ModelCheck.Plan plan, Path dir) throws Exception {
-    try (ServerProcess process = ServerProcess.start(Servers.etcd().orElseThrow(), dir, FLAGS)) {
+    try (ServerProcess process = ServerProcess.start(Servers.etcd(), dir, FLAGS)) {
       ModelCheck.run(plan, new Process(process), ResultComparison.OF_ETCD);
     }
   }

@@ -2,11 +2,11 @@ package io.quorate.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.proto.etcd.DefragmentRequest;
 import io.quorate.testkit.EtcdClient;
 import io.quorate.testkit.GrpcCalls;
+import io.quorate.testkit.Product;
 import io.quorate.testkit.ProgramRunner;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
@@ -16,29 +16,20 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What unit files, start scripts and backup scripts expect of etcd, on Quorate and on etcd. */
 @Tag("clusters")
 class EtcdScriptsIT {
   private static final Duration WITHIN = Duration.ofMinutes(2);
-  private static final String QUORATE = "Quorate";
 
   @TempDir Path folder;
   private final List<ServerProcess> servers = new ArrayList<>();
-
-  static Stream<String> products() {
-    if (Servers.etcd().isEmpty()) {
-      Servers.printSkipped("scripts on etcd", "QUORATE_PEERS is not set");
-    }
-    return Stream.concat(Stream.of(QUORATE), Servers.etcd().map(any -> "etcd").stream());
-  }
 
   @AfterEach
   void stop() {
@@ -46,13 +37,13 @@ class EtcdScriptsIT {
   }
 
   /** A server that is not started yet. Its program and {@code etcdutl} are links in the folder. */
-  private ServerProcess server(String product, String... flags) throws IOException {
+  private ServerProcess server(Product product, String... flags) throws IOException {
     for (String name : List.of("etcd", "etcdutl")) {
       Files.createSymbolicLink(
           folder.resolve(name),
-          product.equals(QUORATE)
+          product == Product.QUORATE
               ? Path.of(Servers.underTest().get(0)).toAbsolutePath()
-              : Servers.etcdProgram(name).orElseThrow().toAbsolutePath());
+              : Servers.etcdProgram(name));
     }
     List<String> command = List.of(folder.resolve("etcd").toString());
     servers.addAll(ServerProcess.cluster(1, command, folder, List.of(flags)));
@@ -83,8 +74,8 @@ class EtcdScriptsIT {
   }
 
   @ParameterizedTest
-  @MethodSource("products")
-  void startsAmongOtherFilesAndSurvivesAScriptThatDeletesLeftovers(String product)
+  @EnumSource
+  void startsAmongOtherFilesAndSurvivesAScriptThatDeletesLeftovers(Product product)
       throws Exception {
     ServerProcess server = server(product, "--max-request-bytes=33554432");
     script(server, "mkdir -p $D/.snapshot $D/wal; cd $D; touch new_member_envs ip .gitkeep");
@@ -111,8 +102,8 @@ class EtcdScriptsIT {
   }
 
   @ParameterizedTest
-  @MethodSource("products")
-  void copyOfTheStoreOfARunningMemberIsABackup(String product) throws Exception {
+  @EnumSource
+  void copyOfTheStoreOfARunningMemberIsABackup(Product product) throws Exception {
     ServerProcess server = server(product);
     server.start();
     put(server, "k");
@@ -136,13 +127,13 @@ class EtcdScriptsIT {
 
   @Test
   void etcdDoesNotStartInTheDirectoryOfQuorateAndLeavesItIntact() throws Exception {
-    assumeTrue(products().count() > 1);
-    ServerProcess server = server(QUORATE);
+    List<String> etcd = Servers.etcd();
+    ServerProcess server = server(Product.QUORATE);
     server.start();
     put(server, "k");
     server.kill();
     script(server, "find $D -type f | sort | xargs cksum > before");
-    servers.add(server.withCommand(Servers.etcd().orElseThrow()));
+    servers.add(server.withCommand(etcd));
     assertThatThrownBy(servers.get(1)::start).hasMessageContaining("invalid database");
     script(server, "find $D -type f | sort | xargs cksum | cmp before");
     server.start();

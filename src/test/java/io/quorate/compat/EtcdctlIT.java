@@ -89,28 +89,20 @@ class EtcdctlIT {
 
   @TestFactory
   Stream<DynamicTest> printsTheSameAsWithEtcd() throws Exception {
-    if (Servers.etcdProgram("etcdctl").isEmpty()) {
-      Servers.printSkipped("etcdctl against both servers", "QUORATE_PEERS is not set");
-      return Stream.of();
-    }
     List<String> commands = commands(COMMANDS);
     return tests(
         commands,
         run("ours", Servers.underTest(), commands),
-        run("etcd", Servers.etcd().orElseThrow(), commands));
+        run("etcd", Servers.etcd(), commands));
   }
 
   @TestFactory
   Stream<DynamicTest> printsTheSameAsWithAnEtcdCluster() throws Exception {
-    if (Servers.etcdProgram("etcdctl").isEmpty()) {
-      Servers.printSkipped("etcdctl against both clusters", "QUORATE_PEERS is not set");
-      return Stream.of();
-    }
     List<String> commands = commands(CLUSTER);
     return tests(
         commands,
         runCluster("ours", Servers.underTest(), commands),
-        runCluster("etcd", Servers.etcd().orElseThrow(), commands));
+        runCluster("etcd", Servers.etcd(), commands));
   }
 
   private static List<String> commands(Path file) throws IOException {
@@ -287,7 +279,7 @@ class EtcdctlIT {
     } else {
       words.addAll(0, List.of("--endpoints=" + endpoint, "--command-timeout=25s"));
     }
-    words.add(0, Servers.etcdProgram(program).orElseThrow().toString());
+    words.add(0, Servers.etcdProgram(program).toString());
     String input = parts.length > 1 ? parts[1].replace("\\n", "\n") : "";
     Path output = own.resolve("output.txt");
     if (lines > 0) {

@@ -11,6 +11,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Range;
 import io.quorate.platform.freeports.FreePorts;
 import io.quorate.testkit.ProgramRunner;
+import io.quorate.testkit.Programs;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
 import io.quorate.testkit.Stages;
@@ -246,7 +247,7 @@ class ExamplesIT {
   }
 
   private static String maven(Path in, String... arguments) throws Exception {
-    String maven = Servers.onPath("mvn").orElse(Path.of("mvnw").toAbsolutePath()).toString();
+    String maven = Programs.onPath("mvn").orElse(Path.of("mvnw").toAbsolutePath()).toString();
     Stream<String> options =
         Stream.of(maven, "-B", "-ntp", "-Dmaven.repo.local=" + folder.resolve("repository"));
     return run(in, Stream.concat(options, Stream.of(arguments)).toArray(String[]::new));

@@ -8,8 +8,8 @@ import io.quorate.proto.etcd.AlarmType;
 import io.quorate.proto.etcd.MemberAddRequest;
 import io.quorate.testkit.EtcdClient;
 import io.quorate.testkit.GrpcCalls;
+import io.quorate.testkit.Product;
 import io.quorate.testkit.ServerProcess;
-import io.quorate.testkit.Servers;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,13 +22,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Tests {@code /livez}, {@code /readyz}, {@code /health} and {@code /version} in each state of a
@@ -154,26 +154,22 @@ class HealthIT {
     return answers;
   }
 
-  /** Returns the responses of Quorate after comparing them with those of etcd. */
-  private Map<String, String> compareWithEtcd(List<String> requests, ClusterSetup state)
+  /** Returns the responses of a product. Those of etcd are compared with those of Quorate. */
+  private Map<String, String> answersOf(Product product, List<String> requests, ClusterSetup state)
       throws Exception {
-    Path own = Files.createDirectory(folder.resolve("ours"));
-    Map<String, String> ours = requestAll(state.start(Servers.underTest(), own), requests);
+    Path own = Files.createDirectory(folder.resolve(product.name()));
+    Map<String, String> answers = requestAll(state.start(product.server(), own), requests);
     started.forEach(ServerProcess::close);
-    Optional<List<String>> etcdCommand = Servers.etcd();
-    if (etcdCommand.isEmpty()) {
-      Servers.printSkipped("the comparison of health checks with etcd", "no QUORATE_PEERS");
-    } else {
-      Path other = Files.createDirectory(folder.resolve("theirs"));
-      Map<String, String> theirs = requestAll(state.start(etcdCommand.get(), other), requests);
-      requests.forEach(r -> assertThat(ours.get(r)).as(r).isEqualTo(theirs.get(r)));
+    if (product == Product.ETCD) {
+      assertThat(answersOf(Product.QUORATE, requests, state)).isEqualTo(answers);
     }
-    return ours;
+    return answers;
   }
 
-  @Test
-  void aHealthyMember() throws Exception {
-    Map<String, String> answers = compareWithEtcd(ALL, this::startOne);
+  @ParameterizedTest
+  @EnumSource
+  void aHealthyMember(Product product) throws Exception {
+    Map<String, String> answers = answersOf(product, ALL, this::startOne);
     assertThat(answers.get("GET /readyz"))
         .isEqualTo("200 | text/plain; charset=utf-8 | - | nosniff | ok | 3");
     assertThat(answers.get("GET /version"))
@@ -183,10 +179,12 @@ class HealthIT {
                 + "\"storage\":\"3.7.0\"} | 62");
   }
 
-  @Test
-  void aMemberWithoutSpace() throws Exception {
+  @ParameterizedTest
+  @EnumSource
+  void aMemberWithoutSpace(Product product) throws Exception {
     Map<String, String> answers =
-        compareWithEtcd(
+        answersOf(
+            product,
             ALL,
             (command, own) -> {
               ServerProcess server = startOne(command, own);
@@ -197,10 +195,12 @@ class HealthIT {
     assertThat(answers.get("GET /readyz")).startsWith("200 |");
   }
 
-  @Test
-  void aMemberWhoseStateIsCorrupt() throws Exception {
+  @ParameterizedTest
+  @EnumSource
+  void aMemberWhoseStateIsCorrupt(Product product) throws Exception {
     Map<String, String> answers =
-        compareWithEtcd(
+        answersOf(
+            product,
             ALL,
             (command, own) -> {
               ServerProcess server = startOne(command, own);
@@ -214,11 +214,12 @@ class HealthIT {
     assertThat(answers.get("GET /livez")).startsWith("200 |");
   }
 
-  @Test
-  void aLearner() throws Exception {
+  @ParameterizedTest
+  @EnumSource
+  void aLearner(Product product) throws Exception {
     // A learner of etcd does not know its storage version for a while.
     List<String> requests = ALL.stream().filter(r -> !r.equals("GET /version")).toList();
-    Map<String, String> answers = compareWithEtcd(requests, this::learner);
+    Map<String, String> answers = answersOf(product, requests, this::learner);
     assertThat(answers.get("GET /readyz"))
         .startsWith("503 |")
         .contains("[-]non_learner failed: not supported for learner");
@@ -242,9 +243,10 @@ class HealthIT {
     return learner;
   }
 
-  @Test
-  void aMemberWithoutAQuorum() throws Exception {
-    Map<String, String> answers = compareWithEtcd(WITHOUT_QUORUM, this::memberWithoutQuorum);
+  @ParameterizedTest
+  @EnumSource
+  void aMemberWithoutAQuorum(Product product) throws Exception {
+    Map<String, String> answers = answersOf(product, WITHOUT_QUORUM, this::memberWithoutQuorum);
     assertThat(answers.get("GET /health")).startsWith("503 |").contains("RAFT NO LEADER");
     assertThat(answers.get("GET /readyz"))
         .startsWith("503 |")

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.Version;
 import io.quorate.testkit.ProgramRunner;
+import io.quorate.testkit.Programs;
 import io.quorate.testkit.ServerProcess;
-import io.quorate.testkit.Servers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,14 +48,13 @@ class InstallIT {
     Path build = folder.resolve("build");
     List<String> serve =
         List.of("env", "QUORATE_DIST=" + build.resolve("dist"), tree + "/bin/quorate", "serve");
-    if (install(tree, "-Dbuild.folder=" + build)) {
-      assertIsComplete(folder.resolve("repository"), "quorate-client");
-      assertIsComplete(folder.resolve("repository"), "quorate");
-      assertThat(entries(installed(folder.resolve("repository"), "quorate", "-javadoc.jar")))
-          .contains("io/quorate/embedded/Quorate.html", "io/quorate/junit/QuorateTest.html");
-      assertThat(build.resolve("dist/archive")).doesNotExist();
-      test(serve, SERVER_FIRST, CLIENT_FIRST);
-    }
+    install(tree, "-Dbuild.folder=" + build);
+    assertIsComplete(folder.resolve("repository"), "quorate-client");
+    assertIsComplete(folder.resolve("repository"), "quorate");
+    assertThat(entries(installed(folder.resolve("repository"), "quorate", "-javadoc.jar")))
+        .contains("io/quorate/embedded/Quorate.html", "io/quorate/junit/QuorateTest.html");
+    assertThat(build.resolve("dist/archive")).doesNotExist();
+    test(serve, SERVER_FIRST, CLIENT_FIRST);
   }
 
   @Test
@@ -110,21 +109,14 @@ class InstallIT {
     Path clone = folder.resolve("clone");
     String url = "file://" + Path.of("").toAbsolutePath();
     run(INSTALL_WITHIN, folder, List.of("git", "clone", "--quiet", url, clone.toString()));
-    if (install(clone)) {
-      test(List.of(clone + "/bin/quorate", "serve"), CLIENT_FIRST, SERVER_FIRST);
-    }
+    install(clone);
+    test(List.of(clone + "/bin/quorate", "serve"), CLIENT_FIRST, SERVER_FIRST);
   }
 
-  /** Returns whether there is a Maven to install with. */
-  private static boolean install(Path sources, String... flags) throws Exception {
-    if (Servers.onPath("mvn").isEmpty()) {
-      Servers.printSkipped("installation", "no mvn on PATH");
-      return false;
-    }
+  private static void install(Path sources, String... flags) throws Exception {
     List<String> command = maven("install", "-DskipTests");
     command.addAll(List.of(flags));
     run(INSTALL_WITHIN, sources, command);
-    return true;
   }
 
   /** Runs the tests of the project with a member that {@code serve} starts. */
@@ -139,7 +131,8 @@ class InstallIT {
   }
 
   private static List<String> maven(String... args) {
-    List<String> command = new ArrayList<>(List.of("mvn", "-B", "-ntp", repository()));
+    List<String> command =
+        new ArrayList<>(List.of(Programs.require("mvn").toString(), "-B", "-ntp", repository()));
     command.addAll(List.of(args));
     return command;
   }
@@ -158,17 +151,13 @@ class InstallIT {
   }
 
   private static void testWithGradle(List<String> order, String endpoint) throws Exception {
-    if (Servers.onPath("gradle").isEmpty()) {
-      Servers.printSkipped("installation for Gradle", "no gradle on PATH");
-      return;
-    }
     Path project = project();
     String built =
         run(
             TESTS_WITHIN,
             project,
             List.of(
-                "gradle",
+                Programs.require("gradle").toString(),
                 "--no-daemon",
                 "--gradle-user-home=" + folder.resolve("gradle"),
                 repository(),

@@ -3,13 +3,12 @@ package io.quorate.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testkit.ProgramRunner;
-import io.quorate.testkit.Servers;
+import io.quorate.testkit.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -25,18 +24,14 @@ class JUnit5IT {
 
   @Test
   void membersRunInTestsOfJUnit5() throws Exception {
-    Optional<Path> mvn = Servers.onPath("mvn");
-    if (mvn.isEmpty()) {
-      Servers.printSkipped("JUnit 5", "no mvn on PATH");
-      return;
-    }
+    Path mvn = Programs.require("mvn");
     Path project = ThirdPartyClientsIT.copyOf("junit5", folder.resolve("junit5"));
     Path jar = Path.of("target", "dist", "quorate.jar").toAbsolutePath();
     assertThat(jar).exists();
     ProgramRunner.Result result =
         ProgramRunner.run(
             List.of(
-                mvn.get().toString(),
+                mvn.toString(),
                 "-B",
                 "test",
                 "-Dquorate.jar=" + jar,

@@ -7,7 +7,7 @@ import io.quorate.base.WaitLimit;
 import io.quorate.client.Interval;
 import io.quorate.client.recipe.Mutex;
 import io.quorate.client.recipe.Mutex.Held;
-import io.quorate.testkit.Servers;
+import io.quorate.testkit.Product;
 import io.quorate.testkit.SingleServerFixture;
 import io.quorate.testkit.Stages;
 import java.net.URI;
@@ -27,6 +27,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The lock and election services, in one queue with clients that bring their own recipes. */
 class LockServiceIT extends SingleServerFixture {
@@ -69,46 +71,34 @@ class LockServiceIT extends SingleServerFixture {
         .isEqualTo(200);
   }
 
-  @Test
-  void waitsInOneQueueWithOtherClients() throws Exception {
+  @ParameterizedTest
+  @EnumSource
+  void waitsInOneQueueWithOtherClients(Product product) throws Exception {
+    List<String> ctl = new ArrayList<>(product.tool("ctl"));
+    ctl.addAll(List.of("--endpoints=" + server.endpoint(), "--dial-timeout=1m"));
+    ctl.addAll(List.of("--command-timeout=1m", "lock", "mixed", "true"));
     String first = key(lock("mixed"));
     CompletionStage<Held> second = Mutex.of(client, "mixed", TTL).acquire();
     awaitKeys("mixed", 2);
     CompletableFuture<HttpResponse<String>> third = lock("mixed");
     awaitKeys("mixed", 3);
-    Process fourth = etcdctl("lock", "mixed", "true");
-    awaitKeys("mixed", fourth == null ? 3 : 4);
+    Process fourth =
+        new ProcessBuilder(ctl)
+            .redirectErrorStream(true)
+            .redirectOutput(folder.resolve("ctl.txt").toFile())
+            .start();
+    awaitKeys("mixed", 4);
     assertThat(second.toCompletableFuture()).isNotDone();
     unlock(first);
     Held held = Stages.get(second);
     assertThat(third).isNotDone();
     Stages.get(held.release());
     String key = key(third);
-    if (fourth != null) {
-      assertThat(fourth.isAlive()).isTrue();
-      unlock(key);
-      assertThat(fourth.waitFor(WaitLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
-      assertThat(fourth.exitValue()).isZero();
-    } else {
-      unlock(key);
-    }
+    assertThat(fourth.isAlive()).isTrue();
+    unlock(key);
+    assertThat(fourth.waitFor(WaitLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
+    assertThat(fourth.exitValue()).isZero();
     awaitKeys("mixed", 0);
-  }
-
-  /** A client of etcd's own, if there is one. */
-  private static Process etcdctl(String... words) throws Exception {
-    if (Servers.etcdProgram("etcdctl").isEmpty()) {
-      Servers.printSkipped("the lock service together with etcdctl", "QUORATE_PEERS is not set");
-      return null;
-    }
-    List<String> command = new ArrayList<>();
-    command.add(Servers.etcdProgram("etcdctl").get().toString());
-    command.add("--endpoints=" + server.endpoint());
-    command.addAll(List.of(words));
-    return new ProcessBuilder(command)
-        .redirectErrorStream(true)
-        .redirectOutput(folder.resolve("etcdctl.txt").toFile())
-        .start();
   }
 
   @Test

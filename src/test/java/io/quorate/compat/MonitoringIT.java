@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -164,12 +163,8 @@ class MonitoringIT {
 
   @Test
   void boundsAndLabelsEqualThoseOfEtcd() throws Exception {
-    Optional<List<String>> etcdCommand = Servers.etcd();
-    if (etcdCommand.isEmpty()) {
-      Servers.printSkipped("the comparison of metrics with etcd", "no QUORATE_PEERS");
-      return;
-    }
-    ScrapedMetrics theirs = read(cluster("theirs", etcdCommand.get(), EXTENSIVE));
+    List<String> etcdCommand = Servers.etcd();
+    ScrapedMetrics theirs = read(cluster("theirs", etcdCommand, EXTENSIVE));
     started.forEach(ServerProcess::close);
     ScrapedMetrics ours = read(cluster("ours", Servers.underTest(), EXTENSIVE));
     new EtcdMetrics().checkEtcd(theirs);

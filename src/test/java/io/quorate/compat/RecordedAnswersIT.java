@@ -48,7 +48,7 @@ class RecordedAnswersIT {
   @TestFactory
   DynamicContainer answersLikeEtcd() throws IOException {
     if (Boolean.getBoolean("compat.record")) {
-      return containerOf("record", TranscriptServer.process(Servers.etcd().orElseThrow()), true);
+      return containerOf("record", TranscriptServer.process(Servers.etcd()), true);
     }
     return Servers.isGiven()
         ? packagedServerAnswersLikeEtcd()
@@ -64,12 +64,7 @@ class RecordedAnswersIT {
   @TestFactory
   @Tag("clusters")
   DynamicContainer etcdAnswersAsRecorded() throws IOException {
-    if (Servers.etcd().isEmpty()) {
-      Servers.printSkipped(
-          "etcd's recorded responses compared with etcd", "QUORATE_PEERS is not set");
-      return DynamicContainer.dynamicContainer(ETCD, List.of());
-    }
-    return containerOf(ETCD, TranscriptServer.process(Servers.etcd().get()), false);
+    return containerOf(ETCD, TranscriptServer.process(Servers.etcd()), false);
   }
 
   private DynamicContainer containerOf(

@@ -3,6 +3,7 @@ package io.quorate.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testkit.ProgramRunner;
+import io.quorate.testkit.Programs;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
 import java.io.IOException;
@@ -10,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -41,15 +41,11 @@ class ThirdPartyClientsIT {
 
   @Test
   void jetcdCompletesItsSteps() throws Exception {
-    Optional<Path> mvn = Servers.onPath("mvn");
-    if (mvn.isEmpty()) {
-      Servers.printSkipped("jetcd", "no mvn on PATH");
-      return;
-    }
+    Path mvn = Programs.require("mvn");
     Path project = copyOf("jetcd");
     steps(
         project,
-        mvn.get().toString(),
+        mvn.toString(),
         "-q",
         "-B",
         "compile",
@@ -59,28 +55,19 @@ class ThirdPartyClientsIT {
 
   @Test
   void jetcdCompletesTheTasks() throws Exception {
-    Optional<Path> mvn = Servers.onPath("mvn");
-    if (mvn.isEmpty()) {
-      Servers.printSkipped("jetcd", "no mvn on PATH");
-      return;
-    }
-    assertThat(tasks(mvn.get().toString(), server.endpoint()))
+    Path mvn = Programs.require("mvn");
+    assertThat(tasks(mvn.toString(), server.endpoint()))
         .contains("ok put-get", "ok compare-and-swap", "ok list", "ok watch")
         .contains("ok list-then-watch", "ok lease", "ok close");
   }
 
-  /** jetcd needs etcd's Lock and Election services, which Quorate does not have. */
   @Test
   void jetcdCompletesAllTasksWithEtcd() throws Exception {
-    Optional<Path> mvn = Servers.onPath("mvn");
-    Optional<List<String>> etcdCommand = Servers.etcd();
-    if (mvn.isEmpty() || etcdCommand.isEmpty()) {
-      Servers.printSkipped("jetcd's locks and elections", "no mvn on PATH or no QUORATE_PEERS");
-      return;
-    }
+    Path mvn = Programs.require("mvn");
+    List<String> etcdCommand = Servers.etcd();
     Path own = Files.createDirectories(folder.resolve("etcd"));
-    try (ServerProcess etcd = ServerProcess.start(etcdCommand.get(), own, List.of())) {
-      assertThat(tasks(mvn.get().toString(), etcd.endpoint(), "locks"))
+    try (ServerProcess etcd = ServerProcess.start(etcdCommand, own, List.of())) {
+      assertThat(tasks(mvn.toString(), etcd.endpoint(), "locks"))
           .contains("ok watch", "ok lock", "ok election", "ok close");
     }
   }
@@ -101,27 +88,19 @@ class ThirdPartyClientsIT {
 
   @Test
   void goClientCompletesItsSteps() throws Exception {
-    Optional<Path> go = Servers.onPath("go");
-    if (go.isEmpty()) {
-      Servers.printSkipped("the Go client", "no go on PATH");
-      return;
-    }
+    Path go = Programs.require("go");
     Path project = copyOf("go");
-    run(BUILD_WITHIN, project, go.get().toString(), "build", "-mod=readonly", "-o", "steps", ".");
+    run(BUILD_WITHIN, project, go.toString(), "build", "-mod=readonly", "-o", "steps", ".");
     steps(project, project.resolve("steps").toString(), server.endpoint());
   }
 
   @Test
   void nodeClientCompletesItsSteps() throws Exception {
-    Optional<Path> npm = Servers.onPath("npm");
-    Optional<Path> node = Servers.onPath("node");
-    if (npm.isEmpty() || node.isEmpty()) {
-      Servers.printSkipped("the Node client", "no npm or no node on PATH");
-      return;
-    }
+    Path npm = Programs.require("npm");
+    Path node = Programs.require("node");
     Path project = copyOf("node");
-    run(BUILD_WITHIN, project, npm.get().toString(), "ci", "--ignore-scripts", "--silent");
-    steps(project, node.get().toString(), "steps.js", server.endpoint());
+    run(BUILD_WITHIN, project, npm.toString(), "ci", "--ignore-scripts", "--silent");
+    steps(project, node.toString(), "steps.js", server.endpoint());
   }
 
   /** Runs the steps of a program. */

@@ -1,12 +1,11 @@
 package io.quorate.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import io.quorate.server.Version;
 import io.quorate.testkit.ProgramRunner;
-import io.quorate.testkit.Servers;
+import io.quorate.testkit.Programs;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +41,7 @@ class HostClassPathIT {
 
   @BeforeEach
   void needsMaven() {
-    assumeTrue(Servers.onPath("mvn").isPresent(), "no mvn on PATH");
+    Programs.require("mvn");
   }
 
   @Test

@@ -212,16 +212,12 @@ class ClientTlsIT {
 
   @Test
   void etcdctlIsServed() throws Exception {
-    Optional<Path> etcdctl = Servers.etcdProgram("etcdctl");
-    if (etcdctl.isEmpty()) {
-      Servers.printSkipped("etcdctl over TLS", "QUORATE_PEERS is not set");
-      return;
-    }
+    Path etcdctl = Servers.etcdProgram("etcdctl");
     TlsContext.KeyFiles good = authority.issue(folder.resolve("good"), "good");
     ServerProcess strict = start("--client-cert-auth", "--trusted-ca-file", trusted.toString());
     List<String> line =
         List.of(
-            etcdctl.get().toString(),
+            etcdctl.toString(),
             "--endpoints=" + strict.clientUrl(),
             "--cacert=" + trusted,
             "--cert=" + good.certificate(),

@@ -1,9 +1,8 @@
 package io.quorate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorate.testkit.Servers;
+import io.quorate.testkit.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +25,7 @@ class ReleaseTest extends LauncherTree {
 
   @BeforeEach
   void commitTree() throws Exception {
-    assumeTrue(Servers.onPath("git").isPresent(), "skipped: bin/release, since git is not on PATH");
+    Programs.require("git");
     parent = Files.createDirectory(temp.resolve("all releases")).toRealPath();
     folder = parent.resolve("this one");
     script(home.resolve("bin/release"), Files.readString(Path.of("bin/release")));
@@ -85,7 +84,7 @@ class ReleaseTest extends LauncherTree {
   @Test
   void namesMissingProgram() throws Exception {
     for (String program : List.of("bash", "dirname", "git", "realpath")) {
-      Files.createSymbolicLink(tools.resolve(program), Servers.onPath(program).orElseThrow());
+      Files.createSymbolicLink(tools.resolve(program), Programs.require(program));
     }
     Files.delete(tools.resolve("helm"));
     assertRefused(Map.of("PATH", tools.toString()), "helm is not found");

@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -142,7 +141,7 @@ public final class ServerProcess implements AutoCloseable {
    * others until then. A server with TLS is not asked.
    */
   private void awaitStorageVersion() {
-    if (!Servers.etcd().equals(Optional.of(command)) || clientUrl().startsWith("https:")) {
+    if (!Servers.hasEtcd() || !Servers.etcd().equals(command) || clientUrl().startsWith("https:")) {
       return;
     }
     // Not by gRPC, since tests compare the metrics of calls with those of etcd.

@@ -1,10 +1,8 @@
 package io.quorate.testkit;
 
 import java.io.File;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  *       default {@code bin/quorate serve}
  *   <li>{@code quorate.peers}, {@code QUORATE_PEERS}: the folder with {@code etcd}, {@code etcdctl}
  *       and {@code etcdutl}; without it, tests that need them are skipped
- *   <li>{@code quorate.old}, {@code QUORATE_OLD}: the {@code bin/quorate} of an earlier release,
- *       for tests of upgrades; without it, they are skipped
+ *   <li>{@code quorate.old}, {@code QUORATE_OLD}: the {@code bin/quorate} of the last release, for
+ *       tests of upgrades; without it, they are skipped
  * </ul>
  */
 public final class Servers {
@@ -38,45 +36,30 @@ public final class Servers {
     return setting("quorate.server", "QUORATE_SERVER") != null;
   }
 
-  /** The command line of an earlier release; empty without {@code QUORATE_OLD}. */
-  public static Optional<List<String>> released() {
-    return Optional.ofNullable(setting("quorate.old", "QUORATE_OLD"))
-        .map(program -> List.of(program, "serve"));
+  /** The command line of the last release. Skips the test without {@code QUORATE_OLD}. */
+  public static List<String> released() {
+    String program = setting("quorate.old", "QUORATE_OLD");
+    return program == null
+        ? Programs.missing("release", "QUORATE_OLD is not set")
+        : List.of(program, "serve");
   }
 
-  /** The command line of etcd; empty without {@code QUORATE_PEERS}. */
-  public static Optional<List<String>> etcd() {
-    return etcdProgram("etcd").map(path -> List.of(path.toString(), "--log-level", "info"));
+  /** Whether {@code QUORATE_PEERS} is set. */
+  public static boolean hasEtcd() {
+    return setting("quorate.peers", "QUORATE_PEERS") != null;
   }
 
-  /** The path of a program of etcd; empty without {@code QUORATE_PEERS}. */
-  public static Optional<Path> etcdProgram(String program) {
+  /** The command line of etcd. Skips the test without {@code QUORATE_PEERS}. */
+  public static List<String> etcd() {
+    return List.of(etcdProgram("etcd").toString(), "--log-level", "info");
+  }
+
+  /** The path of a program of etcd. Skips the test without {@code QUORATE_PEERS}. */
+  public static Path etcdProgram(String program) {
     String folder = setting("quorate.peers", "QUORATE_PEERS");
-    if (folder == null) {
-      return Optional.empty();
-    }
-    Path path = Path.of(folder, program).toAbsolutePath();
-    if (!Files.isExecutable(path)) {
-      throw new IllegalStateException(
-          "QUORATE_PEERS names a folder without " + program + ": " + path);
-    }
-    return Optional.of(path);
-  }
-
-  /** The path of a program on PATH, if there is one. */
-  public static Optional<Path> onPath(String program) {
-    for (String folder : System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1)) {
-      Path path = Path.of(folder, program);
-      if (!folder.isEmpty() && Files.isExecutable(path)) {
-        return Optional.of(path);
-      }
-    }
-    return Optional.empty();
-  }
-
-  /** Prints a line that says what was skipped, and why. */
-  public static void printSkipped(String what, String why) {
-    System.out.println("skipped: " + what + ": " + why);
+    return folder == null
+        ? Programs.missing("etcd", "QUORATE_PEERS is not set")
+        : Path.of(folder, program).toAbsolutePath();
   }
 
   /** The integer in a system property, or {@code defaultValue}. */

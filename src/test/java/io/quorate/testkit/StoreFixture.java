@@ -1,6 +1,5 @@
 package io.quorate.testkit;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
@@ -45,8 +44,7 @@ public abstract class StoreFixture {
   @BeforeAll
   protected void openStore(@TempDir Path folder) {
     if (usesEtcd()) {
-      assumeTrue(Servers.etcd().isPresent(), "needs etcd in QUORATE_PEERS");
-      ServerProcess etcd = ServerProcess.start(Servers.etcd().get(), folder, List.of());
+      ServerProcess etcd = ServerProcess.start(Servers.etcd(), folder, List.of());
       closers.push(etcd::close);
       port = etcd.clientPort();
     } else {

@@ -7,6 +7,8 @@ import io.quorate.base.SeededRandom;
 import io.quorate.client.Client;
 import io.quorate.client.PutResult;
 import io.quorate.platform.process.MemberProgram;
+import io.quorate.testkit.Product;
+import io.quorate.testkit.Programs;
 import io.quorate.testkit.Servers;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -17,21 +19,18 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that the faults of the chaos harness have their effect on real members. */
 @Tag("clusters")
@@ -46,14 +45,6 @@ class LocalClusterIT {
   @TempDir Path folder;
 
   private @Nullable LocalCluster cluster;
-
-  static Stream<List<String>> programs() {
-    Optional<List<String>> etcdCommand = Servers.etcd();
-    if (etcdCommand.isEmpty()) {
-      Servers.printSkipped("faults of etcd", "QUORATE_PEERS is not set");
-    }
-    return Stream.concat(Stream.of(Servers.underTest()), etcdCommand.stream());
-  }
 
   private LocalCluster start(List<String> command, int members) throws IOException {
     return start(LocalCluster.Setup.of(MemberProgram.of(command), members, 1));
@@ -86,12 +77,10 @@ class LocalClusterIT {
   }
 
   @ParameterizedTest
-  @MethodSource("programs")
-  void powerCutKeepsAcknowledgedWritesAndLosesUnsyncedFiles(List<String> command) throws Exception {
-    LocalCluster all = start(command, MEMBERS);
-    Optional<String> missing = FaultyDisk.missingHere();
-    missing.ifPresent(why -> Servers.printSkipped("power cuts", why));
-    Assumptions.assumeTrue(missing.isEmpty());
+  @EnumSource
+  void powerCutKeepsAcknowledgedWritesAndLosesUnsyncedFiles(Product product) throws Exception {
+    LocalCluster all = start(product.server(), MEMBERS);
+    FaultyDisk.missingHere().ifPresent(why -> Programs.missing("mounts", why));
     List<Path> unsynced = new ArrayList<>();
     try (Client client = client(all.endpoints(), CALL)) {
       putAll(client);
@@ -148,9 +137,9 @@ class LocalClusterIT {
   }
 
   @ParameterizedTest
-  @MethodSource("programs")
-  void majorityServesWhicheverMemberIsPartitioned(List<String> command) throws Exception {
-    LocalCluster all = start(command, MEMBERS);
+  @EnumSource
+  void majorityServesWhicheverMemberIsPartitioned(Product product) throws Exception {
+    LocalCluster all = start(product.server(), MEMBERS);
     for (MemberProcess isolated : all.members()) {
       List<MemberProcess> others = new ArrayList<>(all.members());
       others.remove(isolated);
@@ -228,9 +217,7 @@ class LocalClusterIT {
   void fullDiskOfOneMemberIsNoticedAndStopsNoWrites() throws Exception {
     LocalCluster all = start(Servers.underTest(), MEMBERS);
     MemberProcess full = all.members().get(2);
-    Optional<String> missing = full.disk().missing();
-    missing.ifPresent(why -> Servers.printSkipped("full disks", why));
-    Assumptions.assumeTrue(missing.isEmpty());
+    full.disk().missing().ifPresent(why -> Programs.missing("mounts", why));
     full.disk().fill();
     assertThat(full.disk().freeBytes()).isZero();
     Awaitility.await()
@@ -275,9 +262,7 @@ class LocalClusterIT {
   @Test
   void clockStepShowsInTheLog() throws Exception {
     MemberProgram program = MemberProgram.of(Servers.underTest());
-    Optional<String> missing = FaketimeClock.missing(program);
-    missing.ifPresent(why -> Servers.printSkipped("steps of the clock", why));
-    Assumptions.assumeTrue(missing.isEmpty());
+    FaketimeClock.missing(program).ifPresent(why -> Programs.missing("faketime", why));
     LocalCluster all = start(LocalCluster.Setup.of(program, 1, 1).withClocks());
     MemberProcess member = all.members().get(0);
     Duration step = Duration.ofDays(3);

@@ -1,8 +1,8 @@
 package io.quorate.chaos.cluster;
 
+import io.quorate.testkit.Programs;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Assumptions;
 
 /** Disks for tests with the kernel of this machine. */
 final class TestDisk {
@@ -12,12 +12,7 @@ final class TestDisk {
 
   /** A disk in {@code folder}; without the right to mount one, the test is skipped. */
   static FaultyDisk mount(Path folder) throws IOException {
-    FaultyDisk.missingHere()
-        .ifPresent(
-            why -> {
-              System.out.println("skipped: faults of disks: " + why);
-              Assumptions.abort(why);
-            });
+    FaultyDisk.missingHere().ifPresent(why -> Programs.missing("mounts", why));
     return FaultyDisk.image(folder.resolve("disk.img"), folder.resolve("disk"), MEBIBYTES);
   }
 }

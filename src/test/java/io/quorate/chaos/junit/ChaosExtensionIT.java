@@ -10,6 +10,7 @@ import io.quorate.chaos.nemesis.Kind;
 import io.quorate.client.Client;
 import io.quorate.client.Cluster;
 import io.quorate.client.Range;
+import io.quorate.testkit.Product;
 import io.quorate.testkit.Servers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ParameterResolutionException;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
@@ -175,17 +176,11 @@ class ChaosExtensionIT {
     }
   }
 
-  static Stream<List<String>> programs() {
-    if (Servers.etcd().isEmpty()) {
-      Servers.printSkipped("tests under faults of etcd", "QUORATE_PEERS is not set");
-    }
-    return Stream.concat(Stream.of(Servers.underTest()), Servers.etcd().stream());
-  }
-
   @ParameterizedTest
-  @MethodSource("programs")
-  void acknowledgedWritesSurviveFaults(List<String> program) {
-    assertThat(run(Writes.class, program)).containsExactly(TestExecutionResult.successful());
+  @EnumSource
+  void acknowledgedWritesSurviveFaults(Product product) {
+    assertThat(run(Writes.class, product.server()))
+        .containsExactly(TestExecutionResult.successful());
     assertThat(SEEN).hasSize(1).allMatch(ChaosExtensionIT::isClosed);
   }
 

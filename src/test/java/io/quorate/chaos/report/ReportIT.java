@@ -2,13 +2,12 @@ package io.quorate.chaos.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
+import io.quorate.testkit.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,9 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("clusters")
 class ReportIT {
   private static final long BROWSER_SECONDS_MAX = 120;
-
-  private static final List<String> BROWSERS =
-      List.of("chromium", "chromium-browser", "google-chrome");
 
   /**
    * Measures the page in the browser: whether it is wider than its window, and which texts overlap
@@ -55,27 +51,15 @@ class ReportIT {
 
   @TempDir private Path folder;
 
-  private static Optional<Path> browser() {
-    for (String place : System.getenv("PATH").split(File.pathSeparator)) {
-      for (String each : BROWSERS) {
-        if (Files.isExecutable(Path.of(place, each))) {
-          return Optional.of(Path.of(place, each));
-        }
-      }
-    }
-    System.out.println("skipped: the report in a browser: no chromium on PATH");
-    return Optional.empty();
-  }
-
   /** The DOM and the log of the browser. */
   private record Shown(String page, String log) {}
 
-  private Shown show(Path browser, Path file) throws IOException, InterruptedException {
+  private Shown show(Path file) throws IOException, InterruptedException {
     Path page = folder.resolve("page.txt");
     Path log = folder.resolve("log.txt");
     Process process =
         new ProcessBuilder(
-                browser.toString(),
+                Programs.browser().toString(),
                 "--headless",
                 "--no-sandbox",
                 "--disable-gpu",
@@ -104,13 +88,9 @@ class ReportIT {
 
   @Test
   void aBrowserShowsEverySectionAndRunsOnlyOurScript() throws Exception {
-    Optional<Path> browser = browser();
-    if (browser.isEmpty()) {
-      return;
-    }
     Path file = folder.resolve("report.html");
     Report.write(file, SampleRun.of(7, 120, 6000), SampleRun.broken(), "replay");
-    Shown shown = show(browser.get(), file);
+    Shown shown = show(file);
     assertThat(shown.page())
         .contains(">a guarantee was violated</h1>")
         .contains("id=\"promises\"", "id=\"evidence\"", "id=\"timeline\"")
@@ -120,10 +100,6 @@ class ReportIT {
 
   @Test
   void pageFitsItsWindowAndLabelsDoNotOverlap() throws Exception {
-    Optional<Path> browser = browser();
-    if (browser.isEmpty()) {
-      return;
-    }
     String page =
         Report.page(SampleRun.of(7, 300, 9000), SampleRun.broken(), "replay " + "x".repeat(500));
     String measured =
@@ -142,7 +118,7 @@ class ReportIT {
     Path file = Files.writeString(folder.resolve("frames.html"), frames);
 
     List<String> results = new ArrayList<>();
-    for (String each : show(browser.get(), file).page().split("<p>")) {
+    for (String each : show(file).page().split("<p>")) {
       if (each.startsWith("row|")) {
         results.add(each);
       }

@@ -108,10 +108,6 @@ class ElectionIT extends SingleServerFixture {
 
   @Test
   void sharesElectionsWithEtcdctl() throws Exception {
-    if (Servers.etcdProgram("etcdctl").isEmpty()) {
-      Servers.printSkipped("elections together with etcdctl", "QUORATE_PEERS is not set");
-      return;
-    }
     Election election = Election.of(client, "shared", TTL);
     SignalRecorder<Leader> subscriber = new SignalRecorder<>();
     election.observe().subscribe(subscriber);
@@ -148,7 +144,7 @@ class ElectionIT extends SingleServerFixture {
 
   private static Process etcdctl(String output, String... words) throws Exception {
     List<String> command = new ArrayList<>();
-    command.add(Servers.etcdProgram("etcdctl").orElseThrow().toString());
+    command.add(Servers.etcdProgram("etcdctl").toString());
     command.add("--endpoints=" + server.endpoint());
     command.addAll(List.of(words));
     return new ProcessBuilder(command)

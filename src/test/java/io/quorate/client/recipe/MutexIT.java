@@ -315,10 +315,6 @@ class MutexIT extends SingleServerFixture {
 
   @Test
   void sharesLocksWithEtcdctl() throws Exception {
-    if (Servers.etcdProgram("etcdctl").isEmpty()) {
-      Servers.printSkipped("locks together with etcdctl", "QUORATE_PEERS is not set");
-      return;
-    }
     Mutex mutex = Mutex.of(client, "shared", LONG_TTL);
     Process holder = etcdctl("holder.txt", "lock", "shared");
     awaitKeys("shared", 1);
@@ -340,7 +336,7 @@ class MutexIT extends SingleServerFixture {
 
   private static Process etcdctl(String output, String... words) throws Exception {
     List<String> command = new ArrayList<>();
-    command.add(Servers.etcdProgram("etcdctl").orElseThrow().toString());
+    command.add(Servers.etcdProgram("etcdctl").toString());
     command.add("--endpoints=" + server.endpoint());
     command.addAll(List.of(words));
     return new ProcessBuilder(command)

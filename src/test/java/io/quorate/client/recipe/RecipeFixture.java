@@ -7,8 +7,8 @@ import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Range;
 import io.quorate.testkit.InterceptingProxy;
+import io.quorate.testkit.Product;
 import io.quorate.testkit.ServerProcess;
-import io.quorate.testkit.Servers;
 import io.quorate.testkit.Stages;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,18 +16,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs all tests of a class with one server and one client: on Quorate, and then on etcd. */
 @ParameterizedClass
-@MethodSource("servers")
+@EnumSource(Product.class)
 abstract class RecipeFixture {
   /** Longer than any test waits, so that neither an expiry nor a keep-alive can make one pass. */
   static final Duration TTL = Duration.ofMinutes(10);
@@ -38,27 +36,23 @@ abstract class RecipeFixture {
   static ServerProcess server;
   static Client client;
 
-  @Parameter List<String> command;
-
-  static Stream<Named<List<String>>> servers() {
-    Named<List<String>> ours = Named.of("ours", Servers.underTest());
-    if (Servers.etcd().isEmpty()) {
-      Servers.printSkipped("recipes on etcd", "QUORATE_PEERS is not set");
-      return Stream.of(ours);
-    }
-    return Stream.of(ours, Named.of("etcd", Servers.etcd().get()));
-  }
+  @Parameter Product product;
 
   @BeforeParameterizedClassInvocation
-  static void openServer(List<String> command) throws IOException {
-    server = ServerProcess.start(command, Files.createTempDirectory(folder, "server"), List.of());
+  static void openServer(Product product) throws IOException {
+    server =
+        ServerProcess.start(
+            product.server(), Files.createTempDirectory(folder, "server"), List.of());
     client = open();
   }
 
   @AfterParameterizedClassInvocation(injectArguments = false)
   static void closeServer() {
-    client.close();
-    server.close();
+    if (server != null) {
+      client.close();
+      server.close();
+      server = null;
+    }
   }
 
   static Client open() {

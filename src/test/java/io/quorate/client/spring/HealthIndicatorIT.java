@@ -6,32 +6,21 @@ import io.quorate.base.EtcdError;
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
 import io.quorate.client.ClientBuilder;
+import io.quorate.testkit.Product;
 import io.quorate.testkit.ServerProcess;
-import io.quorate.testkit.Servers;
 import io.quorate.testkit.Stages;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 
 /** Tests which rights the health indicator needs with Quorate and etcd. */
 @Tag("clusters")
 class HealthIndicatorIT {
-  static Stream<Arguments> servers() {
-    Arguments ours = Arguments.of("ours", Servers.underTest());
-    if (Servers.etcd().isEmpty()) {
-      Servers.printSkipped("the health indicator with etcd", "QUORATE_PEERS is not set");
-      return Stream.of(ours);
-    }
-    return Stream.of(ours, Arguments.of("etcd", Servers.etcd().get()));
-  }
-
   private static Health health(ClientBuilder builder) {
     try (Client client = builder.open()) {
       return new QuorateHealthIndicator(client, WaitLimit.MAX).health();
@@ -39,9 +28,10 @@ class HealthIndicatorIT {
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("servers")
-  void needsALoginButNoRole(String name, List<String> command, @TempDir Path folder) {
-    try (ServerProcess server = ServerProcess.start(command, folder, List.of("--bcrypt-cost=4"))) {
+  @EnumSource
+  void needsALoginButNoRole(Product product, @TempDir Path folder) {
+    try (ServerProcess server =
+        ServerProcess.start(product.server(), folder, List.of("--bcrypt-cost=4"))) {
       ClientBuilder builder = Client.at(server.clientUrl()).callTimeout(WaitLimit.MAX);
       try (Client client = builder.open()) {
         Stages.get(client.auth().addUser("root", "secret"));

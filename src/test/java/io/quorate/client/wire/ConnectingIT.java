@@ -92,10 +92,8 @@ class ConnectingIT {
     alice = AUTHORITY.issue(dir.resolve("alice"), "alice");
     foreign = new TestAuthority("foreign").issue(dir.resolve("mallory"), "mallory");
     start("ours", Servers.underTest());
-    if (Servers.etcd().isPresent()) {
-      start("etcd", Servers.etcd().get());
-    } else {
-      Servers.printSkipped("connections to etcd", "QUORATE_PEERS is not set");
+    if (Servers.hasEtcd()) {
+      start("etcd", Servers.etcd());
     }
   }
 
@@ -240,6 +238,7 @@ class ConnectingIT {
     String trust = "--cacert=" + ca;
     String certificate = "--cert=" + alice.certificate();
     String key = "--key=" + alice.key();
+    List<List<String>> accepted = new ArrayList<>();
     String https = member.process().clientUrl();
     for (List<String> flags :
         List.of(
@@ -255,11 +254,12 @@ class ConnectingIT {
       Standard standard = new Standard(InputStream.nullInputStream(), out, out, Map.of());
       int exit = CtlMain.execute(standard, words.toArray(String[]::new));
       assertThat(exit).as("%s: %s", flags, printed).isZero();
-      if (Servers.etcd().isPresent()) {
-        words.add(0, Servers.etcdProgram("etcdctl").orElseThrow().toString());
-        var theirs = ProgramRunner.run(words, dir, dir.resolve("output.txt"), "", WaitLimit.MAX);
-        assertThat(theirs.exit()).as("%s: %s", flags, theirs.output()).isZero();
-      }
+      accepted.add(words);
+    }
+    for (List<String> words : accepted) {
+      words.add(0, Servers.etcdProgram("etcdctl").toString());
+      var theirs = ProgramRunner.run(words, dir, dir.resolve("output.txt"), "", WaitLimit.MAX);
+      assertThat(theirs.exit()).as("%s: %s", words, theirs.output()).isZero();
     }
   }
 

@@ -15,9 +15,9 @@ import io.quorate.client.Watch;
 import io.quorate.client.WatchSignal;
 import io.quorate.client.recipe.Cache;
 import io.quorate.client.recipe.Cache.Standing;
+import io.quorate.testkit.Product;
 import io.quorate.testkit.ProgramRunner;
 import io.quorate.testkit.ServerProcess;
-import io.quorate.testkit.Servers;
 import io.quorate.testkit.SignalRecorder;
 import io.quorate.testkit.Stages;
 import java.nio.file.Files;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A running client outlives a restart, a restore and a wipe of Quorate and of etcd. */
 @Tag("clusters")
@@ -38,29 +38,6 @@ class ReplacedStoreIT {
 
   @TempDir Path folder;
   private int wipes;
-
-  /** A server and its two tools. */
-  record Product(String name, List<String> server, List<String> ctl, List<String> utl) {
-    @Override
-    public String toString() {
-      return name;
-    }
-  }
-
-  static Stream<Product> products() {
-    String launcher = Path.of("bin/quorate").toAbsolutePath().toString();
-    Product ours =
-        new Product(
-            "Quorate", Servers.underTest(), List.of(launcher, "ctl"), List.of(launcher, "utl"));
-    Stream<Product> etcd =
-        Servers.etcd().stream()
-            .map(server -> new Product("etcd", server, tool("etcdctl"), tool("etcdutl")));
-    return Stream.concat(Stream.of(ours), etcd);
-  }
-
-  private static List<String> tool(String name) {
-    return List.of(Servers.etcdProgram(name).orElseThrow().toString());
-  }
 
   /** What a program holds while the store changes. */
   private record Held(Lease lease, SignalRecorder<WatchSignal> watch) {
@@ -79,12 +56,12 @@ class ReplacedStoreIT {
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("products")
+  @EnumSource
   void followsARestoreAndAWipe(Product product) throws Exception {
     try (ServerProcess server = ServerProcess.start(product.server(), folder, FLAGS);
         Client client = Client.at(server.clientUrl()).callTimeout(WaitLimit.MAX).open()) {
       Stages.get(client.put("flags/dark", "saved"));
-      run(product.ctl(), "--endpoints", server.clientUrl(), "snapshot", "save", "saved.db");
+      run(product.tool("ctl"), "--endpoints", server.clientUrl(), "snapshot", "save", "saved.db");
       Cache cache = Stages.get(Cache.open(client, "flags/"));
 
       Held held = Held.by(client);
@@ -107,12 +84,12 @@ class ReplacedStoreIT {
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("products")
+  @EnumSource
   void tellsARestartFromARestoreWithOnlyAPermissionForItsKeys(Product product) throws Exception {
     try (ServerProcess server = ServerProcess.start(product.server(), folder, FLAGS)) {
       enableAuth(server);
       run(
-          product.ctl(),
+          product.tool("ctl"),
           "--endpoints=" + server.clientUrl(),
           "--user=root:secret",
           "--dial-timeout=" + WaitLimit.SECONDS + "s",
@@ -188,7 +165,7 @@ class ReplacedStoreIT {
   private void restore(Product product, ServerProcess server, Cache cache, String... flags)
       throws Exception {
     wipe(server, cache);
-    List<String> command = new ArrayList<>(product.utl());
+    List<String> command = new ArrayList<>(product.tool("utl"));
     command.addAll(
         List.of(
             "snapshot",

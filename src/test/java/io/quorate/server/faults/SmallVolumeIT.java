@@ -12,6 +12,7 @@ import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.testkit.BulkData;
 import io.quorate.testkit.EtcdClient;
+import io.quorate.testkit.Programs;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
 import java.io.IOException;
@@ -49,13 +50,14 @@ class SmallVolumeIT {
 
   /** Starts a cluster, and returns its one member with a volume of {@code mib}. */
   private ServerProcess start(int members, int mib) throws IOException {
-    assumeTrue(Servers.onPath("unshare").isPresent() && Servers.onPath("nsenter").isPresent());
+    Programs.require("unshare");
+    Programs.require("nsenter");
     servers.addAll(ServerProcess.cluster(members, Servers.underTest(), folder, FLAGS));
     Path dir = Files.createDirectory(servers.get(0).dataDir());
     String mount =
         "mount -t tmpfs -o size=%sm,mode=700 tmpfs \"$0\" && echo && exec cat".formatted(mib);
     namespace = new ProcessBuilder("unshare", "-rm", "sh", "-c", mount, dir.toString()).start();
-    assumeTrue(namespace.getInputStream().read() >= 0, "needs user namespaces");
+    assumeTrue(namespace.getInputStream().read() >= 0, "missing namespaces: unshare failed");
     String pid = Long.toString(namespace.pid());
     ballast = Path.of("/proc", pid, "root", dir.toString(), "ballast");
     List<String> command =

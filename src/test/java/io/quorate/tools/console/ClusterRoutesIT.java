@@ -7,7 +7,6 @@ import static io.quorate.tools.console.ApiClient.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.base.WaitLimit;
@@ -75,9 +74,7 @@ class ClusterRoutesIT {
           .map(member -> new Running(member.endpoint().toString(), member::kill))
           .toList();
     }
-    assumeTrue(Servers.etcd().isPresent(), "needs etcd in QUORATE_PEERS");
-    List<ServerProcess> all =
-        ServerProcess.cluster(count, Servers.etcd().get(), folder, List.of(flags));
+    List<ServerProcess> all = ServerProcess.cluster(count, Servers.etcd(), folder, List.of(flags));
     all.forEach(this::own);
     ServerProcess.startAll(all);
     return all.stream().map(member -> new Running(member.clientUrl(), member::kill)).toList();

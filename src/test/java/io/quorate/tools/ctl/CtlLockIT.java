@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.client.KeyValue;
 import io.quorate.client.Range;
-import io.quorate.testkit.Servers;
+import io.quorate.testkit.Product;
 import io.quorate.testkit.SingleServerFixture;
 import io.quorate.testkit.Stages;
 import java.io.IOException;
@@ -15,31 +15,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs {@code lock} and {@code elect} as processes, with the same expectations for etcdctl. */
 @Tag("clusters")
 class CtlLockIT extends SingleServerFixture {
   private static final Duration WITHIN = Duration.ofSeconds(60);
-  private static final List<String> OURS =
-      List.of(Path.of("bin/quorate").toAbsolutePath().toString(), "ctl");
-
-  static Stream<Named<List<String>>> programs() {
-    Stream<Named<List<String>>> theirs =
-        Servers.etcdProgram("etcdctl").stream()
-            .map(path -> Named.of("etcdctl", List.of(path.toString())));
-    return Stream.concat(Stream.of(Named.of("ours", OURS)), theirs);
-  }
 
   /** A running command. */
   private record Run(Process process, Path output) implements AutoCloseable {
-    static Run of(List<String> program, String... words) throws IOException {
-      List<String> command = new ArrayList<>(program);
+    static Run of(Product product, String... words) throws IOException {
+      List<String> command = new ArrayList<>(product.tool("ctl"));
       command.add("--endpoints=" + server.endpoint());
       command.addAll(List.of(words));
       Path output = Files.createTempFile(folder, "ctl", ".txt");
@@ -75,11 +64,11 @@ class CtlLockIT extends SingleServerFixture {
   }
 
   @ParameterizedTest
-  @MethodSource("programs")
-  void lockPassesOnAfterAnInterruption(List<String> program) throws Exception {
-    try (Run holder = Run.of(program, "lock", "passed")) {
+  @EnumSource
+  void lockPassesOnAfterAnInterruption(Product product) throws Exception {
+    try (Run holder = Run.of(product, "lock", "passed")) {
       holder.awaitHolding("passed");
-      try (Run next = Run.of(program, "lock", "passed", "printenv", "ETCD_LOCK_KEY")) {
+      try (Run next = Run.of(product, "lock", "passed", "printenv", "ETCD_LOCK_KEY")) {
         await().atMost(WITHIN).until(() -> keys("passed").size() == 2);
         String key = keys("passed").get(1).keyText();
         holder.process().destroy();
@@ -91,18 +80,18 @@ class CtlLockIT extends SingleServerFixture {
   }
 
   @ParameterizedTest
-  @MethodSource("programs")
-  void lockFailsWhenItsLeaseIsRevoked(List<String> program) throws Exception {
-    try (Run holder = Run.of(program, "lock", "--ttl=6", "revoked")) {
+  @EnumSource
+  void lockFailsWhenItsLeaseIsRevoked(Product product) throws Exception {
+    try (Run holder = Run.of(product, "lock", "--ttl=6", "revoked")) {
       Stages.get(client.leases().revoke(holder.awaitHolding("revoked").lease()));
       assertThat(holder.awaitExit(1)).endsWith("Error: session expired\n");
     }
   }
 
   @ParameterizedTest
-  @MethodSource("programs")
-  void electResignsAfterAnInterruption(List<String> program) throws Exception {
-    try (Run leader = Run.of(program, "elect", "resigned", "proposal")) {
+  @EnumSource
+  void electResignsAfterAnInterruption(Product product) throws Exception {
+    try (Run leader = Run.of(product, "elect", "resigned", "proposal")) {
       assertThat(leader.awaitHolding("resigned").valueText()).isEqualTo("proposal");
       leader.process().destroy();
       leader.awaitExit(0);
@@ -112,8 +101,8 @@ class CtlLockIT extends SingleServerFixture {
 
   @Test
   void bothFailWhenTheirKeyIsDeleted() throws Exception {
-    try (Run holder = Run.of(OURS, "lock", "unlocked");
-        Run leader = Run.of(OURS, "elect", "deposed", "proposal")) {
+    try (Run holder = Run.of(Product.QUORATE, "lock", "unlocked");
+        Run leader = Run.of(Product.QUORATE, "elect", "deposed", "proposal")) {
       Stages.get(client.delete(holder.awaitHolding("unlocked").key()));
       Stages.get(client.delete(leader.awaitHolding("deposed").key()));
       assertThat(holder.awaitExit(1)).endsWith("Error: session expired\n");

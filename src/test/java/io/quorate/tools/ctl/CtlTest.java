@@ -3,6 +3,7 @@ package io.quorate.tools.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.Quorate;
+import io.quorate.testkit.Product;
 import io.quorate.tools.ctl.RecordedCommands.Recorded;
 import io.quorate.tools.ctl.output.Output;
 import io.quorate.tools.ctl.session.Session.Standard;
@@ -28,8 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
  * with {@code -Dcompat.record=true} they are recorded again.
  */
 class CtlTest {
-  private static final String PEERS = System.getenv().getOrDefault("QUORATE_PEERS", "");
-
   @TempDir Path folder;
 
   /** Executes one command. */
@@ -49,10 +48,6 @@ class CtlTest {
 
   @TestFactory
   Stream<DynamicTest> recordsAreThoseOfEtcdctl() throws Exception {
-    if (PEERS.isEmpty()) {
-      System.out.println("skipped etcdctl beside quorate ctl: QUORATE_PEERS is not set");
-      return Stream.of();
-    }
     List<Recorded> commands = RecordedCommands.read();
     List<List<String>> answers;
     try (Quorate server = Quorate.start()) {
@@ -120,7 +115,7 @@ class CtlTest {
   private List<String> etcdctl(
       String endpoint, Recorded command, String lease, StringBuilder printed)
       throws IOException, InterruptedException {
-    List<String> words = new ArrayList<>(List.of(Path.of(PEERS, "etcdctl").toString()));
+    List<String> words = new ArrayList<>(Product.ETCD.tool("ctl"));
     words.addAll(command.arguments(lease, folder));
     Path in = Files.writeString(folder.resolve("in"), command.input());
     Path out = folder.resolve("out");

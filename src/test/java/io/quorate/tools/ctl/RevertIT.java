@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -70,12 +69,8 @@ class RevertIT {
 
   @Test
   void agreesWithAModelOnEtcd() throws Exception {
-    Optional<List<String>> etcd = Servers.etcd();
-    if (etcd.isEmpty()) {
-      Servers.printSkipped("a revert on etcd", "QUORATE_PEERS is not set");
-      return;
-    }
-    run(etcd.get(), 1, 1, false);
+    List<String> etcd = Servers.etcd();
+    run(etcd, 1, 1, false);
     assertThat(
             shell("quorate ctl --endpoints=%s get a --time='1m ago'".formatted(endpoints()))
                 .output())

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.client.Client;
 import io.quorate.client.Maintenance.Hash;
 import io.quorate.client.Put;
+import io.quorate.testkit.Product;
 import io.quorate.testkit.ProgramRunner;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
@@ -51,11 +52,6 @@ class MigrateIT {
   static Stream<Arguments> directions() {
     List<String> ours = Servers.underTest();
     Copying restore = (test, file, copy) -> test.utl(copy, "snapshot", "restore", file);
-    if (Servers.etcd().isEmpty()) {
-      Servers.printSkipped("migrations from and to etcd", "QUORATE_PEERS is not set");
-      return Stream.of(Arguments.of("ours to ours", ours, ours, restore));
-    }
-    List<String> etcd = Servers.etcd().get();
     Copying bring = (test, file, copy) -> test.utl(copy, "import", file);
     Copying export =
         (test, file, copy) -> {
@@ -64,14 +60,15 @@ class MigrateIT {
           test.run(
               test.withFlags(
                   copy,
-                  Servers.etcdProgram("etcdutl").get().toString(),
+                  Servers.etcdProgram("etcdutl").toString(),
                   "snapshot",
                   "restore",
                   exported.toString()));
         };
     return Stream.of(
-        Arguments.of("etcd to ours", etcd, ours, bring),
-        Arguments.of("ours to etcd", ours, etcd, export));
+        Arguments.of(Product.QUORATE, Product.QUORATE, restore),
+        Arguments.of(Product.ETCD, Product.QUORATE, bring),
+        Arguments.of(Product.QUORATE, Product.ETCD, export));
   }
 
   private void utl(ServerProcess copy, String first, Object... rest) throws Exception {
@@ -123,10 +120,9 @@ class MigrateIT {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("directions")
-  void followsWritesUntilBothAreEqual(
-      String name, List<String> sourceCommand, List<String> copyCommand, Copying copying)
-      throws Exception {
-    ServerProcess source = server("source", sourceCommand);
+  void followsWritesUntilBothAreEqual(Product from, Product to, Copying copying) throws Exception {
+    List<String> copyCommand = to.server();
+    ServerProcess source = server("source", from.server());
     source.start();
     ServerProcess copy = server("copy", copyCommand);
     try (Client client = client(source)) {

@@ -1,12 +1,11 @@
 package io.quorate.server.bootstrap.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.net.discovery.StubKubernetes;
 import io.quorate.testkit.ProgramRunner;
 import io.quorate.testkit.ProgramRunner.Result;
-import io.quorate.testkit.Servers;
+import io.quorate.testkit.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -44,16 +42,7 @@ record Helm(Path home) {
           + "startFromSnapshot.existingClaim=old";
 
   static Path program(String name) {
-    Optional<Path> found =
-        Optional.ofNullable(System.getenv("QUORATE_KUBERNETES"))
-            .map(folder -> Path.of(folder, name).toAbsolutePath())
-            .filter(Files::isExecutable)
-            .or(() -> Servers.onPath(name));
-    if (found.isEmpty()) {
-      Servers.printSkipped("a test of k8s", name + " is neither in QUORATE_KUBERNETES nor on PATH");
-    }
-    assumeTrue(found.isPresent());
-    return found.get();
+    return Programs.require(name, "QUORATE_KUBERNETES");
   }
 
   /** The objects of the release "quorate", rendered without a cluster. */

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -22,7 +21,7 @@ import io.quorate.server.TestMember;
 import io.quorate.testkit.EtcdClient;
 import io.quorate.testkit.GrpcMethods;
 import io.quorate.testkit.ProgramRunner;
-import io.quorate.testkit.Servers;
+import io.quorate.testkit.Programs;
 import io.quorate.testkit.Stages;
 import io.quorate.testkit.TextCalls;
 import java.io.IOException;
@@ -39,7 +38,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -339,11 +337,7 @@ class AuditLogTest {
 
   @Test
   void recipeOfTheManualFindsTheDeletionOfAPrefix() throws Exception {
-    Optional<Path> jq = Servers.onPath("jq");
-    if (jq.isEmpty()) {
-      Servers.printSkipped("the recipe for the audit log", "jq is not on PATH");
-    }
-    assumeTrue(jq.isPresent());
+    Programs.require("jq");
     TextCalls client = start();
     client.call("Put", "key: '/config/mode'");
     client.call("DeleteRange", "key: '/other/' range_end: '/other0'");

@@ -1,13 +1,12 @@
 package io.quorate.server.ops.monitoring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.base.WaitLimit;
 import io.quorate.platform.freeports.FreePorts;
-import io.quorate.testkit.Servers;
+import io.quorate.testkit.Programs;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -17,7 +16,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 
 /** A Prometheus in a child process on loopback, which scrapes and evaluates every second. */
 final class Prometheus implements AutoCloseable {
@@ -28,12 +26,7 @@ final class Prometheus implements AutoCloseable {
 
   /** The program that {@code QUORATE_PROMETHEUS} names or the PATH has; else skips the test. */
   static Path program() {
-    Optional<Path> program =
-        Optional.ofNullable(System.getenv("QUORATE_PROMETHEUS"))
-            .map(Path::of)
-            .or(() -> Servers.onPath("prometheus"));
-    assumeTrue(program.isPresent(), "Prometheus is not installed");
-    return program.get().toAbsolutePath();
+    return Programs.require("prometheus", "QUORATE_PROMETHEUS");
   }
 
   /** Starts it without waiting until it answers. */

@@ -4,16 +4,15 @@ import static io.quorate.tools.backup.s3.S3TargetTest.PART;
 import static io.quorate.tools.backup.s3.S3TargetTest.read;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
 import io.quorate.embedded.Quorate;
 import io.quorate.junit.QuorateTest;
 import io.quorate.platform.freeports.FreePorts;
+import io.quorate.testkit.Programs;
 import io.quorate.tools.backup.BackupTarget;
 import io.quorate.tools.utl.UtlMain;
-import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -24,9 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -53,14 +50,7 @@ class S3ServerTest {
 
   @BeforeAll
   static void start() throws Exception {
-    Optional<Path> program =
-        Stream.concat(
-                Stream.ofNullable(System.getenv("QUORATE_WEED")).map(Path::of),
-                Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
-                    .map(path -> Path.of(path, "weed")))
-            .filter(Files::isExecutable)
-            .findFirst();
-    assumeTrue(program.isPresent(), "SeaweedFS is not installed");
+    Path program = Programs.require("weed", "QUORATE_WEED");
     Path identities =
         Files.writeString(
             folder.resolve("identities.json"),
@@ -68,7 +58,7 @@ class S3ServerTest {
             {"identities": [{"name": "q", "actions": ["Admin", "Read", "List", "Write"],
               "credentials": [{"accessKey": "variable", "secretKey": "a/secret+key"}]}]}
             """);
-    List<String> command = new ArrayList<>(List.of(program.get().toString(), "server", "-s3"));
+    List<String> command = new ArrayList<>(List.of(program.toString(), "server", "-s3"));
     command.addAll(List.of("-dir=" + folder, "-ip=127.0.0.1", "-ip.bind=127.0.0.1"));
     command.addAll(List.of("-s3.config=" + identities, "-s3.iam=false", "-s3.port.iceberg=0"));
     command.addAll(List.of("-master.telemetry=false", "-master.volumeSizeLimitMB=64"));

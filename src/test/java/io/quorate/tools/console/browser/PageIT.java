@@ -3,7 +3,6 @@ package io.quorate.tools.console.browser;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static io.quorate.client.blocking.BlockingClient.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page.EmulateMediaOptions;
@@ -539,8 +538,7 @@ class PageIT {
 
   @Test
   void worksOnEtcdAndReadOnly(@TempDir Path folder) throws IOException {
-    assumeTrue(Servers.etcd().isPresent(), "needs etcd in QUORATE_PEERS");
-    try (ServerProcess etcd = ServerProcess.start(Servers.etcd().get(), folder, List.of());
+    try (ServerProcess etcd = ServerProcess.start(Servers.etcd(), folder, List.of());
         Client other = clientOf(List.of(etcd));
         ConsoleProcess readOnly = ConsoleProcess.start(List.of(etcd), folder);
         Tab there = chromium.tab(readOnly).withToken()) {

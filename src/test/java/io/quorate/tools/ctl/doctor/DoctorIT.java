@@ -6,7 +6,6 @@ import static io.quorate.tools.ctl.doctor.DoctorRun.finds;
 import static io.quorate.tools.ctl.doctor.DoctorRun.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -47,9 +46,7 @@ class DoctorIT {
   }
 
   private void create(String program, int count, String... flags) throws IOException {
-    boolean isEtcd = program.equals("etcd");
-    assumeTrue(!isEtcd || Servers.etcd().isPresent(), "needs etcd in QUORATE_PEERS");
-    List<String> command = isEtcd ? Servers.etcd().get() : Servers.underTest();
+    List<String> command = program.equals("etcd") ? Servers.etcd() : Servers.underTest();
     servers.addAll(ServerProcess.cluster(count, command, folder, List.of(flags)));
   }
 
