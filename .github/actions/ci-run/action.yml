@@ -1,0 +1,40 @@
+name: .ci/run
+description: Installs the JDKs, Go and micromamba, and runs .ci/run.
+
+inputs:
+  part:
+    description: A part of ".ci/run full". Without one, the gate runs.
+    default: ""
+
+runs:
+  using: composite
+  steps:
+    # Sets JAVA_HOME_17_X64 and JAVA_HOME_25_X64. The last version becomes JAVA_HOME.
+    - uses: actions/setup-java@v5
+      with:
+        distribution: temurin
+        java-version: |
+          25
+          17
+    - uses: actions/setup-go@v6
+      with:
+        go-version-file: compat/etcd/go.mod
+        cache: false
+    - uses: mamba-org/setup-micromamba@v2
+      with:
+        init-shell: none
+    # As root, because the script installs packages, and tests mount disk images and create
+    # namespaces.
+    - shell: bash
+      env:
+        PART: ${{ inputs.part }}
+      run: sudo --preserve-env --set-home env "PATH=$PATH" .ci/run ${PART:+full "$PART"}
+    - if: failure()
+      uses: actions/upload-artifact@v4
+      with:
+        name: reports-${{ inputs.part || 'gate' }}
+        path: |
+          target/*.log
+          target/*-reports
+        retention-days: 14
+        overwrite: true
