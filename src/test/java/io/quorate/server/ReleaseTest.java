@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -91,10 +92,13 @@ class ReleaseTest extends LauncherTree {
   }
 
   @Test
-  void refusesVersionThatArtifactsSpellDifferently() throws Exception {
+  void refusesSnapshotAndVersionThatArtifactsSpellDifferently() throws Exception {
     writePom("1.2.3-SNAPSHOT");
     shell(COMMIT);
-    assertRefused(path(tools), "the version 1.2.3-SNAPSHOT is not like 1.2.3");
+    assertRefused(path(tools), "1.2.3-SNAPSHOT is a snapshot; run bin/set-version 1.2.3 and");
+    writePom("1.2.3-rc1");
+    shell(COMMIT);
+    assertRefused(path(tools), "the version 1.2.3-rc1 is not like 1.2.3");
   }
 
   @Test
@@ -112,6 +116,21 @@ class ReleaseTest extends LauncherTree {
     Run check = run(Map.of(), Path.of("bin/set-version").toAbsolutePath().toString());
     assertThat(check.err()).isEmpty();
     assertThat(check.exitCode()).isZero();
+  }
+
+  @Test
+  void changelogHasTheNextVersionAndThenTheTableOfReleases() throws IOException {
+    Stream<String> next = Stream.of(Version.QUORATE.replace("-SNAPSHOT", "") + " (unreleased)");
+    Stream<String> released =
+        Pattern.compile("(?m)^\\| (\\S+) \\| `\\p{XDigit}{8}` \\| (\\S+) \\|$")
+            .matcher(Files.readString(Path.of("docs/internals/release.md")))
+            .results()
+            .map(row -> row.group(1) + " (" + row.group(2) + ")");
+    assertThat(Files.readAllLines(Path.of("CHANGELOG.md")))
+        .filteredOn(line -> line.startsWith("## "))
+        .containsExactlyElementsOf(Stream.concat(next, released).map("## "::concat).toList())
+        .map(heading -> heading.split(" ")[1])
+        .doesNotHaveDuplicates();
   }
 
   @Test
