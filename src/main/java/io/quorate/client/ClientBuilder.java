@@ -5,6 +5,7 @@ import io.quorate.client.wire.ChannelSettings;
 import io.quorate.client.wire.ChannelSettings.Credentials;
 import io.quorate.client.wire.ChannelSettings.SrvQuery;
 import io.quorate.client.wire.ChannelSettings.Timeouts;
+import io.quorate.client.wire.ClientClock;
 import io.quorate.client.wire.ConnectionLog;
 import io.quorate.client.wire.Endpoint;
 import io.quorate.client.wire.GrpcChannel;
@@ -413,8 +414,12 @@ public final class ClientBuilder {
    *     cannot be used
    */
   public Client open() {
+    return open(ClientClock.SYSTEM);
+  }
+
+  Client open(ClientClock clock) {
     checkCombination();
-    GrpcChannel channel = GrpcChannel.open(located());
+    GrpcChannel channel = GrpcChannel.open(located(), clock);
     if (!token.isEmpty()) {
       channel.useToken(token);
     }

@@ -42,7 +42,7 @@ public final class Lease {
 
   /** Whether the lease certainly exists: no member can have let it expire yet. Never blocks. */
   public boolean isHeld() {
-    return state.state() instanceof LeaseState.Held && System.nanoTime() - lostAtNanos < 0;
+    return state.state() instanceof LeaseState.Held && renewer.nanoTime() - lostAtNanos < 0;
   }
 
   /** Completes when the lease is lost, on an I/O thread of the client. Never fails. */

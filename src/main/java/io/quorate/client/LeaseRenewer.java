@@ -58,6 +58,10 @@ final class LeaseRenewer implements GrpcChannel.Listener {
     channel.addListener(this);
   }
 
+  long nanoTime() {
+    return channel.nanoTime();
+  }
+
   /** Grants a lease and keeps it alive. */
   CompletionStage<Lease> grant(Duration ttl) {
     // A retry may grant a second lease. Nobody renews it, so it soon expires.
@@ -102,7 +106,7 @@ final class LeaseRenewer implements GrpcChannel.Listener {
               registered.complete(lease);
               return lease;
             },
-            () -> sentAt.set(System.nanoTime()));
+            () -> sentAt.set(channel.nanoTime()));
     var unused =
         call.whenComplete(
             (lease, failure) -> {
@@ -181,7 +185,7 @@ final class LeaseRenewer implements GrpcChannel.Listener {
     }
     GrpcStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> active = stream;
     boolean isReady = active != null && active.isReady();
-    LeaseSchedule.Work work = schedule.work(System.nanoTime(), isReady ? IN_FLIGHT_MAX : 0);
+    LeaseSchedule.Work work = schedule.work(channel.nanoTime(), isReady ? IN_FLIGHT_MAX : 0);
     work.lost().forEach(this::onExpired);
     if (active == null) {
       openStream();
@@ -193,7 +197,7 @@ final class LeaseRenewer implements GrpcChannel.Listener {
       active.cancel("a keep-alive got no response in time");
     }
     channel.schedule(
-        schedule.millisToNext(System.nanoTime(), TICK_MILLIS_MIN, TICK_MILLIS_MAX), this::tick);
+        schedule.millisToNext(channel.nanoTime(), TICK_MILLIS_MIN, TICK_MILLIS_MAX), this::tick);
   }
 
   private void onExpired(long id) {
@@ -268,7 +272,7 @@ final class LeaseRenewer implements GrpcChannel.Listener {
 
   private void onStreamEnd(
       GrpcStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> from, Code code, String text) {
-    schedule.disconnected(System.nanoTime());
+    schedule.disconnected(channel.nanoTime());
     RetryDecision decision = RetryDecision.of(code, text, true, Idempotency.IDEMPOTENT);
     if (decision.action() == RetryDecision.Action.AUTHENTICATE) {
       channel.renewToken(from);

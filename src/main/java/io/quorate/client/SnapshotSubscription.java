@@ -12,7 +12,7 @@ import io.quorate.proto.etcd.SnapshotRequest;
 import io.quorate.proto.etcd.SnapshotResponse;
 import java.util.Optional;
 import java.util.concurrent.Flow.Subscriber;
-import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +46,7 @@ final class SnapshotSubscription extends BufferedSubscription<Bytes>
   private long requestedNanos;
   private int attempts;
   private String lastFailure = "";
-  private Optional<ScheduledFuture<?>> nextCheck = Optional.empty();
+  private Optional<Future<?>> nextCheck = Optional.empty();
 
   SnapshotSubscription(Subscriber<? super Bytes> subscriber, GrpcChannel channel) {
     super(subscriber);
@@ -73,7 +73,7 @@ final class SnapshotSubscription extends BufferedSubscription<Bytes>
       return;
     }
     isRequested = true;
-    requestedNanos = System.nanoTime();
+    requestedNanos = channel.nanoTime();
     GrpcStream<SnapshotRequest, SnapshotResponse> from = stream;
     if (from != null) {
       from.request(1);
@@ -184,7 +184,7 @@ final class SnapshotSubscription extends BufferedSubscription<Bytes>
     if (!isRequested) {
       return;
     }
-    long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - requestedNanos);
+    long millis = TimeUnit.NANOSECONDS.toMillis(channel.nanoTime() - requestedNanos);
     GrpcStream<SnapshotRequest, SnapshotResponse> active = stream;
     if (millis >= channel.callMillis()) {
       fail(

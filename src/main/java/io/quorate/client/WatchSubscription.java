@@ -13,7 +13,7 @@ import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
 import java.util.Optional;
 import java.util.concurrent.Flow.Subscriber;
-import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +51,7 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
   private int failures;
   private int rejectedTokens;
   private long lastMessageNanos;
-  private Optional<ScheduledFuture<?>> nextCheck = Optional.empty();
+  private Optional<Future<?>> nextCheck = Optional.empty();
 
   WatchSubscription(
       Subscriber<? super WatchSignal> subscriber,
@@ -182,7 +182,7 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
         opened.send(WatchRequest.newBuilder().setCreateRequest(core.request()).build());
         // Reads the first response even without demand, since it reports the present revision.
         isMessageRequested = false;
-        lastMessageNanos = System.nanoTime();
+        lastMessageNanos = channel.nanoTime();
         requestMessage();
       }
     }
@@ -191,7 +191,7 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
     public void onMessage(GrpcStream<WatchRequest, WatchResponse> from, WatchResponse message) {
       if (from == stream) {
         isMessageRequested = false;
-        lastMessageNanos = System.nanoTime();
+        lastMessageNanos = channel.nanoTime();
         onResponse(from, message);
       }
     }
@@ -313,7 +313,7 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
 
   private void checkProgress() {
     GrpcStream<WatchRequest, WatchResponse> active = stream;
-    boolean isQuiet = System.nanoTime() - lastMessageNanos >= watch.quiet().toNanos();
+    boolean isQuiet = channel.nanoTime() - lastMessageNanos >= watch.quiet().toNanos();
     if (isQuiet && isInterrupted && active != null && active.isOpen() && core.isMemberBehind()) {
       // A member reports no progress before the start revision, but a new watch has its revision.
       closeStream("the member was behind");

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -518,6 +519,7 @@ final class Layers {
             .resideInAnyPackage("java..", "javax..", "org.jspecify..", root + "..", "")
             .as("x509 needs no library, since the client's artifact has it"));
     rules.put("handlers", servedByGeneratedHandlers());
+    rules.put("clock", clientUsesItsClock());
     addOwnersOfLibraries(rules);
     return rules;
   }
@@ -558,6 +560,22 @@ final class Layers {
       below = below.substring(0, below.lastIndexOf('.'));
     }
     return below;
+  }
+
+  private ArchRule clientUsesItsClock() {
+    return noClasses()
+        .that(new PackagePredicate("in the client", name -> name.startsWith("client")))
+        .and(DescribedPredicate.not(named(root + ".client.wire.ClientClock")))
+        .should()
+        .accessTargetWhere(DescribedPredicate.describe("is a clock", Layers::bypassesClock))
+        .as("the client reads the time and schedules on event loops only through ClientClock");
+  }
+
+  private static boolean bypassesClock(JavaAccess<?> call) {
+    return call.getTargetOwner().isEquivalentTo(System.class)
+        ? Set.of("nanoTime", "currentTimeMillis").contains(call.getName())
+        : call.getTargetOwner().isAssignableTo(ScheduledExecutorService.class)
+            && call.getName().startsWith("schedule");
   }
 
   private ArchRule servedByGeneratedHandlers() {

@@ -65,6 +65,8 @@ class LayersTest {
     "order,core.watch.IteratesHash",
     "jdk,net.x509.UsesLibrary",
     "handlers,server.BypassesHandler",
+    "clock,client.BypassesClock.now",
+    "clock,client.BypassesClock.later",
     "lmdbjava,node.OpensTable",
     "opentelemetry,server.MakesSpan",
     "micrometer,client.NeedsOptionalLibraries",

@@ -1,11 +1,8 @@
 package io.quorate.client.wire;
 
-import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -19,7 +16,7 @@ final class Deadlines {
   /** The interval between sweeps. */
   static final long SWEEP_MILLIS = 20;
 
-  private final EventLoop loop;
+  private final IoThreads threads;
   private final AtomicBoolean isIdle = new AtomicBoolean(true);
   private final ConcurrentLinkedQueue<Timed> added = new ConcurrentLinkedQueue<>();
   private List<Timed> running = new ArrayList<>();
@@ -30,7 +27,7 @@ final class Deadlines {
     /** Whether it has ended and can be dropped. */
     boolean isOver();
 
-    /** The deadline by {@link System#nanoTime()}. Read on the thread that sweeps. */
+    /** The deadline by the {@link ClientClock}. Read on the thread that sweeps. */
     long dueNanos();
 
     /** The deadline has passed. */
@@ -40,35 +37,27 @@ final class Deadlines {
     void onClientClosed();
   }
 
-  Deadlines(EventLoop loop) {
-    this.loop = loop;
+  Deadlines(IoThreads threads) {
+    this.threads = threads;
   }
 
   void add(Timed call) {
     added.add(call);
     if (isIdle.get() && isIdle.compareAndSet(true, false)) {
-      scheduleSweep();
-    }
-  }
-
-  private void scheduleSweep() {
-    try {
-      var unused = loop.schedule(this::sweepAndReschedule, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException e) {
-      // The event loop is closed, and close() has notified every call.
+      threads.schedule(SWEEP_MILLIS, this::sweepAndReschedule);
     }
   }
 
   /** Sweeps again only while calls are in flight, so an idle client wakes no thread. */
   private void sweepAndReschedule() {
-    sweep(System.nanoTime());
+    sweep();
     if (running.isEmpty()) {
       isIdle.set(true);
       if (added.isEmpty() || !isIdle.compareAndSet(true, false)) {
         return;
       }
     }
-    scheduleSweep();
+    threads.schedule(SWEEP_MILLIS, this::sweepAndReschedule);
   }
 
   /**
@@ -77,14 +66,15 @@ final class Deadlines {
    */
   void close() {
     IoThreads.execute(
-        loop,
+        threads.firstLoop(),
         () -> {
-          sweep(System.nanoTime());
+          sweep();
           running.forEach(Timed::onClientClosed);
         });
   }
 
-  private void sweep(long now) {
+  private void sweep() {
+    long now = threads.clock().nanoTime();
     for (Timed call = added.poll(); call != null; call = added.poll()) {
       if (!call.isOver()) {
         running.add(call);

@@ -19,6 +19,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -74,17 +75,16 @@ final class Dialer {
    */
   Http2ClientConnection dial(Endpoint endpoint, Http2ClientConnection.Listener listener) {
     EventLoop loop = threads.nextLoop();
-    Dial dial =
-        new Dial(
-            endpoint,
-            loop,
-            new Http2ClientConnection(listener, new RequestHeaders(endpoint), token, loop));
+    Http2ClientConnection connection =
+        new Http2ClientConnection(
+            listener, new RequestHeaders(endpoint), token, loop, threads.clock());
+    Dial dial = new Dial(endpoint, loop, connection);
     if (!endpoint.isTls() && NetUtil.isValidIpV4Address(endpoint.host())) {
       dial.prepare();
     } else if (!startLookup(dial::prepare)) {
       dial.fail(LOOKUPS_MAX + " lookups of names or of TLS settings have not returned");
     }
-    return dial.connection;
+    return connection;
   }
 
   private static List<SocketAddress> resolve(Endpoint endpoint) throws UnknownHostException {
@@ -127,7 +127,8 @@ final class Dialer {
 
     private void connect(List<SocketAddress> addresses, Optional<ClientTls.Handshake> handshake) {
       if (!connection.isClosed()) {
-        new TcpDial(loop, threads.channelType(), channel -> install(channel, handshake), this::fail)
+        Consumer<Channel> install = channel -> install(channel, handshake);
+        new TcpDial(loop, threads.clock(), threads.channelType(), install, this::fail)
             .start(addresses);
       }
     }

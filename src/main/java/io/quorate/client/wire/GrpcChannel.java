@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -55,7 +55,7 @@ public final class GrpcChannel implements AutoCloseable {
       ChannelSettings settings, ClientTls tls, IoThreads threads, boolean ownsThreads) {
     this.threads = threads;
     this.ownsThreads = ownsThreads;
-    this.deadlines = new Deadlines(threads.firstLoop());
+    this.deadlines = new Deadlines(threads);
     this.tokens = new AuthTokens(settings.credentials(), this);
     this.attemptNanos = settings.timeouts().attempt().toNanos();
     this.callNanos = settings.timeouts().call().toNanos();
@@ -75,9 +75,14 @@ public final class GrpcChannel implements AutoCloseable {
    * @throws IllegalArgumentException if the TLS files cannot be used
    */
   public static GrpcChannel open(ChannelSettings settings) {
+    return open(settings, ClientClock.SYSTEM);
+  }
+
+  /** As {@link #open(ChannelSettings)}, with the time and the timers of {@code clock}. */
+  public static GrpcChannel open(ChannelSettings settings, ClientClock clock) {
     // First, so that a refusal leaves nothing to close.
     ClientTls tls = new ClientTls(settings.tls());
-    return open(settings, tls, new IoThreads(settings.ioThreads()), true);
+    return open(settings, tls, new IoThreads(settings.ioThreads(), clock), true);
   }
 
   /**
@@ -179,8 +184,13 @@ public final class GrpcChannel implements AutoCloseable {
   }
 
   /** Runs {@code work} on an I/O thread after {@code millis}; never after a close. */
-  public Optional<ScheduledFuture<?>> schedule(long millis, Runnable work) {
-    return balancer.schedule(millis, work);
+  public Optional<Future<?>> schedule(long millis, Runnable work) {
+    return threads.schedule(millis, work);
+  }
+
+  /** The time by the {@link ClientClock} of this channel. */
+  public long nanoTime() {
+    return threads.clock().nanoTime();
   }
 
   /** Runs {@code work} on the first I/O thread; never after a close. */

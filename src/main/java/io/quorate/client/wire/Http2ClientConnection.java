@@ -49,13 +49,14 @@ final class Http2ClientConnection {
   private final AtomicBoolean isFlushScheduled = new AtomicBoolean();
   private final Http2ConnectionHandler http2;
   private final EventLoop loop;
+  private final ClientClock clock;
   private @Nullable ChannelHandlerContext context;
   private boolean isReading;
   private boolean isReady;
   private boolean isDraining;
   private boolean isClosed;
   private int unflushed;
-  private long lastReadNanos = System.nanoTime();
+  private long lastReadNanos;
   private boolean isPingUnanswered;
 
   /** Is told the state of the connection, on its event loop. */
@@ -71,11 +72,17 @@ final class Http2ClientConnection {
   }
 
   Http2ClientConnection(
-      Listener listener, RequestHeaders headers, Supplier<@Nullable String> token, EventLoop loop) {
+      Listener listener,
+      RequestHeaders headers,
+      Supplier<@Nullable String> token,
+      EventLoop loop,
+      ClientClock clock) {
     this.listener = listener;
     this.headers = headers;
     this.token = token;
     this.loop = loop;
+    this.clock = clock;
+    this.lastReadNanos = clock.nanoTime();
     this.http2 = Http2ClientHandler.create(this);
   }
 
@@ -92,7 +99,7 @@ final class Http2ClientConnection {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
       isReading = true;
-      lastReadNanos = System.nanoTime();
+      lastReadNanos = clock.nanoTime();
       isPingUnanswered = false;
       ctx.fireChannelRead(message);
     }
@@ -424,7 +431,7 @@ final class Http2ClientConnection {
   }
 
   boolean isSilentFor(long nanos) {
-    return System.nanoTime() - lastReadNanos >= nanos;
+    return clock.nanoTime() - lastReadNanos >= nanos;
   }
 
   /** Closes the connection; all its exchanges end with {@code why}. */

@@ -10,8 +10,10 @@ import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.FastThreadLocalThread;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
@@ -32,6 +34,7 @@ final class IoThreads {
   private final Factory factory = new Factory();
   private final EventLoopGroup group;
   private final EventLoop firstLoop;
+  private final ClientClock clock;
 
   /** An I/O thread of any client. */
   private static final class IoThread extends FastThreadLocalThread {
@@ -57,7 +60,8 @@ final class IoThreads {
     }
   }
 
-  IoThreads(int count) {
+  IoThreads(int count, ClientClock clock) {
+    this.clock = clock;
     this.group =
         Epoll.isAvailable()
             ? new EpollEventLoopGroup(count, factory)
@@ -86,6 +90,19 @@ final class IoThreads {
     }
   }
 
+  /** Runs {@code work} on the first loop after {@code millis}; never after a close. */
+  Optional<Future<?>> schedule(long millis, Runnable work) {
+    try {
+      return Optional.of(clock.schedule(firstLoop, millis, work));
+    } catch (RejectedExecutionException e) {
+      return Optional.empty();
+    }
+  }
+
+  ClientClock clock() {
+    return clock;
+  }
+
   Class<? extends Channel> channelType() {
     return group instanceof EpollEventLoopGroup ? EpollSocketChannel.class : NioSocketChannel.class;
   }
@@ -109,10 +126,10 @@ final class IoThreads {
     if (isIoThread(Thread.currentThread())) {
       return;
     }
-    long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STOP_MILLIS_MAX);
+    long endNanos = ClientClock.SYSTEM.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STOP_MILLIS_MAX);
     try {
       for (Thread thread : factory.threads) {
-        TimeUnit.NANOSECONDS.timedJoin(thread, endNanos - System.nanoTime());
+        TimeUnit.NANOSECONDS.timedJoin(thread, endNanos - ClientClock.SYSTEM.nanoTime());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

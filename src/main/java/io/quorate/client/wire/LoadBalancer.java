@@ -12,10 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -433,12 +430,12 @@ final class LoadBalancer {
   }
 
   /** Runs {@code work} on the first I/O thread after {@code millis}. */
-  Optional<ScheduledFuture<?>> schedule(long millis, Runnable work) {
-    try {
-      return Optional.of(threads.firstLoop().schedule(work, millis, TimeUnit.MILLISECONDS));
-    } catch (RejectedExecutionException e) {
-      return Optional.empty();
-    }
+  void schedule(long millis, Runnable work) {
+    threads.schedule(millis, work);
+  }
+
+  long nanoTime() {
+    return threads.clock().nanoTime();
   }
 
   /** Closes all subchannels, and ends the calls that wait for one. */

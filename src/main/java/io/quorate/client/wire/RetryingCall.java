@@ -86,7 +86,7 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
     this.method = method;
     this.request = request;
     this.decode = decode;
-    long now = System.nanoTime();
+    long now = channel.nanoTime();
     this.deadlineNanos = now + nanosMax;
     this.dueNanos = Math.min(now + channel.attemptNanos(), deadlineNanos);
   }
@@ -138,7 +138,7 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
   @Override
   public void startOn(Subchannel subchannel, Http2ClientConnection connection) {
     if (attempts++ > 0) {
-      dueNanos = Math.min(System.nanoTime() + channel.attemptNanos(), deadlineNanos);
+      dueNanos = Math.min(channel.nanoTime() + channel.attemptNanos(), deadlineNanos);
     }
     Attempt next = new Attempt(subchannel, connection);
     attempt = next;
@@ -312,7 +312,7 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
   }
 
   private void retry(Subchannel avoided, String why) {
-    long left = deadlineNanos - System.nanoTime();
+    long left = deadlineNanos - channel.nanoTime();
     if (attempts >= ATTEMPTS_MAX || left <= 0) {
       fail(
           new ClientException.Unavailable(

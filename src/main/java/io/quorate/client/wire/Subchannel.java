@@ -201,7 +201,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
   void dial() {
     if (state != Unconnected.CLOSED) {
       connection = dialer.dial(endpoint, this);
-      dialledNanos = System.nanoTime();
+      dialledNanos = balancer.nanoTime();
       long number = ++dials;
       balancer.schedule(
           Dialer.DIAL_MILLIS_MAX,
@@ -242,7 +242,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
 
   private void redial() {
     // A stable connection is redialled at once; one that ended soon is redialled with back-off.
-    boolean wasStable = System.nanoTime() - dialledNanos > STABLE_NANOS_MIN;
+    boolean wasStable = balancer.nanoTime() - dialledNanos > STABLE_NANOS_MIN;
     redials = wasStable ? 0 : redials + 1;
     balancer.schedule(
         redials == 0 ? 0 : REDIAL_BACKOFF.delayMillis(redials, balancer.random()), this::dial);
@@ -293,7 +293,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
     // A cold JVM may be too slow for its first dial, which says nothing about the member.
     boolean isColdStart =
         dials == 1
-            && System.nanoTime() - dialledNanos
+            && balancer.nanoTime() - dialledNanos
                 >= TimeUnit.MILLISECONDS.toNanos(Dialer.DIAL_MILLIS_MAX);
     hasFailed |= !isMember() && !isColdStart;
     setState(Unconnected.CONNECTING, why);

@@ -21,7 +21,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import jdk.net.ExtendedSocketOptions;
@@ -35,6 +34,7 @@ final class TcpDial {
   private static final Pattern SYSTEM_CALL = Pattern.compile("^\\w+\\(\\.\\.\\) failed[^:]*: ");
 
   private final EventLoop loop;
+  private final ClientClock clock;
   private final Class<? extends Channel> type;
   private final Consumer<Channel> onConnected;
   private final Consumer<String> onFailed;
@@ -50,10 +50,12 @@ final class TcpDial {
    */
   TcpDial(
       EventLoop loop,
+      ClientClock clock,
       Class<? extends Channel> type,
       Consumer<Channel> onConnected,
       Consumer<String> onFailed) {
     this.loop = loop;
+    this.clock = clock;
     this.type = type;
     this.onConnected = onConnected;
     this.onFailed = onFailed;
@@ -78,7 +80,7 @@ final class TcpDial {
     attempt.addListener(done -> onEnd(attempt));
     if (!untried.isEmpty() && !attempt.isDone()) {
       long millis = DialPolicy.NEXT_ADDRESS_AFTER.toMillis();
-      var timer = loop.schedule(this::tryNext, millis, TimeUnit.MILLISECONDS);
+      var timer = clock.schedule(loop, millis, this::tryNext);
       attempt.addListener(done -> timer.cancel(false));
     }
   }

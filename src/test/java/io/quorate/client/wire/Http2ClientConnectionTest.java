@@ -30,7 +30,11 @@ class Http2ClientConnectionTest {
   private final EmbeddedChannel channel = new EmbeddedChannel();
   private final Http2ClientConnection connection =
       new Http2ClientConnection(
-          new IgnoringListener(), new RequestHeaders(MEMBER), () -> null, channel.eventLoop());
+          new IgnoringListener(),
+          new RequestHeaders(MEMBER),
+          () -> null,
+          channel.eventLoop(),
+          ClientClock.SYSTEM);
 
   private static final class IgnoringListener implements Http2ClientConnection.Listener {
     @Override

@@ -49,6 +49,7 @@ class TcpDialTest {
     TcpDial dial =
         new TcpDial(
             loop,
+            ClientClock.SYSTEM,
             isNio ? NioSocketChannel.class : EpollSocketChannel.class,
             result::complete,
             why -> result.completeExceptionally(new IOException(why)));
