@@ -5,13 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
 import io.quorate.base.EtcdError;
-import io.quorate.base.WaitLimit;
 import io.quorate.client.fake.FakeGrpcMember;
 import io.quorate.client.fake.FakeStore;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.testkit.Stages;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -23,10 +24,9 @@ class ClientFailoverTest {
   private final FakeGrpcMember two = new FakeGrpcMember(store);
   private final FakeGrpcMember three = new FakeGrpcMember(store);
   private final List<FakeGrpcMember> all = List.of(one, two, three);
+  private final VirtualClock clock = new VirtualClock();
   private final Client client =
-      Client.at(all.stream().map(FakeGrpcMember::endpoint).toList())
-          .callTimeout(WaitLimit.MAX)
-          .open();
+      clock.open(Client.at(all.stream().map(FakeGrpcMember::endpoint).toList()));
 
   @AfterEach
   void close() {
@@ -41,6 +41,17 @@ class ClientFailoverTest {
 
   private void get(int times) {
     IntStream.range(0, times).forEach(i -> Stages.get(client.get("k")));
+  }
+
+  /** Reads from each member; the read from the first is retried after its attempt has timed out. */
+  private void silenceFirstMember() {
+    one.on(RpcMethods.RANGE, call -> {});
+    one.on(RpcMethods.MEMBER_LIST, call -> {});
+    List<? extends CompletableFuture<?>> reads =
+        all.stream().map(member -> client.get("k").toCompletableFuture()).toList();
+    await().until(() -> reads.stream().filter(Future::isDone).count() == 2);
+    clock.advance(Duration.ofSeconds(2));
+    reads.forEach(Stages::get);
   }
 
   private int[] counts() {
@@ -82,20 +93,18 @@ class ClientFailoverTest {
     one.resume(RpcMethods.RANGE);
     one.resume(RpcMethods.MEMBER_LIST);
     int asked = one.count(RpcMethods.RANGE);
-    await()
-        .until(
-            () -> {
-              get(3);
-              return one.count(RpcMethods.RANGE) > asked;
-            });
+    clock.advanceUntil(
+        () -> {
+          get(3);
+          return one.count(RpcMethods.RANGE) > asked;
+        });
   }
 
   @Test
   void silentMemberCostsOneAttempt() {
     awaitConnected();
-    one.on(RpcMethods.RANGE, call -> {});
-    one.on(RpcMethods.MEMBER_LIST, call -> {});
     int asked = one.count(RpcMethods.RANGE);
+    silenceFirstMember();
     get(30);
     assertThat(one.count(RpcMethods.RANGE)).isEqualTo(asked + 1);
     await().until(() -> one.cancelled() >= 1);
@@ -196,19 +205,17 @@ class ClientFailoverTest {
 
   @Test
   void unansweredWritesEndAmbiguousAfterTheCallTimeout() {
-    awaitConnected();
+    Duration timeout = Duration.ofSeconds(1);
     try (Client impatient =
-        Client.at(one.endpoint())
-            .withoutMemberSync()
-            .callTimeout(Duration.ofSeconds(1))
-            .attemptTimeout(Duration.ofMillis(100))
-            .open()) {
-      await().until(() -> one.health().listeners() == 2);
+        clock.open(
+            Client.at(one.endpoint())
+                .withoutMemberSync()
+                .callTimeout(timeout)
+                .attemptTimeout(Duration.ofMillis(100)))) {
       one.on(RpcMethods.PUT, FakeGrpcMember.Call::perform);
-      long begin = System.nanoTime();
-      assertThat(Stages.failure(impatient.put("k", "v")))
-          .isExactlyInstanceOf(ClientException.Ambiguous.class);
-      assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofMillis(990));
+      CompletableFuture<?> put = impatient.put("k", "v").toCompletableFuture();
+      assertThat(clock.advanceUntil(impatient, put::isDone)).isEqualTo(timeout);
+      assertThat(Stages.failure(put)).isExactlyInstanceOf(ClientException.Ambiguous.class);
       assertThat(puts()).isEqualTo(1);
       await().until(() -> one.cancelled() == 1);
     }
@@ -217,12 +224,14 @@ class ClientFailoverTest {
   @Test
   void healthWatchIsReopenedAfterFailure() {
     awaitConnected();
-    one.on(RpcMethods.RANGE, call -> {});
-    one.on(RpcMethods.MEMBER_LIST, call -> {});
-    get(3);
+    silenceFirstMember();
+    // The back-off before a probe, and its time-out.
+    clock.advance(Duration.ofMillis(1_100));
     await().until(() -> one.health().listeners() == 0);
     one.resume(RpcMethods.RANGE);
     one.resume(RpcMethods.MEMBER_LIST);
+    // The back-off before the next probe.
+    clock.advance(Duration.ofMillis(200));
     await().until(() -> one.health().listeners() == 1);
   }
 }

@@ -126,7 +126,8 @@ class ClientKillIT {
   }
 
   /**
-   * Without members no lease can be renewed, and the client reports the loss before the TTL ends.
+   * Without members no lease is held beyond its TTL. {@link LeaseRenewerTest} checks in virtual
+   * time that the loss is also reported by then.
    */
   private static void awaitLoss(Lease lease, long killedNanos) {
     Awaitility.await()

@@ -3,6 +3,7 @@ package io.quorate.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Status;
 import io.quorate.client.fake.FakeGrpcMember;
 import io.quorate.client.fake.FakeStore;
 import io.quorate.client.wire.RpcMethods;
@@ -10,18 +11,32 @@ import io.quorate.testkit.SignalRecorder;
 import io.quorate.testkit.Stages;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Leases that a client keeps alive, with members that expire them. */
+/** Leases that a client keeps alive, with members that expire them, in virtual time. */
 class LeaseRenewerTest {
+  private static final Duration TTL = Duration.ofSeconds(3);
+
+  private final VirtualClock clock = new VirtualClock();
   private final FakeStore store = new FakeStore();
   private final FakeGrpcMember one = new FakeGrpcMember(store);
   private final FakeGrpcMember two = new FakeGrpcMember(store);
-  private final Client client = Client.at(one.endpoint(), two.endpoint()).open();
+  private final List<FakeGrpcMember> members = List.of(one, two);
+  private final Client client = clock.open(Client.at(one.endpoint(), two.endpoint()));
+
+  @BeforeEach
+  void connect() {
+    store.clock = clock;
+    await().until(() -> one.health().listeners() + two.health().listeners() == 2);
+  }
 
   @AfterEach
   void close() {
@@ -30,65 +45,70 @@ class LeaseRenewerTest {
     two.close();
   }
 
-  private Lease lease(int seconds) {
-    return Stages.get(client.lease(Duration.ofSeconds(seconds)));
+  private Lease lease() {
+    return Stages.get(client.lease(TTL));
   }
 
   private int renewals() {
     return one.count(RpcMethods.LEASE_KEEP_ALIVE) + two.count(RpcMethods.LEASE_KEEP_ALIVE);
   }
 
-  @Test
-  void manyLeasesShareOneStream() {
-    List<CompletionStage<Lease>> granted =
-        IntStream.range(0, 2_000).mapToObj(i -> client.lease(Duration.ofSeconds(15))).toList();
-    List<Lease> leases = granted.stream().map(Stages::get).toList();
-    await().until(() -> renewals() >= 2_000);
-    assertThat(one.keepAliveStreams() + two.keepAliveStreams()).isEqualTo(1);
+  private void advanceToRenewal() {
+    int before = renewals();
+    clock.advanceUntil(client, () -> renewals() > before);
+  }
+
+  private void assertOutliveTheirTtl(List<Lease> leases) {
+    clock.advance(client, TTL);
     assertThat(leases).allMatch(Lease::isHeld).allMatch(held -> store.lease(held.id()) != null);
   }
 
-  /** {@link LeaseScheduleTest} proves that this happens before a member expires it. */
   @Test
-  void isLostWithoutRenewals() {
-    one.on(RpcMethods.LEASE_KEEP_ALIVE, call -> {});
-    two.on(RpcMethods.LEASE_KEEP_ALIVE, call -> {});
-    Lease lease = lease(1);
-    assertThat(Stages.get(lease.lost()).reason()).isEqualTo(LeaseState.Reason.UNRENEWED);
+  void manyLeasesShareOneStream() {
+    List<CompletionStage<Lease>> granted =
+        IntStream.range(0, 2_000).mapToObj(i -> client.lease(TTL)).toList();
+    assertOutliveTheirTtl(granted.stream().map(Stages::get).toList());
+    assertThat(one.keepAliveStreams() + two.keepAliveStreams()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void reportsTheLossShortlyBeforeAMemberExpiresIt(boolean areMembersDown) {
+    members.forEach(member -> member.on(RpcMethods.LEASE_KEEP_ALIVE, call -> {}));
+    Lease lease = lease();
+    if (areMembersDown) {
+      members.forEach(FakeGrpcMember::close);
+    }
+    CompletableFuture<LeaseState.Lost> lost = lease.lost().toCompletableFuture();
+    assertThat(clock.advanceUntil(lost::isDone)).isStrictlyBetween(TTL.minusMillis(100), TTL);
+    assertThat(lost.join().reason()).isEqualTo(LeaseState.Reason.UNRENEWED);
     assertThat(lease.isHeld()).isFalse();
+    assertThat(store.lease(lease.id())).isNotNull();
   }
 
   @Test
   void switchesMemberWhenRenewalsGetNoAnswer() {
-    AtomicReference<FakeGrpcMember> silent = new AtomicReference<>();
-    for (FakeGrpcMember member : List.of(one, two)) {
-      member.on(
-          RpcMethods.LEASE_KEEP_ALIVE,
-          call -> {
-            silent.compareAndSet(null, member);
-            if (silent.get() != member) {
-              call.answer();
-            }
-          });
-    }
-    Lease lease = lease(6);
-    await().until(() -> one.keepAliveStreams() > 0 && two.keepAliveStreams() > 0);
-    int before = renewals();
-    await().until(() -> renewals() > before);
-    assertThat(lease.isHeld()).isTrue();
+    Lease lease = lease();
+    advanceToRenewal();
+    FakeGrpcMember silent = one.keepAliveStreams() > 0 ? one : two;
+    silent.on(RpcMethods.LEASE_KEEP_ALIVE, call -> {});
+    silent.on(RpcMethods.MEMBER_LIST, call -> {});
+    assertOutliveTheirTtl(List.of(lease));
+    assertThat(members).allMatch(member -> member.keepAliveStreams() == 1);
   }
 
   @Test
   void isLostWhenMemberReportsItGone() {
-    Lease lease = lease(6);
+    Lease lease = lease();
     store.revoke(lease.id());
+    advanceToRenewal();
     assertThat(Stages.get(lease.lost()).reason()).isEqualTo(LeaseState.Reason.GONE);
   }
 
   @Test
   void isLostAtOnceWhenRevokedOrAbandoned() {
-    Lease revoked = lease(60);
-    Lease abandoned = lease(60);
+    Lease revoked = lease();
+    Lease abandoned = lease();
     SignalRecorder<LeaseState> recorder = new SignalRecorder<>();
     revoked.states().subscribe(recorder);
     Stages.get(revoked.revoke());
@@ -105,36 +125,32 @@ class LeaseRenewerTest {
 
   @Test
   void isKeptWhileStreamsBreak() {
-    Lease lease = lease(6);
-    for (int i = 0; i < 3; i++) {
-      int before = renewals();
-      await().until(() -> renewals() > before);
-      one.on(
+    Lease lease = lease();
+    AtomicInteger received = new AtomicInteger();
+    for (FakeGrpcMember member : members) {
+      member.on(
           RpcMethods.LEASE_KEEP_ALIVE,
-          call -> call.fail(io.grpc.Status.UNAVAILABLE.withDescription("x")));
-      two.on(
-          RpcMethods.LEASE_KEEP_ALIVE,
-          call -> call.fail(io.grpc.Status.UNAVAILABLE.withDescription("x")));
-      int failed = renewals();
-      await().until(() -> renewals() > failed);
-      one.resume(RpcMethods.LEASE_KEEP_ALIVE);
-      two.resume(RpcMethods.LEASE_KEEP_ALIVE);
+          call -> {
+            if (received.incrementAndGet() % 2 == 1) {
+              call.fail(Status.UNAVAILABLE);
+            } else {
+              call.answer();
+            }
+          });
     }
-    assertThat(lease.isHeld()).isTrue();
-    assertThat(store.lease(lease.id())).isNotNull();
+    clock.advanceUntil(client, () -> received.get() >= 6);
+    assertOutliveTheirTtl(List.of(lease));
   }
 
   @Test
   void throwingSubscriberDoesNotLoseTheLease() {
-    Lease lease = lease(6);
+    Lease lease = lease();
     SignalRecorder<LeaseState> bad = new SignalRecorder<>();
     bad.onItem =
         state -> {
           throw new AssertionError("thrown by a test");
         };
     lease.states().subscribe(bad);
-    int before = renewals();
-    await().until(() -> renewals() > before + 1);
-    assertThat(lease.isHeld()).isTrue();
+    assertOutliveTheirTtl(List.of(lease));
   }
 }

@@ -21,10 +21,11 @@ import io.quorate.proto.etcd.StatusResponse;
 import io.quorate.testkit.Stages;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -32,11 +33,11 @@ import org.junit.jupiter.api.Test;
 class MaintenanceTest {
   private static final Alarm NOSPACE = new Alarm(0xff00_0000_0000_0001L, Alarm.Type.NOSPACE);
 
+  private final VirtualClock clock = new VirtualClock();
   private final FakeStore store = new FakeStore();
   private final FakeGrpcMember one = new FakeGrpcMember(store);
   private final FakeGrpcMember two = new FakeGrpcMember(store);
-  private final Client client =
-      Client.at(one.endpoint()).withoutMemberSync().callTimeout(WaitLimit.MAX).open();
+  private final Client client = open(one);
 
   @AfterEach
   void close() {
@@ -46,14 +47,15 @@ class MaintenanceTest {
   }
 
   private static Client open(FakeGrpcMember... members) {
-    return open(WaitLimit.MAX, members);
+    return at(members).callTimeout(WaitLimit.MAX).open();
   }
 
-  private static Client open(Duration callTimeout, FakeGrpcMember... members) {
-    return Client.at(List.of(members).stream().map(FakeGrpcMember::endpoint).toList())
-        .withoutMemberSync()
-        .callTimeout(callTimeout)
-        .open();
+  private Client openInVirtualTime(FakeGrpcMember... members) {
+    return clock.open(at(members).callTimeout(Duration.ofMillis(500)));
+  }
+
+  private static ClientBuilder at(FakeGrpcMember... members) {
+    return Client.at(Stream.of(members).map(FakeGrpcMember::endpoint).toList()).withoutMemberSync();
   }
 
   private static AlarmMember message(Alarm alarm, int type) {
@@ -90,9 +92,9 @@ class MaintenanceTest {
     assertThat(status.isLeader()).isTrue();
   }
 
-  private static void assertUnanswered(CompletionStage<?> call) {
-    assertThat(Stages.failure(call.toCompletableFuture().orTimeout(500, TimeUnit.MILLISECONDS)))
-        .isInstanceOf(TimeoutException.class);
+  private AbstractThrowableAssert<?, ?> assertUnavailable(Client of, CompletionStage<?> call) {
+    clock.advanceUntil(of, call.toCompletableFuture()::isDone);
+    return assertThat(Stages.failure(call)).isInstanceOf(ClientException.Unavailable.class);
   }
 
   /** Makes {@code member} behave as one without a leader. */
@@ -113,8 +115,8 @@ class MaintenanceTest {
   void statusIsReadFromMemberWithoutLeader() {
     loseLeader(one);
     one.health().serves(false);
-    try (Client other = open(one)) {
-      assertUnanswered(other.get("k"));
+    try (Client other = openInVirtualTime(one)) {
+      assertUnavailable(other, other.get("k"));
       Maintenance.Status status = Stages.get(other.maintenance().status());
       assertThat(status.memberId()).isEqualTo(one.id());
       assertThat(status.hasLeader()).isFalse();
@@ -125,8 +127,8 @@ class MaintenanceTest {
   @Test
   void statusIsReadFromSuspectedMember() {
     loseLeader(one);
-    try (Client other = open(one)) {
-      assertUnanswered(other.get("k"));
+    try (Client other = openInVirtualTime(one)) {
+      assertUnavailable(other, other.get("k"));
       assertThat(Stages.get(other.maintenance().status()).memberId()).isEqualTo(one.id());
     }
   }
@@ -134,16 +136,10 @@ class MaintenanceTest {
   @Test
   void statusIsReadFromMemberThatAnswersNothingElse() {
     one.on(RpcMethods.MEMBER_LIST, call -> call.fail(EtcdError.NOT_SUPPORTED_FOR_LEARNER));
-    try (Client other = open(one);
-        Client impatient = open(Duration.ofMillis(500), one)) {
+    try (Client other = openInVirtualTime(one)) {
       assertThat(Stages.get(other.maintenance().status()).memberId()).isEqualTo(one.id());
-      // The short time-out may expire before the member has answered a probe.
-      await()
-          .untilAsserted(
-              () ->
-                  assertThat(Stages.failure(impatient.maintenance().hashKv(0)))
-                      .isInstanceOf(ClientException.Unavailable.class)
-                      .hasMessageContaining(EtcdError.NOT_SUPPORTED_FOR_LEARNER.text()));
+      assertUnavailable(other, other.maintenance().hashKv(0))
+          .hasMessageContaining(EtcdError.NOT_SUPPORTED_FOR_LEARNER.text());
       assertThat(one.count(RpcMethods.HASH_KV)).isZero();
     }
   }
@@ -151,10 +147,10 @@ class MaintenanceTest {
   @Test
   void statusIsReadFromLearner() {
     one.on(RpcMethods.MEMBER_LIST, call -> call.fail(EtcdError.NOT_SUPPORTED_FOR_LEARNER));
-    try (Client other = open(one)) {
-      await().until(() -> one.count(RpcMethods.MEMBER_LIST) >= 2);
+    try (Client other = openInVirtualTime(one)) {
+      clock.advanceUntil(other, () -> one.count(RpcMethods.MEMBER_LIST) >= 2);
       assertThat(Stages.get(other.maintenance().status()).memberId()).isEqualTo(one.id());
-      assertUnanswered(other.get("k"));
+      assertUnavailable(other, other.get("k"));
     }
   }
 
@@ -176,20 +172,18 @@ class MaintenanceTest {
   @Test
   void membersOfOtherClustersAreNotAskedForTheirStatus() {
     two.cluster = 0xbad;
-    two.on(RpcMethods.MEMBER_LIST, call -> {});
-    try (Client other = open(Duration.ofMillis(500), one, two)) {
+    CompletableFuture<FakeGrpcMember.Call<?, ?>> probe = new CompletableFuture<>();
+    two.on(RpcMethods.MEMBER_LIST, probe::complete);
+    try (Client other = openInVirtualTime(one, two)) {
       await().until(() -> one.health().listeners() == 2);
-      int held = two.count(RpcMethods.MEMBER_LIST);
-      two.resume(RpcMethods.MEMBER_LIST);
-      // A further probe shows that the client has handled the previous response.
-      await().until(() -> two.count(RpcMethods.MEMBER_LIST) >= held + 3);
+      Stages.get(probe).answer();
       one.close();
-      await()
-          .untilAsserted(
-              () ->
-                  assertThat(Stages.failure(other.maintenance().status()))
-                      .isInstanceOf(ClientException.Unavailable.class)
-                      .hasMessageContaining("it belongs to cluster bad"));
+      await().until(() -> other.connectionState().detail().contains("cluster bad"));
+      CompletableFuture<?> status = other.maintenance().status().toCompletableFuture();
+      clock.advanceUntil(status::isDone);
+      assertThat(Stages.failure(status))
+          .isInstanceOf(ClientException.Unavailable.class)
+          .hasMessageContaining("it belongs to cluster bad");
       assertThat(two.count(RpcMethods.STATUS)).isZero();
     }
   }
@@ -223,8 +217,8 @@ class MaintenanceTest {
   void hashIsReadFromMemberWithoutLeader() {
     loseLeader(one);
     one.health().serves(false);
-    try (Client other = open(one)) {
-      assertUnanswered(other.get("k"));
+    try (Client other = openInVirtualTime(one)) {
+      assertUnavailable(other, other.get("k"));
       assertThat(Stages.get(other.maintenance().hashKv(1)).hashRevision()).isEqualTo(1);
     }
   }

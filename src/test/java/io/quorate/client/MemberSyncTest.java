@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.WaitLimit;
+import io.quorate.client.fake.BrokenServer;
 import io.quorate.client.fake.FakeGrpcMember;
 import io.quorate.client.fake.FakeStore;
 import io.quorate.client.fake.Http2FaultProxy;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.Member;
 import io.quorate.testkit.Stages;
+import java.io.IOException;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Endpoints that follow the cluster's member list. */
@@ -57,17 +60,26 @@ class MemberSyncTest {
   }
 
   @Test
-  void keepsConfiguredEndpointWhenMembersAdvertiseOthers() {
+  void keepsConfiguredEndpointWhenMembersAdvertiseOthers() throws IOException {
+    VirtualClock clock = new VirtualClock();
     try (FakeGrpcMember one = new FakeGrpcMember(store);
-        Http2FaultProxy proxy = new Http2FaultProxy(one)) {
-      store.members().clear();
+        Http2FaultProxy proxy = new Http2FaultProxy(one);
+        BrokenServer other = new BrokenServer(BrokenServer.Behavior.REFUSES)) {
       store
           .members()
-          .add(Member.newBuilder().setID(one.id()).addClientURLs("http://127.0.0.1:1").build());
-      try (Client client = Client.at(proxy.endpoint()).open()) {
+          .set(
+              0,
+              Member.newBuilder()
+                  .setID(one.id())
+                  .addClientURLs("http://" + other.endpoint())
+                  .build());
+      try (Client client = clock.open(Client.at(proxy.endpoint()))) {
         for (int i = 0; i < 10; i++) {
           Stages.get(client.get("k"));
-          reconnect(client, proxy);
+          proxy.cut();
+          await().until(() -> client.connectionState().status() != ConnectionState.Status.READY);
+          // The longest back-off before a redial.
+          clock.advance(Duration.ofSeconds(1));
         }
       }
     }

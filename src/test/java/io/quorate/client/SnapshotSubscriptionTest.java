@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.Status;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
-import io.quorate.base.WaitLimit;
 import io.quorate.client.fake.BrokenServer;
 import io.quorate.client.fake.FakeGrpcMember;
 import io.quorate.client.fake.FakeMaintenance;
@@ -31,14 +30,14 @@ class SnapshotSubscriptionTest {
   /** More than two flow control windows. */
   private static final int PARTS = 80;
 
+  private static final Duration CALL = Duration.ofSeconds(1);
+
   private final byte[] content = new byte[PARTS * PART_BYTES - 7];
   private final FakeGrpcMember member = new FakeGrpcMember(new FakeStore());
   private final FakeMaintenance service = member.maintenance();
   private final List<SnapshotResponse> parts;
-  private final Client client =
-      Client.at(member.endpoint()).withoutMemberSync().callTimeout(WaitLimit.MAX).open();
-  private final Client impatient =
-      Client.at(member.endpoint()).withoutMemberSync().callTimeout(Duration.ofMillis(500)).open();
+  private final VirtualClock clock = new VirtualClock();
+  private final Client client = open(member.endpoint());
 
   SnapshotSubscriptionTest() {
     new Random(1).nextBytes(content);
@@ -49,8 +48,11 @@ class SnapshotSubscriptionTest {
   @AfterEach
   void close() {
     client.close();
-    impatient.close();
     member.close();
+  }
+
+  private Client open(String endpoint) {
+    return clock.open(Client.at(endpoint).withoutMemberSync().callTimeout(CALL));
   }
 
   private SignalRecorder<Bytes> subscribe(long first) {
@@ -64,12 +66,8 @@ class SnapshotSubscriptionTest {
   }
 
   private SignalRecorder<Bytes> read() {
-    return read(client);
-  }
-
-  private static SignalRecorder<Bytes> read(Client from) {
-    SignalRecorder<Bytes> recorder = subscribe(from, Long.MAX_VALUE);
-    await().until(recorder::isOver);
+    SignalRecorder<Bytes> recorder = subscribe(Long.MAX_VALUE);
+    clock.advanceUntil(client, recorder::isOver);
     assertThat(recorder.hasViolation()).isFalse();
     return recorder;
   }
@@ -84,15 +82,6 @@ class SnapshotSubscriptionTest {
 
   private byte[] file() throws IOException {
     return joined(List.of(Bytes.copyOf(content), Bytes.wrap(FakeMaintenance.sha256(content))));
-  }
-
-  /** Repeats the call, since the short time-out may expire before the member is reached. */
-  private void awaitUnavailable(String text) {
-    assertUnavailable(
-        await()
-            .until(
-                () -> read(impatient), attempt -> String.valueOf(attempt.failure()).contains(text)),
-        text);
   }
 
   private static void assertUnavailable(SignalRecorder<Bytes> recorder, String text) {
@@ -150,7 +139,8 @@ class SnapshotSubscriptionTest {
     SignalRecorder<Bytes> recorder = subscribe(2);
     await().until(() -> recorder.items().size() == 2);
     // The flow control window of a stream holds 32 parts.
-    await().during(Duration.ofMillis(200)).until(() -> service.sent() < 2 * 32);
+    clock.advance(client, CALL);
+    assertThat(service.sent()).isLessThan(2 * 32);
     recorder.request(Long.MAX_VALUE);
     await().until(recorder::isComplete);
     assertThat(service.sent()).isEqualTo(PARTS + 1);
@@ -223,7 +213,7 @@ class SnapshotSubscriptionTest {
   @Test
   void givesUpAfterRepeatedFailures() {
     service.snapshot(List.of(), Status.UNAVAILABLE.withDescription("never"));
-    awaitUnavailable("never");
+    assertUnavailable(read(), "never");
   }
 
   @Test
@@ -238,43 +228,36 @@ class SnapshotSubscriptionTest {
   @Test
   void timesOutBeforeTheFirstPart() {
     service.snapshot(List.of(), null);
-    awaitUnavailable("the member is sending nothing");
-    await().until(() -> service.cancelled() > 0);
+    assertUnavailable(read(), "in 1000 ms: the member is sending nothing");
+    clock.advance(client, CALL);
+    assertThat(service.cancelled()).isEqualTo(1);
   }
 
   @Test
   void timesOutBetweenParts() {
     service.snapshot(parts.subList(0, 5), null);
-    SignalRecorder<Bytes> recorder =
-        await().until(() -> read(impatient), attempt -> attempt.items().size() == 5);
+    SignalRecorder<Bytes> recorder = read();
+    assertThat(recorder.items()).hasSize(5);
     assertUnavailable(recorder, "the member is sending nothing");
   }
 
   @Test
   void slowSubscriberDoesNotTimeOut() {
     service.snapshot(FakeMaintenance.parts(Arrays.copyOf(content, 2), 1), Status.OK);
-    // The short time-out may expire before the first part.
-    SignalRecorder<Bytes> recorder =
-        await().until(this::readFirstPart, attempt -> attempt.items().size() == 1);
-    // Longer than the time-out for a part.
-    await().during(Duration.ofSeconds(1)).until(() -> !recorder.isOver());
+    SignalRecorder<Bytes> recorder = subscribe(1);
+    await().until(() -> recorder.items().size() == 1);
+    clock.advance(client, CALL.multipliedBy(3));
+    assertThat(recorder.isOver()).isFalse();
     recorder.request(Long.MAX_VALUE);
     await().until(recorder::isComplete);
-  }
-
-  private SignalRecorder<Bytes> readFirstPart() {
-    SignalRecorder<Bytes> recorder = subscribe(impatient, 1);
-    await().until(() -> recorder.items().size() == 1 || recorder.isOver());
-    return recorder;
   }
 
   @Test
   void failsWithinCallTimeoutWithoutMember() throws IOException {
     try (BrokenServer broken = new BrokenServer(BrokenServer.Behavior.REFUSES);
-        Client other = Client.at(broken.endpoint()).callTimeout(Duration.ofMillis(300)).open()) {
-      SignalRecorder<Bytes> recorder = new SignalRecorder<>(1);
-      other.maintenance().snapshot().subscribe(recorder);
-      await().until(recorder::isOver);
+        Client other = open(broken.endpoint())) {
+      SignalRecorder<Bytes> recorder = subscribe(other, 1);
+      assertThat(clock.advanceUntil(recorder::isOver)).isEqualTo(CALL);
       assertUnavailable(recorder, broken.endpoint());
     }
   }
@@ -282,10 +265,8 @@ class SnapshotSubscriptionTest {
   @Test
   void readsFromMemberThatAnswersNothingElse() {
     member.on(RpcMethods.MEMBER_LIST, call -> call.fail(EtcdError.NOT_SUPPORTED_FOR_LEARNER));
-    try (Client other = Client.at(member.endpoint()).withoutMemberSync().open()) {
-      SignalRecorder<Bytes> recorder = new SignalRecorder<>();
-      other.maintenance().snapshot().subscribe(recorder);
-      await().until(recorder::isComplete);
+    try (Client other = open(member.endpoint())) {
+      await().until(subscribe(other, Long.MAX_VALUE)::isComplete);
     }
   }
 

@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,8 +23,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 class UnreachableTest {
   private static final Duration CALL = Duration.ofMillis(300);
 
-  private static Client open(String... endpoints) {
-    return Client.at(endpoints).callTimeout(CALL).withoutMemberSync().open();
+  private final VirtualClock clock = new VirtualClock();
+
+  private Client open(String... endpoints) {
+    return clock.open(Client.at(endpoints).callTimeout(CALL).withoutMemberSync());
   }
 
   @ParameterizedTest
@@ -33,19 +35,18 @@ class UnreachableTest {
       throws IOException {
     try (BrokenServer broken = new BrokenServer(behavior);
         Client client = open(broken.endpoint())) {
-      long begin = System.nanoTime();
       List<CompletableFuture<?>> calls =
           List.of(
               client.get("k").toCompletableFuture(),
               client.put("k", "v").toCompletableFuture(),
               client.lease(Duration.ofSeconds(5)).toCompletableFuture(),
               client.cluster().members().toCompletableFuture());
+      assertThat(clock.advanceUntil(() -> calls.stream().anyMatch(Future::isDone))).isEqualTo(CALL);
       for (CompletableFuture<?> call : calls) {
         assertThat(Stages.failure(call))
             .isExactlyInstanceOf(ClientException.Unavailable.class)
             .hasMessageContaining(broken.endpoint());
       }
-      assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThanOrEqualTo(CALL);
     }
   }
 
@@ -54,8 +55,7 @@ class UnreachableTest {
   void oneMemberIsEnoughBesideBrokenServer(BrokenServer.Behavior behavior) throws IOException {
     try (BrokenServer broken = new BrokenServer(behavior);
         FakeGrpcMember member = new FakeGrpcMember(new FakeStore());
-        Client client =
-            Client.at(broken.endpoint(), member.endpoint()).withoutMemberSync().open()) {
+        Client client = open(broken.endpoint(), member.endpoint())) {
       for (int i = 0; i < 20; i++) {
         Stages.get(client.put("k", "v"));
       }
@@ -67,7 +67,7 @@ class UnreachableTest {
   void redialsForeverWithBackoff(BrokenServer.Behavior behavior) throws IOException {
     long begin = System.nanoTime();
     try (BrokenServer broken = new BrokenServer(behavior);
-        Client client = open(broken.endpoint())) {
+        Client client = Client.at(broken.endpoint()).open()) {
       await().until(() -> broken.dials() >= 5);
       // At least 25, 50, 100 and 200 ms lie between the dials.
       assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofMillis(375));
@@ -97,9 +97,11 @@ class UnreachableTest {
     try (FakeGrpcMember member = new FakeGrpcMember(new FakeStore());
         Http2FaultProxy proxy = new Http2FaultProxy(member)) {
       proxy.setMode(Http2FaultProxy.Mode.HOLD);
-      try (Client client =
-          Client.at(proxy.endpoint()).withoutMemberSync().callTimeout(WaitLimit.MAX).open()) {
-        await().until(() -> proxy.dials() >= 2);
+      try (Client client = open(proxy.endpoint())) {
+        await().until(() -> proxy.dials() == 1);
+        // The time-out of a dial, and the back-off.
+        clock.advance(Duration.ofMillis(2_050));
+        await().until(() -> proxy.dials() == 2);
         proxy.setMode(Http2FaultProxy.Mode.PASS);
         Stages.get(client.get("k"));
       }
@@ -114,28 +116,26 @@ class UnreachableTest {
         FakeGrpcMember two = new FakeGrpcMember(store);
         Http2FaultProxy proxy = new Http2FaultProxy(one);
         Client client =
-            Client.at(proxy.endpoint(), two.endpoint())
-                .withoutMemberSync()
-                .attemptTimeout(attempt)
-                .open()) {
+            clock.open(
+                Client.at(proxy.endpoint(), two.endpoint())
+                    .withoutMemberSync()
+                    .attemptTimeout(attempt))) {
       await().until(() -> one.health().listeners() + two.health().listeners() == 2);
       proxy.setMode(Http2FaultProxy.Mode.HOLD);
-      long late = IntStream.range(0, 50).filter(i -> takes(attempt, client.get("k"))).count();
-      // Half of the calls would be late if they went to each member in turn.
-      assertThat(late).isLessThan(10);
+      CompletableFuture<?> first = client.get("k").toCompletableFuture();
+      CompletableFuture<?> second = client.get("k").toCompletableFuture();
+      Stages.get(CompletableFuture.anyOf(first, second));
+      clock.advance(attempt);
+      Stages.get(CompletableFuture.allOf(first, second));
+      // Time stands still, so a call to the member that hangs would never end.
+      IntStream.range(0, 10).forEach(i -> Stages.get(client.get("k")));
     }
-  }
-
-  private static boolean takes(Duration least, CompletionStage<?> call) {
-    long begin = System.nanoTime();
-    Stages.get(call);
-    return System.nanoTime() - begin >= least.toNanos();
   }
 
   @Test
   void rejectsCallsBeyondThePendingLimit() throws IOException {
     try (BrokenServer broken = new BrokenServer(BrokenServer.Behavior.REFUSES);
-        Client client = Client.at(broken.endpoint()).callTimeout(WaitLimit.MAX).open()) {
+        Client client = open(broken.endpoint())) {
       for (int i = 0; i < 20_000; i++) {
         assertThat(client.get("k")).isNotNull();
       }
@@ -149,12 +149,12 @@ class UnreachableTest {
   @Test
   void cancelledCallsMakeRoomForOthers() throws IOException {
     try (BrokenServer broken = new BrokenServer(BrokenServer.Behavior.REFUSES);
-        Client client = Client.at(broken.endpoint()).callTimeout(WaitLimit.MAX).open()) {
+        Client client = open(broken.endpoint())) {
       for (int i = 0; i < 20_000; i++) {
         client.get("k").toCompletableFuture().cancel(true);
       }
       CompletableFuture<?> last = client.get("k").toCompletableFuture();
-      await().during(Duration.ofMillis(200)).until(() -> !last.isDone());
+      assertThat(clock.advanceUntil(last::isDone)).isEqualTo(CALL);
     }
   }
 }

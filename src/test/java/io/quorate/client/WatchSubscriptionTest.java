@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
-import io.quorate.base.WaitLimit;
 import io.quorate.client.fake.FakeGrpcMember;
 import io.quorate.client.fake.FakeStore;
 import io.quorate.client.fake.FakeWatchStream;
@@ -16,8 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Watches while members and connections fail. */
@@ -25,14 +26,31 @@ class WatchSubscriptionTest {
   private final FakeStore store = new FakeStore();
   private final FakeGrpcMember one = new FakeGrpcMember(store);
   private final FakeGrpcMember two = new FakeGrpcMember(store);
-  private final Client client =
-      Client.at(one.endpoint(), two.endpoint()).callTimeout(WaitLimit.MAX).open();
+  private final VirtualClock clock = new VirtualClock();
+  private final Client client = clock.open(Client.at(one.endpoint(), two.endpoint()));
+
+  @BeforeEach
+  void connect() {
+    await().until(() -> one.health().listeners() + two.health().listeners() == 2);
+  }
 
   @AfterEach
   void close() {
     client.close();
     one.close();
     two.close();
+  }
+
+  private void until(BooleanSupplier condition) {
+    clock.advanceUntil(client, condition);
+  }
+
+  private void silence(FakeGrpcMember member) {
+    member.isMute = true;
+    member.on(RpcMethods.MEMBER_LIST, call -> {});
+    clock.advance(client, Watch.QUIET_MIN.multipliedBy(3));
+    // Without calls, whose responses would show that the member is only busy.
+    clock.advance(Duration.ofSeconds(2));
   }
 
   private SignalRecorder<WatchSignal> watch(Watch watch, long demand) {
@@ -59,7 +77,7 @@ class WatchSubscriptionTest {
   }
 
   private FakeWatchStream running() {
-    await().until(() -> streams().stream().anyMatch(w -> !w.isOver() && !w.created().isEmpty()));
+    until(() -> streams().stream().anyMatch(w -> !w.isOver() && !w.created().isEmpty()));
     return streams().stream().filter(w -> !w.isOver()).findFirst().orElseThrow();
   }
 
@@ -77,7 +95,7 @@ class WatchSubscriptionTest {
         running().end(random.nextBoolean() ? Status.UNAVAILABLE : Status.OK);
       }
     }
-    await().until(() -> values(recorder).size() >= written.size());
+    until(() -> values(recorder).size() >= written.size());
     assertThat(values(recorder)).isEqualTo(written);
     assertThat(recorder.hasViolation()).isFalse();
     assertThat(streams()).hasSizeGreaterThan(3);
@@ -89,7 +107,7 @@ class WatchSubscriptionTest {
     two.fragmentEvents = 3;
     SignalRecorder<WatchSignal> recorder = watch(Watch.prefix("k").at(1), Long.MAX_VALUE);
     store.putAll(IntStream.range(0, 20).mapToObj(i -> "k" + i).toList(), "v");
-    await().until(() -> values(recorder).size() == 20);
+    until(() -> values(recorder).size() == 20);
     assertThat(recorder.items()).filteredOn(WatchSignal.Changes.class::isInstance).hasSize(1);
   }
 
@@ -98,17 +116,17 @@ class WatchSubscriptionTest {
     store.put("k", "before");
     one.fragmentEvents = 1;
     SignalRecorder<WatchSignal> recorder = watch(Watch.of("k"), Long.MAX_VALUE);
-    await().until(() -> recorder.items().contains(new WatchSignal.Bookmark(2)));
+    until(() -> recorder.items().contains(new WatchSignal.Bookmark(2)));
     running().end(Status.UNAVAILABLE);
     store.put("k", "after");
-    await().until(() -> values(recorder).equals(List.of("after")));
+    until(() -> values(recorder).equals(List.of("after")));
   }
 
   @Test
   void listsAgainAfterCompaction() {
     store.put("k", "a");
     SignalRecorder<WatchSignal> recorder = watch(Watch.of("k").withList(), 1);
-    await().until(() -> recorder.items().size() == 1);
+    until(() -> recorder.items().size() == 1);
     FakeWatchStream stream = running();
     // The client reopens the watch at once, and must find its revision compacted.
     synchronized (store) {
@@ -118,7 +136,7 @@ class WatchSubscriptionTest {
       store.compact(4);
     }
     recorder.request(Long.MAX_VALUE);
-    await().until(() -> recorder.items().size() >= 3);
+    until(() -> recorder.items().size() >= 3);
     assertThat(recorder.items().get(0))
         .isInstanceOfSatisfying(
             WatchSignal.Listing.class, list -> assertThat(list.revision()).isEqualTo(2));
@@ -134,7 +152,7 @@ class WatchSubscriptionTest {
     IntStream.range(0, 5).forEach(i -> store.put("k", "v" + i));
     store.compact(4);
     SignalRecorder<WatchSignal> recorder = watch(Watch.of("k").at(2), Long.MAX_VALUE);
-    await().until(recorder::isOver);
+    until(recorder::isOver);
     assertThat(recorder.failure())
         .isInstanceOfSatisfying(
             ClientException.Compacted.class, why -> assertThat(why.revision()).isEqualTo(4));
@@ -152,7 +170,7 @@ class WatchSubscriptionTest {
               one.refuseWatches = said;
               two.refuseWatches = said;
               SignalRecorder<WatchSignal> recorder = watch(Watch.of("k"), Long.MAX_VALUE);
-              await().until(recorder::isOver);
+              until(recorder::isOver);
               assertThat(recorder.failure())
                   .isExactlyInstanceOf(ClientException.Refused.class)
                   .hasMessage(text);
@@ -165,7 +183,7 @@ class WatchSubscriptionTest {
     running().cancel("etcdserver: no leader");
     running().cancel("");
     store.put("k", "v");
-    await().until(() -> values(recorder).equals(List.of("v")));
+    until(() -> values(recorder).equals(List.of("v")));
   }
 
   @Test
@@ -174,12 +192,11 @@ class WatchSubscriptionTest {
         watch(Watch.of("k").at(1).quiet(Watch.QUIET_MIN), Long.MAX_VALUE);
     FakeWatchStream first = running();
     FakeGrpcMember at = one.watches().contains(first) ? one : two;
-    await().until(() -> first.progressRequests() > 0);
-    at.isMute = true;
-    at.on(RpcMethods.MEMBER_LIST, call -> {});
-    await().until(first::isOver);
+    until(() -> first.progressRequests() > 0);
+    silence(at);
+    until(first::isOver);
     store.put("k", "v");
-    await().until(() -> values(recorder).equals(List.of("v")));
+    until(() -> values(recorder).equals(List.of("v")));
   }
 
   @Test
@@ -188,12 +205,11 @@ class WatchSubscriptionTest {
         IntStream.range(0, 200)
             .mapToObj(i -> watch(Watch.of("k").quiet(Watch.QUIET_MIN), Long.MAX_VALUE))
             .toList();
-    await().until(() -> streams().stream().filter(w -> w.progressRequests() > 2).count() == 200);
+    until(() -> streams().stream().filter(w -> w.progressRequests() > 2).count() == 200);
     int asked = one.count(RpcMethods.MEMBER_LIST) + two.count(RpcMethods.MEMBER_LIST);
     assertThat(asked).isLessThan(200);
-    one.isMute = true;
-    one.on(RpcMethods.MEMBER_LIST, call -> {});
-    await().until(() -> one.watches().stream().allMatch(FakeWatchStream::isOver));
+    silence(one);
+    until(() -> one.watches().stream().allMatch(FakeWatchStream::isOver));
     assertThat(all).noneMatch(SignalRecorder::isOver);
   }
 
@@ -204,10 +220,11 @@ class WatchSubscriptionTest {
     for (int i = 0; i < 2_000; i++) {
       store.put("k", value);
     }
-    await().during(Duration.ofMillis(300)).until(() -> running().held() > 1_000);
+    clock.advance(client, Duration.ofSeconds(2));
+    assertThat(running().held()).isGreaterThan(1_000);
     assertThat(recorder.items()).hasSize(1);
     recorder.request(Long.MAX_VALUE);
-    await().until(() -> values(recorder).size() == 2_000);
+    until(() -> values(recorder).size() == 2_000);
   }
 
   @Test
@@ -219,11 +236,11 @@ class WatchSubscriptionTest {
           throw new AssertionError("thrown by a test");
         };
     client.watch(Watch.of("k").at(1)).subscribe(bad);
-    await().until(() -> streams().size() == 2);
+    until(() -> streams().size() == 2);
     store.put("k", "v");
-    await().until(() -> !values(other).isEmpty() && bad.items().size() == 1);
-    await().until(() -> streams().stream().filter(FakeWatchStream::isOver).count() == 1);
+    until(() -> !values(other).isEmpty() && bad.items().size() == 1);
+    until(() -> streams().stream().filter(FakeWatchStream::isOver).count() == 1);
     Stages.get(client.put("k", "w"));
-    await().until(() -> values(other).equals(List.of("v", "w")));
+    until(() -> values(other).equals(List.of("v", "w")));
   }
 }

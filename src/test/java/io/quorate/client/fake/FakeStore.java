@@ -3,6 +3,7 @@ package io.quorate.client.fake;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.quorate.base.EtcdError;
+import io.quorate.client.wire.ClientClock;
 import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.Event;
 import io.quorate.proto.etcd.KeyValue;
@@ -34,6 +35,9 @@ public final class FakeStore {
   private final AtomicLong tokens = new AtomicLong();
   private volatile @Nullable String token;
   private long compacted;
+
+  /** The time by which leases expire. */
+  public volatile ClientClock clock = ClientClock.SYSTEM;
 
   /** One revision. */
   public record Written(long revision, List<Event> events) {}
@@ -200,7 +204,7 @@ public final class FakeStore {
   }
 
   private synchronized void renew(long id, long ttlSeconds) {
-    leases.put(id, new Granted(ttlSeconds, System.nanoTime() + ttlSeconds * 1_000_000_000L));
+    leases.put(id, new Granted(ttlSeconds, clock.nanoTime() + ttlSeconds * 1_000_000_000L));
   }
 
   /** The response to a keep-alive: the time to live, or 0 if the lease does not exist. */
@@ -215,7 +219,7 @@ public final class FakeStore {
 
   public synchronized @Nullable Granted lease(long id) {
     Granted lease = leases.get(id);
-    return lease == null || System.nanoTime() - lease.untilNanos() >= 0 ? null : lease;
+    return lease == null || clock.nanoTime() - lease.untilNanos() >= 0 ? null : lease;
   }
 
   /** Returns whether the lease existed. */

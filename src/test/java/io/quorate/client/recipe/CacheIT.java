@@ -13,6 +13,7 @@ import io.quorate.client.Op;
 import io.quorate.client.Put;
 import io.quorate.client.Range;
 import io.quorate.client.Txn;
+import io.quorate.client.VirtualClock;
 import io.quorate.client.recipe.Cache.Snapshot;
 import io.quorate.client.recipe.Cache.Standing;
 import io.quorate.testkit.InterceptingProxy;
@@ -75,26 +76,27 @@ class CacheIT extends SingleServerFixture {
   @Test
   void snapshotsEqualTheStoreAtTheirRevision() {
     writeMuch(client, "each/", 1);
-    Cache cache = Stages.get(Cache.open(client, "each/"));
     SignalRecorder<Snapshot> subscriber = new SignalRecorder<>();
-    cache.snapshots().subscribe(subscriber);
-    long last = writeMuch(client, "each/", 2);
-    assertThat(Stages.get(cache.awaitRevision(last, WITHIN))).isGreaterThanOrEqualTo(last);
-    await().atMost(WITHIN).until(() -> newest(subscriber).keys().equals(cache.snapshot().keys()));
-    await().atMost(WITHIN).until(() -> newest(subscriber).standing() == Standing.FOLLOWING);
-    assertThat(subscriber.items()).hasSizeGreaterThan(WRITES / 10);
-    assertThat(subscriber.items()).extracting(Snapshot::revision).isSorted();
-    for (Snapshot snapshot : subscriber.items()) {
-      // The cache watches again if the member stalls.
-      assertThat(snapshot.standing()).isIn(Standing.FOLLOWING, Standing.RESYNCING);
-      assertThat(snapshot.keys())
-          .as("revision %s", snapshot.revision())
-          .isEqualTo(stored(client, "each/", snapshot.revision()));
+    // Time stands still, so the client does not leave a member that stalls.
+    try (Client patient = new VirtualClock().open(Client.at(server.clientUrl()))) {
+      Cache cache = Stages.get(Cache.open(patient, "each/"));
+      cache.snapshots().subscribe(subscriber);
+      long last = writeMuch(client, "each/", 2);
+      assertThat(Stages.get(cache.awaitRevision(last, WITHIN))).isGreaterThanOrEqualTo(last);
+      await().atMost(WITHIN).until(() -> newest(subscriber).keys().equals(cache.snapshot().keys()));
+      assertThat(subscriber.items()).hasSizeGreaterThan(WRITES / 10);
+      assertThat(subscriber.items()).extracting(Snapshot::revision).isSorted();
+      for (Snapshot snapshot : subscriber.items()) {
+        assertThat(snapshot.standing()).isEqualTo(Standing.FOLLOWING);
+        assertThat(snapshot.keys())
+            .as("revision %s", snapshot.revision())
+            .isEqualTo(stored(client, "each/", snapshot.revision()));
+      }
+      cache.close();
+      await().atMost(WITHIN).until(subscriber::isComplete);
+      assertThat(newest(subscriber).standing()).isEqualTo(Standing.ENDED);
+      Stages.get(cache.ended());
     }
-    cache.close();
-    await().atMost(WITHIN).until(subscriber::isComplete);
-    assertThat(newest(subscriber).standing()).isEqualTo(Standing.ENDED);
-    Stages.get(cache.ended());
   }
 
   private static Snapshot newest(SignalRecorder<Snapshot> subscriber) {

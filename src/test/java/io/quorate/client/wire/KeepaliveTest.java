@@ -1,73 +1,35 @@
 package io.quorate.client.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import io.quorate.base.EtcdError;
-import io.quorate.base.WaitLimit;
-import io.quorate.proto.etcd.WatchRequest;
-import io.quorate.proto.etcd.WatchResponse;
+import io.quorate.client.Client;
+import io.quorate.client.ConnectionState.Status;
+import io.quorate.client.VirtualClock;
+import io.quorate.client.fake.Http2FaultProxy;
+import io.quorate.testkit.Stages;
 import io.quorate.testkit.StoreFixture;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Waits for the real timers; {@link Http2ClientConnectionTest} checks a ping without them. */
+/** Pings on a connection whose only exchange is the quiet stream of the health service. */
 @Tag("clusters")
 class KeepaliveTest extends StoreFixture {
-  /** Many, since it takes a prompt answer and a late timer to mistake the one for no answer. */
-  private static final int CHANNELS = 16;
-
-  /** Until the first ping is sent, and has timed out. */
-  private static final Duration FIRST_PING = Duration.ofSeconds(20);
-
-  private final AtomicInteger opened = new AtomicInteger();
-  private final Queue<String> ended = new ConcurrentLinkedQueue<>();
+  private final VirtualClock clock = new VirtualClock();
 
   @Test
-  void keepsAQuietConnectionWhoseServerAnswersPings() {
-    ChannelSettings settings =
-        new ChannelSettings(
-            List.of(Endpoint.parse(endpoint())),
-            TlsSettings.DEFAULT,
-            Optional.empty(),
-            new ChannelSettings.Timeouts(WaitLimit.MAX, WaitLimit.MAX),
-            false,
-            1);
-    List<GrpcChannel> channels =
-        Stream.generate(() -> GrpcChannel.open(settings)).limit(CHANNELS).toList();
-    try {
-      channels.forEach(channel -> channel.open(channel.stream(RpcMethods.WATCH, new Quiet())));
-      await().until(() -> opened.get() == CHANNELS);
-      await()
-          .during(FIRST_PING)
-          .atMost(FIRST_PING.plus(WaitLimit.MAX))
-          .untilAsserted(() -> assertThat(ended).isEmpty());
-    } finally {
-      channels.forEach(GrpcChannel::close);
-    }
-  }
-
-  /** A stream on which neither side sends anything. */
-  private final class Quiet extends GrpcStream.Receiver<WatchRequest, WatchResponse> {
-    @Override
-    public void onOpen(GrpcStream<WatchRequest, WatchResponse> stream) {
-      opened.incrementAndGet();
-    }
-
-    @Override
-    public void onMessage(GrpcStream<WatchRequest, WatchResponse> from, WatchResponse response) {}
-
-    @Override
-    public void onEnd(
-        GrpcStream<WatchRequest, WatchResponse> stream, EtcdError.Code code, String text) {
-      ended.add(text);
+  void keepsAQuietConnectionOnlyWhileItsServerAnswersPings() {
+    try (Http2FaultProxy proxy = new Http2FaultProxy(Endpoint.parse(endpoint()).port());
+        Client client = clock.open(Client.at(proxy.endpoint()).withoutMemberSync())) {
+      Stages.get(client.get("k"));
+      clock.advance(client, Duration.ofSeconds(1));
+      // The check at 15 s is the first after 10 s of silence. Its ping is answered before the call.
+      clock.advance(Duration.ofSeconds(14));
+      Stages.get(client.get("k"));
+      proxy.setMode(Http2FaultProxy.Mode.HOLD);
+      assertThat(clock.advanceUntil(() -> client.connectionState().status() != Status.READY))
+          .isEqualTo(Duration.ofSeconds(10 + 3));
+      assertThat(client.connectionState().detail()).endsWith("it does not respond to pings");
     }
   }
 }

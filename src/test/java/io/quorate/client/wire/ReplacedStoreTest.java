@@ -6,11 +6,14 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.base.EtcdError;
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
+import io.quorate.client.ClientBuilder;
 import io.quorate.client.ClientException;
+import io.quorate.client.ConnectionState;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Lease;
 import io.quorate.client.LeaseState;
 import io.quorate.client.Range;
+import io.quorate.client.VirtualClock;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchSignal;
 import io.quorate.client.fake.FakeGrpcMember;
@@ -22,21 +25,23 @@ import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.testkit.SignalRecorder;
 import io.quorate.testkit.Stages;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** The member at the client's endpoint changes, with or without its store. */
 class ReplacedStoreTest {
+  private final VirtualClock clock = new VirtualClock();
   private final FakeStore oldStore = new FakeStore();
   private final FakeStore newStore = new FakeStore();
   private final FakeGrpcMember former = new FakeGrpcMember(oldStore);
   private final FakeGrpcMember successor = new FakeGrpcMember(newStore);
   private final Http2FaultProxy endpoint = new Http2FaultProxy(former);
-  private final Client client = open(endpoint.endpoint());
+  private final Client client = at(endpoint.endpoint()).open();
 
-  private static Client open(String... endpoints) {
-    return Client.at(endpoints).withoutMemberSync().callTimeout(WaitLimit.MAX).open();
+  private static ClientBuilder at(String... endpoints) {
+    return Client.at(endpoints).withoutMemberSync().callTimeout(WaitLimit.MAX);
   }
 
   @AfterEach
@@ -128,12 +133,19 @@ class ReplacedStoreTest {
     successor.cluster = 0xbad;
     try (Http2FaultProxy second = new Http2FaultProxy(former);
         Http2FaultProxy third = new Http2FaultProxy(former);
-        Client three = open(endpoint.endpoint(), second.endpoint(), third.endpoint())) {
+        Client three = clock.open(at(endpoint.endpoint(), second.endpoint(), third.endpoint()))) {
+      await().until(() -> former.health().listeners() == 4);
       Lease lease = Stages.get(three.lease(Duration.ofMinutes(5)));
       second.setMode(Http2FaultProxy.Mode.REFUSE);
       third.setMode(Http2FaultProxy.Mode.REFUSE);
-      former.close();
       endpoint.redirect(successor);
+      former.close();
+      await().until(() -> three.connectionState().status() != ConnectionState.Status.READY);
+      // The back-off before the first redial.
+      clock.advance(Duration.ofMillis(50));
+      await().until(() -> three.connectionState().detail().contains("cluster bad"));
+      assertThat(clock.advanceUntil(() -> !lease.isHeld()))
+          .isBetween(Duration.ofMillis(3_950), Duration.ofSeconds(4));
       assertThat(Stages.get(lease.lost()).reason()).isEqualTo(LeaseState.Reason.GONE);
       assertThat(value(three)).isEqualTo("new");
     }
@@ -200,22 +212,23 @@ class ReplacedStoreTest {
     write(oldStore, "old", 10);
     write(newStore, "new", 1);
     Cache cache = Stages.get(Cache.open(client, "k/"));
-    successor.on(RpcMethods.RANGE, call -> {});
+    CompletableFuture<Void> mayList = new CompletableFuture<>();
+    successor.on(RpcMethods.RANGE, call -> mayList.thenRun(call::answer));
     endpoint.redirect(successor);
     await().until(() -> successor.count(RpcMethods.RANGE) > 0);
     CompletionStage<Long> reached = cache.awaitRevision(2, WaitLimit.MAX);
     assertThat(reached).isNotDone();
-    successor.resume(RpcMethods.RANGE);
+    mayList.complete(null);
     assertThat(Stages.get(reached)).isEqualTo(2);
     assertThat(cache.snapshot().keys()).hasSize(1);
   }
 
   @Test
   void leaseThatWaitedForAConnectionIsHeld() {
-    endpoint.setMode(Http2FaultProxy.Mode.REFUSE);
-    try (Client late = open(endpoint.endpoint())) {
-      CompletionStage<Boolean> isHeld = late.lease(Duration.ofSeconds(3)).thenApply(Lease::isHeld);
-      await().pollDelay(Duration.ofSeconds(3)).until(() -> true);
+    endpoint.setMode(Http2FaultProxy.Mode.HOLD);
+    try (Client late = clock.open(at(endpoint.endpoint()))) {
+      CompletionStage<Boolean> isHeld = late.lease(Duration.ofSeconds(1)).thenApply(Lease::isHeld);
+      clock.advance(Duration.ofMillis(1_500));
       endpoint.setMode(Http2FaultProxy.Mode.PASS);
       assertThat(Stages.get(isHeld)).isTrue();
     }

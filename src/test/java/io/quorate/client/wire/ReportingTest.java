@@ -11,12 +11,14 @@ import io.quorate.client.ClientBuilder;
 import io.quorate.client.ClientException;
 import io.quorate.client.ConnectionState;
 import io.quorate.client.ConnectionState.Status;
+import io.quorate.client.VirtualClock;
 import io.quorate.client.Watch;
 import io.quorate.client.fake.FakeGrpcMember;
 import io.quorate.client.fake.FakeStore;
 import io.quorate.client.fake.Http2FaultProxy;
 import io.quorate.testkit.SignalRecorder;
 import io.quorate.testkit.Stages;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -38,13 +40,11 @@ class ReportingTest {
   private final Logger logger = Logger.getLogger("io.quorate.client");
   private final List<String> lines = new CopyOnWriteArrayList<>();
   private final List<String> events = new CopyOnWriteArrayList<>();
-  private volatile int dialsAtLastLine;
   private final Handler handler =
       new Handler() {
         @Override
         public void publish(LogRecord line) {
           if (line.getMessage().contains(endpoint.endpoint())) {
-            dialsAtLastLine = endpoint.dials();
             lines.add(line.getLevel() + " " + line.getMessage());
           }
         }
@@ -120,9 +120,10 @@ class ReportingTest {
   @Test
   void oneSlowDialAtTheStartIsNotLogged() {
     endpoint.setMode(Http2FaultProxy.Mode.HOLD);
-    try (Client client = builder.open()) {
-      await().until(() -> lines.size() == 1);
-      assertThat(dialsAtLastLine).isGreaterThan(1);
+    VirtualClock clock = new VirtualClock();
+    try (Client client = clock.open(builder)) {
+      // A dial times out after 2 s.
+      assertThat(clock.advanceUntil(() -> !lines.isEmpty())).isGreaterThan(Duration.ofSeconds(4));
       assertThat(client.connectionState().status()).isEqualTo(Status.UNAVAILABLE);
     }
   }
