@@ -25,6 +25,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.coordination.lease.LeaseException;
 import org.apache.pekko.coordination.lease.LeaseSettings;
@@ -67,6 +68,7 @@ public final class QuorateLease extends org.apache.pekko.coordination.lease.scal
 
   private final SharedClient shared;
   private final Client client;
+  private final ObjLongConsumer<CompletableFuture<?>> timer;
   private final Executor callbacks;
   private final Bytes key;
   private final Bytes owner;
@@ -88,9 +90,25 @@ public final class QuorateLease extends org.apache.pekko.coordination.lease.scal
 
   /** Called by Pekko's {@code LeaseProvider}. */
   public QuorateLease(LeaseSettings settings, ExtendedActorSystem system) {
+    this(
+        settings,
+        system,
+        SharedClient.of(system),
+        (future, nanos) -> {
+          var unused = future.orTimeout(nanos, TimeUnit.NANOSECONDS);
+        });
+  }
+
+  /** {@code timer} fails a future with a {@link TimeoutException} after so many nanoseconds. */
+  QuorateLease(
+      LeaseSettings settings,
+      ExtendedActorSystem system,
+      Client client,
+      ObjLongConsumer<CompletableFuture<?>> timer) {
     super(settings);
     this.shared = SharedClient.extension(system);
-    this.client = SharedClient.of(system);
+    this.client = client;
+    this.timer = timer;
     // The dispatcher of singleton managers and shards, which a busy application cannot starve.
     this.callbacks = system.dispatchers().lookup("pekko.actor.internal-dispatcher");
     this.key = Bytes.utf8(settings.leaseConfig().getString("prefix") + settings.leaseName());
@@ -222,7 +240,8 @@ public final class QuorateLease extends org.apache.pekko.coordination.lease.scal
   }
 
   private <T> CompletableFuture<T> withTimeout(CompletableFuture<T> future) {
-    return future.orTimeout(timeout().toNanos(), TimeUnit.NANOSECONDS);
+    timer.accept(future, timeout().toNanos());
+    return future;
   }
 
   private synchronized CompletionStage<Boolean> acquire(

@@ -7,10 +7,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
+import io.quorate.client.ConnectionState;
 import io.quorate.client.KeyValue;
+import io.quorate.client.VirtualClock;
 import io.quorate.testkit.InterceptingProxy;
 import io.quorate.testkit.SingleServerFixture;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,10 +21,14 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.coordination.lease.LeaseException;
+import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.coordination.lease.LeaseTimeoutException;
+import org.apache.pekko.coordination.lease.internal.LeaseAdapter;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
 import org.junit.jupiter.api.AfterEach;
@@ -32,8 +39,6 @@ import org.junit.jupiter.api.Test;
 /** The contract of Pekko's leases, with a real server. */
 @Tag("clusters")
 class QuorateLeaseIT extends SingleServerFixture {
-  private static final String IMPATIENT = "quorate.lease.lease-operation-timeout = 2s";
-
   /** Of all requests, only the write of the key has the name of the owner. */
   private static final String OWNER = "first-owner";
 
@@ -41,6 +46,7 @@ class QuorateLeaseIT extends SingleServerFixture {
   private final String name = UUID.randomUUID().toString();
   private final String key = "pekko/leases/" + name;
   private final List<Optional<Throwable>> losses = new CopyOnWriteArrayList<>();
+  private final List<CompletableFuture<?>> timed = new CopyOnWriteArrayList<>();
   private InterceptingProxy proxy;
 
   @BeforeEach
@@ -56,12 +62,21 @@ class QuorateLeaseIT extends SingleServerFixture {
 
   private ActorSystem system(String... settings) {
     ActorSystem system = systems.start(proxy.endpoint(), settings);
-    await().ignoreExceptions().untilAsserted(() -> get(SharedClient.of(system).get(key)));
+    get(SharedClient.of(system).get(key));
     return system;
   }
 
   private Lease lease(ActorSystem system, String owner) {
     return LeaseProvider.get(system).getLease(name, "quorate.lease", owner);
+  }
+
+  /** A lease whose operations time out only if the test fails them in {@link #timed}. */
+  private Lease leaseWithoutTimer(ActorSystem system, Client of) {
+    LeaseSettings settings = lease(system, OWNER).getSettings();
+    return new LeaseAdapter(
+        new QuorateLease(
+            settings, (ExtendedActorSystem) system, of, (future, nanos) -> timed.add(future)),
+        system.dispatcher());
   }
 
   private Optional<String> owner() {
@@ -165,14 +180,23 @@ class QuorateLeaseIT extends SingleServerFixture {
   }
 
   @Test
-  void acquisitionThatTimesOutLeavesNoKey() throws InterruptedException {
-    Lease lease = lease(system(IMPATIENT), OWNER);
+  void operationWithoutAMemberTimesOut() {
+    Lease lease = lease(system("quorate.lease.lease-operation-timeout = 1ms"), OWNER);
+    proxy.disconnect();
+    assertThat(cause(lease.acquire()))
+        .isInstanceOf(LeaseTimeoutException.class)
+        .hasMessageStartingWith("cannot acquire lease " + name + ": timed out after PT0.001S");
+  }
+
+  @Test
+  void acquisitionThatTimesOutLeavesNoKey() {
+    ActorSystem system = system();
+    Lease lease = leaseWithoutTimer(system, SharedClient.of(system));
     proxy.dropResponseTo(OWNER);
     CompletionStage<Boolean> acquired = lease.acquire(losses::add);
-    proxy.awaitForwarded();
-    assertThat(cause(acquired))
-        .isInstanceOf(LeaseTimeoutException.class)
-        .hasMessageStartingWith("cannot acquire lease " + name + ": timed out after PT2S");
+    await().until(() -> owner().isPresent());
+    timed.get(0).completeExceptionally(new TimeoutException());
+    assertThat(cause(acquired)).isInstanceOf(LeaseTimeoutException.class);
     reconnect();
     await().until(() -> owner().isEmpty());
     assertThat(lease.checkLease()).isFalse();
@@ -181,14 +205,25 @@ class QuorateLeaseIT extends SingleServerFixture {
 
   @Test
   void releaseWithoutAResponseFailsAndCanBeRepeated() {
-    Lease lease = lease(system(IMPATIENT, "quorate.client.call-timeout = 1s"), OWNER);
-    await().ignoreExceptions().until(() -> get(lease.acquire(losses::add)));
-    proxy.disconnect();
-    assertThat(cause(lease.release())).isInstanceOf(LeaseException.class);
-    assertThat(lease.checkLease()).isFalse();
-    assertThat(owner()).hasValue(OWNER);
-    proxy.restore();
-    await().ignoreExceptions().until(() -> get(lease.release()));
+    VirtualClock clock = new VirtualClock();
+    try (Client own = clock.open(Client.at(proxy.endpoint()).withoutMemberSync())) {
+      Lease lease = leaseWithoutTimer(system(), own);
+      assertThat(get(lease.acquire(losses::add))).isTrue();
+      proxy.disconnect();
+      CompletionStage<Boolean> released = lease.release();
+      clock.advanceUntil(released.toCompletableFuture()::isDone);
+      assertThat(cause(released)).isExactlyInstanceOf(LeaseException.class);
+      assertThat(lease.checkLease()).isFalse();
+      assertThat(owner()).hasValue(OWNER);
+      proxy.restore();
+      await()
+          .until(
+              () -> {
+                clock.advance(Duration.ofMillis(100));
+                return own.connectionState().status() == ConnectionState.Status.READY;
+              });
+      assertThat(get(lease.release())).isTrue();
+    }
     assertThat(owner()).isEmpty();
     assertThat(losses).isEmpty();
   }
