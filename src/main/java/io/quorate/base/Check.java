@@ -28,6 +28,22 @@ public final class Check {
     }
   }
 
+  /** The same for one number, which is boxed only on failure. */
+  @FormatMethod
+  public static void that(boolean condition, String format, long value) {
+    if (!condition) {
+      throw new IllegalStateException(String.format(format, value));
+    }
+  }
+
+  /** The same for two numbers. */
+  @FormatMethod
+  public static void that(boolean condition, String format, long first, long second) {
+    if (!condition) {
+      throw new IllegalStateException(String.format(format, first, second));
+    }
+  }
+
   /** The error for a branch that no state reaches; the caller throws it. */
   public static IllegalStateException unreachable(Object what) {
     return new IllegalStateException("unreachable: " + what);

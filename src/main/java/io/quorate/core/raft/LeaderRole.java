@@ -1,6 +1,7 @@
 package io.quorate.core.raft;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.Check;
 import io.quorate.base.Membership;
 import io.quorate.core.raft.progress.Inflights;
 import io.quorate.core.raft.progress.Progress;
@@ -179,6 +180,10 @@ final class LeaderRole extends RaftRole {
 
   private void append(LogEntry.Kind kind, List<Bytes> payloads) {
     RaftLog log = core.log();
+    Check.that(
+        kind != LogEntry.Kind.CONF_CHANGE || !log.hasUnappliedConfChange(log.last()),
+        "membership change %d overlaps an earlier one",
+        log.last() + 1);
     for (Bytes payload : payloads) {
       LogEntry entry = new LogEntry(core.term(), log.last() + 1, kind, payload);
       log.add(entry);

@@ -1,5 +1,7 @@
 package io.quorate.core.raft;
 
+import io.quorate.base.Check;
+
 /**
  * The term in which a member handed a proposal to a leader, which tells when the proposal is lost.
  * A leader appends a proposal in the term that the proposal names, or not at all ({@link
@@ -21,6 +23,13 @@ public final class ProposalTerm {
    * Notes that the proposal is about to go to the leader of {@code leaderTerm}, which is positive.
    */
   public void proposed(long leaderTerm) {
+    long earlier = term;
+    // UNKNOWN remains if markUnknown has raced with a refusal.
+    Check.that(
+        earlier == NOT_PROPOSED || earlier == UNKNOWN,
+        "a proposal of term %d is repeated in term %d, and could be applied twice",
+        earlier,
+        leaderTerm);
     term = leaderTerm;
   }
 
@@ -41,6 +50,8 @@ public final class ProposalTerm {
 
   /** Whether the proposal is lost, given the term of the last applied entry. */
   public boolean isLost(long applied) {
-    return term != NOT_PROPOSED && term < applied;
+    // Read once: a proposal that is refused in between would count as lost, and be queued twice.
+    long proposed = term;
+    return proposed != NOT_PROPOSED && proposed < applied;
   }
 }

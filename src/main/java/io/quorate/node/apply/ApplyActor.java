@@ -1,6 +1,7 @@
 package io.quorate.node.apply;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.Check;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.core.mvcc.DiskView;
@@ -26,6 +27,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -134,6 +136,23 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
       NodeLimits limits,
       Clock clock) {}
 
+  /**
+   * A checkpoint that is being written, or is on disk.
+   *
+   * @param unfinished whether it is in the middle of the entry after {@code index}
+   * @param compaction the compaction whose rows may be removed once it is written
+   * @param waiters those who have forced it
+   */
+  private record Checkpoint(
+      long index,
+      boolean unfinished,
+      Checkpointer.@Nullable Compact compaction,
+      List<CompletableFuture<Long>> waiters) {
+    void completeWaiters() {
+      waiters.forEach(done -> done.complete(index));
+    }
+  }
+
   private static final Logger LOG = FieldLogger.of(ApplyActor.class);
 
   /** The most queries for keys of leases, of each kind, that wait for their turn. */
@@ -160,20 +179,14 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
   private int steps;
   private boolean signalled;
   private final List<CompletableFuture<Long>> checkpointWaiters = new ArrayList<>();
-  private final List<CompletableFuture<Long>> writingCheckpointWaiters = new ArrayList<>();
   private final CheckpointPace pace;
-  private long checkpointIndex;
-  // Whether the last checkpoint is in the middle of an entry.
-  private boolean checkpointUnfinished;
+  private Checkpoint checkpoint = new Checkpoint(0, false, null, List.of());
 
   /** The term of the last applied entry; 0 before the first one, when no proposal is pending. */
   private long term;
 
   /** A compaction whose rows may be removed once the next checkpoint is written. */
   private Checkpointer.@Nullable Compact scheduled;
-
-  /** A compaction whose rows may be removed once the present checkpoint is written. */
-  private Checkpointer.@Nullable Compact inCheckpoint;
 
   private ApplyActor(
       ActorContext<Command> context,
@@ -222,6 +235,10 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
   }
 
   private Behavior<Command> onCommitted(Committed committed) {
+    long first = committed.entries().get(0).index();
+    long last = machine.appliedIndex() + waiting.size();
+    Check.that(installing == null, "entry %d was committed while a snapshot is installed", first);
+    Check.that(first == last + 1, "committed entry %d follows %d", first, last);
     waiting.addAll(committed.entries());
     return signalled ? this : applyWaiting();
   }
@@ -290,6 +307,11 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
       if (result == null) {
         return;
       }
+      Check.that(
+          result.index() == entry.index(),
+          "applied %d for entry %d",
+          result.index(),
+          entry.index());
       waiting.remove();
       term = entry.term();
       results.add(result);
@@ -381,6 +403,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
   }
 
   private Behavior<Command> onStoreReplaced() {
+    Check.that(!machine.hasImmutableMemtable(), "the store was replaced during a checkpoint");
     installing = null;
     RelayPool.runLongTask(() -> machine = restore.get());
     StoreMeta meta = machine.meta();
@@ -388,23 +411,20 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     dependencies.listener().restored(meta.revision(), meta.compacted());
     dependencies.reader().replaced(machine.memtables());
     pace.began(clock.nanoTime());
-    checkpointIndex = meta.appliedIndex();
-    checkpointUnfinished = false;
     scheduled = null;
-    inCheckpoint = null;
     // The snapshot on disk contains everything that these checkpoints were to write.
-    writingCheckpointWaiters.addAll(checkpointWaiters);
-    checkpointWaiters.clear();
-    completeCheckpoints();
+    checkpoint = new Checkpoint(meta.appliedIndex(), false, null, takeCheckpointWaiters());
+    checkpoint.completeWaiters();
     publishSummary();
     signalIfMore();
     dependencies.raft().installed(meta.appliedIndex());
     return this;
   }
 
-  private void completeCheckpoints() {
-    writingCheckpointWaiters.forEach(done -> done.complete(checkpointIndex));
-    writingCheckpointWaiters.clear();
+  private List<CompletableFuture<Long>> takeCheckpointWaiters() {
+    List<CompletableFuture<Long>> taken = List.copyOf(checkpointWaiters);
+    checkpointWaiters.clear();
+    return taken;
   }
 
   private Behavior<Command> checkpointIfDue() {
@@ -414,9 +434,9 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     Memtable active = machine.activeMemtable();
     boolean full = active.heapBytes() >= limits.memtableBytes();
     boolean old = pace.isDue(clock.nanoTime(), active.rows(), active.heapBytes());
-    boolean awaited = !checkpointWaiters.isEmpty() || checkpointUnfinished || startStateChanged;
+    boolean awaited = !checkpointWaiters.isEmpty() || checkpoint.unfinished() || startStateChanged;
     boolean wanted = (awaited && !machine.isPaused()) || scheduled != null;
-    if (full || wanted || (old && machine.appliedIndex() > checkpointIndex)) {
+    if (full || wanted || (old && machine.appliedIndex() > checkpoint.index())) {
       switchMemtable();
     }
     return this;
@@ -426,32 +446,34 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     StoreMeta meta = machine.meta();
     Memtable immutable = machine.switchMemtable();
     pace.began(clock.nanoTime());
-    checkpointIndex = machine.appliedIndex();
-    inCheckpoint = scheduled;
+    boolean unfinished = machine.isPaused();
+    checkpoint =
+        new Checkpoint(
+            meta.appliedIndex(),
+            unfinished,
+            scheduled,
+            unfinished ? List.of() : takeCheckpointWaiters());
     scheduled = null;
     startStateChanged = false;
-    checkpointUnfinished = machine.isPaused();
-    if (!checkpointUnfinished) {
-      writingCheckpointWaiters.addAll(checkpointWaiters);
-      checkpointWaiters.clear();
-    }
     // The epoch has changed: from now on readers must join the disk with these memtables.
     dependencies.reader().publish(machine.memtables());
     dependencies.checkpointer().tell(new Checkpointer.Write(immutable, meta));
   }
 
   private Behavior<Command> onCheckpointWritten(CheckpointWritten written) {
+    long durable = Objects.requireNonNull(dependencies.disk().meta()).appliedIndex();
+    Check.that(
+        durable == checkpoint.index(), "checkpoint %d has written %d", checkpoint.index(), durable);
     pace.written(clock.nanoTime());
     machine.dropImmutableMemtable(written.diskBytes());
     dependencies.reader().publish(machine.memtables());
-    completeCheckpoints();
+    checkpoint.completeWaiters();
     if (installing != null) {
       replace(installing);
       return this;
     }
-    if (inCheckpoint != null) {
-      dependencies.checkpointer().tell(inCheckpoint);
-      inCheckpoint = null;
+    if (checkpoint.compaction() != null) {
+      dependencies.checkpointer().tell(checkpoint.compaction());
     }
     publishSummary();
     return applyWaiting();
@@ -464,11 +486,11 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
   }
 
   private Behavior<Command> onForceCheckpoint(ForceCheckpoint force) {
-    if (machine.appliedIndex() == checkpointIndex
-        && !checkpointUnfinished
+    if (machine.appliedIndex() == checkpoint.index()
+        && !checkpoint.unfinished()
         && !machine.hasImmutableMemtable()
-        && checkpointIndex != 0) {
-      force.done().complete(checkpointIndex);
+        && checkpoint.index() != 0) {
+      force.done().complete(checkpoint.index());
       return this;
     }
     checkpointWaiters.add(force.done());

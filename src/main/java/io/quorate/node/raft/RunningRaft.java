@@ -1,5 +1,6 @@
 package io.quorate.node.raft;
 
+import io.quorate.base.Check;
 import io.quorate.base.Membership;
 import io.quorate.core.raft.HardState;
 import io.quorate.core.raft.LeaderPriority;
@@ -191,6 +192,7 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
   }
 
   private Behavior<RaftCommand> onApplied(RaftCommand.Applied message) {
+    Check.that(message.index() >= applied, "applied %d after %d", message.index(), applied);
     for (ApplyActor.ConfChanged changed : message.changes()) {
       Membership next = raft.applyConfChange(changed.index(), changed.change());
       actor.logWriter.noteMembership(changed.index(), next);
@@ -327,7 +329,6 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
 
   /** Handles everything that the core has ready. */
   private Behavior<RaftCommand> processReady() {
-
     submitter.requestReadIndex(raft, applied);
     Ready ready = nextReady();
     while (!ready.isEmpty()) {
@@ -354,6 +355,7 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
     }
     Ready.Persist persist = ready.persist();
     if (persist != null) {
+      Check.that(afterPersist.isEmpty(), "write %d overtakes the last one", persist.ticket());
       SnapshotMeta snapshot = persist.snapshot();
       if (snapshot != null) {
         snapshots.install(persist, snapshot);

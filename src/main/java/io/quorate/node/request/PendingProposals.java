@@ -1,5 +1,6 @@
 package io.quorate.node.request;
 
+import io.quorate.base.Check;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.core.mvcc.PairMeter;
@@ -113,9 +114,8 @@ public final class PendingProposals {
     bytes.addAndGet(proposal.sizeBytes());
     claim.add(OVERHEAD_BYTES + proposal.sizeBytes());
     long deadline = nowNanos + timeoutNanos;
-    pending.put(
-        proposal.id(),
-        new Pending(proposal, completion, meter, claim, deadline, new ProposalTerm()));
+    Pending added = new Pending(proposal, completion, meter, claim, deadline, new ProposalTerm());
+    Check.that(pending.put(proposal.id(), added) == null, "proposal %d is pending", proposal.id());
     return true;
   }
 
@@ -265,8 +265,9 @@ public final class PendingProposals {
     if (taken == null) {
       return null;
     }
-    size.decrementAndGet();
-    bytes.addAndGet(-taken.bytes());
+    int left = size.decrementAndGet();
+    long leftBytes = bytes.addAndGet(-taken.bytes());
+    Check.that(left >= 0 && leftBytes >= 0, "%d proposals of %d bytes are left", left, leftBytes);
     taken.claim().close();
     if (!inbox.isEmpty()) {
       inbox.wake();

@@ -1,6 +1,7 @@
 package io.quorate.node.request;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.Check;
 import io.quorate.core.raft.ConfChange;
 import io.quorate.core.raft.LogEntry;
 import java.util.ArrayList;
@@ -125,7 +126,8 @@ public final class RaftInbox {
       taken.add(proposal);
       takenBytes += proposal.sizeBytes();
     }
-    bytes.addAndGet(-takenBytes);
+    long left = bytes.addAndGet(-takenBytes);
+    Check.that(left >= 0, "%d bytes of proposals are queued", left);
     return taken;
   }
 }

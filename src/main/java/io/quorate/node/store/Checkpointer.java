@@ -1,5 +1,6 @@
 package io.quorate.node.store;
 
+import io.quorate.base.Check;
 import io.quorate.base.EtcdError;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KeyValueHash;
@@ -17,6 +18,7 @@ import io.quorate.storage.lmdb.StoreImport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
@@ -209,13 +211,31 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
   }
 
   private Behavior<Command> onWrite(Write write) {
-    long diskBytes = space.whenRoom(() -> store.writeCheckpoint(write.memtable(), write.meta()));
+    StoreMeta last = Objects.requireNonNull(store.meta());
+    StoreMeta next = write.meta();
+    Check.that(
+        next.appliedIndex() == last.appliedIndex()
+            ? next.equals(last)
+            : next.appliedIndex() > last.appliedIndex()
+                && next.revision() >= last.revision()
+                && next.compacted() >= last.compacted(),
+        "checkpoint %s follows %s",
+        next,
+        last);
+    Check.that(pendingInstall == null, "checkpoint %s of a store that is to be replaced", next);
+    long diskBytes = space.whenRoom(() -> store.writeCheckpoint(write.memtable(), next));
     dependencies.onMemtableWritten().accept(diskBytes);
-    dependencies.onWritten().accept(write.meta().appliedIndex());
+    dependencies.onWritten().accept(next.appliedIndex());
     return this;
   }
 
   private Behavior<Command> onCompact(Compact request) {
+    long durable = Objects.requireNonNull(store.meta()).compacted();
+    Check.that(
+        request.at() == durable,
+        "compaction at %d after a checkpoint of %d",
+        request.at(),
+        durable);
     Running running = compaction;
     if (running == null && store.diskBytes() <= HASH_BYTES_MAX) {
       try (DiskView view = store.openView()) {

@@ -20,10 +20,13 @@ public final class CompactionHold {
   /** How long a hold lasts at most, and how long a compaction waits at most. */
   public static final Duration HOLD_MAX = Duration.ofSeconds(60);
 
+  /** The value of {@link #removed} while no store is open: any row may be missing. */
+  private static final long CLOSED = Long.MAX_VALUE;
+
   private final LongSupplier nanoTime;
   private final long holdNanosMax;
   private final List<Hold> holds = new ArrayList<>();
-  private long removed = Long.MAX_VALUE;
+  private long removed = CLOSED;
   private boolean waiting;
   private long waitingSinceNanos;
 
@@ -80,7 +83,7 @@ public final class CompactionHold {
   /** The store is replaced, so rows that a read needs may be missing. */
   synchronized void breakAll() {
     holds.forEach(hold -> hold.broken = true);
-    removed = Long.MAX_VALUE;
+    removed = CLOSED;
   }
 
   /** The store was opened or replaced, and may lack the rows that are obsolete at {@code at}. */
@@ -112,6 +115,8 @@ public final class CompactionHold {
    * before each step.
    */
   synchronized boolean mayRemove(long at) {
+    // Otherwise compactedFor would promise rows that are gone.
+    Check.that(removed == CLOSED || at >= removed, "compaction at %d follows %d", at, removed);
     long now = nanoTime.getAsLong();
     boolean overdue = waiting && now - waitingSinceNanos >= holdNanosMax;
     boolean held = false;

@@ -1,5 +1,6 @@
 package io.quorate.node.store;
 
+import io.quorate.base.Check;
 import io.quorate.base.EtcdError;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KvStore;
@@ -73,6 +74,14 @@ public final class StoreReader {
 
   /** Makes {@code next} visible to reads. For the thread that applies entries. */
   public void publish(MemtableView next) {
+    MemtableView last = recent;
+    Check.that(
+        next.revision() >= last.revision()
+            && next.compacted() >= last.compacted()
+            && next.epoch() >= last.epoch(),
+        "reads would go back from revision %d to an earlier state of %d",
+        last.revision(),
+        next.revision());
     recent = next;
     current = true;
   }

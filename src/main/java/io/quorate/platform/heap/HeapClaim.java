@@ -68,6 +68,7 @@ public final class HeapClaim implements AutoCloseable {
   /** Counts {@code more} bytes that cannot be refused, since they follow from admitted ones. */
   public synchronized void add(long more) {
     if (!closed && more != 0) {
+      Check.that(bytes + more >= 0, "releases %d of %d bytes", -more, bytes);
       bytes += more;
       holder.add(use, more);
     }
@@ -75,7 +76,6 @@ public final class HeapClaim implements AutoCloseable {
 
   /** Releases a part. */
   public synchronized void release(long released) {
-    Check.that(closed || released <= bytes, "releases %d of %d bytes", released, bytes);
     add(-released);
   }
 

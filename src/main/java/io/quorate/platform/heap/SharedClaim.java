@@ -1,5 +1,6 @@
 package io.quorate.platform.heap;
 
+import io.quorate.base.Check;
 import io.quorate.base.Heap;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,7 @@ public final class SharedClaim {
 
   /** Removes a user. */
   public synchronized void release() {
+    Check.that(users > 0, "a shared claim without users is released");
     if (--users == 0 && claim != null) {
       claim.close();
     }
