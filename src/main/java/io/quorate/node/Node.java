@@ -241,7 +241,7 @@ public final class Node implements MemberFacts {
 
   /** Whether the voters with disk space are no majority, as of a moment ago. */
   public boolean majorityLacksSpace() {
-    return parts.room.refusesWrites();
+    return parts.alarmCluster.refusesWrites();
   }
 
   /** Whether {@code bytes} more fit into the space quota. */

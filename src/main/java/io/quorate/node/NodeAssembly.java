@@ -107,7 +107,7 @@ final class NodeAssembly {
   final Readiness readiness;
   final StoreMaintenance maintenance;
   final UsageScanner usage;
-  final NodeRoom room;
+  final NoSpaceAlarmCluster alarmCluster;
   final LeasePort leasePort;
 
   private final Host host;
@@ -157,7 +157,7 @@ final class NodeAssembly {
     maintenance = new StoreMaintenance(disk, diskSpace, reader, hashes, metrics, threads, actors);
     usage = new UsageScanner(reader, threads.readerPool(), clock::nanoTime);
     noSpaceReport = new NoSpaceReport(usage);
-    room = new NodeRoom(state, disk, cluster, requests, host::random);
+    alarmCluster = new NoSpaceAlarmCluster(state, disk, cluster, requests, host::random);
     handler =
         new NodeRequestHandler(
             settings, state, threads, requests, cluster, corruption, diskSpace, actors.leases());
@@ -258,7 +258,7 @@ final class NodeAssembly {
         actors.noSpaceAlarm(),
         NoSpaceAlarmActor.create(
             new NoSpaceAlarmActor.Dependencies(
-                state.memberId(), settings.space().quotaBytes(), diskSpace, room)));
+                state.memberId(), settings.space().quotaBytes(), diskSpace, alarmCluster)));
     NodeActors.start(actors.checkpointer(), checkpointer());
     NodeActors.start(actors.apply(), applyActor(leases.minTtlSeconds()));
     NodeActors.start(actors.raft(), raftActor(meta));
@@ -272,7 +272,7 @@ final class NodeAssembly {
   SnapshotStore snapshotStore() {
     return new SnapshotStore(
         disk,
-        () -> disk.importBytes() + room.unwrittenBytes(),
+        () -> disk.importBytes() + alarmCluster.unwrittenBytes(),
         holds,
         maintenance::checkpointBehindCompaction,
         new SnapshotRoom(diskSpace, clock::nanoTime),

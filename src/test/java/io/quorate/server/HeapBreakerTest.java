@@ -59,15 +59,15 @@ class HeapBreakerTest {
 
   @Test
   void closesTheLargestSenderUntilThereIsRoom() throws Exception {
-    ManagedChannel modest = server.channel();
-    assertThat(echo(modest, 10_000).status().isOk()).isTrue();
+    ManagedChannel light = server.channel();
+    assertThat(echo(light, 10_000).status().isOk()).isTrue();
     TestCall leak = TestCall.unary(server.channel(), "t.T/Leak", new byte[100_000]);
     await().until(() -> live.get() == 900);
 
     collection.complete(null);
     breaker.collected(900);
     assertThat(leak.status().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-    assertThat(echo(modest, 1_000_000).status().isOk()).isTrue();
+    assertThat(echo(light, 1_000_000).status().isOk()).isTrue();
     assertThat(trips()).isEqualTo("quorate_heap_breaker_trips_total 1");
   }
 

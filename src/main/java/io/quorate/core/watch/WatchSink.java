@@ -25,7 +25,7 @@ public interface WatchSink {
    */
   void send(Delivery delivery);
 
-  /** Draws the heap for one more watch; false if there is no room, and it is to be refused. */
+  /** Reserves the heap for one more watch; false if there is no room, and it is to be refused. */
   boolean reserve(long bytes);
 
   /** A watch is gone. The sink releases the others itself when its stream is closed. */

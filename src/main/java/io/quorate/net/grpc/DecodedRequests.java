@@ -16,7 +16,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An interceptor that draws the objects of a request from the heap account before anybody decodes
+ * An interceptor that charges the objects of a request to the heap account before anybody decodes
  * it. A field of two bytes can become objects of a hundred times that size.
  */
 public final class DecodedRequests implements MethodTable.Interceptor {

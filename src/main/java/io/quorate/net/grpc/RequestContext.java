@@ -86,7 +86,7 @@ public final class RequestContext {
     return of(path, metadata, peer, HeapHolder.unlimited());
   }
 
-  /** The same with a client that draws from an account. */
+  /** The same with a client that is charged to an account. */
   public static RequestContext of(
       String path, Map<String, String> metadata, Peer peer, HeapHolder holder) {
     Map<String, String> byName = new TreeMap<>();

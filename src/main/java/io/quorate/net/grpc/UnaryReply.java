@@ -13,7 +13,7 @@ public interface UnaryReply {
 
   /**
    * Sends one message in parts, the prefix first, and then a status. This counts as the response;
-   * report later errors with {@link ResponseStream#close}. The parts are not drawn from the heap
+   * report later errors with {@link ResponseStream#close}. The parts are not charged to the heap
    * account, since none may be refused: the handler claims what they hold, until {@code onDrained}.
    *
    * @param onDrained runs once, on any thread, when less than 32 KiB of the response remain in

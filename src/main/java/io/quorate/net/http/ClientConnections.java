@@ -45,7 +45,7 @@ public final class ClientConnections {
   private long loggedRefusals;
   private int quietSweeps;
 
-  /** Connections that draw from {@code account}. */
+  /** Connections that are charged to {@code account}. */
   public ClientConnections(HeapAccount account) {
     this.account = account;
   }
@@ -96,13 +96,9 @@ public final class ClientConnections {
     if (account.pollShortage()) {
       closeStalled();
     }
-    if (connections.stream().anyMatch(this::isInTheWay)) {
+    if (connections.stream().anyMatch(each -> account.isEvictable(each.holder()))) {
       closeLargestWatchers();
     }
-  }
-
-  private boolean isInTheWay(ConnectionMemory connection) {
-    return account.lastingExcessBytes() > 0 || account.isCrowdedBy(connection.holder());
   }
 
   private void closeStalled() {
@@ -117,8 +113,8 @@ public final class ClientConnections {
   private void closeLargestWatchers() {
     List<Ranked> closed =
         close(
-            ranked(each -> each.holder().lastingBytes()),
-            Math.max(1, account.lastingExcessBytes()));
+            ranked(each -> each.holder().longLivedBytes()),
+            Math.max(1, account.longLivedExcessBytes()));
     if (!closed.isEmpty()) {
       describe(LOG.atWarn(), closed)
           .log("closed the connections with the most watches to make room for others");
@@ -138,7 +134,7 @@ public final class ClientConnections {
       return;
     }
     List<Ranked> largest =
-        ranked(each -> each.holder().lastingBytes() + each.holder().transientBytes());
+        ranked(each -> each.holder().longLivedBytes() + each.holder().transientBytes());
     LOG.atWarn()
         .addKeyValue("count", refusals - loggedRefusals)
         .addKeyValue("largest-client", largest.isEmpty() ? "" : largest.get(0).connection.remote())

@@ -74,7 +74,7 @@ final class ConnectionMemory {
     return remote;
   }
 
-  /** Draws what the idle connection takes; false if there is no room. */
+  /** Reserves what the idle connection takes; false if there is no room. */
   boolean admit(int bytes) {
     return state.tryReserve(bytes);
   }

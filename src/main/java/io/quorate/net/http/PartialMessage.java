@@ -14,7 +14,7 @@ import java.util.List;
  * array that grows would hold twice as much, and leave as much garbage.
  *
  * <p>The rest of a large message is read only when the account has room for all of it. If messages
- * drew part by part, many halves could fill the account and none would complete. For the
+ * were reserved part by part, many halves could fill the account and none would complete. For the
  * connection's thread.
  */
 public final class PartialMessage {

@@ -72,7 +72,7 @@ public final class StreamMemory {
     return bytes;
   }
 
-  /** Draws the state of the exchange; if there is no room, its request must be refused. */
+  /** Reserves the state of the exchange; if there is no room, its request must be refused. */
   boolean open(long headBytes) {
     return state.tryReserve(STATE_BYTES + headBytes);
   }
@@ -92,10 +92,10 @@ public final class StreamMemory {
    * @throws io.quorate.base.EtcdException "too many requests" if there is no room for that
    */
   public void keepOpen() {
-    HeapClaim lasting = holder.claim(HeapUse.CONNECTIONS);
-    lasting.reserve(state.bytes());
+    HeapClaim longLived = holder.claim(HeapUse.CONNECTIONS);
+    longLived.reserve(state.bytes());
     state.close();
-    state = lasting;
+    state = longLived;
   }
 
   /**

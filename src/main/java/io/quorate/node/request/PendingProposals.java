@@ -37,7 +37,7 @@ public final class PendingProposals {
   static final int PENDING_MAX = 20_000;
 
   /** A holder with no more than this gets a quarter more, so that one client cannot take all. */
-  private static final int MODEST_BYTES_MAX = 1 << 20;
+  private static final int LIGHT_BYTES_MAX = 1 << 20;
 
   /** The heap memory of a pending proposal besides its entry, rounded up. */
   private static final int OVERHEAD_BYTES = 512;
@@ -105,8 +105,8 @@ public final class PendingProposals {
       HeapHolder holder,
       long nowNanos) {
     HeapClaim claim = holder.claim(HeapUse.PROPOSALS);
-    boolean isModest = holder.bytes(HeapUse.PROPOSALS) <= MODEST_BYTES_MAX;
-    if (size.incrementAndGet() > (isModest ? PENDING_MAX + PENDING_MAX / 4 : PENDING_MAX)) {
+    boolean isLight = holder.bytes(HeapUse.PROPOSALS) <= LIGHT_BYTES_MAX;
+    if (size.incrementAndGet() > (isLight ? PENDING_MAX + PENDING_MAX / 4 : PENDING_MAX)) {
       size.decrementAndGet();
       claim.countRefusal();
       return false;

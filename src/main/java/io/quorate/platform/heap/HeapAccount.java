@@ -16,25 +16,64 @@ import java.util.function.ToLongFunction;
  * client alone gets nearly everything, and the more there are, the sooner the largest ones are
  * stopped. A reserve is open only to those that hold little.
  *
- * <p>Each kind of use leaves room for the one that releases its memory. What lasts leaves room for
- * calls, and incoming requests leave room for responses. Replication is only counted: it has a
- * share of its own, within fixed bounds. Thread-safe.
+ * <p>Each kind of use leaves room for the one that releases its memory: long-lived uses for calls,
+ * and incoming requests for responses. Replication is only counted: it has a share of its own,
+ * within fixed bounds. Thread-safe.
+ *
+ * <p>With the share S, the reserve R = min(S/8, 16 MiB), and the {@linkplain #roomForCalls room for
+ * calls} C, of which incoming requests get I = min(C/3, 64 MiB), the ratios must satisfy
+ *
+ * <pre>{@code
+ * R/64 < R/8        a light holder, admitted from the reserve, is too small to be evicted
+ * R < 2R <= C       connections and watches leave calls more than the reserve
+ * 2R + R/4 < 3R     replicated state leaves room for connections, without evictions
+ * 3R < 8R <= S      and most of the share is open to it
+ * R + 3I/2 <= C     requests fit into the room for calls, and those of heavy holders into half
+ * }</pre>
+ *
+ * <p>For example, S = 128 MiB gives R = 16, and leases take 32. One client may have W for watches
+ * while W &le; 8 (128 - 32 - W - 2R - R), which is 42.7. That leaves C = 53.3. A second client may
+ * have a response of X &le; 8 (53.3 - X - R), which is 33.2. Further heavy clients share the 4.1
+ * above the reserve. A light one then still gets Y &le; (R - Y) / 64, which is 252 KiB.
  */
 public final class HeapAccount implements MetricsSource {
   /** A holder may have this multiple of what is free besides the reserve. */
   private static final int FREE_MULTIPLE = 8;
 
-  /** A holder is modest if it has at most the free memory, with the reserve, divided by this. */
-  private static final int MODEST_DIVISOR = 64;
+  /** A holder is light if it has at most the free memory, with the reserve, divided by this. */
+  private static final int LIGHT_DIVISOR = 64;
 
   private static final int RESERVE_DIVISOR = 8;
   private static final long RESERVE_BYTES_MAX = 16L << 20;
 
-  /** A draw of this size may use half of the reserve, so that any client can still renew leases. */
+  /** A reservation of this size may use part of the reserve, so that any client renews leases. */
   private static final int SMALL_BYTES_MAX = 8 << 10;
+
+  private static final int SMALL_RESERVE_DIVISOR = 2;
+
+  /** The reserves that connections and watches leave for calls. */
+  private static final int CALLS_RESERVES = 2;
+
+  /** The reserves that replicated state leaves for connections, watches and calls. */
+  private static final int UNREPLICATED_RESERVES = 3;
+
+  /** Incoming requests get the room for calls divided by this. */
+  private static final int INCOMING_DIVISOR = 3;
 
   /** More requests than this only wait longer for the log, whatever the size of the heap. */
   private static final long INCOMING_BYTES_MAX = 64L << 20;
+
+  /** Complete messages may exceed the limit of partial ones, so that none is received in vain. */
+  private static final int COMPLETE_PERCENT = 150;
+
+  /** Stalled clients may keep the limit of incoming requests divided by this. */
+  private static final int STALLED_DIVISOR = 2;
+
+  /** Evictions begin when long-lived uses have less left than the reserve divided by this. */
+  private static final int LOW_WATERMARK_DIVISOR = 4;
+
+  /** They are due only if a holder has more than the reserve divided by this. */
+  private static final int EVICTABLE_DIVISOR = 8;
 
   private record Tracked(HeapClaim claim, LongSupplier bytes) {}
 
@@ -107,9 +146,9 @@ public final class HeapAccount implements MetricsSource {
     boolean isSmall =
         use == HeapUse.BUFFERS || (use.kind == Kind.TRANSIENT && added <= SMALL_BYTES_MAX);
     boolean admits =
-        held <= free / MODEST_DIVISOR
+        held <= free / LIGHT_DIVISOR
             || held <= FREE_MULTIPLE * (free - reserveBytes)
-            || (isSmall && free > reserveBytes / 2);
+            || (isSmall && free > reserveBytes / SMALL_RESERVE_DIVISOR);
     if (!admits) {
       wasShort.set(true);
     }
@@ -124,27 +163,26 @@ public final class HeapAccount implements MetricsSource {
     return Math.min(
         free,
         switch (use) {
-          case CONNECTIONS, WATCHES -> room - 2 * reserveBytes;
-          case BUFFERS -> reserveBytes / 2 + incoming - used.of(use);
+          case CONNECTIONS, WATCHES -> room - CALLS_RESERVES * reserveBytes;
+          case BUFFERS -> reserveBytes / SMALL_RESERVE_DIVISOR + incoming - used.of(use);
           case PARTIAL_REQUESTS -> reserveBytes + incoming - incomingBytes();
-          // Large messages stop sooner, so that one that was received is not refused.
-          case REQUESTS -> reserveBytes + incoming * 3 / 2 - incomingBytes();
+          case REQUESTS -> reserveBytes + incoming * COMPLETE_PERCENT / 100 - incomingBytes();
           default -> free;
         });
   }
 
   /**
-   * What the lasting uses leave. Replicated ones count only up to a bound, so that a member with
+   * What the long-lived uses leave. Replicated ones count only up to a bound, so that a member with
    * more leases than it would grant still serves the client that revokes them.
    */
   private long roomForCalls() {
     return clientBytes
-        - used.of(Kind.LASTING)
-        - Math.min(used.of(Kind.REPLICATED), clientBytes - 3 * reserveBytes);
+        - used.of(Kind.LONG_LIVED)
+        - Math.min(used.of(Kind.REPLICATED), clientBytes - UNREPLICATED_RESERVES * reserveBytes);
   }
 
   private static long incomingBytesMax(long roomForCalls) {
-    return Math.min(INCOMING_BYTES_MAX, roomForCalls / 3);
+    return Math.min(INCOMING_BYTES_MAX, roomForCalls / INCOMING_DIVISOR);
   }
 
   private long incomingBytes() {
@@ -171,17 +209,23 @@ public final class HeapAccount implements MetricsSource {
 
   /** What clients that neither send nor read may keep together during a shortage. */
   public long stalledBytesMax() {
-    return incomingBytesMax(roomForCalls()) / 2;
+    return incomingBytesMax(roomForCalls()) / STALLED_DIVISOR;
   }
 
-  /** By how much the lasting uses exceed their part, since replicated ones have grown. */
-  public long lastingExcessBytes() {
-    return 2 * reserveBytes - roomForCalls();
+  /** By how much the long-lived uses exceed their part, since replicated ones have grown. */
+  public long longLivedExcessBytes() {
+    return CALLS_RESERVES * reserveBytes - roomForCalls();
   }
 
-  /** Whether modest clients will soon find no room for a stream, while {@code holder} has much. */
-  public boolean isCrowdedBy(HeapHolder holder) {
-    return -lastingExcessBytes() < reserveBytes / 4 && holder.lastingBytes() > reserveBytes / 8;
+  /**
+   * Whether long-lived uses exceed their part, or nearly fill it while {@code holder} has much of
+   * it. Light clients then soon find no room for a stream.
+   */
+  public boolean isEvictable(HeapHolder holder) {
+    long left = -longLivedExcessBytes();
+    return left < 0
+        || (left < reserveBytes / LOW_WATERMARK_DIVISOR
+            && holder.longLivedBytes() > reserveBytes / EVICTABLE_DIVISOR);
   }
 
   // ---- metrics

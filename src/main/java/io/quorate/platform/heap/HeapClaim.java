@@ -5,7 +5,7 @@ import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 
 /**
- * The heap that one owner has drawn for one use. Closing it releases everything, and it holds
+ * The heap that one owner has reserved for one use. Closing it releases everything, and it holds
  * nothing afterwards, so that an owner that is cancelled leaks nothing. Thread-safe.
  */
 public final class HeapClaim implements AutoCloseable {
@@ -23,7 +23,7 @@ public final class HeapClaim implements AutoCloseable {
     this.onClose = onClose;
   }
 
-  /** Draws {@code more} bytes, if the account admits that and the claim is open. */
+  /** Reserves {@code more} bytes, if the account admits that and the claim is open. */
   public synchronized boolean tryAdd(long more) {
     if (closed) {
       return false;
@@ -38,7 +38,7 @@ public final class HeapClaim implements AutoCloseable {
   }
 
   /**
-   * Draws {@code more} bytes.
+   * Reserves {@code more} bytes.
    *
    * @throws EtcdException "too many requests" if there is no room; "canceled" if it is closed
    */

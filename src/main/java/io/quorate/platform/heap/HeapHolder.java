@@ -33,8 +33,8 @@ public final class HeapHolder {
   }
 
   /** What its connection, streams and watches hold. */
-  public long lastingBytes() {
-    return held.of(HeapUse.Kind.LASTING);
+  public long longLivedBytes() {
+    return held.of(HeapUse.Kind.LONG_LIVED);
   }
 
   /** What its calls hold. */

@@ -5,8 +5,8 @@ import java.util.Locale;
 /** What a part of the heap is used for. */
 public enum HeapUse {
   /** Open connections, streams, and calls that wait for a lock. */
-  CONNECTIONS(Kind.LASTING),
-  WATCHES(Kind.LASTING),
+  CONNECTIONS(Kind.LONG_LIVED),
+  WATCHES(Kind.LONG_LIVED),
   LEASES(Kind.REPLICATED),
   /** Users, roles and permissions. */
   USERS(Kind.REPLICATED),
@@ -34,7 +34,7 @@ public enum HeapUse {
   /** Who decides when the memory is released. */
   enum Kind {
     /** A client keeps it for as long as it likes. */
-    LASTING,
+    LONG_LIVED,
     /** It is kept on every member, so none can refuse it. */
     REPLICATED,
     /** It is released when a call proceeds. */

@@ -5,7 +5,7 @@ import io.quorate.base.Heap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The heap of an array that many responses send, such as a large event. It is drawn once, by its
+ * The heap of an array that many responses send, such as a large event. It is reserved once, by its
  * first user, and released after its last one. Thread-safe.
  */
 public final class SharedClaim {

@@ -1,4 +1,4 @@
-/** The account of a member's heap, from which everything is drawn whose size clients decide. */
+/** The account of a member's heap, to which everything is charged whose size clients decide. */
 @NullMarked
 package io.quorate.platform.heap;
 

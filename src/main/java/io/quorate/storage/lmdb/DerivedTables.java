@@ -66,8 +66,8 @@ public final class DerivedTables {
   }
 
   /**
-   * Whether a compaction of commits f7fd05d and beff47e1 may have dropped a key, because one
-   * transaction had deleted and then put it. Reads the compacted revisions once, in order.
+   * Whether a compaction of release 0.1.0 or 0.1.1 may have dropped a key, because one transaction
+   * had deleted and then put it. Reads the compacted revisions once, in order.
    *
    * @throws CorruptStoreException if a revision is damaged
    */

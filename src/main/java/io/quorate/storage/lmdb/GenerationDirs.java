@@ -25,10 +25,10 @@ final class GenerationDirs {
 
   private static final String IMPORT = "import-";
 
-  /** Commit f7fd05d removes it at its start, since it could not resume the import. */
+  /** Release 0.1.0 removes it at its start, since it cannot resume the import. */
   private static final String PARTIAL = IMPORT + "partial";
 
-  /** An incomplete import of commit f7fd05d. */
+  /** An incomplete import of release 0.1.0. */
   private static final String OLD_PARTIAL = "partial";
 
   /** The name that LMDB gives its file. */

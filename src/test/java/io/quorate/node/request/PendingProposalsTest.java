@@ -86,10 +86,10 @@ class PendingProposalsTest {
     assertThat(proposals.add(proposal(0, BYTES), late, PairMeter.UNLIMITED, holder, 0)).isFalse();
     assertThat(proposals.add(proposal(0, BYTES), late, PairMeter.UNLIMITED, holder, 0)).isFalse();
     assertThat(late.isOpen()).isTrue();
-    HeapHolder modest = HeapHolder.unlimited();
+    HeapHolder light = HeapHolder.unlimited();
     assertThat(
             proposals.add(
-                proposal(-2, BYTES), new RecordedCompletion<>(), PairMeter.UNLIMITED, modest, 0))
+                proposal(-2, BYTES), new RecordedCompletion<>(), PairMeter.UNLIMITED, light, 0))
         .isTrue();
     proposals.done(-2, new CommandResponse.Done(1));
     proposals.done(5, new CommandResponse.Done(1));

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HeapAccountTest {
   private static final int KIB = 1 << 10;
@@ -61,7 +63,7 @@ class HeapAccountTest {
   }
 
   @Test
-  void theReserveServesModestClientsAndSmallDraws() {
+  void theReserveServesLightClientsAndSmallReservations() {
     HeapHolder largest = account.newHolder();
     fill(largest, HeapUse.RESPONSES, MIB);
     fillByMany(HeapUse.RESPONSES, MIB);
@@ -81,16 +83,54 @@ class HeapAccountTest {
     assertThat(admitsNewcomer(HeapUse.WATCHES, 400)).isTrue();
     assertThat(admitsNewcomer(HeapUse.PARTIAL_REQUESTS, 3 * MIB)).isTrue();
     assertThat(admitsNewcomer(HeapUse.RESPONSES, 16 * MIB)).isTrue();
-    assertThat(account.lastingExcessBytes()).isNegative();
+    assertThat(account.longLivedExcessBytes()).isNegative();
+  }
+
+  @Test
+  void followsTheExampleOfItsJavadoc() {
+    account.newHolder().claim(HeapUse.LEASES).add(32 * MIB);
+    assertThat(fill(account.newHolder(), HeapUse.WATCHES, KIB).bytes() / KIB).isEqualTo(43_690);
+    assertThat(fill(account.newHolder(), HeapUse.RESPONSES, 16 * KIB).bytes() / KIB)
+        .isEqualTo(33_968);
+    account.newHolder().claim(HeapUse.RESPONSES).add(SHARE - RESERVE - total());
+    assertThat(admitsNewcomer(HeapUse.RESPONSES, 252 * KIB)).isTrue();
+    assertThat(admitsNewcomer(HeapUse.RESPONSES, 253 * KIB)).isFalse();
+  }
+
+  /** The inequalities of the Javadoc, where they are tightest: replicated state takes all. */
+  @ParameterizedTest
+  @ValueSource(longs = {8 * MIB, 100 * MIB, SHARE, 1350 * MIB})
+  void eachUseLeavesRoomForTheNext(long share) {
+    long reserve = Math.min(share / 8, RESERVE);
+    HeapAccount full = new HeapAccount(share, 0);
+    full.newHolder().claim(HeapUse.LEASES).add(share);
+    HeapHolder first = full.newHolder();
+    assertThat(fill(first, HeapUse.WATCHES, KIB).bytes()).isPositive();
+
+    fillByLightHolders(full, HeapUse.WATCHES);
+    assertThat(full.bytes(HeapUse.WATCHES)).isBetween(reserve * 3 / 4, reserve);
+    assertThat(full.isEvictable(first)).isFalse();
+    try (HeapClaim heavy = fill(full.newHolder(), HeapUse.REQUESTS, 16 * KIB)) {
+      assertThat(heavy.bytes()).isBetween(reserve / 2, reserve);
+    }
+    fillByLightHolders(full, HeapUse.PARTIAL_REQUESTS);
+    assertThat(full.newHolder().claim(HeapUse.REQUESTS).tryAdd(KIB)).isTrue();
+    assertThat(full.newHolder().claim(HeapUse.RESPONSES).tryAdd(KIB)).isTrue();
+  }
+
+  private static void fillByLightHolders(HeapAccount account, HeapUse use) {
+    while (account.newHolder().claim(use).tryAdd(KIB)) {
+      assertThat(account.isExhausted()).isFalse();
+    }
   }
 
   @Test
   void leasesDisplaceWatchesButNeverAllClients() {
     List<HeapClaim> watches = fillByMany(HeapUse.WATCHES, 400);
     account.newHolder().claim(HeapUse.LEASES).add(2 * SHARE);
-    assertThat(account.lastingExcessBytes()).isPositive();
+    assertThat(account.longLivedExcessBytes()).isPositive();
     watches.forEach(HeapClaim::close);
-    assertThat(account.lastingExcessBytes()).isNegative();
+    assertThat(account.longLivedExcessBytes()).isNegative();
     assertThat(admitsNewcomer(HeapUse.CONNECTIONS, 20 * KIB)).isTrue();
   }
 
@@ -114,10 +154,11 @@ class HeapAccountTest {
   }
 
   @Test
-  void noSequenceOfDrawsExceedsTheShare() {
+  void noSequenceOfReservationsExceedsTheShare() {
     List<HeapUse> uses =
         Arrays.stream(HeapUse.values())
-            .filter(use -> use.kind == HeapUse.Kind.LASTING || use.kind == HeapUse.Kind.TRANSIENT)
+            .filter(
+                use -> use.kind == HeapUse.Kind.LONG_LIVED || use.kind == HeapUse.Kind.TRANSIENT)
             .toList();
     SeededRandom random = new SeededRandom(1);
     List<HeapHolder> holders = Stream.generate(account::newHolder).limit(5000).toList();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Under any load that a seed draws, no member exits, a modest client is served, and the account of
+ * Under any load that a seed draws, no member exits, a light client is served, and the account of
  * the heap is close to the live heap: after a full collection, the heap has grown by no more than
  * the account and a margin, and the account is at most four times that growth, plus the margin. Up
  * to five consecutive seeds share their members, so a failure may need the earlier ones, too.

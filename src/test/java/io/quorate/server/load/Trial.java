@@ -19,7 +19,7 @@ final class Trial implements AutoCloseable {
   private static final boolean CHECKS_ACCOUNT =
       Boolean.parseBoolean(System.getProperty("load.account", "true"));
 
-  /** The loads stop after so many rounds of the modest clients, even if they have more to send. */
+  /** The loads stop after so many rounds of the light clients, even if they have more to send. */
   private static final int ROUNDS_MAX = 40;
 
   /** The loads are complete or blocked when they have made no progress for so many rounds. */
@@ -33,7 +33,7 @@ final class Trial implements AutoCloseable {
   final Cluster cluster;
   private final Operator operator;
   private final List<AccountCheck> accounts = new ArrayList<>();
-  private final List<ModestClient> clients = new ArrayList<>();
+  private final List<LightClient> clients = new ArrayList<>();
 
   Trial(Plan.Setup setup, Path folder) throws IOException {
     this.setup = setup;
@@ -41,7 +41,7 @@ final class Trial implements AutoCloseable {
     operator = new Operator(cluster.members.get(0));
   }
 
-  /** Starts the members, and measures them once they have served each kind of modest call. */
+  /** Starts the members, and measures them once they have served each kind of light call. */
   void start() throws Exception {
     cluster.start();
     if (setup.authentication()) {
@@ -76,7 +76,7 @@ final class Trial implements AutoCloseable {
       round();
       summary.add((generator.progress() >> 20) + " MiB of traffic").add(clients.toString());
     }
-    for (ModestClient client : clients) {
+    for (LightClient client : clients) {
       client.assertNoPutIsLost();
     }
     clearUp();
@@ -103,13 +103,13 @@ final class Trial implements AutoCloseable {
 
   private void connectClients() throws IOException {
     for (Member member : cluster.members) {
-      clients.add(new ModestClient(member, operator.token(Login.ROOT)));
+      clients.add(new LightClient(member, operator.token(Login.ROOT)));
     }
     round();
   }
 
   private void round() throws IOException {
-    for (ModestClient client : clients) {
+    for (LightClient client : clients) {
       client.round();
     }
   }
@@ -133,7 +133,7 @@ final class Trial implements AutoCloseable {
 
   /** Removes all that clients have left, until the accounts are back where they began. */
   private void clearUp() {
-    clients.forEach(ModestClient::close);
+    clients.forEach(LightClient::close);
     clients.clear();
     await()
         .pollInSameThread()
@@ -148,7 +148,7 @@ final class Trial implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    clients.forEach(ModestClient::close);
+    clients.forEach(LightClient::close);
     operator.close();
     cluster.close();
   }

@@ -28,7 +28,7 @@ record MemberChecks(Up member, Findings findings) {
   private static final String SYNCS = "etcd_disk_wal_fsync_duration_seconds";
 
   /** The budgets that stay full until clients release something. */
-  private static final List<String> LASTING = List.of("watches", "leases", "users");
+  private static final List<String> LONG_LIVED = List.of("watches", "leases", "users");
 
   private static final String REPAIR =
       "Save a snapshot first. Then stop, verify and repair one member at a time, and run"
@@ -202,7 +202,7 @@ record MemberChecks(Up member, Findings findings) {
     checkCounter(Fault.CALLS_REFUSED, "quorate_admission_refused_total", overload, remedy);
     String memory = "refused # calls for lack of memory";
     checkCounter(Fault.CALLS_REFUSED, "quorate_budget_refused_total", memory, remedy);
-    for (String budget : LASTING) {
+    for (String budget : LONG_LIVED) {
       double limit = budget("quorate_budget_limit_bytes", budget);
       if (budget("quorate_budget_used_bytes", budget) > BUDGET_SHARE_MAX * limit) {
         findings.problem(

@@ -259,9 +259,9 @@ class GrpcServiceTest {
             context,
             out);
     call.onMessage(new byte[0]);
-    assertThat(context.holder().lastingBytes()).isPositive();
+    assertThat(context.holder().longLivedBytes()).isPositive();
     call.onCancel();
-    await().until(() -> context.holder().lastingBytes() == 0);
+    await().until(() -> context.holder().longLivedBytes() == 0);
     assertThat(out.status()).isNull();
   }
 

@@ -13,9 +13,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
 
-/** The cluster of a member for its {@link NoSpaceAlarmActor}. Any thread. */
-final class NodeRoom implements NoSpaceAlarmActor.Cluster {
-  private static final Logger LOG = FieldLogger.of(NodeRoom.class);
+/** The cluster as the {@link NoSpaceAlarmActor} of a member sees it. Any thread. */
+final class NoSpaceAlarmCluster implements NoSpaceAlarmActor.Cluster {
+  private static final Logger LOG = FieldLogger.of(NoSpaceAlarmCluster.class);
 
   private final MemberState state;
   private final LmdbStore disk;
@@ -24,7 +24,7 @@ final class NodeRoom implements NoSpaceAlarmActor.Cluster {
   private final LongUnaryOperator random;
   private volatile boolean refusesWrites;
 
-  NodeRoom(
+  NoSpaceAlarmCluster(
       MemberState state,
       LmdbStore disk,
       NodeCluster cluster,

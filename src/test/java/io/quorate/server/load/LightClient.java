@@ -17,7 +17,7 @@ import java.util.List;
  * A client that makes one small call at a time, and must be served under any load. It has its
  * connection, its lease and its streams before the load begins.
  */
-final class ModestClient implements AutoCloseable {
+final class LightClient implements AutoCloseable {
   private final Member member;
   private final Caller caller;
   private final String prefix;
@@ -26,10 +26,10 @@ final class ModestClient implements AutoCloseable {
   private TestCall renewals;
   private int puts;
 
-  ModestClient(Member member, String token) throws IOException {
+  LightClient(Member member, String token) throws IOException {
     this.member = member;
     caller = new Caller(member, token);
-    prefix = "modest/" + member.process.name();
+    prefix = "light/" + member.process.name();
     LeaseGrantResponse grant = LeaseGrantResponse.parseFrom(caller.call("LeaseGrant", "TTL: 3600"));
     lease = grant.getID();
     watch = watchFrom(grant.getHeader().getRevision() + 1);
