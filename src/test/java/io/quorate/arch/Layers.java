@@ -249,6 +249,7 @@ final class Layers {
           Map.entry(
               "server.training",
               Set.of(
+                  "proto",
                   "platform.freeports",
                   "net.tls",
                   "node",

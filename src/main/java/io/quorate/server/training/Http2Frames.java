@@ -26,7 +26,7 @@ final class Http2Frames {
     int stream = 1;
     for (TrainingCall call : calls) {
       frame(out, 1, 4, stream, headers(call.path()));
-      frame(out, 0, 1, stream, message(call.message()));
+      frame(out, 0, 1, stream, message(call.message().toString(StandardCharsets.ISO_8859_1)));
       stream += 2;
     }
     return out.toByteArray();

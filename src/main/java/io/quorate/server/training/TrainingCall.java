@@ -1,38 +1,63 @@
 package io.quorate.server.training;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import io.quorate.proto.etcd.DeleteRangeRequest;
+import io.quorate.proto.etcd.LeaseGrantRequest;
+import io.quorate.proto.etcd.LeaseKeepAliveRequest;
+import io.quorate.proto.etcd.PutRequest;
+import io.quorate.proto.etcd.RangeRequest;
+import io.quorate.proto.etcd.TxnRequest;
+import io.quorate.proto.etcd.WatchCreateRequest;
+import io.quorate.proto.etcd.WatchRequest;
 import java.util.List;
 
 /**
  * A gRPC call of a training run.
  *
  * @param path the method
- * @param message the request in protobuf; each character is one byte
+ * @param message the encoded request
  */
-record TrainingCall(String path, String message) {
+record TrainingCall(String path, ByteString message) {
   /** The frequent calls write and read so many keys, with values of so many bytes. */
   private static final int KEYS = 10_000;
 
-  private static final String VALUE = "v".repeat(256);
+  private static final ByteString VALUE = ByteString.copyFromUtf8("v".repeat(256));
 
   /** A transaction writes so many keys, and a list has at most so many. */
   private static final int LIST = 10;
 
+  private static final ByteString LIST_END = ByteString.copyFromUtf8("0");
+  private static final ByteString KEY = ByteString.copyFromUtf8("k");
+  private static final long LEASE = 7;
+  private static final long TTL_SECONDS = 60;
+
+  private static final TrainingCall KEEP_ALIVE =
+      of("Lease/LeaseKeepAlive", LeaseKeepAliveRequest.newBuilder().setID(LEASE));
+
   /** Calls of each kind. */
   static final List<TrainingCall> ALL =
       List.of(
-          new TrainingCall("/etcdserverpb.KV/Put", "\12\1k\22\1v"),
-          new TrainingCall("/etcdserverpb.KV/Range", "\12\1k"),
-          new TrainingCall("/etcdserverpb.KV/Txn", "\22\10\22\6\12\1k\22\1w"),
-          new TrainingCall("/etcdserverpb.Lease/LeaseKeepAlive", "\10\7"),
-          new TrainingCall("/etcdserverpb.Watch/Watch", "\12\3\12\1k"),
-          new TrainingCall("/etcdserverpb.Lease/LeaseGrant", "\10\74"),
-          new TrainingCall("/etcdserverpb.Maintenance/Status", ""),
-          new TrainingCall("/grpc.health.v1.Health/Check", ""),
-          new TrainingCall("/etcdserverpb.KV/DeleteRange", "\12\1k"));
+          of("KV/Put", put(KEY)),
+          of("KV/Range", range(KEY)),
+          of("KV/Txn", puts(0, 1)),
+          KEEP_ALIVE,
+          of(
+              "Watch/Watch",
+              WatchRequest.newBuilder()
+                  .setCreateRequest(WatchCreateRequest.newBuilder().setKey(KEY))),
+          of("Lease/LeaseGrant", LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS)),
+          new TrainingCall("/etcdserverpb.Maintenance/Status", ByteString.EMPTY),
+          new TrainingCall("/grpc.health.v1.Health/Check", ByteString.EMPTY),
+          of("KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(KEY)));
 
   /** Grants the lease that the frequent calls keep alive. */
   static final TrainingCall GRANT =
-      new TrainingCall("/etcdserverpb.Lease/LeaseGrant", "\10\74\20\7");
+      of("Lease/LeaseGrant", LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).setID(LEASE));
+
+  private static TrainingCall of(String method, MessageLite.Builder request) {
+    return new TrainingCall("/etcdserverpb." + method, request.build().toByteString());
+  }
 
   /** Whether the server ends the call. A watch ends only with its connection. */
   boolean ends() {
@@ -41,39 +66,34 @@ record TrainingCall(String path, String message) {
 
   /** What clients ask for most, with the keys of {@code round}. */
   static List<TrainingCall> frequent(int round) {
-    String key = key(round);
-    StringBuilder puts = new StringBuilder();
-    for (int i = 0; i < LIST; i++) {
-      puts.append(field(2, field(2, put(key(round + i)))));
-    }
     return List.of(
-        new TrainingCall("/etcdserverpb.KV/Put", put(key)),
-        new TrainingCall("/etcdserverpb.KV/Range", field(1, key)),
-        new TrainingCall("/etcdserverpb.KV/Put", put(key(round + 1))),
-        new TrainingCall("/etcdserverpb.KV/Range", field(1, key(round + 1))),
-        new TrainingCall(
-            "/etcdserverpb.KV/Range", field(1, key) + field(2, "0") + "\30" + (char) LIST),
-        new TrainingCall("/etcdserverpb.KV/Txn", puts.toString()),
-        new TrainingCall("/etcdserverpb.Lease/LeaseKeepAlive", "\10\7"));
+        of("KV/Put", put(key(round))),
+        of("KV/Range", range(key(round))),
+        of("KV/Put", put(key(round + 1))),
+        of("KV/Range", range(key(round + 1))),
+        of("KV/Range", range(key(round)).setRangeEnd(LIST_END).setLimit(LIST)),
+        of("KV/Txn", puts(round, LIST)),
+        KEEP_ALIVE);
   }
 
   /** Keys in an order that is not theirs. */
-  private static String key(int number) {
-    return "/registry/pods/default/pod-" + (KEYS + number * 7919L % KEYS);
+  private static ByteString key(int number) {
+    return ByteString.copyFromUtf8("/registry/pods/default/pod-" + (KEYS + number * 7919L % KEYS));
   }
 
-  private static String put(String key) {
-    return field(1, key) + field(2, VALUE);
+  private static PutRequest.Builder put(ByteString key) {
+    return PutRequest.newBuilder().setKey(key).setValue(VALUE);
   }
 
-  /** A field of protobuf: its number and type, its length, and its bytes. */
-  private static String field(int number, String bytes) {
-    return (char) ((number << 3) | 2) + varint(bytes.length()) + bytes;
+  private static RangeRequest.Builder range(ByteString key) {
+    return RangeRequest.newBuilder().setKey(key);
   }
 
-  private static String varint(int value) {
-    return value < 128
-        ? String.valueOf((char) value)
-        : (char) ((value & 127) | 128) + varint(value >> 7);
+  private static TxnRequest.Builder puts(int first, int count) {
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    for (int i = 0; i < count; i++) {
+      txn.addSuccessBuilder().setRequestPut(put(key(first + i)));
+    }
+    return txn;
   }
 }

@@ -6,75 +6,110 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.net.SocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
-/** Sends the bytes of requests to one member of a training run, and ignores the responses. */
+/** Sends requests to one member of a training run, and notes which of them fail. One thread. */
 final class TrainingClient {
   /** The exchange ends if the server is silent for so long. */
-  private static final int READ_TIMEOUT_MILLIS = 2_000;
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
 
   /** Types and flags of frames (RFC 9113, section 6). */
-  private static final int HEADERS = 1;
+  private static final int DATA = 0;
 
+  private static final int HEADERS = 1;
   private static final int RST_STREAM = 3;
   private static final int END_STREAM = 1;
 
   private final SocketAddress address;
   private final SocketFactory sockets;
+  private final Duration readTimeout;
+  private final Set<String> failed = new TreeSet<>();
 
-  private TrainingClient(SocketAddress address, SocketFactory sockets) {
+  TrainingClient(SocketAddress address, SocketFactory sockets, Duration readTimeout) {
     this.address = address;
     this.sockets = sockets;
+    this.readTimeout = readTimeout;
   }
 
   /** A client without TLS. */
   static TrainingClient plain(SocketAddress address) {
-    return new TrainingClient(address, SocketFactory.getDefault());
+    return new TrainingClient(address, SocketFactory.getDefault(), READ_TIMEOUT);
   }
 
   /** A client that uses TLS. */
   static TrainingClient secure(SocketAddress address, SSLContext tls) {
-    return new TrainingClient(address, tls.getSocketFactory());
+    return new TrainingClient(address, tls.getSocketFactory(), READ_TIMEOUT);
   }
 
-  /** Sends a request of HTTP/1.1, and reads until the server closes the connection. */
-  void http1(byte[] request) {
-    exchange(request, in -> in.skip(Long.MAX_VALUE) > 0);
+  /** The paths of the requests that have failed or timed out so far. */
+  Set<String> failed() {
+    return failed;
   }
 
-  /** Sends frames of HTTP/2 that open {@code streams} streams, and reads until all have ended. */
-  void http2(byte[] frames, int streams) {
-    int[] open = {streams};
+  /** Gets {@code path} with HTTP/1.1, and reads until the server closes the connection. */
+  void get(String path) {
+    String request = "GET " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
+    StringBuilder response = new StringBuilder();
     exchange(
-        frames,
-        in -> {
-          open[0] -= endsStream(in) ? 1 : 0;
-          return open[0] > 0;
-        });
+        request.getBytes(StandardCharsets.ISO_8859_1),
+        in -> response.append(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1)));
+    if (!response.toString().startsWith("HTTP/1.1 200 ")) {
+      failed.add(path);
+    }
   }
 
-  /** Reads one frame (RFC 9113, section 4.1), and returns whether it ends its stream. */
-  private static boolean endsStream(DataInputStream in) throws IOException {
-    int length = in.readUnsignedShort() << Byte.SIZE | in.readUnsignedByte();
-    int type = in.readUnsignedByte();
-    int flags = in.readUnsignedByte();
-    in.skipNBytes(Integer.BYTES + length);
-    return type == RST_STREAM || (type == HEADERS && (flags & END_STREAM) != 0);
+  /**
+   * Sends {@code calls} on one connection, and waits for their responses. A call with an error
+   * status has no message. That tells it from a success without decoding the trailers, which would
+   * distort the profiles of the server's HPACK decoder.
+   */
+  void send(List<TrainingCall> calls) {
+    BitSet answered = new BitSet();
+    exchange(Http2Frames.of(calls), in -> readResponses(in, calls, answered));
+    for (int i = answered.nextClearBit(0); i < calls.size(); i = answered.nextClearBit(i + 1)) {
+      failed.add(calls.get(i).path());
+    }
   }
 
-  /** Reads a part of the responses, and returns whether more follows. */
+  /** Reads frames (RFC 9113, section 4.1) until no call is open. */
+  private static void readResponses(DataInputStream in, List<TrainingCall> calls, BitSet answered)
+      throws IOException {
+    BitSet open = new BitSet();
+    open.set(0, calls.size());
+    while (!open.isEmpty()) {
+      int length = in.readUnsignedShort() << Byte.SIZE | in.readUnsignedByte();
+      int type = in.readUnsignedByte();
+      int flags = in.readUnsignedByte();
+      int call = in.readInt() / 2;
+      in.skipNBytes(length);
+      if (type == DATA) {
+        answered.set(call);
+      }
+      boolean ends = type == RST_STREAM || (type == HEADERS && (flags & END_STREAM) != 0);
+      if (ends || (type == DATA && !calls.get(call).ends())) {
+        open.clear(call);
+      }
+    }
+  }
+
   @FunctionalInterface
   private interface Reader {
-    boolean read(DataInputStream in) throws IOException;
+    void read(DataInputStream in) throws IOException;
   }
 
   private void exchange(byte[] request, Reader reader) {
     try (Socket socket = sockets.createSocket()) {
       socket.connect(address);
-      socket.setSoTimeout(READ_TIMEOUT_MILLIS);
+      socket.setSoTimeout((int) readTimeout.toMillis());
       if (socket instanceof SSLSocket secure) {
         SSLParameters parameters = secure.getSSLParameters();
         parameters.setApplicationProtocols(new String[] {"h2", "http/1.1"});
@@ -83,12 +118,9 @@ final class TrainingClient {
       OutputStream out = socket.getOutputStream();
       out.write(request);
       out.flush();
-      DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-      while (reader.read(in)) {
-        // The responses do not matter.
-      }
+      reader.read(new DataInputStream(new BufferedInputStream(socket.getInputStream())));
     } catch (IOException e) {
-      // A refused request also loads classes.
+      // The caller notes what is unanswered. It has loaded classes all the same.
     }
   }
 }

@@ -1,10 +1,10 @@
 package io.quorate.server.training;
 
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.bootstrap.RunningMember;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
 
 /**
  * The training run for the class archive of the JVM (CDS or AOT cache). A cluster of three members
@@ -23,6 +24,11 @@ public final class TrainingRun {
    * minute on a busy machine, and an archive of half a run slows every later start.
    */
   static final long SECONDS_MAX = 120;
+
+  /** What is requested with HTTP/1.1. */
+  static final List<String> PAGES = List.of("/version", "/health", "/readyz", "/metrics");
+
+  private static final Logger LOG = FieldLogger.of(TrainingRun.class);
 
   private static final int ROUNDS = 20;
 
@@ -82,31 +88,21 @@ public final class TrainingRun {
       throw new UncheckedIOException(e);
     }
     for (TrainingClient client : clients) {
-      client.http1(get("/version"));
-      client.http1(get("/health"));
-      client.http1(get("/readyz"));
-      client.http1(get("/metrics"));
-      send(
-          client,
+      PAGES.forEach(client::get);
+      client.send(
           Collections.nCopies(ROUNDS, TrainingCall.ALL).stream().flatMap(List::stream).toList());
     }
-    send(clients.get(0), List.of(TrainingCall.GRANT));
+    clients.get(0).send(List.of(TrainingCall.GRANT));
     for (int i = 0; i < HOT_EXCHANGES; i++) {
       List<TrainingCall> calls = new ArrayList<>();
       for (int round = 0; round < HOT_ROUNDS; round++) {
         calls.addAll(TrainingCall.frequent(i * HOT_ROUNDS + round));
       }
       boolean toLeader = i % FOLLOWER_EVERY != 0;
-      send(clients.get(toLeader ? 0 : 1 + i / FOLLOWER_EVERY % (clients.size() - 1)), calls);
+      clients.get(toLeader ? 0 : 1 + i / FOLLOWER_EVERY % (clients.size() - 1)).send(calls);
     }
-  }
-
-  private static void send(TrainingClient client, List<TrainingCall> calls) {
-    client.http2(Http2Frames.of(calls), (int) calls.stream().filter(TrainingCall::ends).count());
-  }
-
-  private static byte[] get(String path) {
-    return ("GET " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
-        .getBytes(StandardCharsets.ISO_8859_1);
+    // A busy machine may fail some, and the archive is still better than none.
+    List<String> failed = clients.stream().flatMap(each -> each.failed().stream()).toList();
+    LOG.atInfo().addKeyValue("failed", failed.toString()).log("sent the training requests");
   }
 }
