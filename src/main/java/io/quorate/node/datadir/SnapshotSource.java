@@ -1,14 +1,12 @@
 package io.quorate.node.datadir;
 
 import io.quorate.base.Bytes;
-import io.quorate.node.integrity.StoreCopyCheck;
 import io.quorate.node.integrity.StoreVerifier;
 import io.quorate.node.store.InitialStore;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import io.quorate.storage.lmdb.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 
 /**
  * A snapshot file of Quorate.
@@ -44,19 +42,19 @@ public record SnapshotSource(Path path, boolean skipHashCheck, boolean skipRowCh
     }
   }
 
-  /** Checks a store that no hash vouches for, first in a process that its pages may crash. */
+  /** Checks a store that no hash vouches for, in a process that its pages may crash. */
   private void checkCopy(SnapshotFile file, Path store) throws IOException {
-    Optional<String> fault =
-        StoreVerifier.verify(store, InitialStore.MAP_BYTES)
-            .filter(damage -> damage.kind() == StoreVerifier.Kind.CRASH)
-            .map(StoreVerifier.Damage::what);
+    StoreVerifier.Damage damage =
+        StoreVerifier.verifyCopy(store, InitialStore.MAP_BYTES).orElse(null);
     try {
-      if (fault.isEmpty()) {
-        file.verifyRows();
-        fault = file.read(StoreCopyCheck::contradiction);
+      if (damage == null || damage.kind() != StoreVerifier.Kind.CRASH) {
+        // Refuses a file without the metadata of a store.
+        file.read((meta, view) -> meta);
       }
-      if (fault.isPresent()) {
-        throw new BadSnapshotException("snapshot " + path + " is damaged: " + fault.get());
+      if (damage != null) {
+        throw damage.kind() == StoreVerifier.Kind.ROWS
+            ? BadSnapshotException.ofRows(damage.what())
+            : new BadSnapshotException("snapshot " + path + " is damaged: " + damage.what());
       }
     } catch (BadSnapshotException e) {
       throw file.hasDigest()

@@ -12,11 +12,11 @@ import java.util.Optional;
  * Finds out whether a copy of a store's file mixes several commits. A running member reuses pages
  * while the file is copied, and their rows have valid checksums. Blocks.
  */
-public final class StoreCopyCheck {
+final class StoreCopyCheck {
   private StoreCopyCheck() {}
 
   /** The first contradiction among the rows; empty if there is none. */
-  public static Optional<String> contradiction(StoreMeta meta, DiskView view) {
+  static Optional<String> contradiction(StoreMeta meta, DiskView view) {
     Revision last = Revision.START;
     try (DiskView.RevisionCursor cursor = view.revisions(0)) {
       while (cursor.next()) {

@@ -35,6 +35,9 @@ public final class StoreVerifier {
   /** The exit status for damage in a derived table. */
   private static final int DERIVED = 4;
 
+  /** The exit status for a copy that mixes several commits. */
+  private static final int MIXED = 5;
+
   /** The exit statuses after SIGHUP, SIGINT, SIGKILL and SIGTERM, which no page causes. */
   private static final Set<Integer> KILLED = Set.of(129, 130, 137, 143);
 
@@ -61,6 +64,8 @@ public final class StoreVerifier {
     DERIVED,
     /** Some rows cannot be read. */
     ROWS,
+    /** The rows of a copy are intact, but belong to several commits. */
+    MIXED,
     /** The store crashes the process that reads it. */
     CRASH
   }
@@ -74,8 +79,18 @@ public final class StoreVerifier {
    * @throws IOException if the store cannot be verified
    */
   public static Optional<Damage> verify(Path storeDir, long mapBytes) throws IOException {
+    return verify(storeDir, mapBytes, false);
+  }
+
+  /** Like {@link #verify(Path, long)}, but with {@link StoreCopyCheck} instead of the scrub. */
+  public static Optional<Damage> verifyCopy(Path storeDir, long mapBytes) throws IOException {
+    return verify(storeDir, mapBytes, true);
+  }
+
+  private static Optional<Damage> verify(Path storeDir, long mapBytes, boolean isCopy)
+      throws IOException {
     Process process =
-        new ProcessBuilder(commandLine(storeDir, mapBytes))
+        new ProcessBuilder(commandLine(storeDir, mapBytes, isCopy))
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     try {
@@ -106,6 +121,7 @@ public final class StoreVerifier {
       case 0 -> Optional.empty();
       case CORRUPT -> Optional.of(new Damage(Kind.ROWS, text));
       case DERIVED -> Optional.of(new Damage(Kind.DERIVED, text));
+      case MIXED -> Optional.of(new Damage(Kind.MIXED, text));
       default ->
           Optional.of(
               new Damage(
@@ -115,7 +131,7 @@ public final class StoreVerifier {
     };
   }
 
-  private static List<String> commandLine(Path storeDir, long mapBytes) {
+  private static List<String> commandLine(Path storeDir, long mapBytes, boolean isCopy) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of(HEAP, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
@@ -125,30 +141,33 @@ public final class StoreVerifier {
     command.add("--add-opens=java.base/sun.nio.ch=ALL-UNNAMED");
     command.addAll(NativeLibraries.jvmOptions());
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.addAll(
-        List.of(StoreVerifier.class.getName(), storeDir.toString(), Long.toString(mapBytes)));
+    command.add(StoreVerifier.class.getName());
+    command.addAll(List.of(storeDir.toString(), Long.toString(mapBytes), Boolean.toString(isCopy)));
     return command;
   }
 
   /**
-   * The main method of the process; the arguments are the directory of the store and the address
-   * space to reserve.
+   * The main method of the process; the arguments are the directory of the store, the address space
+   * to reserve, and whether the store is a copy.
    */
   public static void main(String[] args) {
-    System.exit(run(Path.of(args[0]), Long.parseLong(args[1]), System.out));
+    System.exit(
+        run(Path.of(args[0]), Long.parseLong(args[1]), Boolean.parseBoolean(args[2]), System.out));
   }
 
-  private static int run(Path storeDir, long mapBytes, PrintStream out) {
+  private static int run(Path storeDir, long mapBytes, boolean isCopy, PrintStream out) {
     out.println(BEGUN);
     out.flush();
     try {
       ScrubStep.Finding finding =
-          ChecksumVerifier.verify(storeDir, mapBytes, StoreVerifier::scrub).orElse(null);
+          ChecksumVerifier.verify(
+                  storeDir, mapBytes, isCopy ? StoreVerifier::contradiction : StoreVerifier::scrub)
+              .orElse(null);
       if (finding == null) {
         return 0;
       }
       out.println(finding.what());
-      return finding.derived() ? DERIVED : CORRUPT;
+      return isCopy ? MIXED : finding.derived() ? DERIVED : CORRUPT;
     } catch (IOException | UncheckedIOException | OutOfMemoryError | LinkageError e) {
       out.println(e.getCause() == null ? e.toString() : e + ": " + e.getCause());
       return UNKNOWN;
@@ -171,6 +190,12 @@ public final class StoreVerifier {
         || failure instanceof NegativeArraySizeException
         || (failure instanceof IllegalArgumentException
             && !FormatVersions.isRefusal(String.valueOf(failure.getMessage())));
+  }
+
+  private static Optional<ScrubStep.Finding> contradiction(DiskView view) {
+    return Optional.ofNullable(MetaRows.stateOf(view))
+        .flatMap(state -> StoreCopyCheck.contradiction(state.meta(), view))
+        .map(what -> new ScrubStep.Finding(what, false));
   }
 
   /** The first finding of a whole pass of the scrub. */

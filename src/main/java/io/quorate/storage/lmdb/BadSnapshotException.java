@@ -10,4 +10,10 @@ public final class BadSnapshotException extends IOException {
   public BadSnapshotException(String message) {
     super(message);
   }
+
+  /** A row cannot be read, in the words of etcdutl. */
+  public static BadSnapshotException ofRows(String damage) {
+    return new BadSnapshotException(
+        "snapshot file integrity check failed. 1 errors found: " + damage);
+  }
 }

@@ -74,8 +74,7 @@ final class SnapshotStatusReader implements AutoCloseable {
     try (LmdbView view = generation.view()) {
       return reader.apply(state(view), view);
     } catch (CorruptStoreException | LmdbException e) {
-      throw new BadSnapshotException(
-          "snapshot file integrity check failed. 1 errors found: " + e.getMessage());
+      throw BadSnapshotException.ofRows(String.valueOf(e.getMessage()));
     }
   }
 
