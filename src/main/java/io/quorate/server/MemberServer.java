@@ -143,6 +143,7 @@ public final class MemberServer implements RunningMember {
       CallContext callContext)
       throws StartException {
     try {
+      request.dataDir().checkRestore();
       NodeSettings settings = NodeFlags.settings(request, bootstrapped, tls);
       // Opening the store writes, too: it rolls back an unfinished entry, for example.
       DiskSpace space = settings.newDiskSpace(Clock.SYSTEM);

@@ -24,7 +24,6 @@ final class NodeFlags {
       MemberStarter.Request request, BootstrappedMember member, TlsContext tls)
       throws IOException, StartException {
     ServerConfig config = request.config();
-    request.dataDir().checkRestore();
     return new NodeSettings(
         new NodeSettings.Cluster(
             member.identity().clusterId(), member.members(), member.joins(), member.forcesNew()),

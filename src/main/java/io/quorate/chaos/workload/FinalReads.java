@@ -33,17 +33,17 @@ final class FinalReads {
   private static final Duration WITHIN = Duration.ofSeconds(60);
 
   /** The clients of workloads have a short time-out, which a busy member may miss. */
-  static final int ATTEMPTS_MAX = 5;
+  private static final int ATTEMPTS_MAX = 5;
 
   /** A read that may get no answer. */
-  private interface Read<T> {
+  interface Read<T> {
     T get() throws IOException, InterruptedException;
   }
 
   private FinalReads() {}
 
   /** Repeats a read that gets no answer. Any other failure is thrown at once. */
-  private static <T> T repeat(Read<T> read) throws IOException, InterruptedException {
+  static <T> T repeat(Read<T> read) throws IOException, InterruptedException {
     for (int attempt = 1; ; attempt++) {
       try {
         return read.get();

@@ -109,11 +109,13 @@ final class GrammarWorkload implements Workload {
   }
 
   private void sendFinal(String member, Call call) throws IOException, InterruptedException {
-    for (int attempt = 1; !send(member, call); attempt++) {
-      if (attempt == FinalReads.ATTEMPTS_MAX) {
-        throw new IOException("no answer to the final read of " + member);
-      }
-    }
+    FinalReads.repeat(
+        () -> {
+          if (!send(member, call)) {
+            throw new IOException("no answer to the final read of " + member);
+          }
+          return call;
+        });
   }
 
   /** Returns whether the member has answered. */

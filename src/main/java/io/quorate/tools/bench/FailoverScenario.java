@@ -25,8 +25,7 @@ final class FailoverScenario extends Scenario {
   private static final int MEMBERS_MIN = 3;
   private static final int KILLS_MAX = 1_000;
   private static final int WRITES_PER_SECOND = 1_000;
-  private static final int LEADER_POLLS_MAX = 600;
-  private static final Duration LEADER_POLL = Duration.ofMillis(50);
+  private static final Duration LEADER_WITHIN = Duration.ofSeconds(30);
 
   /** How long the client writes before and after a kill. */
   private static final Duration WRITING = Duration.ofSeconds(1);
@@ -74,15 +73,16 @@ final class FailoverScenario extends Scenario {
   private int leader(MeasuredCluster cluster, Collector collector) throws IOException {
     try (Connections connections = new Connections(cluster.clientSettings(), members())) {
       // An election may be under way.
-      for (int poll = 0; poll < LEADER_POLLS_MAX; poll++) {
-        int i = poll % members();
-        StatusResponse status = collector.status(connections.of(i).channel());
-        if (status.getLeader() == status.getHeader().getMemberId()) {
-          return i;
-        }
-        sleep(LEADER_POLL);
-      }
+      int[] asked = {-1};
+      poll(
+          LEADER_WITHIN,
+          "the cluster has no leader",
+          () -> {
+            asked[0] = (asked[0] + 1) % members();
+            StatusResponse status = collector.status(connections.of(asked[0]).channel());
+            return status.getLeader() == status.getHeader().getMemberId();
+          });
+      return asked[0];
     }
-    throw new IOException("the cluster has no leader");
   }
 }

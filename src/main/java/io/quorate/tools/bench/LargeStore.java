@@ -19,7 +19,6 @@ import io.quorate.proto.etcd.SnapshotRequest;
 import io.quorate.proto.etcd.SnapshotResponse;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -51,7 +50,6 @@ final class LargeStore implements AutoCloseable {
   private static final int GETS = 10_000;
   private static final int PAGE_KEYS = 500;
   private static final int CHUNKS_IN_FLIGHT_MAX = 64;
-  private static final Duration POLL = Duration.ofMillis(50);
 
   /** One key in this many is written twice, so that a compaction has something to remove. */
   private static final int REWRITTEN_IN = 10;
@@ -194,7 +192,7 @@ final class LargeStore implements AutoCloseable {
     cluster.awaitListening(spare, collector);
     try (GrpcChannel learner =
         GrpcChannel.open(cluster.clientSettings(spare, Scenario.STEP_WITHIN))) {
-      poll(() -> revision(learner) >= revision);
+      Scenario.poll(() -> revision(learner) >= revision);
     }
     cluster.kill(spare);
     collector.call(
@@ -222,21 +220,7 @@ final class LargeStore implements AutoCloseable {
     }
     RangeRequest any =
         RangeRequest.newBuilder().setKey(Loads.objectKey(0)).setSerializable(true).build();
-    poll(() -> collector.call(channel, RpcMethods.RANGE, any).getCount() == 0);
-  }
-
-  private interface Condition {
-    boolean holds() throws IOException;
-  }
-
-  private static void poll(Condition done) throws IOException {
-    long deadline = System.nanoTime() + Scenario.STEP_WITHIN.toNanos();
-    while (!done.holds()) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new IOException("did not finish within " + Scenario.STEP_WITHIN.toSeconds() + " s");
-      }
-      Scenario.sleep(POLL);
-    }
+    Scenario.poll(() -> collector.call(channel, RpcMethods.RANGE, any).getCount() == 0);
   }
 
   @Override

@@ -26,6 +26,13 @@ abstract class Scenario extends Benchmark {
   /** How long one step may take. */
   static final Duration STEP_WITHIN = Duration.ofHours(1);
 
+  private static final Duration POLL = Duration.ofMillis(50);
+
+  /** What a step waits for. */
+  interface Condition {
+    boolean holds() throws IOException;
+  }
+
   /** Work that takes time. */
   interface Step {
     void run() throws IOException;
@@ -68,6 +75,22 @@ abstract class Scenario extends Benchmark {
     }
     List<String> titles = servers.stream().map(Server::name).toList();
     return new Results(List.of(), titles, List.of(), totals, failures);
+  }
+
+  /** Waits until {@code done} holds, for as long as a step may take. */
+  static void poll(Condition done) throws IOException {
+    poll(STEP_WITHIN, "did not finish within " + STEP_WITHIN.toSeconds() + " s", done);
+  }
+
+  /** Waits until {@code done} holds, and throws {@code failure} after {@code within}. */
+  static void poll(Duration within, String failure, Condition done) throws IOException {
+    long deadline = System.nanoTime() + within.toNanos();
+    while (!done.holds()) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new IOException(failure);
+      }
+      sleep(POLL);
+    }
   }
 
   static void sleep(Duration time) throws IOException {

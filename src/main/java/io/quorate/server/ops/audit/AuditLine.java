@@ -10,6 +10,7 @@ import java.time.temporal.ChronoField;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The line of a call in the audit log, a JSON object. Writes for which it has no room continue in
@@ -45,7 +46,8 @@ final class AuditLine {
   private static volatile Second lastSecond = new Second(Long.MIN_VALUE, "");
 
   private final StringBuilder json = new StringBuilder(CHARS_USUAL);
-  private final List<Operation> operations = new ArrayList<>(2);
+  private final List<Operation> writes = new ArrayList<>(0);
+  private final List<Operation> reads = new ArrayList<>(0);
 
   /** A line whose time is {@code now}, in the form of the member's log. */
   AuditLine(Instant now) {
@@ -126,20 +128,21 @@ final class AuditLine {
   }
 
   AuditLine add(Operation operation) {
-    operations.add(operation);
+    (operation.isWrite() ? writes : reads).add(operation);
     return this;
   }
 
   /** Whether the line has operations, and each of them is within one of {@code prefixes}. */
   boolean isWithin(List<ByteString> prefixes) {
     return !prefixes.isEmpty()
-        && !operations.isEmpty()
-        && operations.stream().allMatch(each -> prefixes.stream().anyMatch(each::isWithin));
+        && !(writes.isEmpty() && reads.isEmpty())
+        && Stream.concat(writes.stream(), reads.stream())
+            .allMatch(each -> prefixes.stream().anyMatch(each::isWithin));
   }
 
   /** Ends the line, and counts the operations for which it has no room. */
   byte[] finish() {
-    return end(list("writes", operations(true), CHARS_MAX).size());
+    return end(list("writes", writes, CHARS_MAX).size());
   }
 
   /**
@@ -147,22 +150,26 @@ final class AuditLine {
    * written, since it can be five times as large as the request.
    */
   List<AuditFile.Line> finishWithAllWrites() {
-    String head = json.toString();
-    List<Operation> rest = list("writes", operations(true), CHARS_MAX);
+    int headChars = json.length();
+    List<Operation> rest = list("writes", writes, CHARS_MAX);
+    if (rest.isEmpty()) {
+      return List.of(AuditFile.Line.of(end(0)));
+    }
+    String head = json.substring(0, headChars);
     List<AuditFile.Line> lines = new ArrayList<>(List.of(AuditFile.Line.of(end(0))));
     for (int at = 0; at < rest.size(); ) {
-      List<Operation> writes = new ArrayList<>();
+      List<Operation> listed = new ArrayList<>();
       int heapBytes = 0;
       for (int chars = head.length();
-          at < rest.size() && (writes.isEmpty() || chars < CHARS_MAX);
+          at < rest.size() && (listed.isEmpty() || chars < CHARS_MAX);
           at++) {
         Operation next = rest.get(at);
-        writes.add(next);
+        listed.add(next);
         heapBytes += OPERATION_BYTES + next.key().size() + next.rangeEnd().size();
         chars += OPERATION_CHARS_MAX + charsMax(next.key()) + charsMax(next.rangeEnd());
       }
       int part = lines.size() + 1;
-      lines.add(new AuditFile.Line(heapBytes, () -> continuation(head, part, writes)));
+      lines.add(new AuditFile.Line(heapBytes, () -> continuation(head, part, listed)));
     }
     return lines;
   }
@@ -178,15 +185,11 @@ final class AuditLine {
   }
 
   private byte[] end(int omittedWrites) {
-    int omitted = omittedWrites + list("reads", operations(false), CHARS_MAX).size();
+    int omitted = omittedWrites + list("reads", reads, CHARS_MAX).size();
     if (omitted > 0) {
       number("omitted", omitted);
     }
     return json.append("}\n").toString().getBytes(StandardCharsets.UTF_8);
-  }
-
-  private List<Operation> operations(boolean writes) {
-    return operations.stream().filter(each -> each.isWrite() == writes).toList();
   }
 
   /** Returns the operations for which there was no room. */

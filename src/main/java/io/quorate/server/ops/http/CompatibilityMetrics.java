@@ -87,7 +87,7 @@ final class CompatibilityMetrics implements MetricsSource {
         .sample(MetricsText.labels("version", java), 1);
     int threads = ManagementFactory.getThreadMXBean().getThreadCount();
     long committed = Runtime.getRuntime().totalMemory();
-    long used = Math.max(0, committed - Runtime.getRuntime().freeMemory());
+    long used = JvmMetrics.usedBytes(committed);
     page.gauge("go_goroutines", "Threads of the JVM.", threads)
         .gauge("go_threads", "Threads of the JVM.", threads)
         .gauge("go_memstats_alloc_bytes", "Heap in use.", used)

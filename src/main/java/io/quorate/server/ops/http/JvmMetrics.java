@@ -19,11 +19,18 @@ import java.util.concurrent.TimeUnit;
 final class JvmMetrics implements MetricsSource {
   private static final String HEAP = MetricsText.labels("area", "heap");
 
+  /**
+   * The part of a heap of {@code committed} bytes that is in use; the heap may have grown since.
+   */
+  static long usedBytes(long committed) {
+    return Math.max(0, committed - Runtime.getRuntime().freeMemory());
+  }
+
   @Override
   public void writeTo(MetricsText page) {
     Runtime runtime = Runtime.getRuntime();
     long committed = runtime.totalMemory();
-    long used = Math.max(0, committed - runtime.freeMemory());
+    long used = usedBytes(committed);
     page.family("jvm_memory_used_bytes", MetricsText.Type.GAUGE, "Heap in use, with garbage.")
         .sample(HEAP, used)
         .family("jvm_memory_committed_bytes", MetricsText.Type.GAUGE, "The size of the heap.")
