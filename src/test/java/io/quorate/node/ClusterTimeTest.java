@@ -1,32 +1,28 @@
 package io.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.FormatVersions;
 import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.node.members.PeerCapabilities;
-import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** The times of revisions in a cluster whose clocks are wrong. */
-class ClusterTimeTest extends InProcessCluster {
+class ClusterTimeTest extends SimulatedCluster {
   private static final Duration HOUR = Duration.ofHours(1);
 
-  private static long now() {
-    return Instant.now().getEpochSecond();
+  private long now() {
+    return unixMillis() / 1_000;
   }
 
   /** Those of all revisions but the first. */
-  private static List<Long> times(Node node) {
+  private List<Long> times(Node node) {
     readIndex(node);
     return node.store()
-        .read(
+        .tryRead(
             view ->
                 LongStream.rangeClosed(2, view.revision())
                     .mapToObj(new RevisionTimes(view)::secondsOf)
@@ -37,16 +33,15 @@ class ClusterTimeTest extends InProcessCluster {
   private void awaitAgreement() {
     for (Node node : nodes.values()) {
       PeerCapabilities peers = node.cluster().capabilities();
-      await()
-          .until(
-              () ->
-                  peers.areKnownToRead(FormatVersions.DATA_DIR_WITH_TIMES)
-                      && Math.abs(peers.unixSeconds() - now()) <= 1);
+      await(
+          () ->
+              peers.areKnownToRead(FormatVersions.DATA_DIR_WITH_TIMES)
+                  && Math.abs(peers.unixSeconds() - now()) <= 1);
     }
   }
 
   @Test
-  void leadersWhoseClocksAreAnHourOffAreOutvoted() throws IOException {
+  void leadersWhoseClocksAreAnHourOffAreOutvoted() {
     skews.put(2L, HOUR);
     skews.put(3L, HOUR.negated());
     bootstrap(3);
@@ -54,8 +49,7 @@ class ClusterTimeTest extends InProcessCluster {
     for (long leader = 1; leader <= 3; leader++) {
       moveLeader(leader);
       for (Node through : nodes.values()) {
-        long last = now();
-        await().until(() -> now() > last);
+        pass(Duration.ofSeconds(1));
         long before = now();
         put(through, "a", "1");
         List<Long> times = times(through);
@@ -68,7 +62,7 @@ class ClusterTimeTest extends InProcessCluster {
   }
 
   @Test
-  void timeStandsStillWhenAllClocksAreSetBack() throws IOException {
+  void timeStandsStillWhenAllClocksAreSetBack() {
     bootstrap(1);
     put(leader(), "a", "1");
     skews.put(1L, HOUR.negated());
@@ -81,7 +75,7 @@ class ClusterTimeTest extends InProcessCluster {
   }
 
   @Test
-  void timesSurviveDefragmentationRestartAndASnapshot() throws IOException {
+  void timesSurviveDefragmentationRestartAndASnapshot() {
     bootstrap(1);
     for (int hours = 0; hours < 3; hours++) {
       skews.put(1L, HOUR.multipliedBy(hours));
@@ -93,22 +87,19 @@ class ClusterTimeTest extends InProcessCluster {
     stop(1);
     assertThat(times(start(1, List.of(members.get(1L)), false))).isEqualTo(times);
 
-    members.put(2L, member(2, true));
-    add(members.get(2L));
-    Node learner = start(2, new ArrayList<>(members.values()), true);
-    await().until(() -> learner.revision() == 4);
+    add(2, true);
+    Node learner = startJoining(2);
+    await(() -> learner.revision() == 4);
     assertThat(times(learner)).isEqualTo(times);
   }
 
   @Test
-  void nothingIsLoggedWithoutWritesOrBeforeAllMembersHaveAnswered() throws IOException {
-    for (long id = 1; id <= 3; id++) {
-      members.put(id, member(id, false));
-    }
-    start(1, new ArrayList<>(members.values()), false);
-    start(2, new ArrayList<>(members.values()), false);
+  void nothingIsLoggedWithoutWritesOrBeforeAllMembersHaveAnswered() {
+    declareVoters(3);
+    start(1);
+    start(2);
     put(leader(), "a", "1");
-    start(3, new ArrayList<>(members.values()), false);
+    start(3);
     awaitAgreement();
     publish(3);
     assertThat(nodes.get(3L).state().summary().hasTimes()).isFalse();

@@ -2,7 +2,6 @@ package io.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.EtcdError;
 import io.quorate.core.mvcc.KvStore;
@@ -25,24 +24,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests members with a corrupt store and an intact log. */
 @Tag("clusters")
-class CorruptStoreTest extends InProcessCluster {
-
-  private Path store(long id) {
-    return dir.resolve("m" + id).resolve("store");
-  }
-
-  /** Restarts a member, as its process does after a failure. */
-  private Node startAgain(long id) throws IOException {
-    stop(id);
-    return start(id, List.copyOf(members.values()), false);
-  }
+class CorruptStoreTest extends SimulatedCluster {
 
   private static String metrics(Node node) {
     MetricsText page = new MetricsText();
@@ -50,27 +38,37 @@ class CorruptStoreTest extends InProcessCluster {
     return page.toString();
   }
 
-  private void awaitRepaired(long id) throws IOException {
-    Node repaired = startAgain(id);
-    assertThat(repaired.readiness().isQuarantined()).isTrue();
-    await().until(() -> !repaired.readiness().isQuarantined());
-    assertThat(metrics(repaired)).contains("\nquorate_quarantined 0\n", "{kind=\"snapshot\"} 1\n");
+  /** Stops a follower whose store has all writes. */
+  private long stopFollower() {
+    Node follower = follower();
+    readIndex(follower);
+    join(follower.maintenance().checkpoint());
+    stop(follower.memberId());
+    return follower.memberId();
+  }
+
+  private Node awaitRepair(Node node) {
+    assertThat(node.readiness().isQuarantined()).isTrue();
+    await(() -> !node.readiness().isQuarantined());
     put(leader(), "after", "that");
-    assertThat(keys(repaired)).isEqualTo(keys(leader()));
-    assertThat(hash(repaired)).isEqualTo(hash(leader()));
+    assertThat(keys(node)).isEqualTo(keys(leader()));
+    assertThat(hash(node)).isEqualTo(hash(leader()));
+    return node;
+  }
+
+  private void awaitRepaired(long id) {
+    assertThat(metrics(awaitRepair(restart(id))))
+        .contains("\nquorate_quarantined 0\n", "{kind=\"snapshot\"} 1\n");
     assertThat(store(id).resolve("damaged/gen-1/data.mdb")).isRegularFile();
-    long again = repaired.memberId();
-    assertThat(startAgain(again).readiness().isQuarantined()).isFalse();
-    assertThat(keys(nodes.get(again))).isEqualTo(keys(leader()));
+    assertThat(restart(id).readiness().isQuarantined()).isFalse();
+    assertThat(keys(nodes.get(id))).isEqualTo(keys(leader()));
   }
 
   @Test
   void repairsAFollowerWithADifferentState() throws IOException {
     bootstrap(3);
     putMany(50);
-    long id = follower().memberId();
-    join(nodes.get(id).maintenance().checkpoint());
-    stop(id);
+    long id = stopFollower();
     Path store = store(id);
     try (LmdbStore disk = new LmdbStore(store, 1 << 30)) {
       StoreMeta meta = disk.meta();
@@ -85,7 +83,7 @@ class CorruptStoreTest extends InProcessCluster {
               meta.membership());
       disk.writeCheckpoint(new KvStore(1, KvStore.NEVER_COMPACTED, 0).switchMemtable(), other);
     }
-    Node corrupt = start(id, List.copyOf(members.values()), false);
+    Node corrupt = start(id);
     put(leader(), "a", "1");
     assertThat(join(corrupt.failed()))
         .isInstanceOf(QuarantinedException.class)
@@ -125,10 +123,10 @@ class CorruptStoreTest extends InProcessCluster {
       readIndex(node);
       join(node.maintenance().checkpoint());
     }
-    members.keySet().forEach(this::stop);
+    stopAll();
     for (long id : members.keySet()) {
       change.accept(store(id));
-      start(id, List.copyOf(members.values()), false);
+      start(id);
     }
   }
 
@@ -136,12 +134,12 @@ class CorruptStoreTest extends InProcessCluster {
   void theSameFindingOnAllMembersRaisesTheAlarmAndReadsGoOn() throws IOException {
     startAllTampered(3, store -> Tampering.replace(store, "k7", "other", false));
     for (Node node : nodes.values()) {
-      await().until(() -> !node.state().summary().alarms().isEmpty());
+      await(() -> !node.state().summary().alarms().isEmpty());
       assertThat(node.state().summary().alarms()).allMatch(a -> a.type() == Alarm.Type.CORRUPT);
     }
     for (Node node : nodes.values()) {
       assertThat(keys(node)).hasSize(10).contains("k7=v7");
-      await().until(() -> metrics(node).contains("\nquorate_scrub_damaged 1\n"));
+      await(() -> metrics(node).contains("\nquorate_scrub_damaged 1\n"));
       join(node.maintenance().checkpoint());
       node.parts.disk.openSnapshot().close();
       assertThat(node.failed().toCompletableFuture()).isNotDone();
@@ -155,14 +153,14 @@ class CorruptStoreTest extends InProcessCluster {
     long id = corrupt.memberId();
     assertThat(join(corrupt.failed())).isInstanceOf(QuarantinedException.class);
     volumes.put(id, new Volume(1L << 30, 0));
-    Node waiting = startAgain(id);
-    await().until(waiting.parts.diskSpace::isFull);
+    Node waiting = restart(id);
+    await(waiting.parts.diskSpace::isFull);
     assertThat(waiting.readiness().isQuarantined()).isTrue();
     assertThat(metrics(waiting)).contains("\nquorate_quarantined 1\n", "{kind=\"snapshot\"} 0\n");
     assertThat(store(id).resolve("quarantined/gen-1/data.mdb")).isRegularFile();
     assertThat(leader().state().summary().alarms()).isEmpty();
     volumes.remove(id);
-    await().until(() -> !waiting.readiness().isQuarantined());
+    await(() -> !waiting.readiness().isQuarantined());
     assertThat(keys(waiting)).contains("k7=v7");
   }
 
@@ -170,7 +168,7 @@ class CorruptStoreTest extends InProcessCluster {
   void aSoleMemberRebuildsItsKeys() throws IOException {
     startAllTampered(1, store -> Tampering.damageKey(store, "k7"));
     assertThat(join(nodes.get(1L).failed())).isInstanceOf(RebuildException.class);
-    assertThat(keys(startAgain(1))).hasSize(10).contains("k7=v7");
+    assertThat(keys(restart(1))).hasSize(10).contains("k7=v7");
     assertThat(metrics(nodes.get(1L))).contains("{kind=\"rebuild\"} 1\n");
   }
 
@@ -179,16 +177,15 @@ class CorruptStoreTest extends InProcessCluster {
     Node corrupt = startTampered(true);
     long id = corrupt.memberId();
     assertThat(join(corrupt.failed())).isInstanceOf(QuarantinedException.class);
-    members.keySet().forEach(this::stop);
+    stopAll();
     for (int starts = 0; starts < 2; starts++) {
-      assertThat(start(id, List.copyOf(members.values()), false).readiness().isQuarantined())
-          .isTrue();
+      assertThat(start(id).readiness().isQuarantined()).isTrue();
       stop(id);
     }
     QuarantineExit.force(
         store(id), store(id).resolveSibling("journal"), List.copyOf(members.values()));
     forcesNew = true;
-    Node alone = start(id, List.copyOf(members.values()), false);
+    Node alone = start(id);
     assertThat(keys(alone)).hasSize(50).contains("k7=other");
   }
 
@@ -197,11 +194,8 @@ class CorruptStoreTest extends InProcessCluster {
     bootstrap(3);
     String needle = "needle-in-the-store-of-one-member";
     put(leader(), "needle", needle);
-    long id = follower().memberId();
-    readIndex(nodes.get(id));
-    join(nodes.get(id).maintenance().checkpoint());
-    stop(id);
-    Path store = dir.resolve("m" + id).resolve("store/gen-1/data.mdb");
+    long id = stopFollower();
+    Path store = store(id).resolve("gen-1/data.mdb");
     byte[] bytes = Files.readAllBytes(store);
     int flipped = 0;
     for (int at = 0; at < bytes.length - needle.length(); at++) {
@@ -212,13 +206,12 @@ class CorruptStoreTest extends InProcessCluster {
     }
     assertThat(flipped).isPositive();
     Files.write(store, bytes);
-    Node corrupt = start(id, List.copyOf(members.values()), false);
-    await().until(corrupt::hasLeader);
-    assertThat(refusal(CompletableFuture.supplyAsync(() -> keys(corrupt))))
-        .isEqualTo(EtcdError.STOPPED);
+    Node corrupt = start(id);
+    await(corrupt::hasLeader);
+    assertThatThrownBy(() -> keys(corrupt)).hasMessage(EtcdError.STOPPED.text());
     // The scrub meets the row of the key first, but its revision is damaged as well.
     assertThat(join(corrupt.failed())).isInstanceOf(RebuildException.class);
-    assertThat(join(startAgain(id).failed()))
+    assertThat(join(restart(id).failed()))
         .isInstanceOf(QuarantinedException.class)
         .hasMessageContaining("checksum");
     awaitRepaired(id);
@@ -227,7 +220,7 @@ class CorruptStoreTest extends InProcessCluster {
   private Node startTampered(boolean inKeys) throws IOException {
     bootstrap(3);
     putMany(50);
-    join(leader().requests().propose(new StateMachineCommand.Compact(20)));
+    propose(leader(), new StateMachineCommand.Compact(20));
     long id = follower().memberId();
     for (Node node : nodes.values()) {
       readIndex(node);
@@ -236,7 +229,7 @@ class CorruptStoreTest extends InProcessCluster {
     }
     stop(id);
     Tampering.replace(store(id), "k7", "other", inKeys);
-    return start(id, List.copyOf(members.values()), false);
+    return start(id);
   }
 
   @Test
@@ -262,16 +255,9 @@ class CorruptStoreTest extends InProcessCluster {
   void repairsAStoreThatCannotBeOpened() throws IOException {
     bootstrap(3);
     put(leader(), "k", "v");
-    long id = follower().memberId();
-    readIndex(nodes.get(id));
-    join(nodes.get(id).maintenance().checkpoint());
-    stop(id);
+    long id = stopFollower();
     Tampering.flipMagic(store(id));
-    Node repaired = start(id, List.copyOf(members.values()), false);
-    assertThat(repaired.readiness().isQuarantined()).isTrue();
-    await().until(() -> !repaired.readiness().isQuarantined());
-    assertThat(keys(repaired)).isEqualTo(keys(leader())).contains("k=v");
-    assertThat(hash(repaired)).isEqualTo(hash(leader()));
+    assertThat(keys(awaitRepair(start(id)))).contains("k=v");
   }
 
   @Test
@@ -280,16 +266,14 @@ class CorruptStoreTest extends InProcessCluster {
     List<ClusterMember> founders = List.copyOf(members.values());
     put(leader(), "k", "v");
     for (long id = 2; id <= 3; id++) {
-      members.put(id, member(id, false));
-      add(members.get(id));
-      readIndex(start(id, List.copyOf(members.values()), true));
+      grow(id, false);
     }
     put(leader(), "k", "w");
     join(nodes.get(1L).maintenance().checkpoint());
     stop(1);
     Tampering.flipMagic(store(1));
     Node repaired = start(1, founders, false);
-    await().until(() -> !repaired.readiness().isQuarantined());
+    await(() -> !repaired.readiness().isQuarantined());
     assertThat(keys(repaired)).containsExactly("k=w");
   }
 
@@ -300,11 +284,10 @@ class CorruptStoreTest extends InProcessCluster {
     long id = leader().memberId();
     join(leader().maintenance().checkpoint());
     stop(id);
-    Path file = dir.resolve("m" + id).resolve("store/gen-1/data.mdb");
+    Path file = store(id).resolve("gen-1/data.mdb");
     Tampering.flipMagic(store(id));
     byte[] before = Files.readAllBytes(file);
-    assertThatThrownBy(() -> start(id, List.copyOf(members.values()), false))
-        .hasMessageContaining("not a valid LMDB file");
+    assertThatThrownBy(() -> start(id)).hasMessageContaining("not a valid LMDB file");
     assertThat(Files.readAllBytes(file)).isEqualTo(before);
   }
 
@@ -312,11 +295,8 @@ class CorruptStoreTest extends InProcessCluster {
     bootstrap(3);
     put(leader(), "k", "v");
     long revision = leader().revision();
-    long id = follower().memberId();
-    readIndex(nodes.get(id));
-    join(nodes.get(id).maintenance().checkpoint());
-    stop(id);
-    Path store = dir.resolve("m" + id).resolve("store");
+    long id = stopFollower();
+    Path store = store(id);
     if (isTrapped) {
       assertThat(Tampering.setDuplicatesFlag(store.resolve("gen-1"), revision)).isPositive();
     }
@@ -327,21 +307,15 @@ class CorruptStoreTest extends InProcessCluster {
   @Test
   void repairsAStoreThatCrashesItsReader() throws IOException {
     long id = suspected(true);
-    Node repaired = start(id, List.copyOf(members.values()), false);
-    assertThat(repaired.readiness().isQuarantined()).isTrue();
-    await().until(() -> !repaired.readiness().isQuarantined());
-    assertThat(keys(repaired)).isEqualTo(keys(leader())).contains("k=v");
-    assertThat(hash(repaired)).isEqualTo(hash(leader()));
+    assertThat(keys(awaitRepair(start(id)))).contains("k=v");
     assertThat(SuspectMark.read(store(id))).isEmpty();
   }
 
   @Test
   void keepsASuspectStoreThatIsIntact() throws IOException {
     long id = suspected(false);
-    Node kept = start(id, List.copyOf(members.values()), false);
+    Node kept = start(id);
     assertThat(kept.readiness().isQuarantined()).isFalse();
     assertThat(SuspectMark.read(store(id))).isEmpty();
   }
-
-  /** Changes the magic number of the first page, so that LMDB does not recognize the file. */
 }

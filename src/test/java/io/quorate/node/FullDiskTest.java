@@ -2,19 +2,16 @@ package io.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.quorate.core.statemachine.Alarm;
 import io.quorate.platform.files.DiskFullException;
 import io.quorate.platform.files.Volume;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Members whose disks report little free space. {@code SmallVolumeIT} fills real ones. */
-class FullDiskTest extends InProcessCluster {
+class FullDiskTest extends SimulatedCluster {
   private static final Volume SHORT = new Volume(1L << 30, 100L << 20);
 
   /** Reserve and free space are too small for a copy of {@link #putLargeValue}. */
@@ -29,50 +26,48 @@ class FullDiskTest extends InProcessCluster {
   }
 
   @Test
-  void aLeaderThatIsShortHandsOverAndIsNotReadyUntilItHasRoom() throws IOException {
+  void aLeaderThatIsShortHandsOverAndIsNotReadyUntilItHasRoom() {
     priorities.put(1L, 1L);
     bootstrap(3);
     Node first = nodes.get(1L);
     readIndex(first);
-    await().until(first.state()::isLeader);
+    await(first.state()::isLeader);
     volumes.put(1L, SHORT);
-    await().until(() -> first.hasLeader() && !first.state().isLeader());
+    await(() -> first.hasLeader() && !first.state().isLeader());
     put(first, "a", "1");
     assertThat(alarms()).isEmpty();
     assertThat(first.readiness().isServing()).isFalse();
     volumes.remove(1L);
-    await().until(() -> first.readiness().isServing());
+    await(() -> first.readiness().isServing());
   }
 
   @Test
-  void aMajorityThatIsShortRaisesTheAlarmAndStaysReady() throws IOException {
+  void aMajorityThatIsShortRaisesTheAlarmAndStaysReady() {
     bootstrap(3);
     volumes.put(1L, SHORT);
     volumes.put(2L, SHORT);
-    await().until(() -> alarms().size() == 2 && leader().memberId() == 3);
-    await().until(() -> nodes.values().stream().allMatch(node -> node.readiness().isServing()));
+    await(() -> alarms().size() == 2 && leader().memberId() == 3);
+    await(() -> nodes.values().stream().allMatch(node -> node.readiness().isServing()));
   }
 
   @Test
-  void aLearnerRefusesASnapshotThatDoesNotFitAndTakesItOnceItDoes() throws IOException {
+  void aLearnerRefusesASnapshotThatDoesNotFitAndTakesItOnceItDoes() {
     bootstrap(1);
     putLargeValue();
-    members.put(2L, member(2, true));
-    add(members.get(2L));
+    add(2, true);
     volumes.put(2L, TINY);
-    Node learner = start(2, new ArrayList<>(members.values()), true);
-    await().until(() -> learner.readiness().lacksSpace() || learner.revision() > 1);
+    Node learner = startJoining(2);
+    await(() -> learner.readiness().lacksSpace() || learner.revision() > 1);
     assertThat(learner.revision()).isOne();
-    assertThat(dir.resolve("m2/store/import-partial")).doesNotExist();
+    assertThat(store(2).resolve("import-partial")).doesNotExist();
     put(leader(), "a", "1");
     assertThat(alarms()).isEmpty();
     volumes.remove(2L);
-    await()
-        .until(() -> learner.revision() == leader().revision() && learner.readiness().isServing());
+    await(() -> learner.revision() == leader().revision() && learner.readiness().isServing());
   }
 
   @Test
-  void refusesADefragmentationThatDoesNotFit() throws IOException {
+  void refusesADefragmentationThatDoesNotFit() {
     bootstrap(1);
     putLargeValue();
     volumes.put(1L, TINY);
@@ -85,27 +80,28 @@ class FullDiskTest extends InProcessCluster {
 
   /** Stands in for a write of the log or of a checkpoint. */
   private CompletableFuture<Boolean> writeWhileFull(Node node) {
-    volumes.put(node.memberId(), new Volume(ROOMY.totalBytes(), ROOMY.freeBytes() / 2));
+    long id = node.memberId();
+    volumes.put(id, new Volume(ROOMY.totalBytes(), ROOMY.freeBytes() / 2));
     return CompletableFuture.supplyAsync(
         () ->
             node.parts.diskSpace.whenRoom(
                 () -> {
-                  if (volumes.containsKey(node.memberId())) {
-                    throw new DiskFullException(dir);
+                  if (volumes.containsKey(id)) {
+                    throw new DiskFullException(store(id));
                   }
                   return true;
                 }),
-        task -> new Thread(task).start());
+        node.threads().readerPool());
   }
 
   @Test
-  void aMemberWhoseWriteWaitsSitsOutAndThenCatchesUp() throws IOException {
+  void aMemberWhoseWriteWaitsSitsOutAndThenCatchesUp() {
     bootstrap(3);
     Node full = leader();
     CompletableFuture<Boolean> write = writeWhileFull(full);
-    await().until(() -> !full.hasLeader() && leader() != full);
+    await(() -> !full.hasLeader() && leader() != full);
     put(leader(), "a", "1");
-    nodes.values().stream().filter(node -> node != full).forEach(InProcessCluster::readIndex);
+    nodes.values().stream().filter(node -> node != full).forEach(this::readIndex);
     assertThat(full.hasLeader()).isFalse();
     assertThat(full.revision()).isOne();
     volumes.remove(full.memberId());
@@ -114,11 +110,11 @@ class FullDiskTest extends InProcessCluster {
   }
 
   @Test
-  void aMemberStopsWhileAWriteWaits() throws IOException {
+  void aMemberStopsWhileAWriteWaits() {
     bootstrap(1);
     CompletableFuture<Boolean> write = writeWhileFull(leader());
-    await().until(leader().readiness()::lacksSpace);
-    stop(1);
-    await().until(write::isCompletedExceptionally);
+    await(leader().readiness()::lacksSpace);
+    join(leader().stop());
+    assertThatThrownBy(() -> join(write)).hasCauseInstanceOf(DiskFullException.class);
   }
 }

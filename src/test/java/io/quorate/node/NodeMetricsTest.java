@@ -2,7 +2,6 @@ package io.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.KeyRange;
@@ -20,13 +19,12 @@ import io.quorate.node.request.RaftInbox;
 import io.quorate.platform.heap.HeapHolder;
 import io.quorate.platform.metrics.MetricsSource;
 import io.quorate.platform.metrics.MetricsText;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests the metrics of a member. */
-class NodeMetricsTest extends InProcessCluster {
+class NodeMetricsTest extends SimulatedCluster {
   private static final Duration SLOW = Duration.ofMillis(100);
 
   private static String page(MetricsSource source) {
@@ -36,7 +34,7 @@ class NodeMetricsTest extends InProcessCluster {
   }
 
   /** The value of the sample {@code name}, which includes the labels. */
-  private static double of(MetricsSource source, String name) {
+  static double of(MetricsSource source, String name) {
     return page(source)
         .lines()
         .filter(line -> line.startsWith(name + " "))
@@ -117,7 +115,7 @@ class NodeMetricsTest extends InProcessCluster {
   }
 
   @Test
-  void countsDiskAndStoreOperationsOfAMember() throws IOException {
+  void countsDiskAndStoreOperationsOfAMember() {
     bootstrap(1);
     Node node = leader();
     double syncs = of(node.metrics(), "etcd_disk_wal_fsync_duration_seconds_count");
@@ -128,13 +126,12 @@ class NodeMetricsTest extends InProcessCluster {
     join(node.maintenance().checkpoint());
     assertThat(of(node.metrics(), "etcd_disk_backend_commit_duration_seconds_count"))
         .isGreaterThan(commits);
-    join(
-        node.requests()
-            .propose(
-                new StateMachineCommand.Write(
-                    new KvOp.DeleteRange(KeyRange.single(Bytes.utf8("k")), false))));
-    join(node.requests().propose(new StateMachineCommand.LeaseGrant(7, 60)));
-    join(node.requests().propose(new StateMachineCommand.LeaseRevoke(7)));
+    propose(
+        node,
+        new StateMachineCommand.Write(
+            new KvOp.DeleteRange(KeyRange.single(Bytes.utf8("k")), false)));
+    propose(node, new StateMachineCommand.LeaseGrant(7, 60));
+    propose(node, new StateMachineCommand.LeaseRevoke(7));
     join(node.maintenance().hash());
     join(node.maintenance().hashOfRevision(2));
     join(node.maintenance().defragment());
@@ -146,52 +143,26 @@ class NodeMetricsTest extends InProcessCluster {
     assertThat(of(metrics, "etcd_debugging_lease_revoked_total")).isEqualTo(1);
     assertThat(of(metrics, "etcd_debugging_lease_ttl_total_sum")).isEqualTo(60);
     assertThat(of(metrics, "etcd_disk_wal_write_bytes_total")).isGreaterThan(100);
-    await().until(() -> of(metrics, "etcd_mvcc_hash_duration_seconds_count") == 1);
-    await().until(() -> of(metrics, "etcd_mvcc_hash_rev_duration_seconds_count") == 1);
-    await().until(() -> of(metrics, "etcd_disk_backend_defrag_duration_seconds_count") == 1);
-    await().until(() -> of(metrics, "etcd_disk_defrag_inflight") == 0);
+    await(() -> of(metrics, "etcd_mvcc_hash_duration_seconds_count") == 1);
+    await(() -> of(metrics, "etcd_mvcc_hash_rev_duration_seconds_count") == 1);
+    await(() -> of(metrics, "etcd_disk_backend_defrag_duration_seconds_count") == 1);
+    await(() -> of(metrics, "etcd_disk_defrag_inflight") == 0);
     assertThat(of(metrics, "etcd_server_leader_changes_seen_total")).isEqualTo(1);
     assertThat(of(metrics, "etcd_debugging_mvcc_db_compaction_last")).isZero();
-    join(node.requests().propose(new StateMachineCommand.Compact(3)));
+    propose(node, new StateMachineCommand.Compact(3));
     join(node.maintenance().whenCompacted());
-    await().until(() -> of(metrics, "etcd_debugging_mvcc_db_compaction_last") > 1_600_000_000);
+    await(() -> of(metrics, "etcd_debugging_mvcc_db_compaction_last") > 1_600_000_000);
     assertThat(of(metrics, "etcd_debugging_mvcc_db_compaction_keys_total")).isEqualTo(1);
     String compactions = "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds";
     assertThat(of(metrics, compactions + "_count")).isEqualTo(1);
   }
 
   @Test
-  void countsFailedPromotionsByReason() throws IOException {
+  void countsFailedPromotionsByReason() {
     bootstrap(1);
     Node node = leader();
     assertThatThrownBy(() -> join(node.cluster().changes().promote(7)));
     String reason = "{Reason=\"etcdserver: member not found\"}";
-    await().until(() -> of(node.metrics(), "etcd_server_learner_promote_failures" + reason) == 1);
-  }
-
-  @Test
-  void countsTrafficBetweenMembers() throws IOException {
-    bootstrap(3);
-    Node leader = leader();
-    put(leader, "k", "v");
-    Node follower = follower();
-    String to = "{To=\"" + Long.toHexString(follower.memberId()) + "\"}";
-    String from = "{From=\"" + Long.toHexString(leader.memberId()) + "\"}";
-    MetricsSource atLeader = leader.cluster().peerMetrics();
-    MetricsSource atFollower = follower.cluster().peerMetrics();
-    await().until(() -> of(atLeader, "etcd_network_peer_round_trip_time_seconds_count" + to) > 0);
-    assertThat(of(atLeader, "etcd_network_peer_sent_bytes_total" + to)).isGreaterThan(10);
-    assertThat(of(atFollower, "etcd_network_peer_received_bytes_total" + from)).isGreaterThan(10);
-    String link =
-        String.format("{Local=\"%x\",Remote=\"%x\"}", leader.memberId(), follower.memberId());
-    assertThat(of(atLeader, "etcd_network_active_peers" + link)).isEqualTo(1);
-    String failures = "etcd_network_peer_sent_failures_total" + to;
-    String disconnections = "etcd_network_disconnected_peers_total" + link;
-    // Messages also fail before the follower has started.
-    double failuresBefore = of(atLeader, failures);
-    stop(follower.memberId());
-    await().until(() -> of(atLeader, failures) > failuresBefore);
-    await().untilAsserted(() -> assertThat(of(atLeader, disconnections)).isEqualTo(1));
-    assertThat(of(atLeader, "etcd_network_active_peers" + link)).isZero();
+    await(() -> of(node.metrics(), "etcd_server_learner_promote_failures" + reason) == 1);
   }
 }

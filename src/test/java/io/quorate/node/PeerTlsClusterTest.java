@@ -1,7 +1,6 @@
 package io.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.quorate.net.tls.TestAuthority;
 import io.quorate.net.tls.TlsContext;
@@ -9,13 +8,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests a cluster with mutual TLS between members. */
-class PeerTlsClusterTest extends InProcessCluster {
+class PeerTlsClusterTest extends SocketCluster {
   private static final String HERE = "127.0.0.1";
 
   private TestAuthority authority = new TestAuthority("ours");
@@ -39,14 +37,11 @@ class PeerTlsClusterTest extends InProcessCluster {
   }
 
   @Test
-  void electsReplicatesAndAddsMembersOverTls() throws IOException {
+  void electsReplicatesAndAddsMembersOverTls() {
     for (Node node : nodes.values()) {
       put(node, "k" + node.memberId(), "v");
     }
-    members.put(4L, member(4, false));
-    add(members.get(4L));
-    Node fourth = start(4, new ArrayList<>(members.values()), true);
-    await().until(fourth::hasLeader);
+    grow(4, false);
     for (Node node : nodes.values()) {
       assertThat(keys(node)).containsExactly("k1=v", "k2=v", "k3=v");
     }
@@ -75,7 +70,7 @@ class PeerTlsClusterTest extends InProcessCluster {
     stop(restarted);
     put(leader(), "b", "v");
     Node back = start(restarted, List.of(), false);
-    await().until(back::hasLeader);
+    await(back::hasLeader);
     assertThat(keys(back)).containsExactly("a=v", "b=v");
   }
 
@@ -83,6 +78,6 @@ class PeerTlsClusterTest extends InProcessCluster {
   void requiresACertificateToListTheMembers() throws IOException {
     List<String> urls = members.get(1L).peerUrls();
     assertThat(peers(tls(9)).fetch(urls).orElseThrow().members()).hasSize(3);
-    assertThat(peers().fetch(urls)).isEmpty();
+    assertThat(peers(TlsContext.none()).fetch(urls)).isEmpty();
   }
 }

@@ -1,7 +1,6 @@
 package io.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.EtcdError;
 import io.quorate.base.FormatVersions;
@@ -11,12 +10,11 @@ import io.quorate.core.auth.User;
 import io.quorate.core.statemachine.Requester;
 import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.node.members.MemberChanges;
-import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Requests for root at a member that did not refuse them when they arrived. */
-class RootRequestsTest extends InProcessCluster {
+class RootRequestsTest extends SimulatedCluster {
   private static final Requester NOBODY = new Requester.Client(null);
   private static final Requester ROOT = new Requester.Client(new AuthInfo(User.ROOT, 0));
   private static final StateMachineCommand COMPACT = new StateMachineCommand.Compact(2);
@@ -28,35 +26,33 @@ class RootRequestsTest extends InProcessCluster {
             new AuthChange.UserAdd(User.ROOT, User.Password.DISABLED),
             new AuthChange.UserGrantRole(User.ROOT, "root"),
             new AuthChange.Enable())) {
-      join(leader().requests().propose(new StateMachineCommand.ChangeAuth(change)));
+      propose(leader(), new StateMachineCommand.ChangeAuth(change));
     }
   }
 
-  private static boolean allReadRequesters(Node node) {
+  private boolean allReadRequesters(Node node) {
     return join(node.cluster().capabilities().allRead(FormatVersions.DATA_DIR_WITH_REQUESTERS));
   }
 
-  private static long appliedIndex(Node node) {
+  private long appliedIndex(Node node) {
     readIndex(node);
     return node.state().summary().appliedIndex();
   }
 
   @Test
-  void areRefusedWhenTheirEntriesAreApplied() throws IOException {
+  void areRefusedWhenTheirEntriesAreApplied() {
     bootstrap(2);
-    members.put(3L, member(3, true));
-    add(members.get(3L));
     Node follower = follower();
-    readIndex(start(3, List.copyOf(members.values()), true));
+    grow(3, true);
     enableAuthentication();
-    await().until(() -> allReadRequesters(follower) && allReadRequesters(leader()));
+    await(() -> allReadRequesters(follower) && allReadRequesters(leader()));
     long before = appliedIndex(follower);
 
     MemberChanges changes = follower.cluster().changes().requestedBy(NOBODY);
     assertThat(refusal(follower.cluster().rootRequests().propose(NOBODY, COMPACT)))
         .isEqualTo(EtcdError.USER_EMPTY);
     assertThat(refusal(changes.remove(3))).isEqualTo(EtcdError.USER_EMPTY);
-    await().until(() -> refusal(changes.promote(3)) == EtcdError.USER_EMPTY);
+    await(() -> refusal(changes.promote(3)) == EtcdError.USER_EMPTY);
     assertThat(appliedIndex(follower)).isGreaterThanOrEqualTo(before + 3);
     assertThat(follower.state().members()).hasSize(3);
     assertThat(follower.state().voters()).hasSize(2);
@@ -69,9 +65,9 @@ class RootRequestsTest extends InProcessCluster {
   }
 
   @Test
-  void areRefusedWithoutAnEntryWhileAMemberMayBeOfAnEarlierRelease() throws IOException {
+  void areRefusedWithoutAnEntryWhileAMemberMayBeOfAnEarlierRelease() {
     bootstrap(1);
-    add(member(2, true));
+    add(2, true);
     enableAuthentication();
     Node node = leader();
     long before = appliedIndex(node);

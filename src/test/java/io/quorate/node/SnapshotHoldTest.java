@@ -1,7 +1,6 @@
 package io.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KvStore;
@@ -9,25 +8,21 @@ import io.quorate.core.mvcc.Revision;
 import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.node.snapshot.SnapshotReader;
 import io.quorate.node.store.Checkpointer;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that no row is removed between two chunks of a snapshot, whatever compactions are
  * requested.
  */
-class SnapshotHoldTest extends InProcessCluster {
+class SnapshotHoldTest extends SimulatedCluster {
   private static final int PUTS = 60;
   private static final String VALUE = "v".repeat(64 * 1024);
 
   private Node node;
 
-  @BeforeEach
-  void bootstrapOne() throws IOException {
+  private void bootstrapOne() {
     bootstrap(1);
     node = leader();
     for (int i = 0; i < PUTS; i++) {
@@ -56,6 +51,7 @@ class SnapshotHoldTest extends InProcessCluster {
 
   @Test
   void delaysCompactionUntilTheSnapshotIsRead() {
+    bootstrapOne();
     SnapshotReader reader =
         join(
             SnapshotReader.open(
@@ -63,7 +59,7 @@ class SnapshotHoldTest extends InProcessCluster {
     while (reader.rowsSent() == 0) {
       reader.next();
     }
-    join(node.requests().propose(new StateMachineCommand.Compact(node.revision())));
+    propose(node, new StateMachineCommand.Compact(node.revision()));
     join(node.maintenance().checkpoint());
     // When this write is applied, the compaction has reached the checkpointer; the barrier comes
     // behind it.
@@ -77,36 +73,19 @@ class SnapshotHoldTest extends InProcessCluster {
   }
 
   @Test
-  void delaysTheSnapshotUntilARunningCompactionStepEnds() throws Exception {
-    CountDownLatch begun = new CountDownLatch(1);
-    CountDownLatch goOn = new CountDownLatch(1);
+  void delaysTheSnapshotUntilARunningCompactionStepEnds() {
+    bootstrapOne();
     CompletableFuture<Checkpointer.Done> step = new CompletableFuture<>();
     // Runs on the compacting thread, like a step that was allowed before the hold was taken.
-    step.thenRun(
-        () -> {
-          begun.countDown();
-          awaitLatch(goOn);
-        });
+    step.thenRun(() -> node.threads().clock().park(Duration.ofSeconds(2)));
     node.parts.actors.checkpointer().tell(new Checkpointer.Barrier(step));
-    begun.await();
+    join(step);
     CompletableFuture<SnapshotReader> open =
         SnapshotReader.open(node.parts.snapshotStore(), node.threads().readerPool(), Revision.START)
             .toCompletableFuture();
-    try {
-      await().during(Duration.ofSeconds(1)).until(() -> !open.isDone());
-    } finally {
-      goOn.countDown();
-    }
+    assertHolds(Duration.ofSeconds(1), () -> !open.isDone());
     try (SnapshotReader reader = join(open)) {
       assertThat(readAll(reader)).isEqualTo(rowsOnDisk());
-    }
-  }
-
-  private static void awaitLatch(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
     }
   }
 }

@@ -40,8 +40,8 @@ final class SimCluster implements SimNode.Listener {
   // No message is in flight for longer, even through a pause.
   private static final long CHANGE_MAX = 8 * VirtualTime.SECONDS;
 
-  final VirtualTime time = new VirtualTime();
-  final SimStats stats = new SimStats();
+  final VirtualTime time;
+  final SimStats stats;
   final SeededRandom random;
   final SwarmConfig swarm;
   final InvariantChecker invariants;
@@ -65,11 +65,13 @@ final class SimCluster implements SimNode.Listener {
   private long changedNanos = -CHANGE_MAX;
 
   SimCluster(long seed, int size, Workload workload) {
-    random = new SeededRandom(seed);
-    swarm = new SwarmConfig(workload, random);
-    invariants = new InvariantChecker(stats, time, swarm);
-    network = new SimNetwork(time, random, stats, swarm);
-    world = new World(time, random, stats, invariants, network, swarm);
+    world = World.of(seed, workload);
+    time = world.time();
+    stats = world.stats();
+    random = world.random();
+    swarm = world.swarm();
+    invariants = world.invariants();
+    network = world.network();
     members = LongStream.rangeClosed(1, size).mapToObj(id -> SimNode.member(id, false)).toList();
     lastId = size;
   }

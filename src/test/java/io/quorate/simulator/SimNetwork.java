@@ -59,7 +59,7 @@ public final class SimNetwork {
   }
 
   /** Ends all faults. */
-  void endFaults() {
+  public void endFaults() {
     hostile = false;
     lossPerMille = 0;
     cut.clear();
@@ -97,8 +97,8 @@ public final class SimNetwork {
     }
   }
 
-  /** Isolates the members of {@code side}, with the leader, from all others. */
-  void isolate(Set<Long> side, Set<Long> members) {
+  /** Isolates the members of {@code side} from all others. */
+  public void isolate(Set<Long> side, Set<Long> members) {
     cut.clear();
     cutBetween(members, side, SimFault.LEADER_CUT, true, -1);
   }

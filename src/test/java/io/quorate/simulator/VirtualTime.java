@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,7 @@ public final class VirtualTime implements AutoCloseable {
   private @Nullable Semaphore woken;
   private volatile Thread running = Thread.currentThread();
   private volatile @Nullable Throwable intruder;
+  private BooleanSupplier isOver = () -> false;
   private long end;
   private long now;
   private long steps;
@@ -93,7 +95,13 @@ public final class VirtualTime implements AutoCloseable {
 
   /** Runs all events of the next {@code nanos}; throws what one of them has thrown. */
   public void run(long nanos) {
+    run(nanos, () -> false);
+  }
+
+  /** Like {@link #run(long)}, but ends early as soon as {@code until} holds. */
+  public void run(long nanos, BooleanSupplier until) {
     end = now + nanos;
+    isOver = until;
     ran = new CompletableFuture<>();
     threads.execute(this::loop);
     Throwable failure = ran.join();
@@ -101,14 +109,14 @@ public final class VirtualTime implements AutoCloseable {
     if (failure != null) {
       throw failure instanceof AssertionError violation ? violation : new AssertionError(failure);
     }
-    now = end;
+    now = until.getAsBoolean() ? now : end;
   }
 
   private void loop() {
     running = Thread.currentThread();
     running.setContextClassLoader(getClass().getClassLoader());
     try {
-      while (!dues.isEmpty() && dues.peek().at() <= end) {
+      while (!dues.isEmpty() && dues.peek().at() <= end && !isOver.getAsBoolean()) {
         Due next = dues.remove();
         now = next.at();
         Check.that(

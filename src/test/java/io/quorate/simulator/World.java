@@ -10,4 +10,15 @@ public record World(
     SimStats stats,
     InvariantChecker invariants,
     SimNetwork network,
-    SwarmConfig swarm) {}
+    SwarmConfig swarm) {
+  /** The world of a run, without members. */
+  public static World of(long seed, Workload workload) {
+    VirtualTime time = new VirtualTime();
+    SeededRandom random = new SeededRandom(seed);
+    SimStats stats = new SimStats();
+    SwarmConfig swarm = new SwarmConfig(workload, random);
+    InvariantChecker invariants = new InvariantChecker(stats, time, swarm);
+    return new World(
+        time, random, stats, invariants, new SimNetwork(time, random, stats, swarm), swarm);
+  }
+}

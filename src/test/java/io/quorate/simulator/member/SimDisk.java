@@ -62,10 +62,10 @@ public final class SimDisk implements AutoCloseable {
   /** Whether the store was damaged, and has not entered quarantine since. */
   public boolean isDamaged;
 
-  final Path store;
+  public final Path store;
 
   /** Has a copy of the log only for a start that must read it without the plugin. */
-  final Path exportedLog;
+  public final Path exportedLog;
 
   private final World world;
   private final Path dir;
@@ -141,12 +141,14 @@ public final class SimDisk implements AutoCloseable {
   /** Damages the store so that it cannot be opened. */
   public void destroyStore() {
     isDamaged = true;
-    assertDoesNotThrow(
-        () -> {
-          Tampering.flipMagic(store);
-          delete(exportedLog);
-          journal.export(Files.createDirectory(exportedLog));
-        });
+    assertDoesNotThrow(() -> Tampering.flipMagic(store));
+    exportLog();
+  }
+
+  /** Copies the log to {@link #exportedLog}. */
+  public void exportLog() {
+    assertDoesNotThrow(() -> delete(exportedLog));
+    assertDoesNotThrow(() -> journal.export(Files.createDirectory(exportedLog)));
   }
 
   /** Lets the next start rebuild the derived tables, which must change nothing. */

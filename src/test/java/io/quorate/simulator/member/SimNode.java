@@ -30,10 +30,10 @@ import io.quorate.server.Publication;
 import io.quorate.simulator.SimFault;
 import io.quorate.simulator.SimRequest;
 import io.quorate.simulator.SwarmConfig;
+import io.quorate.simulator.VirtualTime;
 import io.quorate.simulator.Workload;
 import io.quorate.simulator.World;
 import io.quorate.storage.journal.SimJournal;
-import io.quorate.storage.lmdb.Tampering;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -47,8 +47,8 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The machine of a member. It starts and crashes a {@link Node}, and shows it to the checks. */
-public final class SimNode {
+/** A machine in a random run. It starts and crashes a {@link Node}, and shows it to the checks. */
+public final class SimNode extends SimMachine {
   /** The highest leader priority that a process draws. */
   public static final int PRIORITY_MAX = 2;
 
@@ -75,14 +75,10 @@ public final class SimNode {
     void done(long proposal, @Nullable CommandResponse answer);
   }
 
-  public final long id;
-  private final World world;
   private final Listener listener;
   private final List<ClusterMember> members;
   private final boolean joins;
   private final Set<Long> awaited = new HashSet<>();
-  private SimDisk disk;
-  private SimProcess process;
   private Node node;
   private @Nullable RaftCore core;
   private CompletableFuture<Void> ready;
@@ -92,12 +88,10 @@ public final class SimNode {
   /** Starts a member whose flags name {@code members}. */
   public SimNode(
       long id, List<ClusterMember> members, boolean joins, World world, Listener listener) {
-    this.id = id;
+    super(id, world);
     this.members = members;
     this.joins = joins;
-    this.world = world;
     this.listener = listener;
-    disk = new SimDisk(world);
     if (!joins && world.swarm().workload == Workload.API) {
       disk.bootstrapWithUsers(members);
     }
@@ -109,20 +103,13 @@ public final class SimNode {
     return new ClusterMember(id, "", List.of(SimPeers.url(id)), List.of(), learner);
   }
 
-  public SimProcess process() {
-    return process;
-  }
-
-  public SimDisk disk() {
-    return disk;
-  }
-
   /** The member in the last process. */
   public Node node() {
     return node;
   }
 
   /** Null while the process is down, or recovers its log. */
+  @Override
   public @Nullable RaftCore core() {
     return core;
   }
@@ -159,7 +146,8 @@ public final class SimNode {
 
   /** Starts the process from its disk; {@code forcesNew} is {@code --force-new-cluster}. */
   public void start(boolean forcesNew) {
-    SimProcess started = new SimProcess(this, world);
+    SimProcess started =
+        new SimProcess(this, world.swarm().limits(world.random()), this::unixMillis);
     process = started;
     NodeSettings settings = settings(forcesNew);
     Node.Listeners listeners = new Node.Listeners(new Observer(), LoginListener.NONE);
@@ -178,6 +166,11 @@ public final class SimNode {
             .start()
             .toCompletableFuture();
     checkedCommit = -1;
+  }
+
+  /** Differs between any two starts, as it does for processes that take time to start. */
+  private long unixMillis() {
+    return world.time().now() / VirtualTime.MILLIS + world.time().steps();
   }
 
   private NodeSettings settings(boolean forcesNew) {
@@ -216,25 +209,21 @@ public final class SimNode {
     kill();
   }
 
-  /** Like {@link #crash}, but asks the member nothing, which may have failed to start. */
+  @Override
   public void kill() {
-    if (!process.isUp()) {
-      return;
-    }
-    process.end();
+    super.kill();
     core = null;
     awaited.clear();
-    disk.journal.ended(world.random().chance(500));
-    Tampering.abandon(disk.store);
   }
 
   /** Crashes the member, and gives it an empty disk. */
+  @Override
   public void wipe() {
     crash();
-    disk.close();
-    disk = new SimDisk(world);
+    super.wipe();
   }
 
+  @Override
   void afterTask() {
     SimJournal.WriteOutcome write = disk.journal.powerLoss();
     if (write != null) {

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -47,17 +46,17 @@ public final class SimPeers implements PeerNetwork {
 
   boolean hasReceivedSnapshot;
 
-  private final SimNode member;
+  private final SimMachine member;
   private final SimProcess process;
   private final World world;
   private final SimNetwork network;
   private final ActorSystem<?> system;
   private final LinkListener listener;
-  private final Set<Long> dialled = new TreeSet<>();
+  private final Map<Long, List<String>> dialled = new TreeMap<>();
   private final Map<Long, Link> links = new TreeMap<>();
   private final Set<CompletableFuture<?>> answering = new LinkedHashSet<>();
 
-  SimPeers(SimNode member, World world, ActorSystem<?> system, LinkListener listener) {
+  SimPeers(SimMachine member, World world, ActorSystem<?> system, LinkListener listener) {
     this.member = member;
     this.process = member.process();
     this.world = world;
@@ -68,19 +67,21 @@ public final class SimPeers implements PeerNetwork {
     keepDialling();
   }
 
-  static String url(long id) {
+  /** The peer URL of the member {@code id}, unless a test gives it another one. */
+  public static String url(long id) {
     return URL + id;
   }
 
   private void keepDialling() {
-    dialled.forEach(this::dial);
+    dialled.keySet().forEach(this::dial);
     process.later(DIAL_EVERY, this::keepDialling);
   }
 
   /** Lets all processes notice soon that this one has come, gone, or admits others. */
   private void announce() {
     for (SimPeers each : network.listening.values()) {
-      each.process.later(random(VirtualTime.MILLIS), () -> each.dialled.forEach(each::dial));
+      each.process.later(
+          random(VirtualTime.MILLIS), () -> each.dialled.keySet().forEach(each::dial));
     }
   }
 
@@ -99,7 +100,7 @@ public final class SimPeers implements PeerNetwork {
         hangUp(id, false);
       }
     } else if (refusalOf(other) != null) {
-      hangUp(id, other == null);
+      hangUp(id, !isFound(other));
     } else if (link != null && link.to() == other) {
       links.put(id, new Link(other, link.openedNanos(), now));
     } else {
@@ -115,8 +116,15 @@ public final class SimPeers implements PeerNetwork {
     }
   }
 
+  /** Whether {@code other} runs, and is not dialled at a URL that it has left. */
+  private boolean isFound(@Nullable SimPeers other) {
+    List<String> urls = other == null ? List.of() : dialled.get(other.member.id);
+    return other != null && (urls == null || urls.contains(other.member.peerUrl));
+  }
+
   private @Nullable Reason refusalOf(@Nullable SimPeers other) {
-    if (other == null || Incarnation.differ(listener.incarnation(), other.listener.incarnation())) {
+    if (!isFound(other)
+        || Incarnation.differ(listener.incarnation(), other.listener.incarnation())) {
       return Reason.UNREACHABLE;
     }
     return other.listener.admits(member.id) ? null : Reason.REFUSED;
@@ -124,7 +132,7 @@ public final class SimPeers implements PeerNetwork {
 
   @Override
   public void connect(long id, List<String> peerUrls) {
-    dialled.add(id);
+    dialled.put(id, peerUrls);
     announce();
   }
 
@@ -137,7 +145,7 @@ public final class SimPeers implements PeerNetwork {
   @Override
   public boolean isRefusedBy(long id) {
     SimPeers other = network.listening.get(id);
-    return other != null && !network.isCut(member.id, id) && refusalOf(other) != null;
+    return isFound(other) && !network.isCut(member.id, id) && refusalOf(other) != null;
   }
 
   @Override
@@ -184,18 +192,34 @@ public final class SimPeers implements PeerNetwork {
     if (kind == PeerRequest.RENEW.code()) {
       world.stats().count(SimFault.FORWARDED_RENEWAL);
     }
-    return dialled.contains(id)
+    return dialled.containsKey(id)
         ? call(id, timeout, this::refusalOf, other -> other.answer(member.id, kind, request))
         : CompletableFuture.failedFuture(failure(Reason.UNREACHABLE));
   }
 
   @Override
   public CompletionStage<Bytes> requestUrl(String url, int kind, Bytes request, Duration timeout) {
+    long id =
+        network.listening.values().stream()
+            .filter(other -> other.member.peerUrl.equals(url))
+            .mapToLong(other -> other.member.id)
+            .findFirst()
+            .orElse(Long.parseLong(url.substring(URL.length())));
     return call(
-        Long.parseLong(url.substring(URL.length())),
+        id,
         timeout,
-        other -> other.listener.answersNonMembers(kind) ? null : Reason.REFUSED,
-        other -> other.answer(0, kind, request));
+        other -> other.refusalAt(url, kind),
+        other -> {
+          other.member.urlRequests++;
+          return other.answer(0, kind, request);
+        });
+  }
+
+  private @Nullable Reason refusalAt(String url, int kind) {
+    if (!member.peerUrl.equals(url)) {
+      return Reason.UNREACHABLE;
+    }
+    return listener.answersNonMembers(kind) ? null : Reason.REFUSED;
   }
 
   /** A connection takes only so many requests at once, so each must end. */
@@ -241,7 +265,12 @@ public final class SimPeers implements PeerNetwork {
                         Duration.ofSeconds(1),
                         other -> other == sender ? null : Reason.BROKEN,
                         other -> queue.pull())
-                    .thenApply(next -> next.map(chunk -> Pair.create(sender, chunk)))));
+                    .thenApply(next -> next.map(chunk -> Pair.create(sender, counted(chunk))))));
+  }
+
+  private Bytes counted(Bytes chunk) {
+    member.snapshotBytes += chunk.size();
+    return chunk;
   }
 
   /** Most processes need none, and start sooner without. */

@@ -17,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -36,10 +37,11 @@ public final class SimProcess implements Host, Clock {
   /** The actors that wait for the disk. */
   private static final Set<String> WRITERS = Set.of("quorate.journal", "checkpointer");
 
-  private final SimNode member;
+  private final SimMachine member;
   private final World world;
   private final VirtualTime time;
   private final NodeLimits limits;
+  private final LongSupplier unixMillis;
   private final Deque<Runnable> held = new ArrayDeque<>();
   private @Nullable SimPeers peers;
   private boolean booting;
@@ -50,11 +52,12 @@ public final class SimProcess implements Host, Clock {
   private long clockSince;
   private long applyingNanos;
 
-  SimProcess(SimNode member, World world) {
+  SimProcess(SimMachine member, NodeLimits limits, LongSupplier unixMillis) {
     this.member = member;
-    this.world = world;
+    this.world = member.world;
     this.time = world.time();
-    this.limits = world.swarm().limits(world.random());
+    this.limits = limits;
+    this.unixMillis = unixMillis;
   }
 
   @Override
@@ -118,10 +121,9 @@ public final class SimProcess implements Host, Clock {
     return clockNanos + (time.now() - clockSince) / drift;
   }
 
-  /** Differs between any two starts, as it does for processes that take time to start. */
   @Override
   public long unixMillis() {
-    return time.now() / VirtualTime.MILLIS + time.steps();
+    return unixMillis.getAsLong();
   }
 
   @Override

@@ -1,0 +1,73 @@
+package io.quorate.simulator.member;
+
+import com.typesafe.config.ConfigFactory;
+import io.quorate.core.raft.RaftCore;
+import io.quorate.node.Node;
+import io.quorate.node.config.NodeLimits;
+import io.quorate.node.config.NodeSettings;
+import io.quorate.simulator.World;
+import io.quorate.storage.lmdb.Tampering;
+import java.io.IOException;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The machine of a member: a disk, and one process at a time. */
+public class SimMachine {
+  public final long id;
+
+  /** The bytes of snapshots that its processes have received. */
+  public long snapshotBytes;
+
+  /** The requests that its processes have received by URL, each on a connection of its own. */
+  public long urlRequests;
+
+  final World world;
+  SimDisk disk;
+  SimProcess process;
+  String peerUrl;
+
+  public SimMachine(long id, World world) {
+    this.id = id;
+    this.world = world;
+    disk = new SimDisk(world);
+    peerUrl = SimPeers.url(id);
+  }
+
+  public SimProcess process() {
+    return process;
+  }
+
+  public SimDisk disk() {
+    return disk;
+  }
+
+  /** Starts a process with the default limits, whose wall clock is {@code unixMillis}. */
+  public Node launch(NodeSettings settings, LongSupplier unixMillis) throws IOException {
+    peerUrl = settings.self().peerUrls().get(0);
+    process = new SimProcess(this, NodeLimits.DEFAULT, unixMillis);
+    return Node.start(process, settings, Node.Listeners.NONE, ConfigFactory.empty());
+  }
+
+  /** Ends the process, and asks the member nothing, which may have failed to start. */
+  public void kill() {
+    if (process.isUp()) {
+      process.end();
+      disk.journal.ended(world.random().chance(500));
+      Tampering.abandon(disk.store);
+    }
+  }
+
+  /** Replaces the disk by an empty one, while the process is down. */
+  public void wipe() {
+    disk.close();
+    disk = new SimDisk(world);
+  }
+
+  /** The Raft core of the process, if the machine observes it. */
+  @Nullable RaftCore core() {
+    return null;
+  }
+
+  /** Called after each task of the process. */
+  void afterTask() {}
+}
