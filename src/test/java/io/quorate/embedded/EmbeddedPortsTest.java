@@ -82,10 +82,9 @@ class EmbeddedPortsTest {
     int port = ofClients ? ports.clientPort() : ports.peerPort();
     try (ServerSocket other =
         new ServerSocket(port, 1, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}))) {
-      assertThat(other.isBound()).isTrue();
       assertThatThrownBy(() -> Quorate.start(options))
           .isInstanceOf(QuorateException.class)
-          .hasMessageContaining(String.valueOf(port));
+          .hasMessageContaining(String.valueOf(other.getLocalPort()));
     }
     Quorate.start(options).close();
   }

@@ -14,7 +14,7 @@ import io.quorate.node.fleet.FleetView.Reach;
 import io.quorate.platform.freeports.FreePorts;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
@@ -142,8 +142,9 @@ class FleetTest {
     }
     group.leader = 2;
     // The socket accepts connections and never sends anything.
-    try (ServerSocket silent =
-        new ServerSocket(group.fleetPort(2), 50, InetAddress.getByName(HERE))) {
+    try (ServerSocket silent = new ServerSocket();
+        LogCapture log = LogCapture.of(Fleet.class.getName())) {
+      silent.bind(new InetSocketAddress(HERE, group.fleetPort(2)));
       for (long id = 1; id <= 3; id++) {
         start(id, Optional.empty());
       }
@@ -153,7 +154,8 @@ class FleetTest {
       assertThat(fleets.get(2L).view().running()).isFalse();
       await()
           .untilAsserted(() -> assertThat(group.announced).containsEntry(2L, FleetFacts.NO_PORT));
-      assertThat(silent.isBound()).isTrue();
+      await()
+          .untilAsserted(() -> assertThat(log.lines()).containsOnlyOnce("serving without a fleet"));
     }
   }
 
