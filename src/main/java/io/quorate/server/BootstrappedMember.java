@@ -40,7 +40,7 @@ record BootstrappedMember(
     }
   }
 
-  private static BootstrappedMember bootstrap(
+  static BootstrappedMember bootstrap(
       MemberStarter.Request request, Optional<StatefulSetApi> api, MembersClient peers)
       throws StartException {
     boolean replaceLost = request.config().membership().replaceLost();

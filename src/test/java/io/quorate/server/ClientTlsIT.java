@@ -33,7 +33,6 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManagerFactory;
-import org.awaitility.Awaitility;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,18 +102,12 @@ class ClientTlsIT {
     }
   }
 
-  private static void awaitLine(ServerProcess of, String text) {
-    Awaitility.await(text)
-        .atMost(WITHIN)
-        .until(() -> Files.readString(of.logFile()).contains(text));
-  }
-
   @Test
   void servesTlsAndRejectsPlaintext() throws Exception {
     ServerProcess plain = start();
     assertServed(client(plain));
     assertRefused(Client.at("http://" + plain.endpoint()).callTimeout(Duration.ofSeconds(2)));
-    awaitLine(plain, "rejected connection on client endpoint");
+    plain.awaitLog("rejected connection on client endpoint");
     assertServed(client(plain));
   }
 
@@ -130,13 +123,13 @@ class ClientTlsIT {
     assertServed(client(strict, good));
     assertServed(client(strict, revoked));
     assertRefused(client(strict));
-    awaitLine(strict, "no certificate was presented");
+    strict.awaitLog("no certificate was presented");
     assertRefused(client(strict, untrusted));
-    awaitLine(strict, "signed by an unknown authority");
+    strict.awaitLog("signed by an unknown authority");
     // The running server reads the new list. Open connections stay, as with etcd.
     authority.revoke(list, revoked);
     assertRefused(client(strict, revoked));
-    awaitLine(strict, "certificate serial ");
+    strict.awaitLog("certificate serial ");
     assertServed(client(strict, good));
   }
 

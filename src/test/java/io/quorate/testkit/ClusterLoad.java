@@ -7,7 +7,6 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.quorate.base.EtcdError;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeResponse;
@@ -16,9 +15,7 @@ import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.Random;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -35,7 +32,6 @@ public final class ClusterLoad implements AutoCloseable {
   private static final long REWATCH_MILLIS = 20;
 
   private final ClusterHistory history = new ClusterHistory();
-  private final Queue<String> timedOut = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean busy = new AtomicBoolean(true);
   private final AtomicInteger idle = new AtomicInteger();
   private final CountDownLatch over = new CountDownLatch(1);
@@ -72,11 +68,6 @@ public final class ClusterLoad implements AutoCloseable {
     }
     history.verify();
     return history.summary();
-  }
-
-  /** The requests that timed out so far, although their member was alive. */
-  public List<String> timedOut() {
-    return List.copyOf(timedOut);
   }
 
   /** Ends the load without a check. */
@@ -140,10 +131,6 @@ public final class ClusterLoad implements AutoCloseable {
       }
     } catch (StatusRuntimeException e) {
       // The outcome is ambiguous. The watches show whether a write happened.
-      String text = String.valueOf(e.getStatus().getDescription());
-      if (text.startsWith(EtcdError.TIMEOUT.text())) {
-        timedOut.add(value + ": " + text);
-      }
     }
   }
 

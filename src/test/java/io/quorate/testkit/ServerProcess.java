@@ -317,6 +317,11 @@ public final class ServerProcess implements AutoCloseable {
     return "http://127.0.0.1:" + peerPort;
   }
 
+  /** Waits until the log, with the output of all starts so far, contains {@code text}. */
+  public void awaitLog(String text) {
+    await(text).until(() -> Files.readString(logFile()).contains(text));
+  }
+
   /** The last lines of the log, for failure messages. */
   public String logTail() {
     try {

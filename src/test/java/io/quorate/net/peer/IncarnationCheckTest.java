@@ -36,12 +36,14 @@ class IncarnationCheckTest {
   @Test
   void membersOfDifferentIncarnationsDoNotConnect() {
     try (TestPeer a = new TestPeer(system, 1);
-        TestPeer b = new TestPeer(system, 2)) {
+        TestPeer b = new TestPeer(system, 2);
+        LogCapture log = LogCapture.of("io.quorate.net.peer")) {
       a.incarnation = 0xa;
       b.incarnation = 0xb;
       a.links.connect(b.id, List.of(b.url()));
       assertThatThrownBy(() -> ask(a, b))
           .hasMessageContaining("cluster incarnation mismatch: member 2 has b, this member a");
+      await().until(() -> log.withValues().toString().contains("cluster incarnation mismatch"));
       assertThat(a.events).isEmpty();
     }
   }

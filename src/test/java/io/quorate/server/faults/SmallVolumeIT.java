@@ -153,9 +153,7 @@ class SmallVolumeIT {
   void aVoterWithAFullDiskStopsNobodyAndCatchesUp() throws IOException {
     ServerProcess full = start(3, 100);
     fillTheVolume();
-    await()
-        .atMost(WaitLimit.MAX)
-        .until(() -> Files.readString(full.logFile()).contains("nearly full"));
+    full.awaitLog("nearly full");
     BulkData data = new BulkData("/a/", 50, 0, 100_000, 0);
     await()
         .atMost(WaitLimit.MAX)
