@@ -137,20 +137,11 @@ class MaintenanceTest {
   void statusIsReadFromMemberThatAnswersNothingElse() {
     one.on(RpcMethods.MEMBER_LIST, call -> call.fail(EtcdError.NOT_SUPPORTED_FOR_LEARNER));
     try (Client other = openInVirtualTime(one)) {
+      assertUnavailable(other, other.get("k"));
       assertThat(Stages.get(other.maintenance().status()).memberId()).isEqualTo(one.id());
       assertUnavailable(other, other.maintenance().hashKv(0))
           .hasMessageContaining(EtcdError.NOT_SUPPORTED_FOR_LEARNER.text());
       assertThat(one.count(RpcMethods.HASH_KV)).isZero();
-    }
-  }
-
-  @Test
-  void statusIsReadFromLearner() {
-    one.on(RpcMethods.MEMBER_LIST, call -> call.fail(EtcdError.NOT_SUPPORTED_FOR_LEARNER));
-    try (Client other = openInVirtualTime(one)) {
-      clock.advanceUntil(other, () -> one.count(RpcMethods.MEMBER_LIST) >= 2);
-      assertThat(Stages.get(other.maintenance().status()).memberId()).isEqualTo(one.id());
-      assertUnavailable(other, other.get("k"));
     }
   }
 

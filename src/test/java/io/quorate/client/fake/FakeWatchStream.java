@@ -8,7 +8,6 @@ import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
@@ -23,7 +22,6 @@ public final class FakeWatchStream extends ServerCall.Listener<WatchRequest> {
   private final Consumer<FakeStore.Written> listener = this::written;
   private @Nullable WatchCreateRequest created;
   private int progressRequests;
-  private long sent;
   private boolean isOver;
 
   FakeWatchStream(
@@ -118,7 +116,6 @@ public final class FakeWatchStream extends ServerCall.Listener<WatchRequest> {
   private synchronized void flush() {
     while (!isOver && !queue.isEmpty() && call.isReady()) {
       call.sendMessage(queue.remove());
-      sent++;
     }
   }
 
@@ -181,14 +178,5 @@ public final class FakeWatchStream extends ServerCall.Listener<WatchRequest> {
   /** The number of messages that the client has not accepted yet. */
   public synchronized int held() {
     return queue.size();
-  }
-
-  public synchronized long sent() {
-    return sent;
-  }
-
-  /** The messages that the client has not accepted yet. */
-  synchronized List<WatchResponse> waiting() {
-    return new ArrayList<>(queue);
   }
 }

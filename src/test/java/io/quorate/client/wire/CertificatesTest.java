@@ -1,20 +1,20 @@
-package io.quorate.client;
+package io.quorate.client.wire;
 
+import static io.quorate.client.wire.Outcomes.assertServed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.base.WaitLimit;
+import io.quorate.client.Client;
+import io.quorate.client.ClientBuilder;
 import io.quorate.client.fake.FakeGrpcMember;
 import io.quorate.client.fake.FakeStore;
-import io.quorate.client.wire.RpcMethods;
 import io.quorate.net.tls.TestAuthority;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.testkit.Stages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,37 +32,27 @@ class CertificatesTest {
   }
 
   private static ClientBuilder at(FakeGrpcMember member) {
-    return Client.at("https://" + member.endpoint())
-        .withoutMemberSync()
-        .callTimeout(Duration.ofMillis(300));
+    return Client.at("https://" + member.endpoint()).withoutMemberSync();
+  }
+
+  private FakeGrpcMember member(TestAuthority issuer, String host) throws IOException {
+    return new FakeGrpcMember(store, issuer.issue(dir.resolve("m"), "m", host));
   }
 
   private static void assertUnavailable(ClientBuilder builder, String why) {
-    try (Client client = builder.open()) {
-      await()
-          .untilAsserted(
-              () ->
-                  assertThat(Stages.failure(client.put("k", "v")))
-                      .isExactlyInstanceOf(ClientException.Unavailable.class)
-                      .hasMessageContaining("https://127.0.0.1:")
-                      .hasMessageContaining(why));
-    }
+    Outcomes.assertUnavailable(builder, "https://127.0.0.1:", why);
   }
 
   @Test
   void acceptsCertificateOfTrustedAuthority() throws IOException {
-    try (FakeGrpcMember member =
-            new FakeGrpcMember(store, authority.issue(dir.resolve("m"), "m", "127.0.0.1"));
-        Client client = at(member).callTimeout(WaitLimit.MAX).trusting(trusted).open()) {
-      Stages.get(client.put("k", "v"));
+    try (FakeGrpcMember member = member(authority, "127.0.0.1")) {
+      assertServed(at(member).trusting(trusted));
     }
   }
 
   @Test
   void rejectsCertificateOfUnknownAuthority() throws IOException {
-    TestAuthority other = new TestAuthority("other");
-    try (FakeGrpcMember member =
-        new FakeGrpcMember(store, other.issue(dir.resolve("m"), "m", "127.0.0.1"))) {
+    try (FakeGrpcMember member = member(new TestAuthority("other"), "127.0.0.1")) {
       assertUnavailable(at(member).trusting(trusted), "TLS handshake failed");
       assertUnavailable(at(member), "TLS handshake failed");
     }
@@ -70,50 +60,32 @@ class CertificatesTest {
 
   @Test
   void acceptsEveryCertificateIfToldTo() throws IOException {
-    try (FakeGrpcMember member =
-            new FakeGrpcMember(
-                store, new TestAuthority("other").issue(dir.resolve("m"), "m", "etcd.example"));
-        Client client = at(member).callTimeout(WaitLimit.MAX).insecureSkipTlsVerify().open()) {
-      Stages.get(client.put("k", "v"));
+    try (FakeGrpcMember member = member(new TestAuthority("other"), "etcd.example")) {
+      assertServed(at(member).insecureSkipTlsVerify());
     }
   }
 
   @Test
   void rejectsOtherNameUnlessItIsExpected() throws IOException {
-    try (FakeGrpcMember member =
-        new FakeGrpcMember(store, authority.issue(dir.resolve("m"), "m", "etcd.example"))) {
-      assertUnavailable(at(member).trusting(trusted), "TLS handshake failed");
-      try (Client client =
-          at(member)
-              .callTimeout(WaitLimit.MAX)
-              .trusting(trusted)
-              .serverName("etcd.example")
-              .open()) {
-        Stages.get(client.put("k", "v"));
-      }
-      assertUnavailable(
-          at(member).trusting(trusted).serverName("other.example"), "TLS handshake failed");
+    try (FakeGrpcMember member = member(authority, "etcd.example")) {
+      ClientBuilder builder = at(member).trusting(trusted);
+      assertUnavailable(builder, "TLS handshake failed");
+      assertServed(builder.serverName("etcd.example"));
+      assertUnavailable(builder.serverName("other.example"), "TLS handshake failed");
     }
   }
 
   @Test
   void rejectsPlaintextMember() {
     try (FakeGrpcMember member = new FakeGrpcMember(store)) {
-      assertUnavailable(at(member).trusting(trusted), "");
+      assertUnavailable(at(member).trusting(trusted), "TLS");
     }
   }
 
   @Test
   void plaintextClientCannotUseTlsMember() throws IOException {
-    try (FakeGrpcMember member =
-            new FakeGrpcMember(store, authority.issue(dir.resolve("m"), "m", "127.0.0.1"));
-        Client client =
-            Client.at(member.endpoint())
-                .withoutMemberSync()
-                .callTimeout(Duration.ofSeconds(1))
-                .open()) {
-      assertThat(Stages.failure(client.get("k")))
-          .isExactlyInstanceOf(ClientException.Unavailable.class);
+    try (FakeGrpcMember member = member(authority, "127.0.0.1")) {
+      Outcomes.assertUnavailable(Client.at(member.endpoint()), "if it expects TLS");
     }
   }
 
