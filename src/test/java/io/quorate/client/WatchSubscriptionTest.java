@@ -48,9 +48,13 @@ class WatchSubscriptionTest {
   private void silence(FakeGrpcMember member) {
     member.isMute = true;
     member.on(RpcMethods.MEMBER_LIST, call -> {});
-    clock.advance(client, Watch.QUIET_MIN.multipliedBy(3));
     // Without calls, whose responses would show that the member is only busy.
-    clock.advance(Duration.ofSeconds(2));
+    clock.advanceUntil(
+        () -> {
+          ConnectionState state = client.connectionState();
+          return state.status() != ConnectionState.Status.READY
+              || !state.detail().contains(member.endpoint());
+        });
   }
 
   private SignalRecorder<WatchSignal> watch(Watch watch, long demand) {
