@@ -48,6 +48,9 @@ class FleetIT {
         .until(
             () -> get(survivor, "/fleet"),
             page -> count(page, "\"serving\":true") == 3 && count(page, "\"leads\":true") == 1);
+    Awaitility.await("all have joined")
+        .atMost(WITHIN)
+        .until(() -> get(survivor, "/metrics").contains("\nquorate_fleet_members 3\n"));
     servers.stream().filter(server -> server != survivor).forEach(ServerProcess::kill);
     Pattern connected = Pattern.compile("\netcd_network_active_peers\\{.*} 1\n");
     Awaitility.await("Raft notices")
@@ -60,8 +63,7 @@ class FleetIT {
     assertThat(page).doesNotContain("\"serving\":true", "\"leads\":true");
     assertThat(count(page, "\"reach\":\"unreachable\"")).isEqualTo(2);
     assertThat(count(page, "\"age_ms\":")).isEqualTo(3);
-    assertThat(get(survivor, "/metrics"))
-        .contains("\nquorate_fleet_members 3\n", "\nquorate_fleet_unreachable 2\n");
+    assertThat(get(survivor, "/metrics")).contains("\nquorate_fleet_unreachable 2\n");
     assertServesWithoutAFleet(servers.get(2));
   }
 
