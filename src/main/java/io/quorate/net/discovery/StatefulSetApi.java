@@ -46,6 +46,7 @@ public final class StatefulSetApi {
   private final Config settings;
   private final Map<String, String> env;
   private final String name;
+  private final Duration timeout;
   // Replaced after a failure, since the CA certificate may have changed.
   private @Nullable HttpClient client;
 
@@ -55,6 +56,12 @@ public final class StatefulSetApi {
    * @param env the environment variables of the process
    */
   public StatefulSetApi(DiscoverySettings settings, Map<String, String> env, String name) {
+    this(settings, env, name, REQUEST_TIMEOUT);
+  }
+
+  StatefulSetApi(
+      DiscoverySettings settings, Map<String, String> env, String name, Duration timeout) {
+    this.timeout = timeout;
     this.settings = settings.config().getConfig("pekko.discovery.kubernetes-api");
     this.env = env;
     this.name = name;
@@ -92,7 +99,7 @@ public final class StatefulSetApi {
     try {
       return openClient()
           .sendAsync(request(subresource), BodyHandlers.ofString())
-          .orTimeout(2 * REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+          .orTimeout(2 * timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (DiscoveryException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -146,7 +153,7 @@ public final class StatefulSetApi {
                           + "/statefulsets/"
                           + name
                           + subresource))
-              .timeout(REQUEST_TIMEOUT)
+              .timeout(timeout)
               .header("Accept", "application/json");
       if (!token.isEmpty()) {
         request.header("Authorization", "Bearer " + token);
@@ -183,7 +190,7 @@ public final class StatefulSetApi {
         known =
             HttpClient.newBuilder()
                 .sslContext(tls.context(variable("api-service-host-env-name")))
-                .connectTimeout(REQUEST_TIMEOUT)
+                .connectTimeout(timeout)
                 .build();
         client = known;
       } catch (IOException e) {

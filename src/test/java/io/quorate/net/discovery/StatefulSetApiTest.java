@@ -7,6 +7,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.base.WaitLimit;
 import io.quorate.net.tls.TestAuthority;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -51,7 +53,7 @@ class StatefulSetApiTest {
         ConfigFactory.parseMap(properties)
             .withFallback(DiscoverySettings.load().config())
             .resolve();
-    return new StatefulSetApi(DiscoverySettings.of(all), env, "q");
+    return new StatefulSetApi(DiscoverySettings.of(all), env, "q", WaitLimit.MAX);
   }
 
   private void answers(String json) {
@@ -122,7 +124,7 @@ class StatefulSetApiTest {
     String good = Files.readString(ca);
     new TestAuthority("other").writeTo(ca);
     StatefulSetApi api = api();
-    assertFails(api, "");
+    assertFails(api, "javax.net.ssl.SSLHandshakeException");
     Files.writeString(ca, good);
     assertThat(api.ordinals().toCompletableFuture().join().replicas()).isEqualTo(3);
   }
@@ -134,8 +136,12 @@ class StatefulSetApiTest {
   }
 
   @Test
-  void reportsAnUnreachableApi() {
-    kubernetes.close();
-    assertFails(api(), "");
+  void reportsAnUnreachableApi() throws Exception {
+    // A bound socket refuses connections, and keeps other tests from listening at its port.
+    try (Socket closed = new Socket()) {
+      closed.bind(new InetSocketAddress("127.0.0.1", 0));
+      env.put("KUBERNETES_SERVICE_PORT", String.valueOf(closed.getLocalPort()));
+      assertFails(api(), "java.net.ConnectException");
+    }
   }
 }
