@@ -115,7 +115,7 @@ public final class MemberServer implements RunningMember {
         .start()
         .thenRun(() -> endForcing(request.dataDir()))
         .thenRun(member::becomeReady);
-    pod.ifPresent(PodLifecycle::start);
+    pod.ifPresent(lifecycle -> lifecycle.start(node.threads()));
     return member;
   }
 

@@ -234,6 +234,7 @@ final class Layers {
               "server.bootstrap.kubernetes",
               Set.of(
                   "base",
+                  "platform.time",
                   "core.statemachine",
                   "node",
                   "net.tls",

@@ -14,7 +14,7 @@ import io.quorate.core.statemachine.MemberIds;
 import io.quorate.core.statemachine.Requester;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.raft.MemberState;
-import io.quorate.node.raft.RaftRequests;
+import io.quorate.platform.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,8 +45,8 @@ public final class MemberChanges {
 
   private final NodeSettings.Membership settings;
   private final MemberState state;
-  private final RaftRequests requests;
-  private final NodeCluster cluster;
+  private final Clock clock;
+  private final Cluster cluster;
   private final PromotionListener promotions;
   private final Requester requester;
 
@@ -57,16 +59,36 @@ public final class MemberChanges {
     void promotionFailed(String reason);
   }
 
-  MemberChanges(
+  /** What the changes need of the other members; {@link NodeCluster} documents the methods. */
+  public interface Cluster {
+    Duration connectedFor(long member);
+
+    CompletionStage<Integer> progressOf(long member);
+
+    CompletionStage<?> readIndex();
+
+    CompletionStage<Bytes> askLeader(PeerRequest type, Bytes request);
+
+    CompletionStage<CommandResponse> proposeChange(
+        List<ConfChange.Step> voting, List<MemberChange.Step> steps, Requester requester);
+
+    CompletionStage<Requester> toName(Requester requester);
+
+    <T> CompletionStage<T> retrying(
+        Supplier<CompletionStage<T>> attempt, Predicate<EtcdException> again);
+  }
+
+  /** The changes that the member with {@code state} makes for {@code requester}. */
+  public MemberChanges(
       NodeSettings.Membership settings,
       MemberState state,
-      RaftRequests requests,
-      NodeCluster cluster,
+      Clock clock,
+      Cluster cluster,
       PromotionListener promotions,
       Requester requester) {
     this.settings = settings;
     this.state = state;
-    this.requests = requests;
+    this.clock = clock;
     this.cluster = cluster;
     this.promotions = promotions;
     this.requester = requester;
@@ -74,7 +96,7 @@ public final class MemberChanges {
 
   /** The same changes, but they are refused unless {@code other} is root. */
   public MemberChanges requestedBy(Requester other) {
-    return new MemberChanges(settings, state, requests, cluster, promotions, other);
+    return new MemberChanges(settings, state, clock, cluster, promotions, other);
   }
 
   /** Adds {@code member}, whose id must be new. The response contains all members. */
@@ -152,7 +174,6 @@ public final class MemberChanges {
     return state.isLeader()
         ? promoteAtLeader(id)
         : cluster
-            .rootRequests()
             .toName(requester)
             .thenCompose(named -> cluster.askLeader(PeerRequest.PROMOTE, promoteRequest(id, named)))
             .thenApply(
@@ -191,7 +212,7 @@ public final class MemberChanges {
   public long newId(List<String> peerUrls) {
     List<Long> taken = new ArrayList<>(state.summary().removed());
     state.members().forEach(member -> taken.add(member.id()));
-    return MemberIds.added(peerUrls, Instant.now(), taken);
+    return MemberIds.added(peerUrls, Instant.ofEpochMilli(clock.unixMillis()), taken);
   }
 
   /** Encodes the request to replace {@code member}, whose disk is lost. */
@@ -216,7 +237,7 @@ public final class MemberChanges {
     }
     ByteReader in = new ByteReader(request);
     ClusterMember lost = ClusterMember.decode(in.getLong(), in.getBytes());
-    return requests
+    return cluster
         .readIndex()
         .thenCompose(confirmed -> replaceAtLeader(lost))
         .thenApply(this::encodeMembers);
@@ -253,7 +274,7 @@ public final class MemberChanges {
     if (!state.isLeader()) {
       return forwardToLeader(PeerRequest.JOIN, request, forwarded);
     }
-    return requests
+    return cluster
         .readIndex()
         .thenCompose(
             confirmed -> {
@@ -309,7 +330,7 @@ public final class MemberChanges {
 
   private CompletionStage<CommandResponse> change(
       List<ConfChange.Step> voting, List<MemberChange.Step> steps) {
-    return cluster.rootRequests().proposeChange(voting, steps, settings.learnersMax(), requester);
+    return cluster.proposeChange(voting, steps, requester);
   }
 
   private static EtcdException failedPrecondition(String text) {
@@ -326,7 +347,7 @@ public final class MemberChanges {
   }
 
   private CompletionStage<CommandResponse> promoteAtLeader(long id) {
-    return requests
+    return cluster
         .readIndex()
         .thenCompose(confirmed -> cluster.progressOf(id))
         .thenCompose(

@@ -13,15 +13,15 @@ import io.quorate.node.request.EtcdExceptions;
 import io.quorate.platform.pekko.ApplicationConf;
 import io.quorate.platform.pekko.TemporarySystem;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,8 +34,24 @@ public final class MembersClient {
   private static final Logger LOG = LoggerFactory.getLogger(MembersClient.class);
 
   /** Sends a request as {@link PeerTransport#requestUrl} does. */
-  interface Sender {
+  public interface Sender {
     CompletionStage<Bytes> request(String peerUrl, int kind, Bytes request, Duration timeout);
+  }
+
+  /**
+   * The result of asking several members.
+   *
+   * @param clusters the answers, in the order of the URLs; they may name several clusters
+   * @param silent the URLs without an answer at which a member may be running all the same
+   */
+  public record Answers(List<ClusterMembers> clusters, List<String> silent) {
+    private static final Answers NONE = new Answers(List.of(), List.of());
+
+    private Answers plus(Answers other) {
+      return new Answers(
+          Stream.concat(clusters.stream(), other.clusters.stream()).toList(),
+          Stream.concat(silent.stream(), other.silent.stream()).toList());
+    }
   }
 
   private final Sender network;
@@ -54,7 +70,8 @@ public final class MembersClient {
         timeout);
   }
 
-  MembersClient(Sender network, Duration timeout) {
+  /** A client that sends its requests through {@code network}. */
+  public MembersClient(Sender network, Duration timeout) {
     this.network = network;
     this.timeout = timeout;
   }
@@ -81,50 +98,10 @@ public final class MembersClient {
    * @return the first answer; empty without any
    */
   public Optional<ClusterMembers> fetch(List<String> peerUrls) {
-    return askForFirst(peerUrls).toCompletableFuture().join();
-  }
-
-  private CompletionStage<Optional<ClusterMembers>> askForFirst(List<String> peerUrls) {
     CompletableFuture<Optional<ClusterMembers>> first = new CompletableFuture<>();
-    CompletionStage<List<ClusterMembers>> all = CompletableFuture.completedFuture(List.of());
-    for (String url : peerUrls) {
-      CompletionStage<List<ClusterMembers>> one = askOne(url, Bytes.EMPTY);
-      one.thenAccept(answer -> answer.forEach(members -> first.complete(Optional.of(members))));
-      all = all.thenCombine(one, MembersClient::concat);
-    }
-    all.thenAccept(answers -> first.complete(answers.stream().findFirst()));
-    return first;
-  }
-
-  /**
-   * Like {@link #fetch}, but returns all answers. These may name several clusters if disks were
-   * lost. Blocks.
-   *
-   * @throws EtcdException if there is no answer and a request has timed out, since that member may
-   *     be slow rather than absent
-   */
-  public List<ClusterMembers> fetchAll(List<String> peerUrls) {
-    Map<String, CompletionStage<ClusterMembers>> requests = new LinkedHashMap<>();
-    peerUrls.forEach(url -> requests.put(url, request(url, Bytes.EMPTY)));
-    List<ClusterMembers> answers = new ArrayList<>();
-    List<String> silent = new ArrayList<>();
-    requests.forEach(
-        (url, response) -> {
-          try {
-            answers.add(response.toCompletableFuture().join());
-          } catch (CompletionException e) {
-            logFailure(url, e);
-            if (e.getCause() instanceof LinkException link
-                && link.reason() == LinkException.Reason.TIMED_OUT) {
-              silent.add(url);
-            }
-          }
-        });
-    if (answers.isEmpty() && !silent.isEmpty()) {
-      throw new EtcdException(
-          EtcdError.Code.UNAVAILABLE, "no response from " + String.join(", ", silent));
-    }
-    return answers;
+    collect(peerUrls, Bytes.EMPTY, answer -> first.complete(Optional.of(answer)))
+        .thenRun(() -> first.complete(Optional.empty()));
+    return first.join();
   }
 
   /**
@@ -174,31 +151,35 @@ public final class MembersClient {
   }
 
   /**
-   * Collects the answers of the members at {@code peerUrls}, in that order, and ignores failures.
+   * Like {@link #fetch}, but waits for all members, and does not block.
    *
    * @param sender the cluster with the member that asks, encoded; or empty
    */
-  public CompletionStage<List<ClusterMembers>> ask(List<String> peerUrls, Bytes sender) {
-    CompletionStage<List<ClusterMembers>> all = CompletableFuture.completedFuture(List.of());
+  public CompletionStage<Answers> ask(List<String> peerUrls, Bytes sender) {
+    return collect(peerUrls, sender, answer -> {});
+  }
+
+  private CompletionStage<Answers> collect(
+      List<String> peerUrls, Bytes sender, Consumer<ClusterMembers> onAnswer) {
+    CompletionStage<Answers> all = CompletableFuture.completedFuture(Answers.NONE);
     for (String url : peerUrls) {
-      all = all.thenCombine(askOne(url, sender), MembersClient::concat);
+      CompletionStage<Answers> one =
+          request(url, sender)
+              .thenApply(
+                  answer -> {
+                    onAnswer.accept(answer);
+                    return new Answers(List.of(answer), List.of());
+                  })
+              .exceptionally(failure -> unanswered(url, failure));
+      all = all.thenCombine(one, Answers::plus);
     }
     return all;
   }
 
-  /** The answer of the member at {@code url}, if it has one. */
-  private CompletionStage<List<ClusterMembers>> askOne(String url, Bytes sender) {
-    return request(url, sender)
-        .thenApply(List::of)
-        .exceptionally(
-            failure -> {
-              logFailure(url, failure);
-              return List.of();
-            });
-  }
-
-  private static void logFailure(String url, Throwable failure) {
+  private static Answers unanswered(String url, Throwable failure) {
     LOG.debug("{} did not return its member list: {}", url, failure.getMessage());
+    boolean silent = failure.getCause() instanceof LinkException link && link.mayBeRunning();
+    return silent ? new Answers(List.of(), List.of(url)) : Answers.NONE;
   }
 
   /** Asks the member at {@code url} once; fails with the reason. */
@@ -210,12 +191,5 @@ public final class MembersClient {
     } catch (IllegalArgumentException unusable) {
       return CompletableFuture.failedFuture(unusable);
     }
-  }
-
-  private static List<ClusterMembers> concat(
-      List<ClusterMembers> first, List<ClusterMembers> second) {
-    List<ClusterMembers> all = new ArrayList<>(first);
-    all.addAll(second);
-    return all;
   }
 }

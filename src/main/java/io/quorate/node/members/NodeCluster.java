@@ -4,11 +4,14 @@ import io.quorate.base.ByteReader;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
+import io.quorate.core.raft.ConfChange;
 import io.quorate.core.raft.HardState;
 import io.quorate.core.raft.LeaderPriority;
 import io.quorate.core.raft.Message;
 import io.quorate.core.raft.RoleKind;
 import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.core.statemachine.CommandResponse;
+import io.quorate.core.statemachine.MemberChange;
 import io.quorate.core.statemachine.Requester;
 import io.quorate.net.peer.HttpFlow;
 import io.quorate.node.config.Host;
@@ -38,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * The cluster as seen by this member: connections and requests to other members, leadership
  * transfer and membership changes. Any thread.
  */
-public final class NodeCluster implements RaftTransport {
+public final class NodeCluster implements RaftTransport, MemberChanges.Cluster {
   private static final Logger LOG = LoggerFactory.getLogger(NodeCluster.class);
 
   /** How often the leader tries to promote learners. */
@@ -85,7 +88,7 @@ public final class NodeCluster implements RaftTransport {
     this.rootRequests = new RootRequests(state, requests, capabilities);
     this.changes =
         new MemberChanges(
-            settings.membership(), state, requests, this, promotions, Requester.MEMBER);
+            settings.membership(), state, threads.clock(), this, promotions, Requester.MEMBER);
     this.wipedDiskCheck = new WipedDiskCheck(settings, state, threads, requests, this);
     this.versions = new VersionMonitor(state, requests, this);
   }
@@ -237,6 +240,26 @@ public final class NodeCluster implements RaftTransport {
     return rootRequests;
   }
 
+  /** See {@link RaftRequests#readIndex()}. */
+  @Override
+  public CompletionStage<?> readIndex() {
+    return requests.readIndex();
+  }
+
+  /** See {@link RootRequests#proposeChange}. */
+  @Override
+  public CompletionStage<CommandResponse> proposeChange(
+      List<ConfChange.Step> voting, List<MemberChange.Step> steps, Requester requester) {
+    return rootRequests.proposeChange(
+        voting, steps, settings.membership().learnersMax(), requester);
+  }
+
+  /** See {@link RootRequests#toName}. */
+  @Override
+  public CompletionStage<Requester> toName(Requester requester) {
+    return rootRequests.toName(requester);
+  }
+
   /** Membership changes that this member makes by itself. */
   public MemberChanges changes() {
     return changes;
@@ -258,11 +281,13 @@ public final class NodeCluster implements RaftTransport {
   /**
    * The match index of {@code member}, in percent of the leader's log; -1 unless this one leads.
    */
+  @Override
   public CompletionStage<Integer> progressOf(long member) {
     return requests.progressOf(member);
   }
 
   /** How long the link to {@code member} has been open; zero if it is closed. */
+  @Override
   public Duration connectedFor(long member) {
     PeerRouter open = router;
     return open == null ? Duration.ZERO : open.connectedFor(member);
@@ -322,6 +347,7 @@ public final class NodeCluster implements RaftTransport {
    * Sends a request to the leader, which must be another member; fails with the leader's error, or
    * when another member leads.
    */
+  @Override
   public CompletionStage<Bytes> askLeader(PeerRequest type, Bytes request) {
     long leader = state.status().leader();
     if (leader == HardState.NOBODY || leader == state.memberId()) {
@@ -334,6 +360,7 @@ public final class NodeCluster implements RaftTransport {
    * Repeats {@code attempt} until it succeeds, fails with an error that {@code again} does not
    * accept, or the request times out.
    */
+  @Override
   public <T> CompletionStage<T> retrying(
       Supplier<CompletionStage<T>> attempt, Predicate<EtcdException> again) {
     CompletableFuture<T> answer = new CompletableFuture<>();

@@ -151,7 +151,9 @@ final class PeerRouter implements RaftTransport, LinkListener {
           .thenApply(answer -> List.of(ClusterMembers.decode(PeerRequest.unwrap(answer))))
           .exceptionally(unanswered -> List.of());
     }
-    return new MembersClient(transport::requestUrl, POLL_EVERY).ask(urls, self);
+    return new MembersClient(transport::requestUrl, POLL_EVERY)
+        .ask(urls, self)
+        .thenApply(MembersClient.Answers::clusters);
   }
 
   private void onAsked(long member, @Nullable Throwable failure) {

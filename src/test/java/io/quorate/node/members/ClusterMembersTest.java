@@ -1,14 +1,11 @@
 package io.quorate.node.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.Bytes;
-import io.quorate.base.EtcdException;
 import io.quorate.base.WaitLimit;
 import io.quorate.core.raft.Message;
-import io.quorate.net.peer.LinkException;
 import io.quorate.net.peer.LinkListener;
 import io.quorate.net.peer.LinkTiming;
 import io.quorate.net.peer.LogCapture;
@@ -21,7 +18,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -120,27 +116,6 @@ class ClusterMembersTest {
   void endsWithoutAnAnswerIfAllRefuse() {
     String refuses = listen(1, CompletableFuture.failedFuture(new IllegalStateException("no")));
     assertThat(fetch(refuses, refuses).join()).isEmpty();
-  }
-
-  @Test
-  void aSilentMemberIsNotTakenForAnAbsentOne() {
-    Bytes members = new ClusterMembers(CLUSTER, 0, List.of(), List.of()).encode();
-    Map<String, CompletionStage<Bytes>> responses =
-        Map.of(
-            "absent", failure(LinkException.Reason.UNREACHABLE),
-            "silent", failure(LinkException.Reason.TIMED_OUT),
-            "running", CompletableFuture.completedFuture(PeerRequest.wrap(members, null)));
-    MembersClient client =
-        new MembersClient((url, kind, request, timeout) -> responses.get(url), WaitLimit.MAX);
-    assertThat(client.fetchAll(List.of("absent"))).isEmpty();
-    assertThat(client.fetchAll(List.of("silent", "running"))).hasSize(1);
-    assertThatThrownBy(() -> client.fetchAll(List.of("absent", "silent")))
-        .isInstanceOf(EtcdException.class)
-        .hasMessage("no response from silent");
-  }
-
-  private static CompletionStage<Bytes> failure(LinkException.Reason reason) {
-    return CompletableFuture.failedFuture(new LinkException(reason, reason.name()));
   }
 
   @Test

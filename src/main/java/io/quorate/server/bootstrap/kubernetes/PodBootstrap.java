@@ -1,5 +1,6 @@
 package io.quorate.server.bootstrap.kubernetes;
 
+import io.quorate.base.Bytes;
 import io.quorate.base.EtcdException;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.discovery.DiscoveryException;
@@ -12,6 +13,7 @@ import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.members.MembersClient;
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.time.Clock;
 import io.quorate.server.bootstrap.BootstrapResult;
 import io.quorate.server.bootstrap.ClusterJoin;
 import io.quorate.server.bootstrap.StartMode;
@@ -27,6 +29,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
@@ -41,10 +45,10 @@ import org.slf4j.Logger;
  *   <li>Other pods are forming a new cluster that includes this pod: it takes part.
  *   <li>No pod knows of a cluster, and this is the first pod: it forms a new cluster with as many
  *       pods as the StatefulSet has replicas. Only the first pod does so. Otherwise pods that read
- *       different numbers of replicas, or cannot reach each other, could form two clusters. It
- *       waits while another pod accepts connections but does not respond.
+ *       different numbers of replicas, or cannot reach each other, could form two clusters.
  * </ul>
  *
+ * No pod forms a cluster or takes part while another one accepts connections but does not respond.
  * Blocks. Not thread-safe.
  */
 public final class PodBootstrap {
@@ -61,7 +65,9 @@ public final class PodBootstrap {
 
   private final StatefulSetPods pods;
   private final String token;
-  private final StatefulSetApi api;
+  private final Supplier<CompletionStage<PodOrdinals>> api;
+  private final Predicate<String> isListening;
+  private final Clock clock;
   private final MembersClient peers;
   private final CompletionStage<?> stop;
   private String lastReason = "";
@@ -78,9 +84,21 @@ public final class PodBootstrap {
       StatefulSetApi api,
       MembersClient peers,
       CompletionStage<?> stop) {
+    this(begin, api::ordinals, ClusterJoin::isListening, Clock.SYSTEM, peers, stop);
+  }
+
+  PodBootstrap(
+      StartMode.StatefulSetPod begin,
+      Supplier<CompletionStage<PodOrdinals>> api,
+      Predicate<String> isListening,
+      Clock clock,
+      MembersClient peers,
+      CompletionStage<?> stop) {
     this.pods = begin.pods();
     this.token = begin.token();
     this.api = api;
+    this.isListening = isListening;
+    this.clock = clock;
     this.peers = peers;
     this.stop = stop;
   }
@@ -93,8 +111,8 @@ public final class PodBootstrap {
    * @throws CancellationException when {@code stop} completes
    */
   public BootstrapResult bootstrap() throws StartException {
-    long deadline = System.nanoTime() + BOOTSTRAP_TIMEOUT.toNanos();
-    while (System.nanoTime() - deadline < 0) {
+    long deadline = clock.nanoTime() + BOOTSTRAP_TIMEOUT.toNanos();
+    while (clock.nanoTime() - deadline < 0) {
       Optional<BootstrapResult> result = tryToBootstrap();
       if (result.isPresent()) {
         return result.get();
@@ -124,15 +142,18 @@ public final class PodBootstrap {
       }
       List<String> others =
           pods.others(pods.ordinal() == ordinals.first() ? around(ordinals) : ordinals).stream()
-              .filter(ClusterJoin::isListening)
+              .filter(isListening)
               .toList();
-      List<ClusterMembers> clusters = peers.fetchAll(others);
+      MembersClient.Answers answers = peers.ask(others, Bytes.EMPTY).toCompletableFuture().join();
       Optional<ClusterMembers> existing =
-          clusters.stream().filter(ClusterMembers::hasStartedMember).findFirst();
+          answers.clusters().stream().filter(ClusterMembers::hasStartedMember).findFirst();
       if (existing.isPresent()) {
         return Optional.of(join(existing.get(), others));
       }
-      return newCluster(ordinals, clusters);
+      if (!answers.silent().isEmpty()) {
+        return waiting("no response from " + String.join(", ", answers.silent()));
+      }
+      return newCluster(ordinals, answers.clusters());
     } catch (DiscoveryException | EtcdException e) {
       return waiting(String.valueOf(e.getMessage()));
     }
@@ -148,7 +169,7 @@ public final class PodBootstrap {
 
   private PodOrdinals ordinals() throws DiscoveryException {
     try {
-      return api.ordinals().toCompletableFuture().join();
+      return api.get().toCompletableFuture().join();
     } catch (CompletionException e) {
       if (e.getCause() instanceof DiscoveryException refused) {
         throw refused;

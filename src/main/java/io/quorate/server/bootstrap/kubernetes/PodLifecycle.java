@@ -1,6 +1,7 @@
 package io.quorate.server.bootstrap.kubernetes;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.Incarnation;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.discovery.PodOrdinals;
 import io.quorate.net.discovery.StatefulSetApi;
@@ -8,6 +9,7 @@ import io.quorate.net.tls.TlsContext;
 import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.members.ClusterMembers;
+import io.quorate.node.members.MemberChanges;
 import io.quorate.node.members.MemberGoneException;
 import io.quorate.node.members.MembersClient;
 import io.quorate.node.members.NodeCluster;
@@ -15,6 +17,7 @@ import io.quorate.node.raft.MemberState;
 import io.quorate.node.request.EtcdExceptions;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.time.Clock;
 import io.quorate.server.bootstrap.ClusterJoin;
 import io.quorate.server.config.StatefulSetPods;
 import java.time.Duration;
@@ -26,7 +29,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +46,7 @@ import org.slf4j.Logger;
  */
 public final class PodLifecycle {
   /** How often it checks the replicas and the other pods. */
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+  static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
   /** How long a pod beyond the replicas must be unreachable before the leader removes it. */
   private static final Duration UNREACHABLE_MIN = Duration.ofSeconds(30);
@@ -56,11 +64,24 @@ public final class PodLifecycle {
 
   private static final Logger LOG = FieldLogger.of(PodLifecycle.class);
 
+  /**
+   * The member that runs in the pod, with its clock and timers.
+   *
+   * @param isReachable whether it is connected to the member with an id
+   * @param transferLeadership see {@link NodeCluster#transferLeadership}
+   */
+  record Member(
+      MemberState state,
+      MemberChanges changes,
+      LongPredicate isReachable,
+      Supplier<CompletionStage<?>> transferLeadership,
+      Clock clock,
+      BiConsumer<Duration, Runnable> scheduler) {}
+
   private final StatefulSetPods pods;
-  private final StatefulSetApi api;
+  private final Supplier<CompletionStage<PodOrdinals>> api;
+  private final Member self;
   private final MemberState state;
-  private final MemberThreads threads;
-  private final NodeCluster cluster;
   private final MembersClient peers;
   private final CompletableFuture<Throwable> otherCluster = new CompletableFuture<>();
 
@@ -79,17 +100,40 @@ public final class PodLifecycle {
       MemberThreads threads,
       NodeCluster cluster,
       TlsContext tls) {
-    this.pods = pods;
-    this.api = api;
-    this.state = state;
-    this.threads = threads;
-    this.cluster = cluster;
-    this.peers =
-        new MembersClient(() -> Adapter.toClassic(threads.system()), tls, ClusterJoin.PEER_TIMEOUT);
+    this(
+        pods,
+        api::ordinals,
+        new Member(
+            state,
+            cluster.changes(),
+            cluster::isReachable,
+            cluster::transferLeadership,
+            threads.clock(),
+            PodLifecycle::schedule),
+        new MembersClient(
+            () -> Adapter.toClassic(threads.system()), tls, ClusterJoin.PEER_TIMEOUT));
   }
 
-  /** Starts the periodic checks, which end with the member. */
-  public void start() {
+  PodLifecycle(
+      StatefulSetPods pods,
+      Supplier<CompletionStage<PodOrdinals>> api,
+      Member self,
+      MembersClient peers) {
+    this.pods = pods;
+    this.api = api;
+    this.self = self;
+    this.state = self.state();
+    this.peers = peers;
+  }
+
+  /** Uses the timer of the JDK, so that {@link #leave} also ends if the member has stopped. */
+  private static void schedule(Duration delay, Runnable task) {
+    CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+        .execute(task);
+  }
+
+  /** Starts the periodic checks, which end with the {@code threads} of the member. */
+  public void start(MemberThreads threads) {
     threads.scheduleRepeatedly(POLL_INTERVAL, this::poll);
   }
 
@@ -98,11 +142,11 @@ public final class PodLifecycle {
     return otherCluster;
   }
 
-  private void poll() {
+  void poll() {
     if (!state.hasLeader()) {
       findOtherCluster();
     } else if (state.isLeader()) {
-      api.ordinals()
+      api.get()
           .thenAccept(
               wanted -> {
                 removeScaledDown(wanted);
@@ -116,27 +160,35 @@ public final class PodLifecycle {
     }
   }
 
+  /** A member of another incarnation keeps running, so that its data can be saved. */
   private void findOtherCluster() {
-    List<String> urls =
-        state.members().stream()
-            .filter(member -> member.id() != state.memberId())
-            .flatMap(member -> member.peerUrls().stream())
-            .toList();
-    peers.ask(urls, Bytes.EMPTY).thenAccept(this::checkClusters);
+    List<ClusterMember> voters = state.voters();
+    Stream<List<String>> others =
+        voters.stream()
+            .filter(voter -> voter.id() != state.memberId())
+            .map(ClusterMember::peerUrls);
+    findForeign(others, Incarnation.UNKNOWN)
+        .thenAccept(foreign -> checkQuorum(foreign, voters.size()));
   }
 
-  private void checkClusters(List<ClusterMembers> answers) {
-    List<ClusterMembers> foreign =
-        answers.stream()
-            .filter(each -> each.id() != state.clusterId() && each.hasStartedMember())
-            .toList();
+  /** The answers of the {@code others} that belong to another cluster, at most one for each pod. */
+  private CompletionStage<List<ClusterMembers>> findForeign(
+      Stream<List<String>> others, long incarnation) {
+    Predicate<ClusterMembers> isForeign =
+        each -> each.hasStartedMember() && !each.mayBe(state.clusterId(), incarnation);
+    return peers
+        .ask(others.map(urls -> urls.get(0)).toList(), Bytes.EMPTY)
+        .thenApply(answers -> answers.clusters().stream().filter(isForeign).toList());
+  }
+
+  private void checkQuorum(List<ClusterMembers> foreign, int voters) {
     if (foreign.isEmpty()) {
       return;
     }
     if (state.isBlank()) {
       // Only a member without any data may start anew.
       otherCluster.complete(MemberGoneException.otherCluster(foreign.get(0).id()));
-    } else if (2 * foreign.size() >= state.members().size()) {
+    } else if (2 * foreign.size() >= voters) {
       // With fewer foreign pods, the others can still elect a leader.
       otherCluster.complete(mismatch(foreign.get(0)));
     }
@@ -157,27 +209,17 @@ public final class PodLifecycle {
    * restored while the other was down, and both clusters would serve behind one Service.
    */
   private void findLargerCluster(PodOrdinals wanted) {
-    long own = 1 + state.members().stream().filter(m -> cluster.isReachable(m.id())).count();
+    long own = 1 + state.members().stream().filter(m -> self.isReachable().test(m.id())).count();
     if (own > wanted.replicas() / 2) {
       return;
     }
-    List<String> urls =
+    Stream<List<String>> others =
         IntStream.range(wanted.first(), wanted.end())
             .filter(ordinal -> ordinal != pods.ordinal())
-            .mapToObj(ordinal -> EtcdUrl.texts(pods.urls(ordinal)).get(0))
-            .toList();
-    long incarnation = state.summary().incarnation();
-    peers
-        .ask(urls, Bytes.EMPTY)
+            .mapToObj(ordinal -> EtcdUrl.texts(pods.urls(ordinal)));
+    findForeign(others, state.summary().incarnation())
         .thenAccept(
-            answers -> {
-              List<ClusterMembers> foreign =
-                  answers.stream()
-                      .filter(
-                          each ->
-                              each.hasStartedMember()
-                                  && !each.mayBe(state.clusterId(), incarnation))
-                      .toList();
+            foreign -> {
               if (foreign.size() > wanted.replicas() / 2) {
                 otherCluster.complete(mismatch(foreign.get(0)));
               }
@@ -189,13 +231,13 @@ public final class PodLifecycle {
    * be pods of another StatefulSet, from which the cluster is moving.
    */
   private synchronized void removeScaledDown(PodOrdinals wanted) {
-    long now = System.nanoTime();
+    long now = self.clock().nanoTime();
     for (ClusterMember member : state.members()) {
       OptionalInt ordinal = pods.ordinalOf(member.peerUrls());
       boolean scaledDown =
           wanted.replicas() > 0 && ordinal.isPresent() && ordinal.getAsInt() >= wanted.end();
       boolean unreachable =
-          member.id() != state.memberId() && cluster.connectedFor(member.id()).isZero();
+          member.id() != state.memberId() && !self.isReachable().test(member.id());
       if (!scaledDown || !unreachable) {
         unreachableSince.remove(member.id());
       } else if (now - unreachableSince.computeIfAbsent(member.id(), id -> now)
@@ -204,14 +246,14 @@ public final class PodLifecycle {
             .addKeyValue("member-id", MemberIdentity.hex(member.id()))
             .addKeyValue("replicas", wanted.replicas())
             .log("removing an unreachable member above the replica count");
-        cluster.changes().remove(member.id());
+        self.changes().remove(member.id());
       }
     }
   }
 
   /** Leaves the cluster after a scale-down; see {@link RunningMember#leave}. */
   public CompletionStage<Void> leave() {
-    return api.ordinals()
+    return api.get()
         .exceptionally(
             failure -> {
               LOG.atWarn()
@@ -235,25 +277,24 @@ public final class PodLifecycle {
     CompletableFuture<Boolean> left = new CompletableFuture<>();
     AtomicReference<@Nullable String> refusal = new AtomicReference<>("no answer");
     state.failed().thenAccept(cause -> left.complete(true));
-    cluster.transferLeadership().thenAccept(transferee -> tryToLeave(left, refusal));
-    return left.completeOnTimeout(false, LEAVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .thenAccept(
-            told -> {
-              String reason = refusal.get();
-              if (!told && reason != null) {
-                LOG.atWarn()
-                    .addKeyValue("reason", reason)
-                    .log(
-                        "cannot leave the cluster; the remaining majority will remove this"
-                            + " member later");
-              }
-            });
+    self.transferLeadership().get().thenAccept(transferee -> tryToLeave(left, refusal));
+    self.scheduler().accept(LEAVE_TIMEOUT, () -> left.complete(false));
+    return left.thenAccept(
+        told -> {
+          String reason = refusal.get();
+          if (!told && reason != null) {
+            LOG.atWarn()
+                .addKeyValue("reason", reason)
+                .log(
+                    "cannot leave the cluster; the remaining majority will remove this"
+                        + " member later");
+          }
+        });
   }
 
   private void tryToLeave(
       CompletableFuture<Boolean> left, AtomicReference<@Nullable String> refusal) {
-    cluster
-        .changes()
+    self.changes()
         .remove(state.memberId())
         .whenComplete(
             (answer, refused) -> {
@@ -264,7 +305,7 @@ public final class PodLifecycle {
                 refusal.set(null);
               } else if (!left.isDone()) {
                 refusal.set(String.valueOf(EtcdExceptions.of(refused).getMessage()));
-                threads.schedule(RETRY_DELAY, () -> tryToLeave(left, refusal));
+                self.scheduler().accept(RETRY_DELAY, () -> tryToLeave(left, refusal));
               }
             });
   }

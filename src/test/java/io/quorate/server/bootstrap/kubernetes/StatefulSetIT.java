@@ -212,13 +212,6 @@ class StatefulSetIT {
   }
 
   @Test
-  void removesMembersThatDiedBeforeTheyLeft() {
-    startPods(3);
-    set.scaleAndKill(2);
-    awaitNames("quorate-0", "quorate-1");
-  }
-
-  @Test
   void podZeroWithALostVolumeBootstrapsNoSecondCluster() {
     startPods(1);
     put("a", "1");
@@ -238,37 +231,6 @@ class StatefulSetIT {
     set.awaitReady();
     assertThat(get(0, "a")).isEqualTo("1");
     awaitNames("quorate-0", "quorate-1", "quorate-2");
-  }
-
-  @Test
-  void podZeroFormsNoClusterBesideThePodsOfALargerOne() {
-    startPods(3);
-    put("k", "v");
-    set.kill(0);
-    set.loseVolume(0);
-    set.want(1);
-    set.create(0);
-    set.awaitReady(0);
-    assertThat(get(0, "k")).isEqualTo("v");
-
-    // While the others are down it cannot know of them. It exits when they are back.
-    List.of(0, 1, 2).forEach(set::kill);
-    set.loseVolume(0);
-    set.create(0);
-    set.awaitReady(0);
-    set.want(3);
-    int logged = set.log(1).length();
-    set.create(1);
-    // Pod 1 has no leader, but keeps waiting for pod 2 beyond its first check.
-    Awaitility.await("the refusal by pod 0")
-        .until(() -> set.log(1).substring(logged).contains("cluster id is"));
-    Awaitility.await("no exit of pod 1")
-        .during(Duration.ofSeconds(8))
-        .until(() -> !set.log(1).contains("the data directory belongs to cluster"));
-    set.create(2);
-    awaitLine(0, "the data directory belongs to cluster");
-    set.awaitReady(1);
-    assertThat(get(1, "k")).isEqualTo("v");
   }
 
   @Test
@@ -339,7 +301,8 @@ class StatefulSetIT {
     awaitHealthy(test, 5);
 
     set.apply(helm.template("--set", values + 3));
-    // A pod that cannot read the replicas in time is removed by the leader.
+    // Whether a pod reads the replicas in time depends on the machine. PodSimulationTest checks
+    // that it then leaves before it exits.
     Awaitility.await("three members")
         .untilAsserted(() -> assertThat(passed(pods.ctl(test, "member", "list"))).hasLineCount(3));
   }

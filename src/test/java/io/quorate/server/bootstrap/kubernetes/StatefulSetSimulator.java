@@ -114,20 +114,6 @@ final class StatefulSetSimulator implements AutoCloseable {
     }
   }
 
-  /** Changes the replicas, but neither creates nor deletes pods yet. */
-  void want(int size) {
-    replicas = size;
-  }
-
-  /** Scales, but kills surplus pods without a graceful shutdown. */
-  void scaleAndKill(int size) {
-    replicas = size;
-    for (Pod each : List.copyOf(pods.tailMap(size).values())) {
-      kill(each.ordinal);
-      remove(volume(each.ordinal));
-    }
-  }
-
   /** Restarts pods one by one from the highest ordinal down, each after the last one is ready. */
   void restart() {
     for (int ordinal : List.copyOf(pods.descendingKeySet())) {

@@ -1,0 +1,85 @@
+package io.quorate.server.bootstrap.kubernetes;
+
+import static io.quorate.server.bootstrap.kubernetes.SimStatefulSet.PODS_MAX;
+import static io.quorate.simulator.VirtualTime.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.simulator.SimLog;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Runs the shipped bootstrap, lifecycle and membership changes of pods in a {@link SimStatefulSet}.
+ * {@code -Dsim.seed} replays one seed; {@code -Dsim.first} and {@code -Dsim.seeds} select a range.
+ */
+class PodSimulationTest {
+  private static final int SEEDS = 30;
+  private static final int FAULT_SECONDS = 150;
+
+  /** Longer than a pod may keep running in a cluster that is outnumbered. */
+  private static final int CALM_SECONDS = 75;
+
+  private static final int CONVERGENCE_SECONDS_MAX = 180;
+
+  /** How long a member must have been connected before another one may leave. */
+  private static final int HEALTHY_SECONDS = 5;
+
+  @Test
+  void keepsAllInvariants() {
+    Long only = Long.getLong("sim.seed");
+    long first = only == null ? Long.getLong("sim.first", 1) : only;
+    int seeds = only == null ? Integer.getInteger("sim.seeds", SEEDS) : 1;
+    LongStream.range(0, seeds).forEach(i -> run(first + i));
+  }
+
+  /** Seeds with a foreign pod at the URLs of a learner, and a silent pod beside a new cluster. */
+  @Test
+  void keepsAllInvariantsInRareSituations() {
+    run(49);
+    run(111);
+  }
+
+  @Test
+  void repeatsARunExactly() {
+    assertThat(run(1)).isEqualTo(run(1)).isNotEqualTo(run(2));
+  }
+
+  /** Returns the trace. */
+  private static String run(long seed) {
+    SimLog log = new SimLog();
+    log.start();
+    SimStatefulSet set = new SimStatefulSet(seed);
+    try (set) {
+      set.time.run(FAULT_SECONDS * SECONDS);
+      set.endFaults();
+      set.time.run(CALM_SECONDS * SECONDS);
+      converge(set);
+      set.scale(PODS_MAX);
+      converge(set);
+      scaleDown(set, 1 + set.random.nextInt(PODS_MAX - 1));
+      return set.trace.toString();
+    } catch (AssertionError | RuntimeException e) {
+      throw new AssertionError("-Dsim.seed=" + seed + ": " + e.getMessage() + "\n" + set.trace, e);
+    } finally {
+      log.stop();
+    }
+  }
+
+  private static void converge(SimStatefulSet set) {
+    for (int seconds = 0; !set.hasConverged(); seconds += HEALTHY_SECONDS) {
+      assertThat(seconds).as("seconds without convergence").isLessThan(CONVERGENCE_SECONDS_MAX);
+      set.repair();
+      set.time.run(HEALTHY_SECONDS * SECONDS);
+    }
+    set.time.run(HEALTHY_SECONDS * SECONDS);
+  }
+
+  /** Without faults each pod leaves before it exits, and the leader has nothing to remove. */
+  private static void scaleDown(SimStatefulSet set, int replicas) {
+    set.scale(replicas);
+    for (SimPod pod : set.running().skip(replicas).toList()) {
+      pod.ended.thenRun(() -> set.check(!pod.isMember(), "%s exits as a member", pod));
+    }
+    converge(set);
+  }
+}
