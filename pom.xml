@@ -1228,6 +1228,18 @@
         </plugins>
       </build>
     </profile>
+    <!-- A test that -Dtest names runs even if it is slow. -->
+    <profile>
+      <id>named</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded.groups>clusters | proof | examples | browser</test.excluded.groups>
+      </properties>
+    </profile>
     <!-- mvn -Pfast -Dtest=NAME: compiles only the changed files, without checks, and runs a test. -->
     <profile>
       <id>fast</id>

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests the artifact of the client: one jar without dependencies or foreign classes. Programs run
  * on this JDK, and on the newest one that is installed beside it.
  */
+@Tag("clusters")
 class ClientArtifactIT {
   private static final Path JAR = Path.of("target/client/quorate-client.jar").toAbsolutePath();
   private static final Path DIST = Path.of("target/dist").toAbsolutePath();
@@ -267,13 +268,11 @@ class ClientArtifactIT {
   }
 
   /** The layout that Maven gives the tests of a module, if {@code quorate} has the scope test. */
-  @Tag("clusters")
   @Test
   void moduleEmbedsAMemberFromTheClassPath() throws Exception {
     assertEmbeds(path(JAR, "app"), path(DIST.resolve("quorate.jar"), DIST + "/lib/*"));
   }
 
-  @Tag("clusters")
   @Test
   void moduleOfTheServerIncludesTheClient() throws Exception {
     compile("embedding", "io.quorate", DIST.resolve("quorate.jar"));
@@ -287,7 +286,6 @@ class ClientArtifactIT {
         .contains("hello", "properties []");
   }
 
-  @Tag("clusters")
   @ParameterizedTest
   @MethodSource("jdks")
   void blockHoundFindsNoBlockingCallButThatOfTheProgram(Jdk jdk) throws Exception {

@@ -3,6 +3,7 @@ package io.quorate.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
 import io.quorate.net.tls.TlsContext;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * client, and expects the recorded outcomes of etcd. With {@code QUORATE_PEERS} it checks the
  * record against etcd and etcdctl; {@code -Dcompat.record=true} records it again.
  */
+@Tag("slow")
 class CertificateChainsTest {
   private static final String HERE = "127.0.0.1";
   private static final int WAIT_MILLIS = (int) WaitLimit.MAX.toMillis();

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>{@code -Dcompat.seeds=100} sets the number of seeds, {@code -Dcompat.seed=7} the first one,
  * {@code -Dcompat.requests} the number of requests for each.
  */
+@Tag("slow")
 class GeneratedRequestsTest {
   private static final int RESTARTS = 2;
 

@@ -3,6 +3,7 @@ package io.quorate.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Interval;
 import io.quorate.client.recipe.Mutex;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The lock and election services, in one queue with clients that bring their own recipes. */
+@Tag("clusters")
 class LockServiceIT extends SingleServerFixture {
   private static final Duration TTL = Duration.ofSeconds(60);
   private static final Pattern KEY = Pattern.compile("\"key\":\"([^\"]+)\"");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import ch.qos.logback.classic.Logger;
 import io.quorate.base.WaitLimit;
 import java.io.DataInputStream;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
+@Tag("slow")
 class EmbeddedClusterTest {
   private static final QuorateOptions THREE = QuorateOptions.defaults().withMembers(3);
 

@@ -3,6 +3,7 @@ package io.quorate.junit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.client.Client;
 import io.quorate.embedded.Keys;
 import io.quorate.embedded.Quorate;
@@ -43,6 +44,7 @@ import org.springframework.test.context.junit.jupiter.EnabledIf;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 
 /** Runs the Spring tests below, which have a cluster, and checks the results. */
+@Tag("slow")
 class SpringContextTest {
   private static final Queue<Quorate> CLUSTERS = new ConcurrentLinkedQueue<>();
   private static final Queue<Client> CLIENTS = new ConcurrentLinkedQueue<>();

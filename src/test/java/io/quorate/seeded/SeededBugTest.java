@@ -3,6 +3,7 @@ package io.quorate.seeded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the files of the seeded bugs. */
+@Tag("slow")
 class SeededBugTest {
   private static final Set<String> FIELDS =
       Set.of("what", "file", "members", "workload", "seeds", "found", "rings", "test", "chaos");

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member that restarts and cannot catch up, since its cluster has a voter that never starts. */
+@Tag("slow")
 class CatchUpTest {
   /** Nobody listens there. */
   private static final List<String> NOBODY = List.of("http://127.0.0.1:1");

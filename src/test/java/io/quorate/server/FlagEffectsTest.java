@@ -3,6 +3,7 @@ package io.quorate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import com.google.protobuf.ByteString;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Flags have their effects on running members. Most of them share one; {@code compat/flags.txt}
  * names the tests of the other flags.
  */
+@Tag("slow")
 class FlagEffectsTest {
   private static final int MAX_CONCURRENT_STREAMS = 3;
 

@@ -3,6 +3,7 @@ package io.quorate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.base.WaitLimit;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** How {@code bin/build.sh} compiles a checkout and trains the CDS archives. */
+@Tag("slow")
 class LauncherBuildTest extends LauncherTree {
   /** Records the call, waits while the file hold exists, and creates a jar. */
   private static final String FAKE_MAVEN =

@@ -3,6 +3,7 @@ package io.quorate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
 import io.quorate.client.Cluster;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Flags of a member that has no quorum, since its cluster got a second voter that never starts. */
+@Tag("slow")
 class LostQuorumTest {
   /** Nobody listens there. */
   private static final List<String> NOBODY = List.of("http://127.0.0.1:1");

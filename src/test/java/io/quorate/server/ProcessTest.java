@@ -3,6 +3,7 @@ package io.quorate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.base.WaitLimit;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs server processes with a {@link FakeRunningMember}, and sends them signals. */
+@Tag("slow")
 class ProcessTest {
   @TempDir Path dir;
   private final List<Process> processes = new ArrayList<>();

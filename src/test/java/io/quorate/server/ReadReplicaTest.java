@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One voter and one learner. */
+@Tag("slow")
 class ReadReplicaTest {
   private static final String REPLICA = "--read-replica";
   private static final String REFUSED = EtcdError.NOT_SUPPORTED_FOR_LEARNER.text();

@@ -3,6 +3,7 @@ package io.quorate.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.base.WaitLimit;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The members a and b are sockets of this process. */
+@Tag("slow")
 class NetworkTest {
   private static final int SILENCE_MILLIS = 300;
   private static final int ANSWER_MILLIS = (int) WaitLimit.MAX.toMillis();

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.w3c.dom.Document;
 import org.w3c.dom.Element;
 
+@Tag("slow")
 class ReportTest {
   private static final String HOSTILE = hostilePage();
   private static final String REPLAY = "bin/quorate chaos run --seed 7 --members 3";

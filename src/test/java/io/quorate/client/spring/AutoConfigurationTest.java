@@ -3,6 +3,7 @@ package io.quorate.client.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -44,6 +45,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.NestedExceptionUtils;
 
+@Tag("slow")
 class AutoConfigurationTest {
   private final FakeStore store = new FakeStore();
   @AutoClose private final FakeGrpcMember member = new FakeGrpcMember(store);

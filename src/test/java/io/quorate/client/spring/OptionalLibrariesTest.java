@@ -3,6 +3,7 @@ package io.quorate.client.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.client.Client;
 import io.quorate.client.fake.FakeGrpcMember;
 import io.quorate.client.fake.FakeStore;
@@ -22,6 +23,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Runs programs in class loaders that lack the optional libraries. */
+@Tag("slow")
 class OptionalLibrariesTest {
   /**
    * Keeps the loaders reachable. If one were collected, its copy of Netty's native library would

@@ -3,6 +3,7 @@ package io.quorate.net.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.base.Bytes;
 import io.quorate.base.WaitLimit;
 import io.quorate.core.raft.LogEntry;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Connections between members with TLS, which behave as those without. */
+@Tag("slow")
 class PeerTlsTest {
   private static final String HERE = "127.0.0.1";
 

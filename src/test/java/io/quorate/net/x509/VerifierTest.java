@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.client.wire.ClientTls;
 import io.quorate.client.wire.TlsFiles;
 import io.quorate.net.tls.TestAuthority;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@link ChainTable} does not show: reasons, limits, and the handshake around a chain. */
+@Tag("slow")
 class VerifierTest {
   private static final String HERE = "127.0.0.1";
 

@@ -3,6 +3,7 @@ package io.quorate.node.datadir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.base.Bytes;
 import io.quorate.base.Membership;
 import io.quorate.core.mvcc.DiskView;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class SnapshotRestoreTest {
   private static final long MAP_BYTES = 1L << 30;
   private static final String CLUSTER = "a=http://h:1,b=http://h:2,c=http://h:3";

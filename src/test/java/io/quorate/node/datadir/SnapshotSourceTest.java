@@ -3,6 +3,7 @@ package io.quorate.node.datadir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.KvStoreHarness;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class SnapshotSourceTest {
   @TempDir Path dir;
 

@@ -2,6 +2,7 @@ package io.quorate.node.space;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.base.WaitLimit;
 import io.quorate.core.statemachine.Alarm;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests with a manual clock; the actor checks at each {@link NoSpaceAlarmActor#CHECK_INTERVAL}. */
+@Tag("slow")
 class NoSpaceAlarmActorTest {
   private static final long SELF = 7;
   private static final Alarm OWN = new Alarm(SELF, Alarm.Type.NOSPACE);

@@ -4,6 +4,7 @@ import static io.quorate.server.api.TestMember.NOBODY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.core.mvcc.WriteLimits;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A deletion whose previous pairs exceed what a member holds in memory for one revision. */
+@Tag("slow")
 class LargeRevisionTest {
   private static final int KEYS = 24;
   private static final int VALUE_BYTES = (int) WriteLimits.DEFAULT.eventBytes() / 20;

@@ -3,6 +3,7 @@ package io.quorate.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -51,6 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** A complete member with a small quota, tested through its port. */
+@Tag("slow")
 class QuotaTest {
   private static final long QUOTA_BYTES = 53_248;
   private static final long MEMBER = SingleNode.ID;

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
  * <p>{@code -Dfuzz.first=N} names the first seed, and {@code -Dfuzz.seconds=N} goes on for so long.
  * {@code -Dfuzz.members=N} sets the size of the cluster whose peer port gets the nonsense.
  */
+@Tag("slow")
 class PortFuzzTest {
   private static final long FIRST = Long.getLong("fuzz.first", 1);
   private static final int SEEDS = 400;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.client.Client;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** What ends a chain, and what a restore takes for the present. */
 @QuorateTest
+@Tag("slow")
 class BackupHistoryTest extends BackupFixture {
   BackupHistoryTest(Quorate quorate, Client client) {
     super(quorate, client);

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Every restore gives a state that the cluster has had. {@code -Dbackup.seeds=1-500} runs other
  * seeds of {@link BackupScenario}.
  */
+@Tag("slow")
 class BackupPropertyTest {
   private static final int STEPS = 36;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.base.Bytes;
 import io.quorate.client.Client;
 import io.quorate.client.Delete;
@@ -28,6 +29,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 @QuorateTest
+@Tag("slow")
 class BackupTest extends BackupFixture {
   private static final long MAP_BYTES = 1L << 30;
 

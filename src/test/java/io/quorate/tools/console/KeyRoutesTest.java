@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.base.Bytes;
 import io.quorate.client.Delete;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The routes for keys and leases, over HTTP. */
+@Tag("slow")
 class KeyRoutesTest extends StoreFixture {
   private static final Bytes BINARY = Bytes.wrap(new byte[] {'a', 0, (byte) 0xff, '\r', 0x1b});
   private static final long LARGE_ID = (1L << 62) + 1;

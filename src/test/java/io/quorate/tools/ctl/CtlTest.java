@@ -2,6 +2,7 @@ package io.quorate.tools.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.embedded.Quorate;
 import io.quorate.testkit.Product;
 import io.quorate.tools.ctl.RecordedCommands.Recorded;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * QUORATE_PEERS} etcdctl runs the same commands with a member of its own, to find outdated records;
  * with {@code -Dcompat.record=true} they are recorded again.
  */
+@Tag("slow")
 class CtlTest {
   @TempDir Path folder;
 

@@ -2,6 +2,7 @@ package io.quorate.tools.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.base.RawText;
 import io.quorate.client.Client;
 import io.quorate.client.Put;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** {@code ls}, {@code history}, {@code usage} and {@code top}. */
+@Tag("slow")
 class InspectionTest {
   private static final String ODD = RawText.of(new byte[] {'o', '/', 0x1b, '[', '\n', (byte) 0xff});
   private static final String ODD_SHOWN = "o/\\x1b[\\n\\xff";

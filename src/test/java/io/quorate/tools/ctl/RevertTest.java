@@ -3,6 +3,7 @@ package io.quorate.tools.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.client.Client;
 import io.quorate.client.Delete;
 import io.quorate.client.Interval;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code revert} and {@code --time}, at a member with low limits. Each test has its own prefix. */
+@Tag("slow")
 class RevertTest {
   private static final int REQUEST_BYTES_MAX = 10_000;
 

@@ -54,6 +54,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * one for each character.
  */
 @Tag(Scale.TAG)
+@Tag("slow")
 class InspectorTest extends StoreFixture {
   private static final String LETTERS = "aAb//\0\u00ff\u00ff\u00c1\u00e1";
 

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Each {@code verify} and {@code repair} starts a JVM, so most of their tests are tagged {@code
  * clusters}.
  */
+@Tag("slow")
 class OfflineToolsTest {
   @TempDir Path dir;
   private final StringWriter out = new StringWriter();

@@ -3,6 +3,7 @@ package io.quorate.tools.values;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.base.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class ValuesTest {
   private static Bytes raw(String bytes) {
     return Bytes.wrap(bytes.getBytes(ISO_8859_1));

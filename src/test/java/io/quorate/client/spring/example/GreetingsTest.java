@@ -2,6 +2,7 @@ package io.quorate.client.spring.example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.client.blocking.BlockingClient;
 import io.quorate.junit.QuorateTest;
 import org.junit.jupiter.api.Test;
@@ -10,6 +11,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 
 @SpringBootTest
 @QuorateTest
+@Tag("slow")
 class GreetingsTest {
   @Autowired Greetings greetings;
   @Autowired BlockingClient client;

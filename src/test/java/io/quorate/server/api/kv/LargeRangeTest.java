@@ -3,6 +3,7 @@ package io.quorate.server.api.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.typesafe.config.ConfigFactory;
@@ -56,6 +57,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Ranges of several MiB from a real store, for clients that stall, resume or disconnect. */
+@Tag("slow")
 class LargeRangeTest {
   private static final int KEYS = 2000;
   private static final int VALUE_BYTES = 4096;

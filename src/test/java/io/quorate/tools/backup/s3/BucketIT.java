@@ -2,6 +2,7 @@ package io.quorate.tools.backup.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.tools.backup.s3.BucketStandIn.Call;
 import io.quorate.tools.backup.s3.BucketStandIn.Response;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The launcher and the packed jars of the SDK, with the variables of a pod. */
+@Tag("clusters")
 class BucketIT {
   @Test
   void utlListsABucketWithAWebIdentity(@TempDir Path home) throws Exception {

@@ -6,6 +6,7 @@ import static io.quorate.tools.backup.s3.BucketStandIn.xml;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.tools.backup.BackupException;
 import io.quorate.tools.backup.BackupTarget;
 import io.quorate.tools.backup.s3.BucketStandIn.Call;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class S3TargetTest {
   /** The name of a part. */
   static final String PART = "a367b9ce707c9967-20261224T020000000Z-41230.base";

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Auth;
 import io.quorate.client.Client;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Migrates between two new clusters; the copy has the larger minimum TTL. */
+@Tag("slow")
 class MigrationTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
