@@ -1,0 +1,113 @@
+# shellcheck shell=bash disable=SC2154
+# Installs the programs that tests need, mostly into target. .ci/run sources this file.
+
+install_minutes=10
+
+# What this machine cannot provide, by the names in the reasons of skipped tests.
+missing=()
+[ "$EUID" = 0 ] || missing+=(mounts namespaces)
+
+has() { command -v "$@" > /dev/null; }
+
+jdk() { # the folder of a JDK of major version $1, or nothing
+  local home variable=JAVA_HOME_$1_X64
+  for home in "${JAVA_HOME:-}" "${!variable:-}" /usr/lib/jvm/* /opt/java/* /usr/java/* \
+    /usr/local/openjdk-*; do
+    if [ -x "$home/bin/javac" ] && grep -qs "^JAVA_VERSION=\"$1[.\"]" "$home/release"; then
+      echo "$home"
+      return
+    fi
+  done
+}
+
+install_with() { # installs $1 with $2..., in at most two attempts
+  local attempt
+  mkdir -p target
+  for attempt in 1 2; do
+    rm -rf "target/$1"
+    timeout "${install_minutes}m" "${@:2}" > "target/$1.log" 2>&1 && return
+    tail -n 20 "target/$1.log" >&2
+    say "attempt $attempt to install $1 failed"
+  done
+  exit 1
+}
+
+cannot_install() { # the programs $@
+  say "cannot install $*; tests that need it are skipped"
+  missing+=("$@")
+}
+
+# Installs the packages $2... of conda-forge into target/$1, and adds its programs to the PATH.
+from_conda() {
+  has micromamba || return 1
+  install_with "$1" micromamba create -y -c conda-forge -p "$PWD/target/$1" "${@:2}"
+  PATH=$PATH:$PWD/target/$1/bin
+}
+
+from_apt() { # installs the package $1 into the system
+  has apt-get && [ "$EUID" = 0 ] || return 1
+  install_with "$1" sh -c "apt-get update
+    DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends $1"
+}
+
+need_etcd() {
+  [ -z "${QUORATE_PEERS:-}" ] || return 0
+  has go || return 1
+  install_with peers compat/with-etcd true
+  export QUORATE_PEERS=$PWD/target/peers
+}
+
+# Builds the last release from the history, which a shallow clone or an exported tree lacks.
+need_release() {
+  [ -z "${QUORATE_OLD:-}" ] || return 0
+  [ "$(git rev-parse --is-shallow-repository 2> /dev/null)" = false ] || return 1
+  local commit
+  # shellcheck disable=SC2016 # the backticks are Markdown
+  commit=$(sed -nE 's/^\| [0-9.]+ \| `([0-9a-f]+)` .*/\1/p' docs/internals/release.md | sed 1q)
+  install_with last-release sh -ec "mkdir target/last-release
+    git archive $commit | tar -x -C target/last-release
+    cd target/last-release
+    MAVEN_OPTS=-XX:TieredStopAtLevel=1 $(command -v mvn || echo ./mvnw) -B -ntp -DskipTests package"
+  export QUORATE_OLD=$PWD/target/last-release/bin/quorate
+}
+
+need_kubernetes() {
+  [ -z "${QUORATE_KUBERNETES:-}" ] || return 0
+  from_conda kubernetes kubernetes-helm=4.2.0 kubernetes-client=1.34.3 kubernetes-server=1.34.3 \
+    docker-compose=5.5.1 || cannot_install helm kubectl kube-apiserver docker-compose
+  export QUORATE_KUBERNETES=$PWD/target/kubernetes/bin
+}
+
+# The package is unpacked, so that it starts no service. Only root can fetch the package lists.
+need_prometheus() {
+  [ -z "${QUORATE_PROMETHEUS:-}" ] && ! has prometheus || return 0
+  has apt-get && { [ "$EUID" = 0 ] || apt-cache show prometheus > /dev/null 2>&1; } || return 1
+  install_with prometheus sh -c 'apt-get update; mkdir target/prometheus && cd target/prometheus &&
+    apt-get download prometheus && dpkg-deb -x prometheus_*.deb .'
+  export QUORATE_PROMETHEUS=$PWD/target/prometheus/usr/bin/prometheus
+}
+
+need_weed() { [ -n "${QUORATE_WEED:-}" ] || has weed || from_conda seaweedfs seaweedfs=4.18; }
+need_actionlint() { has actionlint || from_conda actionlint actionlint shellcheck; }
+need_gradle() { has gradle || from_conda gradle gradle; }
+need_jq() { has jq || from_apt jq; }
+need_faketime() { has faketime || from_apt faketime; }
+need_chromium() {
+  [ -n "${QUORATE_BROWSER:-}" ] || has chromium chromium-browser google-chrome || from_apt chromium
+}
+
+need() { # the programs $@
+  local program
+  for program in "$@"; do
+    "need_$program" || cannot_install "$program"
+  done
+}
+
+need_for() { # the programs that the tests in the files $@ need
+  ! grep -qE "$(.ci/select uses-etcd)" "$@" || need etcd
+  case $* in *S3ServerTest*) need weed ;; esac
+  case $* in */kubernetes/*) need kubernetes ;; esac
+  case $* in *PrometheusIT*) need prometheus ;; esac
+  case $* in */browser/* | *ReportIT*) need chromium ;; esac
+  case $* in *LocalClusterIT*) need faketime ;; esac
+}
