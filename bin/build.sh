@@ -197,8 +197,7 @@ install_client() {
   say "installed io.quorate:quorate-client:${version##* } in the local Maven repository"
 }
 
-# Builds a checkout if it lacks the jar of its version. No command waits for
-# the archives.
+# Builds a checkout if it lacks the jar of its version. No command waits for the archives.
 build_on_demand() {
   ! is_built || return 0
   [ "$called" != etcd ] && [ -z "${QUORATE_NO_BUILD:-}" ] \
