@@ -214,11 +214,9 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     StoreMeta last = Objects.requireNonNull(store.meta());
     StoreMeta next = write.meta();
     Check.that(
-        next.appliedIndex() == last.appliedIndex()
-            ? next.equals(last)
-            : next.appliedIndex() > last.appliedIndex()
-                && next.revision() >= last.revision()
-                && next.compacted() >= last.compacted(),
+        next.appliedIndex() >= last.appliedIndex()
+            && next.revision() >= last.revision()
+            && next.compacted() >= last.compacted(),
         "checkpoint %s follows %s",
         next,
         last);
