@@ -100,10 +100,10 @@ run_maven() {
   maven=$(command -v mvn) || maven=$home/mvnw
   part=$home/target/.build.$$ log=$home/target/build.log downloads=0
   : > "$log"
-  # The C2 compiler would take more time than it saves in so short a run. From version 3.9 on,
-  # Maven can download POMs in parallel.
+  # The C2 compiler would take more time than it saves in so short a run. Maven downloads jars in
+  # parallel, and from version 3.9 on also POMs.
   JAVA_HOME=$jdk MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" "$maven" -B \
-    -Daether.dependencyCollector.impl=bf \
+    -Dmaven.artifact.threads=16 -Daether.dependencyCollector.impl=bf \
     -f "$home/pom.xml" -DskipTests "$@" -Dbuild.folder="$part" < /dev/null >> "$log" 2>&1 &
   child=$!
   while kill -0 "$child" 2> /dev/null; do
