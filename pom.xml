@@ -400,43 +400,6 @@
       <artifactId>error_prone_annotations</artifactId>
       <version>${errorprone.version}</version>
     </dependency>
-
-    <!-- Members for the tests of others, who bring it themselves; nobody else is to get it. -->
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-api</artifactId>
-      <scope>provided</scope>
-      <optional>true</optional>
-    </dependency>
-    <!-- Integrations of the client, which load only in applications that have these libraries. -->
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-core</artifactId>
-      <version>${micrometer.version}</version>
-      <scope>provided</scope>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-autoconfigure</artifactId>
-      <version>${spring.boot.version}</version>
-      <scope>provided</scope>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-health</artifactId>
-      <version>${spring.boot.version}</version>
-      <scope>provided</scope>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-test</artifactId>
-      <version>${spring.boot.version}</version>
-      <scope>provided</scope>
-      <optional>true</optional>
-    </dependency>
   </dependencies>
 
   <build>
@@ -949,6 +912,51 @@
   </build>
 
   <profiles>
+    <!-- What the integrations compile against. They load only in applications that have it. -->
+    <profile>
+      <id>integrations</id>
+      <activation>
+        <property>
+          <name>!dist.only</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter-api</artifactId>
+          <scope>provided</scope>
+          <optional>true</optional>
+        </dependency>
+        <dependency>
+          <groupId>io.micrometer</groupId>
+          <artifactId>micrometer-core</artifactId>
+          <version>${micrometer.version}</version>
+          <scope>provided</scope>
+          <optional>true</optional>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-autoconfigure</artifactId>
+          <version>${spring.boot.version}</version>
+          <scope>provided</scope>
+          <optional>true</optional>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-health</artifactId>
+          <version>${spring.boot.version}</version>
+          <scope>provided</scope>
+          <optional>true</optional>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-test</artifactId>
+          <version>${spring.boot.version}</version>
+          <scope>provided</scope>
+          <optional>true</optional>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- The libraries of the tests, which -DskipTests does not download. -->
     <profile>
       <id>tests</id>
@@ -1183,15 +1191,34 @@
         <maven.test.skip>true</maven.test.skip>
       </properties>
     </profile>
-    <!-- mvn -DskipTests -Pdist, which bin/quorate runs: builds only target/dist. Maven would
-         download other plugins to look up a short name of a goal. -->
+    <!-- mvn -DskipTests -Ddist.only, which bin/quorate runs: builds only what its commands need.
+         Maven would download other plugins to look up a short name of a goal. -->
     <profile>
       <id>dist</id>
+      <activation>
+        <property>
+          <name>dist.only</name>
+        </property>
+      </activation>
       <build>
         <defaultGoal>
           process-classes org.apache.maven.plugins:maven-antrun-plugin:run@dist
           org.apache.maven.plugins:maven-jar-plugin:jar
         </defaultGoal>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <excludes>
+                <exclude>io/quorate/client/micrometer/**</exclude>
+                <exclude>io/quorate/client/spring/**</exclude>
+                <exclude>**/junit/**</exclude>
+              </excludes>
+              <debuglevel>source,lines</debuglevel>
+            </configuration>
+          </plugin>
+        </plugins>
       </build>
     </profile>
     <!-- mvn -DskipTests -Pclient, which bin/quorate install-client runs: compiles and installs only

@@ -116,7 +116,7 @@ run_maven() {
 compile() {
   find_java
   say "building $home/target/dist; this takes a minute or two"
-  run_maven -Pdist
+  run_maven -Ddist.only
   [ ! -e "$home/target/dist" ] || mv "$home/target/dist" "$part/old"
   mv "$part/dist" "$home/target/dist" || die "cannot write to $home/target/dist"
 }

@@ -94,7 +94,7 @@ class LauncherBuildTest extends LauncherTree {
     assertThat(Files.readAllLines(tools.resolve("calls")))
         .singleElement()
         .asString()
-        .contains("-DskipTests -Pdist");
+        .contains("-DskipTests -Ddist.only");
     awaitArchives();
     assertThat(files("target")).containsExactly("build.log", "dist");
     assertThat(run(env, launcher.toString(), "serve").out()).contains("-XX:SharedArchiveFile=");
