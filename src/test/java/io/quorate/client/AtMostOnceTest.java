@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Writes take effect at most once, and their reported outcome is true, whatever fails. */
+@Tag("slow")
 class AtMostOnceTest {
   private static final int WRITES = 600;
 

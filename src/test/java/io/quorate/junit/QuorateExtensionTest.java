@@ -22,6 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ParameterResolutionException;
@@ -31,6 +32,7 @@ import org.junit.platform.testkit.engine.EngineTestKit;
 import org.junit.platform.testkit.engine.Events;
 
 /** Runs the test classes below, which use the extension, and checks the results. */
+@Tag("slow")
 class QuorateExtensionTest {
   /** The clusters that the methods of the classes below received, in order. */
   private static final Queue<Quorate> SEEN = new ConcurrentLinkedQueue<>();

@@ -10,9 +10,11 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests what a member sends over real connections. It is the only voter, so it always leads. */
+@Tag("slow")
 class PeerSocketsTest extends SocketCluster {
   private static final int PREFACE_BYTES = 34;
 

@@ -10,9 +10,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a cluster with mutual TLS between members. */
+@Tag("slow")
 class PeerTlsClusterTest extends SocketCluster {
   private static final String HERE = "127.0.0.1";
 

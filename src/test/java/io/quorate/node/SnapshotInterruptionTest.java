@@ -7,9 +7,11 @@ import io.quorate.simulator.VirtualTime;
 import io.quorate.simulator.member.SimMachine;
 import java.time.Duration;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a new member whose snapshot transfer is interrupted, under continuous writes. */
+@Tag("slow")
 class SnapshotInterruptionTest extends SimulatedCluster {
   private static final int VALUE_BYTES = 32 * 1024;
   private static final int KEYS = 100;

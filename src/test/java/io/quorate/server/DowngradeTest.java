@@ -13,10 +13,12 @@ import io.quorate.proto.etcd.DowngradeRequest.DowngradeAction;
 import io.quorate.proto.etcd.DowngradeResponse;
 import io.quorate.proto.etcd.StatusResponse;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A downgrade of a member, as etcd 3.7.3 does it. */
+@Tag("slow")
 class DowngradeTest {
   private static final String SERVICE = "etcdserverpb.Maintenance/";
 

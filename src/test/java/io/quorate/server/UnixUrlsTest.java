@@ -20,10 +20,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster without any port: members and clients use the paths of Unix domain sockets. */
+@Tag("slow")
 class UnixUrlsTest {
   /** Without a shorter first time-out, nobody leads earlier. */
   private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(2500);

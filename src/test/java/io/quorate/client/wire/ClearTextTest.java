@@ -25,10 +25,12 @@ import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which endpoints use TLS, and which settings go together. */
+@Tag("slow")
 class ClearTextTest {
   @TempDir private Path dir;
   private final FakeGrpcMember plain = new FakeGrpcMember(new FakeStore());

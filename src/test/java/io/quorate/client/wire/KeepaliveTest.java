@@ -9,11 +9,9 @@ import io.quorate.client.fake.Http2FaultProxy;
 import io.quorate.testkit.Stages;
 import io.quorate.testkit.StoreFixture;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Pings on a connection whose only exchange is the quiet stream of the health service. */
-@Tag("clusters")
 class KeepaliveTest extends StoreFixture {
   private final VirtualClock clock = new VirtualClock();
 

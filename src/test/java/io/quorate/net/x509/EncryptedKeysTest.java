@@ -22,9 +22,11 @@ import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 import org.bouncycastle.openssl.jcajce.JceOpenSSLPKCS8EncryptorBuilder;
 import org.bouncycastle.openssl.jcajce.JcePEMEncryptorBuilder;
 import org.bouncycastle.util.io.pem.PemObjectGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bouncy Castle encrypts the keys. */
+@Tag("slow")
 class EncryptedKeysTest {
   private static final Provider BC = new BouncyCastleProvider();
   private static final RSAPrivateKey KEY =

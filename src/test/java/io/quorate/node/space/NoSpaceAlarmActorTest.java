@@ -2,7 +2,6 @@ package io.quorate.node.space;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.base.WaitLimit;
 import io.quorate.core.statemachine.Alarm;
@@ -29,6 +28,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.testkit.CallingThreadDispatcher;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests with a manual clock; the actor checks at each {@link NoSpaceAlarmActor#CHECK_INTERVAL}. */

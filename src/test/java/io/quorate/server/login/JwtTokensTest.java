@@ -28,6 +28,7 @@ import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** JSON web tokens of each kind. */
+@Tag("slow")
 class JwtTokensTest {
   private static final AuthInfo ALICE = new AuthInfo("älice \"1\"", 7);
   private static final Duration TTL = Duration.ofMinutes(5);

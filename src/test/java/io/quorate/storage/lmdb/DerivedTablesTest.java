@@ -17,11 +17,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Txn;
 
+@Tag("slow")
 class DerivedTablesTest {
   private static final long LEASE = 7;
   private static final int MANY = 2 * DerivedTables.BATCH_ROWS_MAX + 1;

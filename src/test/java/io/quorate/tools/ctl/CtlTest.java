@@ -2,7 +2,6 @@ package io.quorate.tools.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import io.quorate.embedded.Quorate;
 import io.quorate.testkit.Product;
 import io.quorate.tools.ctl.RecordedCommands.Recorded;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;

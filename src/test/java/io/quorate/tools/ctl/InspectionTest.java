@@ -2,7 +2,6 @@ package io.quorate.tools.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import io.quorate.base.RawText;
 import io.quorate.client.Client;
 import io.quorate.client.Put;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code ls}, {@code history}, {@code usage} and {@code top}. */

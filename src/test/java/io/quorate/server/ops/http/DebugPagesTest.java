@@ -17,10 +17,12 @@ import java.util.concurrent.CompletableFuture;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Debugs one member over HTTP. */
+@Tag("slow")
 class DebugPagesTest {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 

@@ -22,10 +22,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a member tells of its load, and of its slow calls. */
+@Tag("slow")
 class TrafficTest {
   private static final Duration SHORT = Duration.ofMillis(150);
 

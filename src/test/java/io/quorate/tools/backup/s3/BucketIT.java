@@ -2,12 +2,12 @@ package io.quorate.tools.backup.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import io.quorate.tools.backup.s3.BucketStandIn.Call;
 import io.quorate.tools.backup.s3.BucketStandIn.Response;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

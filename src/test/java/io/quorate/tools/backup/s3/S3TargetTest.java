@@ -6,7 +6,6 @@ import static io.quorate.tools.backup.s3.BucketStandIn.xml;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.api.Tag;
 import io.quorate.tools.backup.BackupException;
 import io.quorate.tools.backup.BackupTarget;
 import io.quorate.tools.backup.s3.BucketStandIn.Call;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
