@@ -5,7 +5,9 @@ import static io.quorate.simulator.VirtualTime.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.simulator.SimLog;
+import io.quorate.testkit.Scale;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -13,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * {@code -Dsim.seed} replays one seed; {@code -Dsim.first} and {@code -Dsim.seeds} select a range.
  */
 class PodSimulationTest {
-  private static final int SEEDS = 30;
+  private static final int SEEDS = Scale.of(30, 1000);
   private static final int FAULT_SECONDS = 150;
 
   /** Longer than a pod may keep running in a cluster that is outnumbered. */
@@ -25,6 +27,7 @@ class PodSimulationTest {
   private static final int HEALTHY_SECONDS = 5;
 
   @Test
+  @Tag(Scale.TAG)
   void keepsAllInvariants() {
     Long only = Long.getLong("sim.seed");
     long first = only == null ? Long.getLong("sim.first", 1) : only;
