@@ -1,6 +1,5 @@
 package io.quorate.testkit;
 
-
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
 import io.quorate.client.ClientBuilder;

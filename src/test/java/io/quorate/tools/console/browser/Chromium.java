@@ -1,6 +1,5 @@
 package io.quorate.tools.console.browser;
 
-
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Playwright;
