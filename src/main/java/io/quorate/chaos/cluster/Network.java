@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
@@ -81,20 +80,6 @@ public final class Network implements AutoCloseable {
   }
 
   /**
-   * Resets the connections that {@code from} opened to {@code to}, and refuses new ones.
-   * Connections in the other direction continue, so a full partition needs two calls.
-   */
-  public void cut(String from, String to) {
-    DirectedLink link = link(from, to);
-    change(from, to, LinkRule::cut);
-    loop.call(
-        () -> {
-          loop.resetDialled(link);
-          return link;
-        });
-  }
-
-  /**
    * Delays all bytes that {@code from} sends to {@code to} from now on.
    *
    * @param delay the least delay
@@ -127,19 +112,10 @@ public final class Network implements AutoCloseable {
    * to their other end now.
    */
   public void heal() {
-    heal(Optional.empty());
-  }
-
-  /** Ends all faults on one link. */
-  public void heal(String from, String to) {
-    heal(Optional.of(link(from, to)));
-  }
-
-  private void heal(Optional<DirectedLink> only) {
     loop.call(
         () -> {
-          loop.heal(only);
-          return only;
+          loop.heal();
+          return loop;
         });
   }
 

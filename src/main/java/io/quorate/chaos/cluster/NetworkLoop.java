@@ -172,29 +172,16 @@ final class NetworkLoop implements ProxiedConnection.NetworkConditions {
     passAll();
   }
 
-  /** Removes the faults of {@code only}, or of all links. */
-  void heal(Optional<DirectedLink> only) {
-    only.ifPresentOrElse(rules::remove, rules::clear);
-    for (ProxiedConnection each : connections) {
-      each.deliverNow(only.orElse(each.link()));
-      each.deliverNow(only.orElse(each.link().reversed()));
-    }
+  /** Removes the faults of all links. */
+  void heal() {
+    rules.clear();
+    connections.forEach(ProxiedConnection::deliverNow);
     updateListeners();
     passAll();
   }
 
   private void passAll() {
     List.copyOf(connections).forEach(ProxiedConnection::pass);
-  }
-
-  /** Resets the connections that were opened in this direction. */
-  void resetDialled(DirectedLink link) {
-    for (ProxiedConnection each : List.copyOf(connections)) {
-      if (each.link().equals(link)) {
-        counter(link).reset();
-        each.reset();
-      }
-    }
   }
 
   /** Removes the proxies of a member and resets its connections. */
@@ -420,11 +407,6 @@ final class NetworkLoop implements ProxiedConnection.NetworkConditions {
       return;
     }
     DirectedLink link = new DirectedLink(dialler.get(), listener.member());
-    if (rule(link).isCut()) {
-      counter(link).dialRefused();
-      ProxiedConnection.close(channel, true);
-      return;
-    }
     for (DirectedLink each : List.of(link, link.reversed())) {
       if (rule(each).isBlocked()) {
         counter(each).dialHeld();

@@ -295,13 +295,10 @@ final class ProxiedConnection {
         && head.dueNanos() <= System.nanoTime();
   }
 
-  /** Makes all chunks on this link due now. */
-  void deliverNow(DirectedLink link) {
-    for (Pipe pipe : new Pipe[] {dialler.in, dialler.out}) {
-      if (pipe.link().equals(link)) {
-        pipe.deliverNow();
-      }
-    }
+  /** Makes all chunks due now. */
+  void deliverNow() {
+    dialler.in.deliverNow();
+    dialler.out.deliverNow();
   }
 
   /** Resets both sides at once and drops everything in flight. */

@@ -9,17 +9,11 @@ package io.quorate.chaos.cluster;
  * @param chunksDelayed delayed chunks
  * @param connectionsReset connections that a fault on this link reset
  * @param dialsHeld new connections that a block held back
- * @param dialsRefused new connections that a cut refused
  */
 public record Traffic(
-    long bytesPassed,
-    long bytesHeld,
-    long chunksDelayed,
-    long connectionsReset,
-    long dialsHeld,
-    long dialsRefused) {
+    long bytesPassed, long bytesHeld, long chunksDelayed, long connectionsReset, long dialsHeld) {
   /** No traffic. */
-  public static final Traffic NONE = new Traffic(0, 0, 0, 0, 0, 0);
+  public static final Traffic NONE = new Traffic(0, 0, 0, 0, 0);
 
   /** Returns the traffic since {@code before}, which is of the same link. */
   public Traffic since(Traffic before) {
@@ -28,8 +22,7 @@ public record Traffic(
         bytesHeld - before.bytesHeld,
         chunksDelayed - before.chunksDelayed,
         connectionsReset - before.connectionsReset,
-        dialsHeld - before.dialsHeld,
-        dialsRefused - before.dialsRefused);
+        dialsHeld - before.dialsHeld);
   }
 
   /** Returns the sum of two links. */
@@ -39,8 +32,7 @@ public record Traffic(
         bytesHeld + other.bytesHeld,
         chunksDelayed + other.chunksDelayed,
         connectionsReset + other.connectionsReset,
-        dialsHeld + other.dialsHeld,
-        dialsRefused + other.dialsRefused);
+        dialsHeld + other.dialsHeld);
   }
 
   /** Counts traffic. Not thread-safe. */
@@ -48,27 +40,23 @@ public record Traffic(
     private Traffic seen = NONE;
 
     void passed(long bytes) {
-      seen = seen.and(new Traffic(bytes, 0, 0, 0, 0, 0));
+      seen = seen.and(new Traffic(bytes, 0, 0, 0, 0));
     }
 
     void held(long bytes) {
-      seen = seen.and(new Traffic(0, bytes, 0, 0, 0, 0));
+      seen = seen.and(new Traffic(0, bytes, 0, 0, 0));
     }
 
     void delayed() {
-      seen = seen.and(new Traffic(0, 0, 1, 0, 0, 0));
+      seen = seen.and(new Traffic(0, 0, 1, 0, 0));
     }
 
     void reset() {
-      seen = seen.and(new Traffic(0, 0, 0, 1, 0, 0));
+      seen = seen.and(new Traffic(0, 0, 0, 1, 0));
     }
 
     void dialHeld() {
-      seen = seen.and(new Traffic(0, 0, 0, 0, 1, 0));
-    }
-
-    void dialRefused() {
-      seen = seen.and(new Traffic(0, 0, 0, 0, 0, 1));
+      seen = seen.and(new Traffic(0, 0, 0, 0, 1));
     }
 
     Traffic seen() {

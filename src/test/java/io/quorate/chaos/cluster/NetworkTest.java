@@ -148,7 +148,7 @@ class NetworkTest {
     send(to, "y");
     assertThat(receive(from, 1)).isEqualTo("y");
     Awaitility.await().until(() -> network.traffic("a", "b").bytesHeld() == 2);
-    network.heal("a", "b");
+    network.heal();
     assertThat(receive(to, 1)).isEqualTo("x");
     assertThat(receive(other, 1)).isEqualTo("z");
   }
@@ -194,24 +194,6 @@ class NetworkTest {
     assertSilent(from);
     network.heal();
     assertEnded(from);
-  }
-
-  @Test
-  void cutResetsAndRefusesConnectionsOfTheDialler() throws IOException {
-    Socket from = dial("a", portsOfB.peers());
-    accept(b);
-    Socket other = dial("b", portsOfA.peers());
-    Socket otherTo = accept(a);
-    network.cut("a", "b");
-    assertReset(from);
-    assertEnded(dial("a", portsOfB.peers()));
-    send(other, "x");
-    assertThat(receive(otherTo, 1)).isEqualTo("x");
-    assertThat(network.traffic("a", "b").connectionsReset()).isEqualTo(1);
-    assertThat(network.traffic("a", "b").dialsRefused()).isEqualTo(1);
-    network.heal();
-    send(dial("a", portsOfB.peers()), "y");
-    assertThat(receive(accept(b), 1)).isEqualTo("y");
   }
 
   @Test
@@ -333,6 +315,7 @@ class NetworkTest {
     assertThatThrownBy(() -> network.block("a", "c"))
         .hasMessage("c is not in the network, [client, a, b] are");
     network.removeMember("b");
-    assertThatThrownBy(() -> network.cut("a", "b")).hasMessageContaining("b is not in the network");
+    assertThatThrownBy(() -> network.block("a", "b"))
+        .hasMessageContaining("b is not in the network");
   }
 }
