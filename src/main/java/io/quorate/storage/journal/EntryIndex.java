@@ -3,7 +3,6 @@ package io.quorate.storage.journal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +38,6 @@ final class EntryIndex {
   private final TreeMap<Long, Point> points = new TreeMap<>();
   private final int stepBytes;
   private long lastIndex;
-  private long prevIndex;
-  private long prevTerm;
 
   EntryIndex(int stepBytes) {
     this.stepBytes = stepBytes;
@@ -56,20 +53,10 @@ final class EntryIndex {
     return points.isEmpty() ? lastIndex + 1 : points.firstKey();
   }
 
-  /** The term of the entry before {@link #firstIndex}, if it is known. */
-  OptionalLong prevTerm() {
-    return prevIndex == firstIndex() - 1 ? OptionalLong.of(prevTerm) : OptionalLong.empty();
-  }
-
-  /**
-   * Resets the index: the log is empty and continues after the entry {@code prevIndex} of {@code
-   * prevTerm}.
-   */
-  void reset(long prevIndex, long prevTerm) {
+  /** Resets the index: the log is empty and continues after the entry {@code prevIndex}. */
+  void reset(long prevIndex) {
     points.clear();
     lastIndex = prevIndex;
-    this.prevIndex = prevIndex;
-    this.prevTerm = prevTerm;
   }
 
   /** Entries from {@code firstIndex} to {@code lastIndex} became durable in one message. */
@@ -92,16 +79,9 @@ final class EntryIndex {
     this.lastIndex = lastIndex;
   }
 
-  /**
-   * Segments below {@code segment} were deleted; at its start, the last entry was {@code prevIndex}
-   * of {@code prevTerm}.
-   */
-  void dropSegmentsBelow(long segment, long prevIndex, long prevTerm) {
-    boolean dropped = points.values().removeIf(point -> point.place().segment() < segment);
-    if (dropped) {
-      this.prevIndex = prevIndex;
-      this.prevTerm = prevTerm;
-    }
+  /** Segments below {@code segment} were deleted. */
+  void dropSegmentsBelow(long segment) {
+    points.values().removeIf(point -> point.place().segment() < segment);
   }
 
   /** The last point at or below {@code index}; null if there is none. */

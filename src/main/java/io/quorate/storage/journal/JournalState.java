@@ -5,7 +5,6 @@ import io.quorate.storage.journal.EntryIndex.Location;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +25,7 @@ final class JournalState {
     }
 
     void reset(long prevIndex, long prevTerm) {
-      index.reset(prevIndex, prevTerm);
+      index.reset(prevIndex);
       terms.reset(prevIndex, prevTerm);
     }
   }
@@ -147,10 +146,9 @@ final class JournalState {
     if (!unneeded.isEmpty()) {
       Segment first = segments.get(0);
       for (SegmentHeader.PersistenceIdRow row : first.header().persistenceIds()) {
-        GroupState group = row.group();
-        if (group != null) {
+        if (row.group() != null) {
           PersistenceIdState state = stateOf(row.persistenceId());
-          state.index.dropSegmentsBelow(first.number(), group.lastIndex(), group.lastTerm());
+          state.index.dropSegmentsBelow(first.number());
           state.terms.dropBelow(state.index.firstIndex() - 1);
         }
       }
@@ -177,12 +175,6 @@ final class JournalState {
   synchronized long firstIndex(String persistenceId) {
     PersistenceIdState state = states.get(persistenceId);
     return state == null ? 1 : state.index.firstIndex();
-  }
-
-  /** The term of the entry before {@link #firstIndex}, if it is known. */
-  synchronized OptionalLong prevTerm(String persistenceId) {
-    PersistenceIdState state = states.get(persistenceId);
-    return state == null ? OptionalLong.of(0) : state.index.prevTerm();
   }
 
   /** The index of the last entry. */

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 
 /**
  * Reads entries of one Raft group from the segments, for followers that need entries no longer in
@@ -38,22 +37,6 @@ public final class LogReader {
   /** The index of the last durable entry, 0 if there never was one. */
   public long lastIndex() {
     return log.state().lastIndex(LogEvent.PERSISTENCE_ID);
-  }
-
-  /**
-   * The term of the entry at {@code index}, which is between {@link #firstIndex} minus one and
-   * {@link #lastIndex}; empty outside, and if the log no longer knows it.
-   */
-  public OptionalLong term(long index) throws IOException {
-    if (index == firstIndex() - 1) {
-      return log.state().prevTerm(LogEvent.PERSISTENCE_ID);
-    }
-    try {
-      List<LogEntry> entries = read(index, index, 0);
-      return entries.isEmpty() ? OptionalLong.empty() : OptionalLong.of(entries.get(0).term());
-    } catch (CompactedException e) {
-      return OptionalLong.empty();
-    }
   }
 
   /**

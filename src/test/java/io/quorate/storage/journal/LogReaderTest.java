@@ -74,10 +74,6 @@ class LogReaderTest {
       long first = reader.firstIndex();
       assertThat(first).isBetween(10L, 31L);
       assertThat(reader.read(first, 60, ALL_BYTES)).isEqualTo(append(1, first, 60).entries());
-      assertThat(reader.term(first - 1)).hasValue(1);
-      assertThat(reader.term(60)).hasValue(1);
-      assertThat(reader.term(first - 2)).isEmpty();
-      assertThat(reader.term(61)).isEmpty();
       assertThatThrownBy(() -> reader.read(first - 1, 60, ALL_BYTES))
           .isInstanceOf(LogReader.CompactedException.class)
           .hasMessage("entry " + (first - 1) + " is compacted, the journal begins at " + first);
@@ -92,7 +88,6 @@ class LogReaderTest {
       LogReader reader = new LogReader(log);
       assertThat(reader.firstIndex()).isEqualTo(101);
       assertThat(reader.lastIndex()).isEqualTo(100);
-      assertThat(reader.term(100)).hasValue(3);
       write(log, append(3, 101, 103));
       assertThat(reader.read(101, 110, ALL_BYTES)).isEqualTo(append(3, 101, 103).entries());
       assertThatThrownBy(() -> reader.read(10, 110, ALL_BYTES))
