@@ -21,11 +21,6 @@ public abstract class ForwardingStream implements ResponseStream {
   }
 
   @Override
-  public void onWritable(Runnable action) {
-    out.onWritable(action);
-  }
-
-  @Override
   public void onWritable(long bytesLow, Runnable action) {
     out.onWritable(bytesLow, action);
   }

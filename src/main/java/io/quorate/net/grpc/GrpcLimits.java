@@ -13,8 +13,6 @@ import java.time.Duration;
  *     --max-request-bytes} plus its fixed overhead
  * @param httpBodyBytesMax the largest body of a plain HTTP request
  * @param outboundBytesMax how many bytes one stream may queue
- * @param outboundBytesLow the low-water mark: when a full queue has fallen to it, its producer is
- *     called
  * @param unaryCallMax the longest duration of a unary call, unless its method may wait
  * @param connections what the port allows its connections
  */
@@ -22,7 +20,6 @@ public record GrpcLimits(
     int requestBytesMax,
     int httpBodyBytesMax,
     long outboundBytesMax,
-    long outboundBytesLow,
     Duration unaryCallMax,
     ConnectionPolicy connections) {
   /** What etcd adds to {@code --max-request-bytes} for everything besides keys and values. */
@@ -33,11 +30,7 @@ public record GrpcLimits(
 
   public GrpcLimits {
     Check.that(requestBytesMax > 0, "request limit of %d bytes", requestBytesMax);
-    Check.that(
-        0 <= outboundBytesLow && outboundBytesLow < outboundBytesMax,
-        "low-water mark of %d bytes, limit of %d",
-        outboundBytesLow,
-        outboundBytesMax);
+    Check.that(outboundBytesMax > 0, "queue limit of %d bytes", outboundBytesMax);
   }
 
   /** The refusal of a request message above its limit, with the text of grpc-go. */
@@ -55,7 +48,6 @@ public record GrpcLimits(
         request,
         (int) Math.min(Integer.MAX_VALUE, 2L * request),
         4 << 20,
-        1 << 20,
         Duration.ofMinutes(10),
         ConnectionPolicy.DEFAULT);
   }
@@ -63,18 +55,12 @@ public record GrpcLimits(
   /** These limits with another policy for connections. */
   public GrpcLimits withConnections(ConnectionPolicy policy) {
     return new GrpcLimits(
-        requestBytesMax,
-        httpBodyBytesMax,
-        outboundBytesMax,
-        outboundBytesLow,
-        unaryCallMax,
-        policy);
+        requestBytesMax, httpBodyBytesMax, outboundBytesMax, unaryCallMax, policy);
   }
 
   /** These limits with another largest body of plain HTTP requests. */
   GrpcLimits withHttpBodyMax(int bytes) {
-    return new GrpcLimits(
-        requestBytesMax, bytes, outboundBytesMax, outboundBytesLow, unaryCallMax, connections);
+    return new GrpcLimits(requestBytesMax, bytes, outboundBytesMax, unaryCallMax, connections);
   }
 
   /** The limits of a server without flags. */

@@ -46,16 +46,11 @@ final class HttpRouter {
   /** How much of a host or target is quoted in the log or in a refusal. */
   private static final int QUOTED_CHARS_MAX = 256;
 
-  private record RoutedRequest(RequestHead head, QueryStringDecoder target, StreamMemory memory)
+  private record RoutedRequest(RequestHead head, QueryStringDecoder target)
       implements HttpRoutes.Request {
     @Override
     public String method() {
       return head.method();
-    }
-
-    @Override
-    public String path() {
-      return target.path();
     }
 
     @Override
@@ -79,15 +74,9 @@ final class HttpRouter {
         return List.of();
       }
     }
-
-    @Override
-    public RequestContext context() {
-      return RequestContext.of(head, memory, RequestContext.NO_DEADLINE);
-    }
   }
 
   private static final class RoutedReply implements HttpRoutes.Reply {
-    private final GrpcLimits limits;
     private final Responder exchange;
     private final Map<String, String> crossOrigin;
     private volatile Runnable release = () -> {};
@@ -95,8 +84,7 @@ final class HttpRouter {
     /**
      * @param crossOrigin what the response tells browsers
      */
-    RoutedReply(GrpcLimits limits, Responder exchange, Map<String, String> crossOrigin) {
-      this.limits = limits;
+    RoutedReply(Responder exchange, Map<String, String> crossOrigin) {
       this.exchange = exchange;
       this.crossOrigin = crossOrigin;
     }
@@ -117,14 +105,6 @@ final class HttpRouter {
           head(status, contentType, headers),
           body.length == 0 ? null : FramedMessage.raw(body),
           null);
-    }
-
-    @Override
-    public ResponseStream stream(int status, String contentType, Runnable onCancel) {
-      release.run();
-      ResponseQueue queue = new ResponseQueue(limits, exchange.memory(), onCancel::run, false);
-      exchange.stream(head(status, contentType, Map.of()), queue);
-      return queue;
     }
 
     private HeaderFields head(int status, String type, Map<String, String> more) {
@@ -179,7 +159,7 @@ final class HttpRouter {
 
     @Override
     public void onCancel() {
-      // A stream that has begun hears of it through its queue.
+      // A route that has begun still answers, which releases its claim.
     }
   }
 
@@ -211,15 +191,11 @@ final class HttpRouter {
   private final GrpcLimits limits;
   private final @Nullable HttpHandler gateway;
 
-  /** Serves {@code routes}, and nothing else. */
-  HttpRouter(HttpRoutes routes, GrpcLimits limits) {
-    this(routes, limits, null);
-  }
-
   /**
    * Serves {@code routes}.
    *
-   * @param gateway makes calls of the requests that the gateway of {@code routes} serves
+   * @param gateway makes calls of the requests that the gateway of {@code routes} serves; null for
+   *     none
    */
   HttpRouter(HttpRoutes routes, GrpcLimits limits, @Nullable HttpHandler gateway) {
     this.routes = routes;
@@ -260,7 +236,7 @@ final class HttpRouter {
     if (!allowsHost(head)) {
       String host = SafeText.truncate(hostName(head.host()), QUOTED_CHARS_MAX);
       LOG.atWarn().addKeyValue("host", host).log("refused HTTP request for an unknown host");
-      return new BodyReader(head, new RoutedReply(limits, exchange, Map.of()), host);
+      return new BodyReader(head, new RoutedReply(exchange, Map.of()), host);
     }
     Map<String, String> crossOrigin = access.headers(head.header("origin"), isForBrowsers(head));
     HttpHandler calls = gatewayOf(head);
@@ -269,7 +245,7 @@ final class HttpRouter {
       fields.put("date", IMF_FIXDATE.format(Instant.now()));
       return calls.handle(head, new GatewayResponder(exchange, fields));
     }
-    return new BodyReader(head, new RoutedReply(limits, exchange, crossOrigin), null);
+    return new BodyReader(head, new RoutedReply(exchange, crossOrigin), null);
   }
 
   /** The host without its port. */
@@ -307,7 +283,7 @@ final class HttpRouter {
     }
     try {
       reply.claim();
-      route.handle(new RoutedRequest(head, target, reply.exchange.memory()), reply);
+      route.handle(new RoutedRequest(head, target), reply);
     } catch (Exception e) {
       LOG.atWarn()
           .addKeyValue("target", SafeText.truncate(head.target(), QUOTED_CHARS_MAX))

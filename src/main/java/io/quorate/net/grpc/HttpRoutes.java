@@ -25,44 +25,21 @@ public interface HttpRoutes {
 
   /** These routes for those whom {@code access} allows. */
   default HttpRoutes withAccess(HttpAccess access) {
-    HttpRoutes all = this;
-    return new HttpRoutes() {
-      @Override
-      public @Nullable Handler find(String path) {
-        return all.find(path);
-      }
-
-      @Override
-      public @Nullable Gateway gateway() {
-        return all.gateway();
-      }
-
-      @Override
-      public HttpAccess access() {
-        return access;
-      }
-    };
+    return new Combined(this, gateway(), access);
   }
 
   /** These routes, and {@code calls} for those that are not gRPC. */
   default HttpRoutes withGateway(Gateway calls) {
-    HttpRoutes all = this;
-    return new HttpRoutes() {
-      @Override
-      public @Nullable Handler find(String path) {
-        return all.find(path);
-      }
+    return new Combined(this, calls, access());
+  }
 
-      @Override
-      public Gateway gateway() {
-        return calls;
-      }
-
-      @Override
-      public HttpAccess access() {
-        return all.access();
-      }
-    };
+  /** The paths of other routes, with a gateway and an access of its own. */
+  record Combined(HttpRoutes paths, @Nullable Gateway gateway, HttpAccess access)
+      implements HttpRoutes {
+    @Override
+    public @Nullable Handler find(String path) {
+      return paths.find(path);
+    }
   }
 
   /** The handler of one route. It runs on the default dispatcher and must not block. */
@@ -77,17 +54,11 @@ public interface HttpRoutes {
     /** The method in capitals, for instance GET. */
     String method();
 
-    /** The decoded path. */
-    String path();
-
     /** The first value of a query parameter, which is empty if the parameter has no value. */
     @Nullable String query(String name);
 
     /** All values of a query parameter, in order. */
     List<String> queryAll(String name);
-
-    /** The headers, deadline and peer, as for an RPC. */
-    RequestContext context();
   }
 
   /** Takes the response. Only the first one is sent. Thread-safe. */
@@ -99,11 +70,5 @@ public interface HttpRoutes {
 
     /** Sends a response with additional headers. */
     void send(int status, String contentType, Map<String, String> headers, byte[] body);
-
-    /**
-     * Starts a response with a streamed body: parts made by {@link FramedMessage#raw}, until {@link
-     * ResponseStream#close()}. {@code onCancel} runs if the client disconnects before that.
-     */
-    ResponseStream stream(int status, String contentType, Runnable onCancel);
   }
 }

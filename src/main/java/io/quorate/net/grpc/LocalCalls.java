@@ -200,11 +200,6 @@ public final class LocalCalls {
     }
 
     @Override
-    public void onWritable(Runnable action) {
-      onWritable(0, action);
-    }
-
-    @Override
     public void onWritable(long bytesLow, Runnable action) {
       if (!isClosed()) {
         action.run();

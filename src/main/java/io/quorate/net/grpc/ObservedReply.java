@@ -152,11 +152,6 @@ public abstract class ObservedReply extends ForwardingReply {
     }
 
     @Override
-    public void onWritable(Runnable action) {
-      super.onWritable(afterSending(action));
-    }
-
-    @Override
     public void onWritable(long bytesLow, Runnable action) {
       super.onWritable(bytesLow, afterSending(action));
     }

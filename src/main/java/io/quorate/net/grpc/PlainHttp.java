@@ -18,7 +18,8 @@ public final class PlainHttp {
   /** Serves {@code routes}. */
   public PlainHttp(ClientConnections clients, HttpRoutes routes) {
     this.clients = clients;
-    this.router = new HttpRouter(routes, GrpcLimits.defaults().withHttpBodyMax(BODY_BYTES_MAX));
+    this.router =
+        new HttpRouter(routes, GrpcLimits.defaults().withHttpBodyMax(BODY_BYTES_MAX), null);
   }
 
   /** The flow that serves a connection from {@code remote}. */

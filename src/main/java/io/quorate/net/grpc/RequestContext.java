@@ -107,14 +107,6 @@ public final class RequestContext {
     return metadata.header(name);
   }
 
-  /**
-   * The deadline on the clock of {@link System#nanoTime}, or {@link #NO_DEADLINE}. Check {@link
-   * #hasDeadline} and then compare by subtraction.
-   */
-  public long deadlineNanos() {
-    return deadlineNanos;
-  }
-
   /** Whether the call has a deadline. */
   public boolean hasDeadline() {
     return deadlineNanos != NO_DEADLINE;

@@ -53,10 +53,8 @@ final class ResponseQueue implements ResponseStream, ResponseBody {
   }
 
   private final long bytesMax;
-  private final long bytesLow;
   private final StreamMemory memory;
   private final Listener listener;
-  private final boolean trailers;
 
   private final ArrayDeque<FramedMessage> queue = new ArrayDeque<>();
   private long queuedBytes;
@@ -71,15 +69,10 @@ final class ResponseQueue implements ResponseStream, ResponseBody {
   private @Nullable Runnable wake;
   private boolean idle;
 
-  /**
-   * @param trailers whether a gRPC status follows the messages; plain HTTP has none
-   */
-  ResponseQueue(GrpcLimits limits, StreamMemory memory, Listener listener, boolean trailers) {
+  ResponseQueue(GrpcLimits limits, StreamMemory memory, Listener listener) {
     this.bytesMax = limits.outboundBytesMax();
-    this.bytesLow = limits.outboundBytesLow();
     this.memory = memory;
     this.listener = listener;
-    this.trailers = trailers;
   }
 
   @Override
@@ -95,7 +88,7 @@ final class ResponseQueue implements ResponseStream, ResponseBody {
         return false;
       }
       if (message.length() == 0) {
-        return true; // An empty part of an HTTP body; a chunk must not be empty.
+        return true; // An empty part of a message; a chunk must not be empty.
       }
       if (message.reserveIn(memory, MESSAGE_OVERHEAD_BYTES)) {
         queue.add(message);
@@ -123,11 +116,6 @@ final class ResponseQueue implements ResponseStream, ResponseBody {
   @Override
   public synchronized long queuedBytes() {
     return queuedBytes;
-  }
-
-  @Override
-  public void onWritable(Runnable action) {
-    onWritable(bytesLow, action);
   }
 
   @Override
@@ -280,10 +268,7 @@ final class ResponseQueue implements ResponseStream, ResponseBody {
   @Override
   public @Nullable HeaderFields pollEnd() {
     Status status = pollStatus();
-    if (status == null) {
-      return null;
-    }
-    return trailers ? GrpcResponses.trailers(status.code(), status.text()) : HeaderFields.NONE;
+    return status == null ? null : GrpcResponses.trailers(status.code(), status.text());
   }
 
   /** The final status once the queue is empty, or null if the response continues. */

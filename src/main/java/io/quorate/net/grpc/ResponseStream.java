@@ -21,14 +21,10 @@ public interface ResponseStream {
   long queuedBytes();
 
   /**
-   * Runs {@code action} once the queue has fallen to {@link GrpcLimits#outboundBytesLow} bytes:
-   * immediately on this thread if it has, otherwise later on the connection's thread, so it must be
-   * short. A later action replaces one that still waits. No action runs after the stream was
-   * closed.
+   * Runs {@code action} once the queue has fallen to {@code bytesLow}: immediately on this thread
+   * if it has, otherwise later on the connection's thread, so it must be short. A later action
+   * replaces one that still waits. No action runs after the stream was closed.
    */
-  void onWritable(Runnable action);
-
-  /** Like {@link #onWritable(Runnable)}, with a low-water mark of the caller's. */
   void onWritable(long bytesLow, Runnable action);
 
   /**

@@ -48,7 +48,7 @@ final class StreamingServerCall extends PendingCalls.Entry
     this.context = context;
     this.method = method;
     this.deframer = deframer;
-    this.out = new ResponseQueue(shared.limits(), exchange.memory(), this, true);
+    this.out = new ResponseQueue(shared.limits(), exchange.memory(), this);
     method.metrics().started();
   }
 

@@ -170,12 +170,12 @@ final class UnaryServerCall extends PendingCalls.Entry
       answered();
       onDrained.run();
       ResponseQueue closed =
-          new ResponseQueue(shared.limits(), new StreamMemory(context.holder()), () -> {}, true);
+          new ResponseQueue(shared.limits(), new StreamMemory(context.holder()), () -> {});
       closed.cancel();
       return closed;
     }
     exchange.memory().reservedByHandler();
-    ResponseQueue queue = new ResponseQueue(shared.limits(), exchange.memory(), this, true);
+    ResponseQueue queue = new ResponseQueue(shared.limits(), exchange.memory(), this);
     synchronized (this) {
       drainedCallback = onDrained;
       drainedNanos = System.nanoTime();

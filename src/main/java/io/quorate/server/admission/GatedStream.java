@@ -24,12 +24,6 @@ final class GatedStream extends ForwardingStream {
   }
 
   @Override
-  public void onWritable(Runnable action) {
-    permit.release();
-    super.onWritable(() -> permit.take(action));
-  }
-
-  @Override
   public void onWritable(long bytesLow, Runnable action) {
     permit.release();
     super.onWritable(bytesLow, () -> permit.take(action));

@@ -18,8 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Counts the calls of a real client, for each way in which they end. */
 class CallMetricsTest {
   private static final GrpcLimits LIMITS =
-      new GrpcLimits(
-          1 << 20, 1 << 20, 1 << 20, 1 << 18, Duration.ofSeconds(30), ConnectionPolicy.DEFAULT);
+      new GrpcLimits(1 << 20, 1 << 20, 1 << 20, Duration.ofSeconds(30), ConnectionPolicy.DEFAULT);
 
   private static final CallMetrics METRICS = new CallMetrics(true);
   private static TestServer server;

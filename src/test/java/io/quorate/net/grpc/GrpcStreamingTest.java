@@ -29,8 +29,7 @@ import org.junit.jupiter.api.Test;
 /** Streaming calls of a real gRPC client. */
 class GrpcStreamingTest {
   private static final GrpcLimits LIMITS =
-      new GrpcLimits(
-          2 << 20, 4 << 20, 1 << 20, 256 << 10, Duration.ofSeconds(30), ConnectionPolicy.DEFAULT);
+      new GrpcLimits(2 << 20, 4 << 20, 1 << 20, Duration.ofSeconds(30), ConnectionPolicy.DEFAULT);
 
   /** Records all events of a stream, and echoes its messages in capitals. */
   private static final class Recorder implements StreamHandler {
@@ -228,10 +227,11 @@ class GrpcStreamingTest {
     assertThat(out.queuedBytes()).isGreaterThan(LIMITS.outboundBytesMax() - part.length());
     assertThat(out.queuedBytes()).isLessThanOrEqualTo(LIMITS.outboundBytesMax());
     AtomicInteger called = new AtomicInteger();
-    out.onWritable(called::incrementAndGet);
+    long bytesLow = LIMITS.outboundBytesMax() / 4;
+    out.onWritable(bytesLow, called::incrementAndGet);
     assertThat(called).hasValue(0);
     call.read(1_000_000);
-    await().until(() -> called.get() == 1 && out.queuedBytes() <= LIMITS.outboundBytesLow());
+    await().until(() -> called.get() == 1 && out.queuedBytes() <= bytesLow);
     out.close();
     assertThat(call.status().isOk()).isTrue();
     assertThat(call.messages()).hasSize((int) taken.get() + 1);

@@ -31,8 +31,7 @@ import org.junit.jupiter.api.Test;
 /** Unary calls of a real gRPC client. */
 class GrpcUnaryTest {
   private static final GrpcLimits LIMITS =
-      new GrpcLimits(
-          2 << 20, 4 << 20, 4 << 20, 1 << 20, Duration.ofSeconds(30), ConnectionPolicy.DEFAULT);
+      new GrpcLimits(2 << 20, 4 << 20, 4 << 20, Duration.ofSeconds(30), ConnectionPolicy.DEFAULT);
 
   private static final Queue<UnaryReply> HELD = new ConcurrentLinkedQueue<>();
   private static final ExecutorService LATER = Executors.newSingleThreadExecutor();

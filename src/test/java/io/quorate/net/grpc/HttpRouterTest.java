@@ -1,10 +1,7 @@
 package io.quorate.net.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import io.quorate.base.WaitLimit;
-import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpClient.Version;
@@ -15,9 +12,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -26,8 +20,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Plain HTTP requests to the gRPC port, from clients of HTTP/1.1 and HTTP/2. */
 class HttpRouterTest {
-  private static final AtomicReference<ResponseStream> STREAM = new AtomicReference<>();
-  private static final CountDownLatch GONE = new CountDownLatch(2);
   private static TestServer server;
 
   @BeforeAll
@@ -41,20 +33,11 @@ class HttpRouterTest {
                 reply.send(
                     201,
                     "text/plain; charset=UTF-8",
-                    utf8(
-                        call.method()
-                            + " "
-                            + call.query("a")
-                            + " "
-                            + call.queryAll("b")
-                            + " "
-                            + call.context().metadata("x-test"))),
+                    utf8(call.method() + " " + call.query("a") + " " + call.queryAll("b"))),
             "/throw",
             (call, reply) -> {
               throw new IllegalStateException("x");
-            },
-            "/stream",
-            (call, reply) -> STREAM.set(reply.stream(200, "application/json", GONE::countDown)));
+            });
     server = new TestServer(MethodTable.builder().build(), routes::get, GrpcLimits.defaults());
   }
 
@@ -101,15 +84,13 @@ class HttpRouterTest {
 
   @ParameterizedTest
   @EnumSource(Version.class)
-  void givesQueryAndHeaders(Version version) throws Exception {
+  void givesMethodAndQuery(Version version) throws Exception {
     HttpResponse<String> response =
         send(
             version,
-            request("/echo?a=x%20y&b=1&b=2")
-                .header("X-Test", "t")
-                .POST(BodyPublishers.ofByteArray(new byte[200_000])));
+            request("/echo?a=x%20y&b=1&b=2").POST(BodyPublishers.ofByteArray(new byte[200_000])));
     assertThat(response.statusCode()).isEqualTo(201);
-    assertThat(response.body()).isEqualTo("POST x y [1, 2] t");
+    assertThat(response.body()).isEqualTo("POST x y [1, 2]");
   }
 
   @Test
@@ -128,44 +109,5 @@ class HttpRouterTest {
     assertThat(send(version, request("/echo").POST(BodyPublishers.ofByteArray(large))).statusCode())
         .isEqualTo(413);
     assertThat(send(version, request("/throw")).statusCode()).isEqualTo(500);
-  }
-
-  @ParameterizedTest
-  @EnumSource(Version.class)
-  void streamsBodies(Version version) throws Exception {
-    STREAM.set(null);
-    HttpClient client = HttpClient.newBuilder().version(version).build();
-    HttpResponse<InputStream> response =
-        client
-            .sendAsync(request("/stream").build(), BodyHandlers.ofInputStream())
-            .get(WaitLimit.SECONDS, TimeUnit.SECONDS);
-    ResponseStream out = STREAM.get();
-    try (InputStream body = response.body()) {
-      for (String line : new String[] {"one\n", "two\n"}) {
-        out.offer(FramedMessage.raw(utf8(line)));
-        assertThat(body.readNBytes(4)).isEqualTo(utf8(line));
-      }
-      out.close();
-      assertThat(body.readAllBytes()).isEmpty();
-    }
-  }
-
-  @ParameterizedTest
-  @EnumSource(Version.class)
-  void tellsWhenTheReaderOfAStreamIsGone(Version version) throws Exception {
-    STREAM.set(null);
-    long before = GONE.getCount();
-    HttpClient client = HttpClient.newBuilder().version(version).build();
-    HttpResponse<InputStream> response =
-        client
-            .sendAsync(request("/stream").build(), BodyHandlers.ofInputStream())
-            .get(WaitLimit.SECONDS, TimeUnit.SECONDS);
-    response.body().close();
-    await()
-        .until(
-            () -> {
-              STREAM.get().offer(FramedMessage.raw(utf8("x")));
-              return GONE.getCount() == before - 1;
-            });
   }
 }

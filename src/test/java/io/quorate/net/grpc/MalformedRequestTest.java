@@ -35,8 +35,7 @@ class MalformedRequestTest {
             .bidiStream("t.T", "Talk", (c, out) -> new Ignore())
             .build();
     GrpcLimits limits =
-        new GrpcLimits(
-            1000, 1000, 1 << 20, 1 << 18, Duration.ofSeconds(4), ConnectionPolicy.DEFAULT);
+        new GrpcLimits(1000, 1000, 1 << 20, Duration.ofSeconds(4), ConnectionPolicy.DEFAULT);
     server = new TestServer(methods, HttpRoutes.NONE, limits);
   }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class ResponseQueueTest {
   private static final GrpcLimits LIMITS =
-      new GrpcLimits(1, 1, 200_000, 50_000, Duration.ofSeconds(1), ConnectionPolicy.DEFAULT);
+      new GrpcLimits(1, 1, 200_000, Duration.ofSeconds(1), ConnectionPolicy.DEFAULT);
 
   private final List<String> events = new ArrayList<>();
   private final ResponseQueue queue =
@@ -30,8 +30,7 @@ class ResponseQueueTest {
             public void onClosed(EtcdError.Code code) {
               events.add("closed");
             }
-          },
-          true);
+          });
 
   private static FramedMessage bytes(int count) {
     return FramedMessage.raw(new byte[count]);
@@ -71,12 +70,12 @@ class ResponseQueueTest {
 
   @Test
   void callsTheProducerOnceAtTheLowWaterMark() {
-    queue.onWritable(() -> events.add("at once"));
+    queue.onWritable(50_000, () -> events.add("at once"));
     for (int i = 0; i < 3; i++) {
       queue.offer(bytes(50_000));
     }
-    queue.onWritable(() -> events.add("replaced"));
-    queue.onWritable(() -> events.add("low"));
+    queue.onWritable(50_000, () -> events.add("replaced"));
+    queue.onWritable(50_000, () -> events.add("low"));
     queue.poll();
     assertThat(events).containsExactly("at once");
     queue.poll();
@@ -113,7 +112,7 @@ class ResponseQueueTest {
   @Test
   void dropsAllWhenTheClientCancels() {
     queue.offer(bytes(100_000));
-    queue.onWritable(() -> events.add("writable"));
+    queue.onWritable(50_000, () -> events.add("writable"));
     queue.cancel();
     queue.cancel();
     queue.close();

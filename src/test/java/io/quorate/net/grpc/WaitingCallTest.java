@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Calls that wait for other clients, as that for a lock does. */
 class WaitingCallTest {
   private static final GrpcLimits ONE_MILLISECOND =
-      new GrpcLimits(1024, 1024, 2, 1, Duration.ofMillis(1), ConnectionPolicy.DEFAULT);
+      new GrpcLimits(1024, 1024, 2, Duration.ofMillis(1), ConnectionPolicy.DEFAULT);
 
   private final BlockingQueue<UnaryReply> waiting = new LinkedBlockingQueue<>();
   private final AtomicInteger done = new AtomicInteger();

@@ -24,11 +24,6 @@ final class FakeParts implements ResponseStream {
   }
 
   @Override
-  public void onWritable(Runnable action) {
-    onWritable(0, action);
-  }
-
-  @Override
   public void onWritable(long bytesLow, Runnable action) {
     if (!closed) {
       action.run();

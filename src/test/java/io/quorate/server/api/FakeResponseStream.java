@@ -91,11 +91,6 @@ public class FakeResponseStream implements ResponseStream {
   }
 
   @Override
-  public void onWritable(Runnable run) {
-    onWritable(bytesMax / 4, run);
-  }
-
-  @Override
   public void onWritable(long bytesLow, Runnable run) {
     synchronized (this) {
       if (queued > bytesLow) {

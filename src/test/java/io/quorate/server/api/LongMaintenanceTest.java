@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Calls whose time grows with the store. Here they wait for a compaction that a read delays. */
 class LongMaintenanceTest {
   private static final GrpcLimits ONE_MILLISECOND =
-      new GrpcLimits(1024, 1024, 2, 1, Duration.ofMillis(1), ConnectionPolicy.DEFAULT);
+      new GrpcLimits(1024, 1024, 2, Duration.ofMillis(1), ConnectionPolicy.DEFAULT);
   private static final byte[] EMPTY = new byte[0];
 
   @TempDir Path dir;

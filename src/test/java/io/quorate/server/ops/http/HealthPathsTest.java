@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.base.EtcdError;
 import io.quorate.core.statemachine.Alarm;
 import io.quorate.net.grpc.HttpRoutes;
-import io.quorate.net.grpc.RequestContext;
-import io.quorate.net.grpc.ResponseStream;
 import io.quorate.platform.metrics.MetricsText;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -69,7 +67,7 @@ class HealthPathsTest {
     }
   }
 
-  private record FakeCall(String method, String path, Map<String, List<String>> parameters)
+  private record FakeCall(String method, Map<String, List<String>> parameters)
       implements HttpRoutes.Request {
     @Override
     public @Nullable String query(String name) {
@@ -81,11 +79,6 @@ class HealthPathsTest {
     public List<String> queryAll(String name) {
       return parameters.getOrDefault(name, List.of());
     }
-
-    @Override
-    public RequestContext context() {
-      return RequestContext.of(path, Map.of());
-    }
   }
 
   /** Records the responses. */
@@ -96,11 +89,6 @@ class HealthPathsTest {
     public void send(int status, String type, Map<String, String> headers, byte[] body) {
       String text = new String(body, StandardCharsets.UTF_8);
       answers.add(status + " " + type + " " + new TreeMap<>(headers) + " " + text);
-    }
-
-    @Override
-    public ResponseStream stream(int status, String contentType, Runnable onCancel) {
-      throw new IllegalStateException("not streamed");
     }
   }
 
@@ -129,7 +117,7 @@ class HealthPathsTest {
     HttpRoutes.Handler handler = paths.find(parts[0]);
     assertThat(handler).as(parts[0]).isNotNull();
     RecordingReply reply = new RecordingReply();
-    handler.handle(new FakeCall(method, parts[0], parameters), reply);
+    handler.handle(new FakeCall(method, parameters), reply);
     return reply;
   }
 
