@@ -13,9 +13,6 @@ sealed interface Target {
   /** Returns the flags for this target. */
   Map<String, String> toFlags();
 
-  /** Returns the number of members. */
-  int members();
-
   /**
    * A cluster that the harness starts.
    *
@@ -74,11 +71,6 @@ sealed interface Target {
         }
       }
       return new External(byName, hook.isBlank() ? List.of() : List.of(hook.strip().split(" +")));
-    }
-
-    @Override
-    public int members() {
-      return endpoints.size();
     }
 
     @Override

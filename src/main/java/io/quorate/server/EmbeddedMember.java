@@ -13,7 +13,6 @@ import io.quorate.server.config.CommandLine;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ConfigResolver;
 import io.quorate.server.config.ServerConfig;
-import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -182,11 +181,6 @@ public final class EmbeddedMember {
   /** Completes with the reason when the member has failed and cannot restart. */
   public CompletionStage<Throwable> failed() {
     return failed;
-  }
-
-  /** The addresses at which it serves clients. */
-  public synchronized List<SocketAddress> clientAddresses() {
-    return member.clientAddresses();
   }
 
   /** Whether this member is the leader; the answer may be slightly out of date. */

@@ -29,7 +29,7 @@ public final class SingleNode {
     ClusterMember self =
         new ClusterMember(ID, "m0", List.of("http://127.0.0.1:2380"), List.of(), false);
     return new NodeSettings(
-        new NodeSettings.Cluster(ID, List.of(self), false),
+        new NodeSettings.Cluster(ID, List.of(self), false, false),
         self,
         Files.createDirectories(dir.resolve("journal")),
         Files.createDirectories(dir.resolve("store")),

@@ -52,11 +52,6 @@ public final class HistoryFile implements AutoCloseable {
     out.write('\n');
   }
 
-  /** Writes the buffer to the operating system. */
-  public synchronized void flush() throws IOException {
-    out.flush();
-  }
-
   @Override
   public synchronized void close() throws IOException {
     out.close();

@@ -34,11 +34,6 @@ abstract class WatchSubscriber implements Subscriber<WatchSignal> {
     return subscription;
   }
 
-  /** Whether it was cancelled; later signals were in flight. */
-  final synchronized boolean isCancelled() {
-    return isCancelled;
-  }
-
   /** Cancels the subscription. */
   final void cancel() {
     Subscription given;

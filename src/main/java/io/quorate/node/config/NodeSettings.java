@@ -49,11 +49,6 @@ public record NodeSettings(
    * @param forcesNew whether this member continues the cluster alone, without a majority
    */
   public record Cluster(long id, List<ClusterMember> members, boolean joins, boolean forcesNew) {
-    /** A cluster that has its majority. */
-    public Cluster(long id, List<ClusterMember> members, boolean joins) {
-      this(id, members, joins, false);
-    }
-
     /** Copies the list. */
     public Cluster {
       members = List.copyOf(members);

@@ -42,11 +42,6 @@ public final class Authenticator {
     this.certificates = certificates;
   }
 
-  /** The users and roles. */
-  public AuthState state() {
-    return auth.get();
-  }
-
   /** Whether calls need a login. */
   public boolean isOn() {
     return auth.get().isEnabled();
