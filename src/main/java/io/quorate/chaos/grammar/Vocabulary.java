@@ -2,6 +2,7 @@ package io.quorate.chaos.grammar;
 
 import com.google.protobuf.ByteString;
 import io.quorate.base.SeededRandom;
+import io.quorate.client.Interval;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -77,14 +78,7 @@ final class Vocabulary {
   }
 
   private static ByteString prefixEnd(ByteString key) {
-    byte[] bytes = key.toByteArray();
-    for (int i = bytes.length - 1; i >= 0; i--) {
-      if (bytes[i] != (byte) 0xff) {
-        bytes[i]++;
-        return ByteString.copyFrom(bytes, 0, i + 1);
-      }
-    }
-    return ZERO;
+    return ByteString.copyFrom(Interval.prefix(KeyInterval.bytes(key)).end().unsafeArray());
   }
 
   private ByteString word(int size) {

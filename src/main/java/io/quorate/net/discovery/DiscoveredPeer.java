@@ -1,6 +1,5 @@
 package io.quorate.net.discovery;
 
-import io.quorate.base.Url;
 
 /**
  * A member that discovery has found.
@@ -12,10 +11,5 @@ public record DiscoveredPeer(String name, String url) {
   @Override
   public String toString() {
     return name + "=" + url;
-  }
-
-  /** Host and port in the notation of URLs. */
-  static String authority(String host, int port) {
-    return Url.authority(host, port);
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.net.discovery;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.quorate.base.Url;
 import io.quorate.net.dns.DnsClient;
 import io.quorate.net.dns.DnsException;
 import io.quorate.platform.log.FieldLogger;
@@ -53,7 +54,7 @@ public final class PekkoDiscovery {
   /** A result of a lookup. */
   private record Target(String host, int port, Optional<InetAddress> address) {
     String authority() {
-      return DiscoveredPeer.authority(host, port);
+      return Url.authority(host, port);
     }
   }
 
@@ -143,15 +144,15 @@ public final class PekkoDiscovery {
   }
 
   private List<DiscoveredPeer> toPeers(List<Target> targets) throws DiscoveryException {
-    String self = DiscoveredPeer.authority(address(localUrl.host()), localUrl.port());
+    String self = Url.authority(address(localUrl.host()), localUrl.port());
     TreeSet<String> names = new TreeSet<>(List.of(name));
     boolean isFound = false;
     DiscoveredPeer[] peers = new DiscoveredPeer[targets.size()];
     for (int i = 0; i < peers.length; i++) {
       Target target = targets.get(i);
       boolean isSelf =
-          target.authority().equals(DiscoveredPeer.authority(localUrl.host(), localUrl.port()))
-              || DiscoveredPeer.authority(address(target), target.port()).equals(self);
+          target.authority().equals(Url.authority(localUrl.host(), localUrl.port()))
+              || Url.authority(address(target), target.port()).equals(self);
       isFound |= isSelf;
       String label = label(target.host());
       // Members with equal names would be merged into one.

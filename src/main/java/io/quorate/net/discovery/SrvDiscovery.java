@@ -1,5 +1,6 @@
 package io.quorate.net.discovery;
 
+import io.quorate.base.Url;
 import io.quorate.net.dns.DnsClient;
 import io.quorate.net.dns.DnsException;
 import io.quorate.platform.log.FieldLogger;
@@ -88,7 +89,7 @@ public final class SrvDiscovery {
   private Map<String, LocalPeerUrl> own() throws DnsException {
     Map<String, LocalPeerUrl> own = new LinkedHashMap<>();
     for (LocalPeerUrl url : advertised) {
-      own.put(DiscoveredPeer.authority(dns.address(url.host()), url.port()), url);
+      own.put(Url.authority(dns.address(url.host()), url.port()), url);
     }
     return own;
   }
@@ -104,9 +105,9 @@ public final class SrvDiscovery {
     int unnamed = 0;
     for (DnsClient.SrvRecord each : services) {
       String host = DnsClient.withoutDot(each.target());
-      String url = scheme + "://" + DiscoveredPeer.authority(host, each.port());
+      String url = scheme + "://" + Url.authority(host, each.port());
       try {
-        LocalPeerUrl self = own.get(DiscoveredPeer.authority(dns.address(host), each.port()));
+        LocalPeerUrl self = own.get(Url.authority(dns.address(host), each.port()));
         if (self != null && !self.scheme().equals(scheme)) {
           throw mismatch(url, service, self);
         }

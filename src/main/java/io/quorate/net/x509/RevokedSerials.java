@@ -1,11 +1,11 @@
 package io.quorate.net.x509;
 
+import io.quorate.base.Sha256;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertificateParsingException;
 import java.util.Arrays;
 import java.util.Base64;
@@ -40,7 +40,7 @@ final class RevokedSerials {
   }
 
   static RevokedSerials parse(byte[] file) throws GeneralSecurityException {
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.create();
     LongStream.Builder hashes = LongStream.builder();
     Consumer<BigInteger> serials = serial -> hashes.add(hash(digest, serial));
     int end = 0;
@@ -64,7 +64,7 @@ final class RevokedSerials {
   }
 
   boolean contains(BigInteger serial) {
-    return Arrays.binarySearch(sortedHashes, hash(sha256(), serial)) >= 0;
+    return Arrays.binarySearch(sortedHashes, hash(Sha256.create(), serial)) >= 0;
   }
 
   private static boolean beginsDer(byte[] file, int at) {
@@ -135,13 +135,5 @@ final class RevokedSerials {
   /** As in etcd, the sign does not count. */
   private static long hash(MessageDigest digest, BigInteger serial) {
     return ByteBuffer.wrap(digest.digest(serial.abs().toByteArray())).getLong();
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("the JDK has no SHA-256", e);
-    }
   }
 }

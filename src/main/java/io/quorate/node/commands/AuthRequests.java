@@ -1,6 +1,7 @@
 package io.quorate.node.commands;
 
-import com.google.protobuf.ByteString;
+import static io.quorate.node.commands.ProtoBytes.bytes;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
@@ -113,9 +114,5 @@ public final class AuthRequests {
     } catch (IllegalArgumentException e) {
       throw noPassword();
     }
-  }
-
-  private static Bytes bytes(ByteString string) {
-    return Bytes.wrap(string.toByteArray());
   }
 }

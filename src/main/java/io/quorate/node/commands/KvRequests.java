@@ -1,7 +1,8 @@
 package io.quorate.node.commands;
 
+import static io.quorate.node.commands.ProtoBytes.bytes;
+
 import com.google.protobuf.ByteString;
-import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.core.mvcc.KeyRange;
@@ -182,9 +183,5 @@ public final class KvRequests {
 
   private static KeyRange keys(ByteString key, ByteString rangeEnd) {
     return KeyRange.ofRequest(bytes(key), bytes(rangeEnd));
-  }
-
-  private static Bytes bytes(ByteString string) {
-    return Bytes.wrap(string.toByteArray());
   }
 }

@@ -1,7 +1,7 @@
 package io.quorate.server.api;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
+import static io.quorate.node.commands.ProtoBytes.string;
+
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.core.auth.AuthChange;
@@ -284,10 +284,6 @@ record AuthService(
         .setKey(string(permission.key()))
         .setRangeEnd(string(permission.rangeEnd()))
         .build();
-  }
-
-  private static ByteString string(Bytes bytes) {
-    return UnsafeByteOperations.unsafeWrap(bytes.unsafeArray());
   }
 
   private ResponseHeader header() {

@@ -1,7 +1,7 @@
 package io.quorate.server.api;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
+import static io.quorate.node.commands.ProtoBytes.string;
+
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
@@ -99,17 +99,13 @@ record BackupService(
         new RevisionTimes(view).marks(request.getAfter(), proof.revision(), TIME_MARKS_MAX);
     return response
         .setRevision(proof.revision())
-        .setStart(wrap(proof.start().encode()))
-        .setEnd(wrap(proof.end().encode()))
-        .setChanges(wrap(proof.changes().encode()))
+        .setStart(string(proof.start().encode()))
+        .setEnd(string(proof.end().encode()))
+        .setChanges(string(proof.changes().encode()))
         .setLargestRevisionBytes(proof.largestRevisionBytes())
         .setCompactRevision(view.compacted())
-        .setTimes(wrap(TimeMark.encode(times)))
-        .setAuth(wrap(AuthCodec.encode(auth)))
+        .setTimes(string(TimeMark.encode(times)))
+        .setAuth(string(AuthCodec.encode(auth)))
         .build();
-  }
-
-  private static ByteString wrap(Bytes bytes) {
-    return UnsafeByteOperations.unsafeWrap(bytes.unsafeArray());
   }
 }

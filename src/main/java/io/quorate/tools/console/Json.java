@@ -6,6 +6,7 @@ import io.quorate.base.SafeText;
 import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.own.KeySummary;
 import io.quorate.tools.ctl.text.GoJson;
+import io.quorate.tools.inspect.KeyScan;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -41,15 +42,7 @@ final class Json {
 
   /** Describes a key whose value was left out; {@code size} is -1 if it is unknown. */
   static Json of(KeyValue kv, long size) {
-    return of(
-        KeySummary.newBuilder()
-            .setKey(kv.getKey())
-            .setCreateRevision(kv.getCreateRevision())
-            .setModRevision(kv.getModRevision())
-            .setVersion(kv.getVersion())
-            .setLease(kv.getLease())
-            .setValueBytes(size)
-            .build());
+    return of(KeyScan.summary(kv, size));
   }
 
   /** Any bytes as one line of bounded length, in the notation that bytes.js shows and reads. */

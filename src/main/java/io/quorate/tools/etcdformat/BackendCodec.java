@@ -1,8 +1,9 @@
 package io.quorate.tools.etcdformat;
 
-import com.google.protobuf.ByteString;
+import static io.quorate.node.commands.ProtoBytes.bytes;
+import static io.quorate.node.commands.ProtoBytes.string;
+
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.CodedEnum;
@@ -144,9 +145,8 @@ final class BackendCodec {
               bytes(
                   io.quorate.proto.etcd.Permission.newBuilder()
                       .setPermTypeValue(permission.type().code())
-                      .setKey(UnsafeByteOperations.unsafeWrap(permission.key().unsafeArray()))
-                      .setRangeEnd(
-                          UnsafeByteOperations.unsafeWrap(permission.rangeEnd().unsafeArray()))
+                      .setKey(string(permission.key()))
+                      .setRangeEnd(string(permission.rangeEnd()))
                       .build()
                       .toByteString()));
     }
@@ -169,9 +169,5 @@ final class BackendCodec {
       throw new IllegalArgumentException("the name of user or role " + name + " is not UTF-8");
     }
     return text;
-  }
-
-  private static Bytes bytes(ByteString string) {
-    return Bytes.wrap(string.toByteArray());
   }
 }

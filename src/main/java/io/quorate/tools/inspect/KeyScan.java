@@ -90,7 +90,7 @@ public final class KeyScan {
         pair -> {
           int at = indexOf(pair.getKey().toByteArray(), separator, scan.prefix.size());
           if (at < 0) {
-            response.addChildren(Child.newBuilder().setKey(summary(pair)));
+            response.addChildren(Child.newBuilder().setKey(summary(pair, -1)));
             scan.page.add(pair.getKey().size());
             return after(pair);
           }
@@ -118,7 +118,7 @@ public final class KeyScan {
         pair -> {
           byte[] key = folded(pair.getKey(), request.getIgnoreCase());
           if (indexOf(key, part, scan.prefix.size()) >= 0) {
-            response.addKeys(summary(pair));
+            response.addKeys(summary(pair, -1));
             scan.page.add(key.length);
           }
           return after(pair);
@@ -203,14 +203,15 @@ public final class KeyScan {
     return bytes;
   }
 
-  private static KeySummary summary(KeyValue pair) {
+  /** Describes a key without its value; {@code valueBytes} is -1 if the size is unknown. */
+  public static KeySummary summary(KeyValue pair, long valueBytes) {
     return KeySummary.newBuilder()
         .setKey(pair.getKey())
         .setCreateRevision(pair.getCreateRevision())
         .setModRevision(pair.getModRevision())
         .setVersion(pair.getVersion())
         .setLease(pair.getLease())
-        .setValueBytes(-1)
+        .setValueBytes(valueBytes)
         .build();
   }
 

@@ -1,8 +1,7 @@
 package io.quorate.server.api.kv;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
-import io.quorate.base.Bytes;
+import static io.quorate.node.commands.ProtoBytes.string;
+
 import io.quorate.core.mvcc.KeyHistory;
 import io.quorate.core.mvcc.KeyListing;
 import io.quorate.core.mvcc.MvccKeyValue;
@@ -32,16 +31,16 @@ final class InspectResponses {
       SizedPair pair = item.pair();
       Child.Builder child = Child.newBuilder();
       response.addChildren(
-          pair == null ? child.setPrefix(wrap(item.name())) : child.setKey(summary(pair, times)));
+          pair == null ? child.setPrefix(string(item.name())) : child.setKey(summary(pair, times)));
     }
-    return response.setNext(wrap(page.next())).build();
+    return response.setNext(string(page.next())).build();
   }
 
   static SearchResponse search(ResponseHeader header, KeyListing.Page page, RevisionTimes times) {
     SearchResponse.Builder response = SearchResponse.newBuilder().setHeader(header);
     page.items()
         .forEach(item -> response.addKeys(summary(Objects.requireNonNull(item.pair()), times)));
-    return response.setNext(wrap(page.next())).setScanned(page.scanned()).build();
+    return response.setNext(string(page.next())).setScanned(page.scanned()).build();
   }
 
   static HistoryResponse history(
@@ -73,7 +72,7 @@ final class InspectResponses {
 
   private static PrefixUsage group(SpaceUsage.Group group) {
     return PrefixUsage.newBuilder()
-        .setPrefix(wrap(group.prefix()))
+        .setPrefix(string(group.prefix()))
         .setKeys(group.keys())
         .setLiveBytes(group.liveBytes())
         .setHistoryBytes(group.historyBytes())
@@ -87,16 +86,12 @@ final class InspectResponses {
   private static KeySummary.Builder summary(SizedPair pair) {
     MvccKeyValue kv = pair.kv();
     return KeySummary.newBuilder()
-        .setKey(wrap(kv.key()))
+        .setKey(string(kv.key()))
         .setCreateRevision(kv.createRevision())
         .setModRevision(kv.modRevision())
         .setVersion(kv.version())
         .setLease(kv.lease())
         .setValueBytes(pair.valueBytes())
         .setDeleted(kv.isTombstone());
-  }
-
-  private static ByteString wrap(Bytes bytes) {
-    return UnsafeByteOperations.unsafeWrap(bytes.unsafeArray());
   }
 }

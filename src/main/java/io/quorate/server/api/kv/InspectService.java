@@ -1,5 +1,7 @@
 package io.quorate.server.api.kv;
 
+import static io.quorate.node.commands.ProtoBytes.bytes;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.quorate.base.Bytes;
@@ -233,9 +235,5 @@ public final class InspectService implements Inspect {
 
   private static Bytes separator(ByteString requested) {
     return requested.isEmpty() ? SEPARATOR_DEFAULT : bytes(requested);
-  }
-
-  private static Bytes bytes(ByteString bytes) {
-    return Bytes.wrap(bytes.toByteArray());
   }
 }

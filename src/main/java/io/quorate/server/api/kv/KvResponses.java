@@ -1,9 +1,8 @@
 package io.quorate.server.api.kv;
 
-import com.google.protobuf.ByteString;
+import static io.quorate.node.commands.ProtoBytes.string;
+
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.UnsafeByteOperations;
-import io.quorate.base.Bytes;
 import io.quorate.base.EtcdException;
 import io.quorate.core.mvcc.KvOpResult;
 import io.quorate.core.mvcc.MvccKeyValue;
@@ -16,6 +15,7 @@ import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.proto.etcd.ResponseHeader;
 import io.quorate.proto.etcd.ResponseOp;
 import io.quorate.proto.etcd.TxnResponse;
+import io.quorate.server.api.common.KeyValueCodec;
 import io.quorate.server.api.common.ResponseHeaderCodec;
 import java.io.IOException;
 import java.util.List;
@@ -25,7 +25,6 @@ import java.util.List;
  * their pairs directly into the frame.
  */
 final class KvResponses {
-  private static final int DELIMITED = 2;
   private static final int RANGE_KVS = 2;
   private static final int RANGE_MORE = 3;
   private static final int RANGE_COUNT = 4;
@@ -185,10 +184,7 @@ final class KvResponses {
 
   /** The size of a pair in a response, in bytes. */
   static int pairSize(MvccKeyValue kv) {
-    int pair = size(kv);
-    return CodedOutputStream.computeTagSize(RANGE_KVS)
-        + CodedOutputStream.computeUInt32SizeNoTag(pair)
-        + pair;
+    return KeyValueCodec.size(RANGE_KVS, kv);
   }
 
   private static int endSize(boolean more, long count) {
@@ -199,9 +195,7 @@ final class KvResponses {
   private static void writePairs(CodedOutputStream out, int field, List<MvccKeyValue> kvs)
       throws IOException {
     for (MvccKeyValue kv : kvs) {
-      out.writeTag(field, DELIMITED);
-      out.writeUInt32NoTag(size(kv));
-      write(out, kv);
+      KeyValueCodec.write(out, field, kv);
     }
   }
 
@@ -210,39 +204,6 @@ final class KvResponses {
       out.writeBool(RANGE_MORE, true);
     }
     ResponseHeaderCodec.write(out, RANGE_COUNT, count);
-  }
-
-  /** The size of an encoded {@code mvccpb.KeyValue}, in bytes. */
-  static int size(MvccKeyValue kv) {
-    return size(1, kv.key())
-        + ResponseHeaderCodec.size(2, kv.createRevision())
-        + ResponseHeaderCodec.size(3, kv.modRevision())
-        + ResponseHeaderCodec.size(4, kv.version())
-        + size(5, kv.value())
-        + ResponseHeaderCodec.size(6, kv.lease());
-  }
-
-  private static int size(int field, Bytes bytes) {
-    return bytes.isEmpty()
-        ? 0
-        : CodedOutputStream.computeTagSize(field)
-            + CodedOutputStream.computeUInt32SizeNoTag(bytes.size())
-            + bytes.size();
-  }
-
-  private static void write(CodedOutputStream out, MvccKeyValue kv) throws IOException {
-    write(out, 1, kv.key());
-    ResponseHeaderCodec.write(out, 2, kv.createRevision());
-    ResponseHeaderCodec.write(out, 3, kv.modRevision());
-    ResponseHeaderCodec.write(out, 4, kv.version());
-    write(out, 5, kv.value());
-    ResponseHeaderCodec.write(out, 6, kv.lease());
-  }
-
-  private static void write(CodedOutputStream out, int field, Bytes bytes) throws IOException {
-    if (!bytes.isEmpty()) {
-      out.writeByteArray(field, bytes.unsafeArray());
-    }
   }
 
   private ResponseHeader header(long revision) {
@@ -318,9 +279,5 @@ final class KvResponses {
         .setValue(string(kv.value()))
         .setLease(kv.lease())
         .build();
-  }
-
-  private static ByteString string(Bytes bytes) {
-    return UnsafeByteOperations.unsafeWrap(bytes.unsafeArray());
   }
 }

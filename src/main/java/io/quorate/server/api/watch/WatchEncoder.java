@@ -1,13 +1,13 @@
 package io.quorate.server.api.watch;
 
 import com.google.protobuf.CodedOutputStream;
-import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.Event;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.watch.Delivery;
 import io.quorate.net.grpc.FramedMessage;
 import io.quorate.node.MemberFacts;
 import io.quorate.proto.etcd.WatchResponse;
+import io.quorate.server.api.common.KeyValueCodec;
 import io.quorate.server.api.common.ResponseHeaderCodec;
 import java.io.IOException;
 import java.util.Arrays;
@@ -37,6 +37,7 @@ final class WatchEncoder {
 
   private static final int VARINT = 0;
   private static final int DELIMITED = 2;
+  private static final int EVENTS = 11;
   private static final byte[] NONE = {};
   private static final byte[] FRAGMENT = {7 << 3 | VARINT, 1};
 
@@ -242,82 +243,37 @@ final class WatchEncoder {
 
   /** The size of {@link #encode(List)}, in bytes. */
   static long size(List<Event> events) {
-    return events.stream().mapToLong(event -> delimited(bodySize(event, event.prevKv()))).sum();
+    return events.stream()
+        .mapToLong(event -> KeyValueCodec.delimitedSize(EVENTS, bodySize(event, event.prevKv())))
+        .sum();
   }
 
   private static int bodySize(Event event, @Nullable MvccKeyValue prevKv) {
     return (event.isDelete() ? 2 : 0)
-        + delimited(size(event.kv()))
-        + (prevKv == null ? 0 : delimited(size(prevKv)));
+        + KeyValueCodec.size(2, event.kv())
+        + (prevKv == null ? 0 : KeyValueCodec.size(3, prevKv));
   }
 
   private static byte[] encode(Event event, boolean previous) {
     MvccKeyValue prevKv = previous ? event.prevKv() : null;
     int body = bodySize(event, prevKv);
-    byte[] bytes = new byte[delimited(body)];
+    byte[] bytes = new byte[KeyValueCodec.delimitedSize(EVENTS, body)];
     CodedOutputStream out = CodedOutputStream.newInstance(bytes);
     try {
-      out.writeTag(11, DELIMITED);
+      out.writeTag(EVENTS, DELIMITED);
       out.writeUInt32NoTag(body);
       if (event.isDelete()) {
         out.writeEnum(1, 1);
       }
-      out.writeTag(2, DELIMITED);
-      out.writeUInt32NoTag(size(event.kv()));
-      write(out, event.kv());
+      KeyValueCodec.write(out, 2, event.kv());
       if (prevKv != null) {
-        out.writeTag(3, DELIMITED);
-        out.writeUInt32NoTag(size(prevKv));
-        write(out, prevKv);
+        KeyValueCodec.write(out, 3, prevKv);
       }
       out.checkNoSpaceLeft();
     } catch (IOException e) {
       throw new IllegalStateException("event does not fit its computed size", e);
     }
     return bytes;
-  }
-
-  /** The size of a length-delimited field whose number is below 16. */
-  private static int delimited(int size) {
-    return 1 + CodedOutputStream.computeUInt32SizeNoTag(size) + size;
-  }
-
-  private static int size(MvccKeyValue kv) {
-    return bytesSize(kv.key())
-        + longSize(2, kv.createRevision())
-        + longSize(3, kv.modRevision())
-        + longSize(4, kv.version())
-        + bytesSize(kv.value())
-        + longSize(6, kv.lease());
-  }
-
-  private static int bytesSize(Bytes bytes) {
-    return bytes.isEmpty() ? 0 : delimited(bytes.size());
-  }
-
-  private static int longSize(int field, long value) {
-    return value == 0 ? 0 : CodedOutputStream.computeInt64Size(field, value);
-  }
-
-  private static void write(CodedOutputStream out, MvccKeyValue kv) throws IOException {
-    write(out, 1, kv.key());
-    write(out, 2, kv.createRevision());
-    write(out, 3, kv.modRevision());
-    write(out, 4, kv.version());
-    write(out, 5, kv.value());
-    write(out, 6, kv.lease());
-  }
-
-  private static void write(CodedOutputStream out, int field, Bytes bytes) throws IOException {
-    if (!bytes.isEmpty()) {
-      out.writeByteArray(field, bytes.unsafeArray());
-    }
-  }
-
-  private static void write(CodedOutputStream out, int field, long value) throws IOException {
-    if (value != 0) {
-      out.writeInt64(field, value);
-    }
   }
 
   /** An array that several responses are written to. */

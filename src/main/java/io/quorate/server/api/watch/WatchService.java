@@ -1,6 +1,7 @@
 package io.quorate.server.api.watch;
 
-import com.google.protobuf.ByteString;
+import static io.quorate.node.commands.ProtoBytes.bytes;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdException;
@@ -165,10 +166,6 @@ public final class WatchService implements StreamMethod {
       code.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
     }
     return "rpc error: code = " + code + " desc = " + error.text();
-  }
-
-  private static Bytes bytes(ByteString string) {
-    return Bytes.wrap(string.toByteArray());
   }
 
   private final class Stream implements StreamHandler {
