@@ -1,7 +1,10 @@
 package io.quorate.embedded;
 
+import static io.quorate.testkit.EtcdClient.MEMBER_REMOVE;
+import static io.quorate.testkit.EtcdClient.PUT;
+import static io.quorate.testkit.EtcdClient.RANGE;
+
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -9,14 +12,10 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.protobuf.ProtoUtils;
 import io.quorate.base.WaitLimit;
 import io.quorate.proto.etcd.MemberRemoveRequest;
-import io.quorate.proto.etcd.MemberRemoveResponse;
-import io.quorate.proto.etcd.PutRequest;
-import io.quorate.proto.etcd.PutResponse;
 import io.quorate.proto.etcd.RangeRequest;
-import io.quorate.proto.etcd.RangeResponse;
+import io.quorate.testkit.GrpcCalls;
 import java.net.URI;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,16 +24,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Reads and writes keys at one endpoint, as any etcd client does. */
 public final class Keys implements AutoCloseable {
-  private static final MethodDescriptor<PutRequest, PutResponse> PUT =
-      unary("KV/Put", PutRequest.getDefaultInstance(), PutResponse.getDefaultInstance());
-  private static final MethodDescriptor<RangeRequest, RangeResponse> RANGE =
-      unary("KV/Range", RangeRequest.getDefaultInstance(), RangeResponse.getDefaultInstance());
-  private static final MethodDescriptor<MemberRemoveRequest, MemberRemoveResponse> REMOVE =
-      unary(
-          "Cluster/MemberRemove",
-          MemberRemoveRequest.getDefaultInstance(),
-          MemberRemoveResponse.getDefaultInstance());
-
   private final ManagedChannel channel;
 
   /** Connects to {@code endpoint}. */
@@ -43,16 +32,6 @@ public final class Keys implements AutoCloseable {
         NettyChannelBuilder.forAddress(endpoint.getHost(), endpoint.getPort())
             .usePlaintext()
             .build();
-  }
-
-  private static <Q extends Message, A extends Message> MethodDescriptor<Q, A> unary(
-      String name, Q request, A answer) {
-    return MethodDescriptor.<Q, A>newBuilder()
-        .setType(MethodDescriptor.MethodType.UNARY)
-        .setFullMethodName("etcdserverpb." + name)
-        .setRequestMarshaller(ProtoUtils.marshaller(request))
-        .setResponseMarshaller(ProtoUtils.marshaller(answer))
-        .build();
   }
 
   private <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
@@ -88,14 +67,7 @@ public final class Keys implements AutoCloseable {
 
   /** Writes a key; returns the revision. */
   public long put(String key, String value) {
-    return call(
-            PUT,
-            PutRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8(key))
-                .setValue(ByteString.copyFromUtf8(value))
-                .build())
-        .getHeader()
-        .getRevision();
+    return call(PUT, GrpcCalls.putRequest(key, value)).getHeader().getRevision();
   }
 
   /** The value of {@code key}; empty if it does not exist. */
@@ -116,7 +88,7 @@ public final class Keys implements AutoCloseable {
 
   /** Removes a member from the cluster. */
   public void remove(long member) {
-    call(REMOVE, MemberRemoveRequest.newBuilder().setID(member).build());
+    call(MEMBER_REMOVE, MemberRemoveRequest.newBuilder().setID(member).build());
   }
 
   @Override

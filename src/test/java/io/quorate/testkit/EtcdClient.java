@@ -9,8 +9,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.protobuf.ProtoUtils;
 import io.quorate.proto.etcd.AlarmRequest;
 import io.quorate.proto.etcd.AlarmResponse;
@@ -32,8 +30,6 @@ import io.quorate.proto.etcd.MemberListRequest;
 import io.quorate.proto.etcd.MemberListResponse;
 import io.quorate.proto.etcd.MemberRemoveRequest;
 import io.quorate.proto.etcd.MemberRemoveResponse;
-import io.quorate.proto.etcd.MemberUpdateRequest;
-import io.quorate.proto.etcd.MemberUpdateResponse;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.PutResponse;
 import io.quorate.proto.etcd.RangeRequest;
@@ -101,11 +97,6 @@ public final class EtcdClient implements AutoCloseable {
           "Cluster/MemberAdd",
           MemberAddRequest.getDefaultInstance(),
           MemberAddResponse.getDefaultInstance());
-  public static final MethodDescriptor<MemberUpdateRequest, MemberUpdateResponse> MEMBER_UPDATE =
-      unary(
-          "Cluster/MemberUpdate",
-          MemberUpdateRequest.getDefaultInstance(),
-          MemberUpdateResponse.getDefaultInstance());
   public static final MethodDescriptor<MemberListRequest, MemberListResponse> MEMBER_LIST =
       unary(
           "Cluster/MemberList",
@@ -148,16 +139,6 @@ public final class EtcdClient implements AutoCloseable {
     this(channel(endpoint));
   }
 
-  /** A client that does not wait for others: {@code threads} decode and handle its responses. */
-  public EtcdClient(String endpoint, NioEventLoopGroup threads) {
-    this(
-        builder(endpoint)
-            .eventLoopGroup(threads)
-            .channelType(NioSocketChannel.class)
-            .directExecutor()
-            .build());
-  }
-
   /** A client that owns {@code channel}. */
   public EtcdClient(ManagedChannel channel) {
     this.channel = channel;
@@ -165,14 +146,11 @@ public final class EtcdClient implements AutoCloseable {
 
   /** A plaintext channel without retries and without a limit on the size of responses. */
   public static ManagedChannel channel(String endpoint) {
-    return builder(endpoint).build();
-  }
-
-  private static NettyChannelBuilder builder(String endpoint) {
     return NettyChannelBuilder.forTarget(endpoint)
         .usePlaintext()
         .disableRetry()
-        .maxInboundMessageSize(MESSAGE_BYTES_MAX);
+        .maxInboundMessageSize(MESSAGE_BYTES_MAX)
+        .build();
   }
 
   private static <Q extends Message, A extends Message> MethodDescriptor<Q, A> unary(

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.quorate.proto.etcd.PutRequest;
 import java.util.Locale;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.DoubleStream;
 
@@ -23,13 +22,6 @@ public final class OpenLoopWriter implements AutoCloseable {
     public double at(double share) {
       int index = (int) Math.ceil(sorted.length * share) - 1;
       return sorted.length == 0 ? Double.NaN : sorted[Math.max(0, index)];
-    }
-
-    public Latencies and(Latencies other) {
-      return new Latencies(
-          DoubleStream.concat(DoubleStream.of(sorted), DoubleStream.of(other.sorted))
-              .sorted()
-              .toArray());
     }
 
     @Override
@@ -60,7 +52,6 @@ public final class OpenLoopWriter implements AutoCloseable {
 
   private final EtcdClient client;
   private final long pauseNanos;
-  private final AtomicLong failed = new AtomicLong();
   private Period period = new Period();
   private volatile boolean over;
 
@@ -92,13 +83,7 @@ public final class OpenLoopWriter implements AutoCloseable {
               .build();
       client
           .start(EtcdClient.PUT, put)
-          .whenComplete(
-              (done, failure) -> {
-                if (failure != null) {
-                  failed.incrementAndGet();
-                }
-                into.end(System.nanoTime() - since);
-              });
+          .whenComplete((done, failure) -> into.end(System.nanoTime() - since));
     }
   }
 
@@ -121,11 +106,6 @@ public final class OpenLoopWriter implements AutoCloseable {
     Period taken = endPeriod();
     taken.ended.acquireUninterruptibly(taken.begun);
     return new Latencies(taken.millis.build().sorted().toArray());
-  }
-
-  /** How many writes have failed. */
-  public long failed() {
-    return failed.get();
   }
 
   @Override

@@ -18,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -248,11 +247,6 @@ public final class ServerProcess implements AutoCloseable {
   /** The pid of the running process. */
   public long pid() {
     return running().pid();
-  }
-
-  /** How long the process has been running. */
-  public Duration age() {
-    return Duration.between(running().info().startInstant().orElseThrow(), Instant.now());
   }
 
   private Process running() {

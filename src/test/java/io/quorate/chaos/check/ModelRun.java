@@ -2,7 +2,6 @@ package io.quorate.chaos.check;
 
 import io.quorate.chaos.history.Fact;
 import io.quorate.chaos.history.Fact.LeaseChange;
-import io.quorate.chaos.history.History;
 import io.quorate.chaos.history.OperationOutcome;
 import io.quorate.chaos.history.Reply;
 import io.quorate.chaos.history.Request;
@@ -61,11 +60,6 @@ final class ModelRun {
     }
     run.end();
     return run.facts;
-  }
-
-  /** Returns the same facts as a history. */
-  static History history(long seed, int steps) {
-    return new History(facts(seed, steps));
   }
 
   private <T> T any(List<T> items) {

@@ -264,10 +264,6 @@ public final class Http2FaultProxy implements AutoCloseable {
     new ArrayList<>(connections).forEach(ProxyConnection::cut);
   }
 
-  public int connections() {
-    return connections.size();
-  }
-
   /** The number of accepted connections. */
   public int dials() {
     return dials.get();

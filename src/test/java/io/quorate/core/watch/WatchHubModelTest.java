@@ -24,7 +24,6 @@ class WatchHubModelTest {
   private static final int STEPS = 4000;
 
   private static final class Model {
-    final long stream;
     final long id;
     final WatchRequest request;
     final long from;
@@ -38,8 +37,7 @@ class WatchHubModelTest {
     boolean ended;
     boolean compacted;
 
-    Model(long stream, long id, WatchRequest request, long from) {
-      this.stream = stream;
+    Model(long id, WatchRequest request, long from) {
       this.id = id;
       this.request = request;
       this.from = from;
@@ -149,7 +147,7 @@ class WatchHubModelTest {
       int before = outs.get(stream).deliveries.size();
       hub.create(stream, request);
       Delivery.Created created = (Delivery.Created) outs.get(stream).deliveries.get(before);
-      Model model = new Model(stream, created.watchId(), request, first);
+      Model model = new Model(created.watchId(), request, first);
       if (start > 0 && start <= hub.revision()) {
         replayed++;
       }

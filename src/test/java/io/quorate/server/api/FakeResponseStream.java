@@ -20,7 +20,6 @@ public class FakeResponseStream implements ResponseStream {
   private long queued;
   private boolean reading = true;
   private @Nullable Runnable action;
-  private long actionBytes;
   public long bytesMax = 4 << 20;
   public boolean paused;
   private int pauses;
@@ -95,15 +94,10 @@ public class FakeResponseStream implements ResponseStream {
     synchronized (this) {
       if (queued > bytesLow) {
         action = run;
-        actionBytes = bytesLow;
         return;
       }
     }
     run.run();
-  }
-
-  public synchronized long actionBytes() {
-    return actionBytes;
   }
 
   @Override
