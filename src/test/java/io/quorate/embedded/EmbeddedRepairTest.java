@@ -3,9 +3,7 @@ package io.quorate.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.core.mvcc.KvStore;
-import io.quorate.core.statemachine.StoreMeta;
-import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.Tampering;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,8 +13,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class EmbeddedRepairTest {
-  private static final long MAP_BYTES = 1L << 30;
-
   @TempDir Path dir;
 
   @Test
@@ -28,7 +24,7 @@ class EmbeddedRepairTest {
       QuorateMember damaged = quorate.members().get(2);
       damaged.kill();
       Path store = dir.resolve(damaged.name()).resolve("member/store");
-      tamper(store);
+      Tampering.changeDigest(store);
       damaged.start();
       keys.put("k", "w");
       // The file does not exist while the store is replaced.
@@ -44,22 +40,6 @@ class EmbeddedRepairTest {
                   assertThat(repaired.get("k")).containsExactly("w");
                 }
               });
-    }
-  }
-
-  /** Changes the digest, as if an entry had had another effect than on the other members. */
-  private static void tamper(Path store) throws IOException {
-    try (LmdbStore disk = new LmdbStore(store, MAP_BYTES)) {
-      StoreMeta meta = disk.meta();
-      disk.writeCheckpoint(
-          new KvStore(1, KvStore.NEVER_COMPACTED, 0).switchMemtable(),
-          new StoreMeta(
-              meta.appliedIndex(),
-              meta.appliedTerm(),
-              meta.revision(),
-              meta.compacted(),
-              meta.digest() + 1,
-              meta.membership()));
     }
   }
 }

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,12 +20,7 @@ class UnreadSnapshotTest {
   private static final int VALUE_BYTES = 500_000;
 
   @TempDir Path dir;
-  private Quorate quorate;
-
-  @AfterEach
-  void close() {
-    quorate.close();
-  }
+  @AutoClose private Quorate quorate;
 
   /** Reads the first part of a snapshot, and no other. */
   private static final class FirstPart implements Flow.Subscriber<Bytes> {

@@ -4,21 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.EtcdError;
-import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.statemachine.Alarm;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.StateMachineCommand;
-import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.integrity.Quarantine;
 import io.quorate.node.integrity.QuarantineExit;
 import io.quorate.node.integrity.QuarantinedException;
 import io.quorate.node.integrity.RebuildException;
 import io.quorate.node.integrity.SuspectMark;
 import io.quorate.platform.files.Volume;
-import io.quorate.platform.metrics.MetricsText;
 import io.quorate.storage.lmdb.CorruptStoreException;
-import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.Tampering;
+import io.quorate.testkit.MetricsPages;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,9 +30,7 @@ import org.junit.jupiter.api.Test;
 class CorruptStoreTest extends SimulatedCluster {
 
   private static String metrics(Node node) {
-    MetricsText page = new MetricsText();
-    node.parts.corruption.writeTo(page);
-    return page.toString();
+    return MetricsPages.page(node.parts.corruption);
   }
 
   /** Stops a follower whose store has all writes. */
@@ -70,19 +65,7 @@ class CorruptStoreTest extends SimulatedCluster {
     putMany(50);
     long id = stopFollower();
     Path store = store(id);
-    try (LmdbStore disk = new LmdbStore(store, 1 << 30)) {
-      StoreMeta meta = disk.meta();
-      // The member looks as if an entry had another effect here than on the other members.
-      StoreMeta other =
-          new StoreMeta(
-              meta.appliedIndex(),
-              meta.appliedTerm(),
-              meta.revision(),
-              meta.compacted(),
-              meta.digest() + 1,
-              meta.membership());
-      disk.writeCheckpoint(new KvStore(1, KvStore.NEVER_COMPACTED, 0).switchMemtable(), other);
-    }
+    Tampering.changeDigest(store);
     Node corrupt = start(id);
     put(leader(), "a", "1");
     assertThat(join(corrupt.failed()))

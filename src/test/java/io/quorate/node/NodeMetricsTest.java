@@ -1,11 +1,11 @@
 package io.quorate.node;
 
+import static io.quorate.core.mvcc.KvOps.deleteOf;
+import static io.quorate.testkit.MetricsPages.page;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
-import io.quorate.core.mvcc.KeyRange;
-import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.KvOpResult;
 import io.quorate.core.mvcc.PairMeter;
 import io.quorate.core.mvcc.WrittenRevision;
@@ -18,7 +18,6 @@ import io.quorate.node.request.PendingReads;
 import io.quorate.node.request.RaftInbox;
 import io.quorate.platform.heap.HeapHolder;
 import io.quorate.platform.metrics.MetricsSource;
-import io.quorate.platform.metrics.MetricsText;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -26,12 +25,6 @@ import org.junit.jupiter.api.Test;
 /** Tests the metrics of a member. */
 class NodeMetricsTest extends SimulatedCluster {
   private static final Duration SLOW = Duration.ofMillis(100);
-
-  private static String page(MetricsSource source) {
-    MetricsText page = new MetricsText();
-    source.writeTo(page);
-    return page.toString();
-  }
 
   /** The value of the sample {@code name}, which includes the labels. */
   static double of(MetricsSource source, String name) {
@@ -126,10 +119,7 @@ class NodeMetricsTest extends SimulatedCluster {
     join(node.maintenance().checkpoint());
     assertThat(of(node.metrics(), "etcd_disk_backend_commit_duration_seconds_count"))
         .isGreaterThan(commits);
-    propose(
-        node,
-        new StateMachineCommand.Write(
-            new KvOp.DeleteRange(KeyRange.single(Bytes.utf8("k")), false)));
+    propose(node, new StateMachineCommand.Write(deleteOf("k")));
     propose(node, new StateMachineCommand.LeaseGrant(7, 60));
     propose(node, new StateMachineCommand.LeaseRevoke(7));
     join(node.maintenance().hash());

@@ -2,6 +2,7 @@ package io.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.mvcc.DiskRows;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.Revision;
@@ -32,14 +33,9 @@ class SnapshotHoldTest extends SimulatedCluster {
   }
 
   private long rowsOnDisk() {
-    long rows = 0;
-    try (DiskView view = node.parts.disk.openView();
-        DiskView.RevisionCursor cursor = view.revisions(0)) {
-      while (cursor.next()) {
-        rows++;
-      }
+    try (DiskView view = node.parts.disk.openView()) {
+      return DiskRows.of(view).size();
     }
-    return rows;
   }
 
   private static long readAll(SnapshotReader reader) {

@@ -24,12 +24,7 @@ public final class ProgramRunner {
   public static Result run(
       List<String> command, Path folder, Path output, String input, Duration within)
       throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder(command)
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
+    Process process = start(command, folder, output);
     try (var stdin = process.getOutputStream()) {
       stdin.write(input.getBytes(StandardCharsets.UTF_8));
     }
@@ -49,12 +44,7 @@ public final class ProgramRunner {
   public static Result lines(
       List<String> command, Path folder, Path output, int lines, Duration within)
       throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder(command)
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
+    Process process = start(command, folder, output);
     try {
       Awaitility.await(String.join(" ", command))
           .atMost(within)
@@ -64,5 +54,13 @@ public final class ProgramRunner {
     }
     List<String> all = Files.readAllLines(output, StandardCharsets.UTF_8);
     return new Result(0, String.join("\n", all.subList(0, lines)));
+  }
+
+  private static Process start(List<String> command, Path folder, Path output) throws IOException {
+    return new ProcessBuilder(command)
+        .directory(folder.toFile())
+        .redirectErrorStream(true)
+        .redirectOutput(output.toFile())
+        .start();
   }
 }

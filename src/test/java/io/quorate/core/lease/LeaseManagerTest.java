@@ -165,29 +165,4 @@ class LeaseManagerTest {
     port.waits.remove().accept(null);
     assertThat(replies).containsExactly("2 has 0");
   }
-
-  @Test
-  void promotesOnceTheFirstEntryOfItsTermIsApplied() {
-    List<String> calls = new ArrayList<>();
-    LessorPromotion leadership =
-        new LessorPromotion(
-            new LessorPromotion.Listener() {
-              @Override
-              public void promoted(long term) {
-                calls.add("promoted " + term);
-              }
-
-              @Override
-              public void demoted() {
-                calls.add("demoted");
-              }
-            });
-    leadership.update(true, 4, 9, 8);
-    assertThat(calls).isEmpty();
-    leadership.update(true, 4, 9, 9);
-    leadership.update(true, 6, 12, 9);
-    leadership.update(true, 6, 12, 12);
-    leadership.update(false, 6, 12, 13);
-    assertThat(calls).containsExactly("promoted 4", "demoted", "promoted 6", "demoted");
-  }
 }

@@ -40,4 +40,15 @@ class LessorPromotionTest {
     promotion.update(true, 5, 20, 20);
     assertThat(calls).endsWith("promoted in 5");
   }
+
+  @Test
+  void demotesWhenTheTermOrTheRoleChanges() {
+    promotion.update(true, 4, 9, 8);
+    assertThat(calls).isEmpty();
+    promotion.update(true, 4, 9, 9);
+    promotion.update(true, 6, 12, 9);
+    promotion.update(true, 6, 12, 12);
+    promotion.update(false, 6, 12, 13);
+    assertThat(calls).containsExactly("promoted in 4", "demoted", "promoted in 6", "demoted");
+  }
 }

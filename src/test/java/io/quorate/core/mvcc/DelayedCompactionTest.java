@@ -3,7 +3,6 @@ package io.quorate.core.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -39,14 +38,7 @@ class DelayedCompactionTest {
     harness.write(put(KEY));
     harness.flush();
     harness.removeRows(Integer.MAX_VALUE);
-    List<RevisionRow> rows = new ArrayList<>();
-    try (DiskView view = disk.openView();
-        DiskView.RevisionCursor cursor = view.revisions(0)) {
-      while (cursor.next()) {
-        rows.add(cursor.row());
-      }
-    }
-    return rows;
+    return DiskRows.of(disk);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.quorate.core.mvcc;
 
+import static io.quorate.core.mvcc.KvOps.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.BytePattern;
@@ -17,7 +18,7 @@ class InspectionBoundsTest {
   private final KvStoreHarness store = new KvStoreHarness(new MemoryDisk());
 
   private void put(String key) {
-    store.write(new KvOp.Put(Bytes.utf8(key), Bytes.utf8("v"), 0, false, false, false));
+    store.write(putOf(key, "v"));
   }
 
   private void fill(String prefix) {

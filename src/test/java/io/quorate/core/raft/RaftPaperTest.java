@@ -1,5 +1,6 @@
 package io.quorate.core.raft;
 
+import static io.quorate.core.raft.Cores.settle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -45,22 +46,6 @@ class RaftPaperTest {
 
   private static LogEntry entry(long term, long index) {
     return new LogEntry(term, index, LogEntry.Kind.NORMAL, Bytes.utf8("e" + index));
-  }
-
-  /** Completes all writes and returns every message that was sent. */
-  private static List<Message> settle(RaftCore core) {
-    List<Message> sent = new ArrayList<>();
-    for (Ready ready = core.ready(); !ready.isEmpty(); ready = core.ready()) {
-      sent.addAll(ready.messages());
-      if (ready.persist() != null) {
-        sent.addAll(ready.messagesAfterPersist());
-        core.persisted(ready.persist().ticket());
-      }
-      if (!ready.committed().isEmpty()) {
-        core.applied(core.log().applying());
-      }
-    }
-    return sent;
   }
 
   private static RaftCore leader(long... terms) {

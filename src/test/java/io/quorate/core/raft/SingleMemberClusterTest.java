@@ -1,5 +1,6 @@
 package io.quorate.core.raft;
 
+import static io.quorate.core.raft.Cores.settle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
@@ -75,11 +76,11 @@ class SingleMemberClusterTest {
     RaftConfig.Limits limits = new RaftConfig.Limits(1000, 8, 1000, 100, 1000, 10);
     RaftCore small = start(new RaftConfig(1, 10, 1, true, limits));
     small.campaign();
-    drain(small);
+    settle(small);
     Bytes payload = Bytes.wrap(new byte[60]);
     assertThat(small.propose(List.of(payload))).isEqualTo(ProposeResult.APPENDED);
     assertThat(small.propose(List.of(payload))).isEqualTo(ProposeResult.TOO_MANY_BYTES);
-    drain(small);
+    settle(small);
     assertThat(small.propose(List.of(payload))).isEqualTo(ProposeResult.APPENDED);
   }
 
@@ -92,17 +93,6 @@ class SingleMemberClusterTest {
 
   private void lead() {
     assertThat(core.campaign()).isTrue();
-    drain(core);
-  }
-
-  private static void drain(RaftCore core) {
-    for (Ready ready = core.ready(); !ready.isEmpty(); ready = core.ready()) {
-      if (ready.persist() != null) {
-        core.persisted(ready.persist().ticket());
-      }
-      if (!ready.committed().isEmpty()) {
-        core.applied(ready.committed().get(ready.committed().size() - 1).index());
-      }
-    }
+    settle(core);
   }
 }

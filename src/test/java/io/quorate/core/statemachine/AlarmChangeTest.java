@@ -1,5 +1,6 @@
 package io.quorate.core.statemachine;
 
+import static io.quorate.core.mvcc.KvOps.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -35,8 +36,7 @@ class AlarmChangeTest {
       StateMachineCommand.ChangeAlarm.byQuota(true, 1);
   private static final StateMachineCommand DISARM_BY_QUOTA =
       StateMachineCommand.ChangeAlarm.byQuota(false, 1);
-  private static final KvOp PUT =
-      new KvOp.Put(Bytes.utf8("a"), Bytes.utf8("1"), 0, false, false, false);
+  private static final KvOp PUT = putOf("a", "1");
 
   private final AlarmDisk disk = new AlarmDisk();
   private StateMachine machine = open();

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,16 +28,11 @@ class AuthApplyTest {
   private static final String OK = "ok";
 
   @TempDir Path dir;
-  private StateMachineHarness harness;
+  @AutoClose private StateMachineHarness harness;
 
   @BeforeEach
   void open() {
     harness = new StateMachineHarness(dir);
-  }
-
-  @AfterEach
-  void close() {
-    harness.close();
   }
 
   /** Enables authentication; alice may read and write [a, c). */

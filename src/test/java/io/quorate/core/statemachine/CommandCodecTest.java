@@ -1,5 +1,7 @@
 package io.quorate.core.statemachine;
 
+import static io.quorate.core.mvcc.KvOps.deleteOf;
+import static io.quorate.core.mvcc.KvOps.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -35,8 +37,8 @@ class CommandCodecTest {
 
   private static Map<String, StateMachineCommand> all() {
     Map<String, StateMachineCommand> all = new LinkedHashMap<>();
-    all.put("put", new StateMachineCommand.Write(put("key", "value", 0)));
-    all.put("put-lease", new StateMachineCommand.Write(put("k", "", -2)));
+    all.put("put", new StateMachineCommand.Write(putOf("key", "value", 0)));
+    all.put("put-lease", new StateMachineCommand.Write(putOf("k", "", -2)));
     all.put(
         "put-flags",
         new StateMachineCommand.Write(
@@ -47,10 +49,7 @@ class CommandCodecTest {
     all.put(
         "put-keep-lease",
         new StateMachineCommand.Write(new KvOp.Put(Bytes.utf8("k"), v(), 0, false, false, true)));
-    all.put(
-        "delete",
-        new StateMachineCommand.Write(
-            new KvOp.DeleteRange(KeyRange.single(Bytes.utf8("a")), false)));
+    all.put("delete", new StateMachineCommand.Write(deleteOf("a")));
     all.put(
         "delete-from",
         new StateMachineCommand.Write(
@@ -121,10 +120,6 @@ class CommandCodecTest {
     return Bytes.utf8("v");
   }
 
-  private static KvOp.Put put(String key, String value, long lease) {
-    return new KvOp.Put(Bytes.utf8(key), Bytes.utf8(value), lease, false, false, false);
-  }
-
   private static KvOp.Txn txn() {
     List<KvOp.Compare> compares = new ArrayList<>();
     for (KvOp.Target target : KvOp.Target.values()) {
@@ -152,10 +147,10 @@ class CommandCodecTest {
             false,
             true,
             KvOp.RevisionBounds.NONE);
-    KvOp.Txn nested = new KvOp.Txn(List.of(), List.of(put("n", "1", 1)), List.of(count));
+    KvOp.Txn nested = new KvOp.Txn(List.of(), List.of(putOf("n", "1", 1)), List.of(count));
     return new KvOp.Txn(
         compares,
-        List.of(range, put("p", "2", 0)),
+        List.of(range, putOf("p", "2", 0)),
         List.of(nested, new KvOp.DeleteRange(KeyRange.single(v()), true)));
   }
 

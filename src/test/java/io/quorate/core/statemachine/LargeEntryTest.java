@@ -1,5 +1,6 @@
 package io.quorate.core.statemachine;
 
+import static io.quorate.core.mvcc.KvOps.deleteOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
@@ -20,7 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
@@ -40,8 +41,8 @@ class LargeEntryTest {
 
   private static final long MANY_LONG = 2;
 
-  private StateMachineHarness stepwise;
-  private StateMachineHarness atOnce;
+  @AutoClose private StateMachineHarness stepwise;
+  @AutoClose private StateMachineHarness atOnce;
 
   @BeforeEach
   void fill(@TempDir Path dir) throws IOException {
@@ -58,12 +59,6 @@ class LargeEntryTest {
         }
       }
     }
-  }
-
-  @AfterEach
-  void close() {
-    stepwise.close();
-    atOnce.close();
   }
 
   private static String key(int i) {
@@ -232,7 +227,7 @@ class LargeEntryTest {
 
   @Test
   void anEventThatCreatesAKeyAgainHasNoPreviousPair() {
-    KvOp deletion = new KvOp.DeleteRange(KeyRange.single(Bytes.utf8("k01")), false);
+    KvOp deletion = deleteOf("k01");
     assertThat(atOnce.apply(txn(List.of(deletion, put("k01", 0, false)))).events())
         .extracting(event -> event.prevKv() != null)
         .containsExactly(true, false);

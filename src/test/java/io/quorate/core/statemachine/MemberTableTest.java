@@ -13,7 +13,7 @@ import io.quorate.testkit.BitFlips;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,17 +24,12 @@ class MemberTableTest {
 
   @TempDir Path dir;
 
-  private StateMachineHarness machine;
+  @AutoClose private StateMachineHarness machine;
 
   @BeforeEach
   void open() {
     machine = new StateMachineHarness(dir);
     assertThat(change(add(1, false)).error()).isNull();
-  }
-
-  @AfterEach
-  void close() {
-    machine.close();
   }
 
   private static Step add(long id, boolean learner) {

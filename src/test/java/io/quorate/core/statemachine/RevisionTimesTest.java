@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,16 +28,11 @@ class RevisionTimesTest {
   private static final long YEAR = 365 * 24 * 3600;
 
   @TempDir Path dir;
-  private StateMachineHarness state;
+  @AutoClose private StateMachineHarness state;
 
   @BeforeEach
   void open() {
     state = new StateMachineHarness(dir);
-  }
-
-  @AfterEach
-  void close() {
-    state.close();
   }
 
   private long putAt(long seconds) {

@@ -1,5 +1,8 @@
 package io.quorate.core.statemachine;
 
+import static io.quorate.core.mvcc.KvOps.deleteOf;
+import static io.quorate.core.mvcc.KvOps.putOf;
+
 import io.quorate.base.Bytes;
 import io.quorate.base.Membership;
 import io.quorate.core.auth.AuthInfo;
@@ -115,11 +118,11 @@ final class StateMachineHarness implements AutoCloseable {
   }
 
   StateMachine.Applied put(String key, String value, long lease) {
-    return write(new KvOp.Put(Bytes.utf8(key), Bytes.utf8(value), lease, false, false, false));
+    return write(putOf(key, value, lease));
   }
 
   StateMachine.Applied delete(String key) {
-    return write(new KvOp.DeleteRange(KeyRange.single(Bytes.utf8(key)), false));
+    return write(deleteOf(key));
   }
 
   StateMachine.Applied grant(long id, long ttl) {

@@ -1,5 +1,8 @@
 package io.quorate.core.statemachine;
 
+import static io.quorate.core.mvcc.KvOps.deleteOf;
+import static io.quorate.core.mvcc.KvOps.putOf;
+import static io.quorate.core.mvcc.KvOps.txnOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
@@ -14,7 +17,7 @@ import io.quorate.core.mvcc.WrittenRevision;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,22 +26,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class StateMachineTest {
   private static final KvOp.Range ALL = KvOp.Range.of(new KeyRange(Bytes.EMPTY, null));
-  private static final KvOp DELETE = new KvOp.DeleteRange(KeyRange.single(Bytes.utf8("a")), false);
-  private static final KvOp PUT =
-      new KvOp.Put(Bytes.utf8("a"), Bytes.utf8("new"), 0, false, false, false);
+  private static final KvOp DELETE = deleteOf("a");
+  private static final KvOp PUT = putOf("a", "new");
 
   @TempDir Path dir;
 
-  private StateMachineHarness machine;
+  @AutoClose private StateMachineHarness machine;
 
   @BeforeEach
   void open() {
     machine = new StateMachineHarness(dir);
-  }
-
-  @AfterEach
-  void close() {
-    machine.close();
   }
 
   private static void assertDone(StateMachine.Applied applied) {
@@ -52,10 +49,6 @@ class StateMachineTest {
     assertThat(applied.error().text()).isEqualTo(error.exception().text());
     assertThat(applied.error().code()).isEqualTo(error.exception().code());
     assertThat(applied.events()).isEmpty();
-  }
-
-  private static KvOp.Txn txn(KvOp... ops) {
-    return new KvOp.Txn(List.of(), List.of(ops), List.of());
   }
 
   private StateMachine.Applied alarm(boolean raise, Alarm.Type type) {
@@ -201,15 +194,15 @@ class StateMachineTest {
     machine.put("b", "1", 0);
     assertDone(alarm(true, Alarm.Type.NOSPACE));
     assertRefused(machine.write(PUT), EtcdError.NO_SPACE);
-    assertRefused(machine.write(txn(ALL, PUT)), EtcdError.NO_SPACE);
-    assertRefused(machine.write(txn(txn(PUT))), EtcdError.NO_SPACE);
+    assertRefused(machine.write(txnOf(ALL, PUT)), EtcdError.NO_SPACE);
+    assertRefused(machine.write(txnOf(txnOf(PUT))), EtcdError.NO_SPACE);
     // The puts of the list that is not executed count, too.
     KvOp.Txn otherwise = new KvOp.Txn(List.of(), List.of(DELETE), List.of(PUT));
     assertRefused(machine.write(otherwise), EtcdError.NO_SPACE);
     assertRefused(machine.grant(8, 60), EtcdError.NO_SPACE);
     assertThat(machine.state().meta().revision()).isEqualTo(3);
-    assertDone(machine.write(txn(ALL)));
-    assertDone(machine.write(txn(DELETE, ALL)));
+    assertDone(machine.write(txnOf(ALL)));
+    assertDone(machine.write(txnOf(DELETE, ALL)));
     assertDone(machine.delete("b"));
     assertDone(machine.apply(new StateMachineCommand.Compact(3)));
     assertDone(machine.apply(new StateMachineCommand.LeaseRevoke(7)));
@@ -229,8 +222,8 @@ class StateMachineTest {
     alarm(true, Alarm.Type.CORRUPT);
     assertRefused(machine.write(PUT), EtcdError.CORRUPT);
     assertRefused(machine.delete("a"), EtcdError.CORRUPT);
-    assertRefused(machine.write(txn(DELETE)), EtcdError.CORRUPT);
-    assertRefused(machine.write(txn(txn(ALL))), EtcdError.CORRUPT);
+    assertRefused(machine.write(txnOf(DELETE)), EtcdError.CORRUPT);
+    assertRefused(machine.write(txnOf(txnOf(ALL))), EtcdError.CORRUPT);
     assertRefused(machine.apply(new StateMachineCommand.Compact(2)), EtcdError.CORRUPT);
     assertRefused(machine.grant(8, 60), EtcdError.CORRUPT);
     assertRefused(machine.apply(new StateMachineCommand.LeaseRevoke(7)), EtcdError.CORRUPT);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Membership;
+import io.quorate.core.mvcc.DiskRows;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.RevisionRow;
@@ -18,6 +19,7 @@ import io.quorate.server.config.ConfigResolverTest;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.SnapshotFixtures;
+import io.quorate.testkit.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +28,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,21 +75,19 @@ class SnapshotRestoreTest {
         "--initial-advertise-peer-urls=http://h:" + (name.equals("a") ? 1 : 2));
   }
 
+  private SnapshotRestore.Request withFlags(String name, String cluster, String peerUrl) {
+    return new SnapshotRestore.Request(
+        new SnapshotSource(file, false),
+        temp.resolve("x"),
+        new SnapshotRestore.ClusterFlags(name, cluster, "t", peerUrl),
+        0);
+  }
+
   private void refused(SnapshotRestore.Request request, String why) throws IOException {
     assertThatThrownBy(() -> restore(request))
         .isInstanceOf(DataDirException.class)
         .hasMessageMatching(why);
     assertThat(Files.exists(request.dataDir())).isFalse();
-  }
-
-  private static List<RevisionRow> rows(DiskView view) {
-    List<RevisionRow> rows = new ArrayList<>();
-    try (DiskView.RevisionCursor cursor = view.revisions(0)) {
-      while (cursor.next()) {
-        rows.add(cursor.row());
-      }
-    }
-    return rows;
   }
 
   private static List<String> table(DiskView view, SystemTable table) {
@@ -139,14 +138,14 @@ class SnapshotRestoreTest {
     List<String> leases;
     try (LmdbStore old = new LmdbStore(temp.resolve("store"), MAP_BYTES);
         DiskView view = old.openView()) {
-      before = rows(view);
+      before = DiskRows.of(view);
       leases = table(view, SystemTable.LEASE);
     }
     MemberIdentity identity = restore(request(file, "b", 0));
     List<MemberIdentity.InitialMember> initial = config("b").initialMembers();
     try (LmdbStore store = new LmdbStore(temp.resolve("b.quorate/member/store"), MAP_BYTES);
         DiskView view = store.openView()) {
-      assertThat(rows(view)).isEqualTo(before).isNotEmpty();
+      assertThat(DiskRows.of(view)).isEqualTo(before).isNotEmpty();
       assertThat(table(view, SystemTable.LEASE)).isEqualTo(leases).hasSize(1);
       assertThat(table(view, SystemTable.MEMBER))
           .containsExactlyElementsOf(
@@ -195,7 +194,7 @@ class SnapshotRestoreTest {
         DiskView view = store.openView()) {
       assertThat(store.meta().revision()).isEqualTo(SnapshotFixtures.REVISION + 1_000_000);
       assertThat(store.meta().compacted()).isEqualTo(SnapshotFixtures.REVISION + 1_000_000);
-      assertThat(rows(view)).hasSize((int) SnapshotFixtures.REVISION - 1);
+      assertThat(DiskRows.of(view)).hasSize((int) SnapshotFixtures.REVISION - 1);
     }
     refused(request(file, "b", Long.MAX_VALUE), "--bump-revision is .*, beyond the last revision");
   }
@@ -257,36 +256,21 @@ class SnapshotRestoreTest {
     altered[altered.length / 2] ^= 1;
     Path wrong = Files.write(temp.resolve("wrong.db"), altered);
     assertThatThrownBy(() -> restore(request(wrong, "a", 0))).hasMessageContaining("sha256");
-    try (Stream<Path> left = Files.list(volume)) {
-      assertThat(left).containsExactly(volume.resolve("lost+found"));
-    }
+    assertThat(Folders.list(volume)).containsExactly(volume.resolve("lost+found"));
     restore(request(file, "a", 0));
     assertThat(volume.resolve("member/identity")).exists();
   }
 
   @Test
   void refusesContradictoryFlagsInTheWordsOfEtcd() throws Exception {
-    Path dir = temp.resolve("x");
     refused(
-        new SnapshotRestore.Request(
-            new SnapshotSource(file, false),
-            dir,
-            new SnapshotRestore.ClusterFlags("x", CLUSTER, "t", "http://h:1"),
-            0),
+        withFlags("x", CLUSTER, "http://h:1"),
         "couldn't find local name \"x\" in the initial cluster configuration");
     refused(
-        new SnapshotRestore.Request(
-            new SnapshotSource(file, false),
-            dir,
-            new SnapshotRestore.ClusterFlags("a", CLUSTER, "t", "http://127.0.0.1:9"),
-            0),
+        withFlags("a", CLUSTER, "http://127.0.0.1:9"),
         "--initial-cluster has a=http://h:1 but missing from --initial-advertise-peer-urls=.*");
     refused(
-        new SnapshotRestore.Request(
-            new SnapshotSource(file, false),
-            dir,
-            new SnapshotRestore.ClusterFlags("a", "a=bogus", "t", "http://h:1"),
-            0),
+        withFlags("a", "a=bogus", "http://h:1"),
         "URL scheme must be http, https, unix, or unixs: bogus");
   }
 

@@ -1,10 +1,9 @@
 package io.quorate.node.datadir;
 
+import static io.quorate.core.mvcc.KvOps.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.base.Bytes;
-import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.KvStoreHarness;
 import io.quorate.storage.lmdb.LmdbDisk;
 import io.quorate.storage.lmdb.LmdbStore;
@@ -31,7 +30,7 @@ class SnapshotSourceTest {
   }
 
   private static void put(KvStoreHarness harness, String value) {
-    harness.write(new KvOp.Put(Bytes.utf8("key"), Bytes.utf8(value), 0, false, false, false));
+    harness.write(putOf("key", value));
     harness.flush();
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.node.integrity;
 
+import static io.quorate.core.mvcc.KvOps.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
@@ -43,12 +44,8 @@ class ScrubTest {
     disks.values().forEach(LmdbDisk::close);
   }
 
-  private static KvOp put(String key, String value) {
-    return new KvOp.Put(Bytes.utf8(key), Bytes.utf8(value), 0, false, false, false);
-  }
-
-  private static KvOp txn(List<KvOp> ops) {
-    return new KvOp.Txn(List.of(), ops, List.of());
+  private static KvOp txn(List<? extends KvOp> ops) {
+    return new KvOp.Txn(List.of(), List.copyOf(ops), List.of());
   }
 
   private void members(int count, KvOp... writes) throws IOException {
@@ -102,23 +99,23 @@ class ScrubTest {
     String longKey = "k".repeat(600);
     members(
         3,
-        txn(List.of(put("k", "old"), put(longKey, "old"))),
-        txn(List.of(DELETE_ALL, put("k", "new"), put(longKey, "new"))),
-        txn(List.of(txn(List.of(put("n", "new"))), txn(List.of(DELETE_ALL)))),
-        txn(List.of(put("z", "old"), DELETE_ALL, put("z", "new"))));
+        txn(List.of(putOf("k", "old"), putOf(longKey, "old"))),
+        txn(List.of(DELETE_ALL, putOf("k", "new"), putOf(longKey, "new"))),
+        txn(List.of(txn(List.of(putOf("n", "new"))), txn(List.of(DELETE_ALL)))),
+        txn(List.of(putOf("z", "old"), DELETE_ALL, putOf("z", "new"))));
     assertThat(pass()).isEqualTo(Verdict.SOUND);
   }
 
   @Test
   void aWrongRowIsReplacedIfAMajorityHasAnother() throws IOException {
-    members(3, put("a", "1"), put("k", "2"));
+    members(3, putOf("a", "1"), putOf("k", "2"));
     tamper(store -> Tampering.replace(store, "k", "other", true), 1);
     assertThat(pass()).isEqualTo(Verdict.QUARANTINE);
   }
 
   @Test
   void aFindingWaitsForAMajority() throws IOException {
-    members(3, put("a", "1"), put("k", "2"));
+    members(3, putOf("a", "1"), putOf("k", "2"));
     tamper(store -> Tampering.replace(store, "k", "other", false), 1);
     silent.add(3L);
     for (int i = 0; i <= Scrub.TRIES_MAX; i++) {
@@ -130,21 +127,21 @@ class ScrubTest {
 
   @Test
   void theSameFindingOnAMajorityRaisesTheAlarm() throws IOException {
-    members(3, put("a", "1"), put("k", "2"));
+    members(3, putOf("a", "1"), putOf("k", "2"));
     tamper(store -> Tampering.replace(store, "k", "other", false), 1, 2);
     assertThat(pass()).isEqualTo(Verdict.ALARM);
   }
 
   @Test
   void oneOtherMemberOfTwoIsNoMajority() throws IOException {
-    members(2, put("k", "2"));
+    members(2, putOf("k", "2"));
     tamper(store -> Tampering.replace(store, "k", "other", false), 1);
     assertThat(pass()).isEqualTo(Verdict.ALARM);
   }
 
   @Test
   void aMemberWithAFindingVouchesForNothing() throws IOException {
-    members(1, put("a", "1"), put("k", "2"));
+    members(1, putOf("a", "1"), putOf("k", "2"));
     tamper(store -> Tampering.replace(store, "k", "other", false), 1);
     assertThat(pass()).isEqualTo(Verdict.ALARM);
     try (DiskView view = disks.get(1L).openView()) {
@@ -157,7 +154,7 @@ class ScrubTest {
 
   @Test
   void aSoleMemberRebuildsAMissingKeyOnce() throws IOException {
-    members(1, put("k", "2"));
+    members(1, putOf("k", "2"));
     tamper(store -> Tampering.removeKey(store, "k"), 1);
     assertThat(pass()).isEqualTo(Verdict.REBUILD);
     scrub = new Scrub(1, false);
@@ -166,7 +163,7 @@ class ScrubTest {
 
   @Test
   void aDamagedKeyIsRebuiltUnlessAMajorityHasTheSameFinding() throws IOException {
-    members(3, put("a", "1"), put("k", "2"));
+    members(3, putOf("a", "1"), putOf("k", "2"));
     tamper(store -> Tampering.damageKey(store, "k"), 1);
     assertThat(pass()).isEqualTo(Verdict.REBUILD);
     tamper(store -> Tampering.damageKey(store, "k"), 2);
@@ -175,7 +172,7 @@ class ScrubTest {
 
   @Test
   void aDamagedLargeValueIsNotRebuilt() throws IOException {
-    members(3, put("k", "v".repeat(1_000)));
+    members(3, putOf("k", "v".repeat(1_000)));
     tamper(store -> Tampering.damageRevision(store, new Revision(2, 0)), 1);
     assertThat(pass()).isEqualTo(Verdict.QUARANTINE);
   }
@@ -183,7 +180,7 @@ class ScrubTest {
   @Test
   void aStepEndsWithinAMainRevision() throws IOException {
     int rows = 2 * ScrubStep.ROWS_MAX + 1;
-    members(3, txn(IntStream.range(0, rows).mapToObj(i -> put("k" + i, "v")).toList()));
+    members(3, txn(IntStream.range(0, rows).mapToObj(i -> putOf("k" + i, "v")).toList()));
     List<ScrubStep.Position> ends = new ArrayList<>();
     try (DiskView view = disks.get(1L).openView()) {
       ScrubStep step = new ScrubStep(new ScrubStep.Revisions(Revision.START), true, 0, null);
@@ -202,7 +199,7 @@ class ScrubTest {
 
   @Test
   void ignoresRowsAboveTheCheckpoint() throws IOException {
-    members(3, put("a", "1"), put("k", "2"));
+    members(3, putOf("a", "1"), putOf("k", "2"));
     tamper(store -> Tampering.replace(store, "k", "other", true), 1);
     revision--;
     assertThat(pass()).isEqualTo(Verdict.SOUND);
@@ -211,7 +208,7 @@ class ScrubTest {
   @Test
   void aStepEndsAfterFewKeysWithLargeValues() throws IOException {
     String half = "v".repeat((int) ScrubStep.BYTES_MAX / 2);
-    members(1, put("a", half), put("b", half), put("c", half));
+    members(1, putOf("a", half), putOf("b", half), putOf("c", half));
     try (DiskView view = disks.get(1L).openView()) {
       ScrubStep first = ScrubStep.read(view, new ScrubStep.Keys(Bytes.EMPTY), Revision.START);
       assertThat(first.end()).isEqualTo(new ScrubStep.Keys(Bytes.utf8("b\0")));

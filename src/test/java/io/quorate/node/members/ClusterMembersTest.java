@@ -24,19 +24,15 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.javadsl.Source;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a process asks a cluster for its members. */
 class ClusterMembersTest {
   private static final long CLUSTER = 7;
 
+  @AutoClose("terminate")
   private final ActorSystem system = ActorSystem.create("asked");
-
-  @AfterEach
-  void stop() {
-    system.terminate();
-  }
 
   /** Answers each request with {@code answer}. */
   private record Answering(CompletionStage<Bytes> answer) implements LinkListener {

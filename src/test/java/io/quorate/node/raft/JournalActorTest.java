@@ -2,6 +2,7 @@ package io.quorate.node.raft;
 
 import static io.quorate.storage.journal.LogRecoveryTest.entries;
 import static io.quorate.storage.journal.LogRecoveryTest.entry;
+import static io.quorate.testkit.Waits.awaitLatch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -378,13 +379,5 @@ class JournalActorTest {
                 "quorate.journal.record-size-max", "8 MiB",
                 "pekko.loglevel", "WARNING"))
         .withFallback(ConfigFactory.load());
-  }
-
-  private static void awaitLatch(CountDownLatch latch) {
-    try {
-      assertThat(latch.await(WaitLimit.SECONDS, java.util.concurrent.TimeUnit.SECONDS)).isTrue();
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
   }
 }

@@ -29,7 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,8 +45,8 @@ class SnapshotResumeTest {
   private final CompactionHold.Hold hold =
       SnapshotReader.hold(new CompactionHold(() -> 0, Duration.ofSeconds(60)));
   private final SeededRandom random = new SeededRandom(7);
-  private LmdbDisk sender;
-  private LmdbDisk receiver;
+  @AutoClose private LmdbDisk sender;
+  @AutoClose private LmdbDisk receiver;
   private KvStoreHarness harness;
 
   @BeforeEach
@@ -54,12 +54,6 @@ class SnapshotResumeTest {
     sender = new LmdbDisk(Files.createDirectories(dir.resolve("sender")));
     receiver = new LmdbDisk(Files.createDirectories(dir.resolve("receiver")));
     harness = new KvStoreHarness(sender);
-  }
-
-  @AfterEach
-  void close() {
-    sender.close();
-    receiver.close();
   }
 
   private static void write(KvStoreHarness harness, SeededRandom random, int count) {

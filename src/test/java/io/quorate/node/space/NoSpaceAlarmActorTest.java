@@ -27,7 +27,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.testkit.CallingThreadDispatcher;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -43,8 +43,10 @@ class NoSpaceAlarmActorTest {
   private static final Duration CHECK = NoSpaceAlarmActor.CHECK_INTERVAL;
   private static final int CHECKS_PER_MINUTE = (int) Duration.ofMinutes(1).dividedBy(CHECK);
 
+  @AutoClose("shutdownTestKit")
   private final ActorTestKit kit =
       ActorTestKit.create(ManualTime.config().withFallback(ConfigFactory.load()));
+
   private final ManualTime time = ManualTime.get(kit.system());
   private final TestProbe<StateMachineCommand> proposals = kit.createTestProbe();
   private long learner;
@@ -113,11 +115,6 @@ class NoSpaceAlarmActorTest {
       proposals.ref().tell(change);
       return promised;
     }
-  }
-
-  @AfterEach
-  void stop() {
-    kit.shutdownTestKit();
   }
 
   private StateSummary state(long countedBytes, int members, Alarm... byQuota) {

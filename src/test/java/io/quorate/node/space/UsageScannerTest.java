@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +30,7 @@ class UsageScannerTest {
   private final ArrayDeque<Runnable> pool = new ArrayDeque<>();
   private long millis;
   private boolean cancelled;
-  private LmdbDisk disk;
+  @AutoClose private LmdbDisk disk;
   private UsageScanner scanner;
 
   @BeforeEach
@@ -45,11 +45,6 @@ class UsageScannerTest {
     StoreReader reader =
         new StoreReader(Clock.SYSTEM, disk.store(), store.store().memtables(), damage -> {});
     scanner = new UsageScanner(reader, pool::add, () -> TimeUnit.MILLISECONDS.toNanos(millis));
-  }
-
-  @AfterEach
-  void close() {
-    disk.close();
   }
 
   private static SpaceUsage.Query query(String prefix) {

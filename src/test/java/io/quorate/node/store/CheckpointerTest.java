@@ -1,5 +1,6 @@
 package io.quorate.node.store;
 
+import static io.quorate.core.mvcc.KvOps.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
@@ -62,7 +63,7 @@ class CheckpointerTest {
               Checkpointer.create(
                   disk.store(), DiskSpace.withoutWaiting(dir), pace, dependencies()));
       KvStoreHarness harness = new KvStoreHarness(disk);
-      KvOp.Put put = new KvOp.Put(Bytes.utf8("k"), Bytes.utf8("v"), 0, false, false, false);
+      KvOp.Put put = putOf("k", "v");
       harness.write(put);
       harness.write(put);
       harness.compact(3);

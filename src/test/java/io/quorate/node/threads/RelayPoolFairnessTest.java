@@ -1,5 +1,6 @@
 package io.quorate.node.threads;
 
+import static io.quorate.testkit.Waits.awaitLatch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -184,7 +185,7 @@ class RelayPoolFairnessTest extends RelayPoolFixture {
     pool.execute(
         () -> {
           begun.countDown();
-          await(put);
+          awaitLatch(put);
           before.complete(List.copyOf(ran));
           get(urgent);
         });
@@ -197,7 +198,7 @@ class RelayPoolFairnessTest extends RelayPoolFixture {
     put.countDown();
     assertThat(get(before)).isEmpty();
     pool.urgent().execute(() -> urgent.complete(1));
-    await(ordinary);
+    awaitLatch(ordinary);
   }
 
   @Test
@@ -266,7 +267,7 @@ class RelayPoolFairnessTest extends RelayPoolFixture {
               begun.countDown();
               found.complete(get(ready));
             });
-    await(begun);
+    awaitLatch(begun);
     pool.execute(() -> pool.execute(() -> ready.complete(1)));
     assertThat(get(found)).isEqualTo(1);
   }

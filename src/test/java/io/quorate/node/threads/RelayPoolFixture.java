@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -85,14 +84,6 @@ abstract class RelayPoolFixture {
     try {
       return package$.MODULE$.blocking(body::get);
     } catch (Exception e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
-  static void await(CountDownLatch latch) {
-    try {
-      assertThat(latch.await(WaitLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
-    } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }
   }

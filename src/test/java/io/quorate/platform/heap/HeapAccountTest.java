@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.EtcdError;
 import io.quorate.base.SeededRandom;
-import io.quorate.platform.metrics.MetricsText;
+import io.quorate.testkit.MetricsPages;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -205,9 +205,7 @@ class HeapAccountTest {
     assertThat(account.pollShortage()).isTrue();
     assertThat(account.pollShortage()).isFalse();
 
-    MetricsText page = new MetricsText();
-    account.writeTo(page);
-    assertThat(page.toString().lines())
+    assertThat(MetricsPages.page(account).lines())
         .contains(
             "quorate_budget_used_bytes{budget=\"responses\"} 5",
             "quorate_budget_used_bytes{budget=\"audit\"} 7",

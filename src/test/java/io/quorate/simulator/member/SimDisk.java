@@ -14,6 +14,7 @@ import io.quorate.core.statemachine.StateMachine;
 import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.node.integrity.Rebuild;
 import io.quorate.node.store.InitialStore;
+import io.quorate.platform.files.FileTrees;
 import io.quorate.platform.files.Volume;
 import io.quorate.simulator.SimFault;
 import io.quorate.simulator.VirtualTime;
@@ -23,12 +24,9 @@ import io.quorate.storage.journal.CorruptJournalException;
 import io.quorate.storage.journal.SimJournal;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.Tampering;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The disk of a member: its log is on a simulated device, and its store in real files. */
 public final class SimDisk implements AutoCloseable {
@@ -147,7 +145,7 @@ public final class SimDisk implements AutoCloseable {
 
   /** Copies the log to {@link #exportedLog}. */
   public void exportLog() {
-    assertDoesNotThrow(() -> delete(exportedLog));
+    assertDoesNotThrow(() -> FileTrees.delete(exportedLog));
     assertDoesNotThrow(() -> journal.export(Files.createDirectory(exportedLog)));
   }
 
@@ -158,16 +156,6 @@ public final class SimDisk implements AutoCloseable {
 
   @Override
   public void close() {
-    assertDoesNotThrow(() -> delete(dir));
-  }
-
-  private static void delete(Path tree) throws IOException {
-    if (Files.exists(tree)) {
-      try (Stream<Path> files = Files.walk(tree)) {
-        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
-        }
-      }
-    }
+    assertDoesNotThrow(() -> FileTrees.delete(dir));
   }
 }

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,18 +23,13 @@ class AsyncLogSourceTest {
   private final Deque<Runnable> tasks = new ArrayDeque<>();
   private final List<Throwable> failures = new ArrayList<>();
   private int fetches;
-  private SampleLog log;
+  @AutoClose private SampleLog log;
   private List<LogEntry> all;
 
   @BeforeEach
   void write() throws IOException {
     log = new SampleLog(dir, 50);
     all = log.entries();
-  }
-
-  @AfterEach
-  void close() throws IOException {
-    log.close();
   }
 
   private AsyncLogSource over(Supplier<LogReader> reader) {

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,17 +19,12 @@ class NextSegmentTest {
 
   @TempDir Path directory;
   private long freeBytes = 1L << 40;
-  private NextSegment next;
+  @AutoClose private NextSegment next;
 
   @BeforeEach
   void create() {
     JournalSettings settings = new JournalSettings(directory, 8 * MIB, MIB, 16 * MIB, 64 << 10);
     next = new NextSegment(settings, JournalDisk.WITHOUT_FSYNC, Runnable::run, () -> freeBytes);
-  }
-
-  @AfterEach
-  void close() throws IOException {
-    next.close();
   }
 
   private void follow(long segment, long end) {

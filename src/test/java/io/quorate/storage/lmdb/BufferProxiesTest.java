@@ -21,6 +21,13 @@ import org.lmdbjava.Txn;
 class BufferProxiesTest {
   @TempDir Path dir;
 
+  private Env<ByteBuffer> open() {
+    return Env.create(new BufferProxies.JniBufferProxy())
+        .setMapSize(1 << 20)
+        .setMaxDbs(1)
+        .open(dir.toFile());
+  }
+
   private static ByteBuffer bytes(String text) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     return ByteBuffer.allocateDirect(bytes.length).put(bytes).flip();
@@ -37,11 +44,7 @@ class BufferProxiesTest {
 
   @Test
   void jniBuffersShowWhatIsWritten() {
-    try (Env<ByteBuffer> env =
-        Env.create(new BufferProxies.JniBufferProxy())
-            .setMapSize(1 << 20)
-            .setMaxDbs(1)
-            .open(dir.toFile())) {
+    try (Env<ByteBuffer> env = open()) {
       Dbi<ByteBuffer> dbi = env.openDbi("t", DbiFlags.MDB_CREATE);
       dbi.put(bytes("b"), bytes("two"));
       dbi.put(bytes("a"), bytes("one"));
@@ -64,11 +67,7 @@ class BufferProxiesTest {
 
   @Test
   void writesFromThePositionOfABuffer() {
-    try (Env<ByteBuffer> env =
-        Env.create(new BufferProxies.JniBufferProxy())
-            .setMapSize(1 << 20)
-            .setMaxDbs(1)
-            .open(dir.toFile())) {
+    try (Env<ByteBuffer> env = open()) {
       Dbi<ByteBuffer> dbi = env.openDbi("t", DbiFlags.MDB_CREATE);
       dbi.put(bytes("xk").position(1), bytes("xvalue").position(1));
       try (Txn<ByteBuffer> txn = env.txnRead()) {

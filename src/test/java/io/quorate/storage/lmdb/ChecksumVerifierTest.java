@@ -1,10 +1,9 @@
 package io.quorate.storage.lmdb;
 
+import static io.quorate.core.mvcc.KvOps.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.base.Bytes;
-import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.KvStoreHarness;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,10 +29,6 @@ class ChecksumVerifierTest {
       harness.write(putOf("large", "v".repeat(100_000)));
       harness.flush();
     }
-  }
-
-  private static KvOp.Put putOf(String key, String value) {
-    return new KvOp.Put(Bytes.utf8(key), Bytes.utf8(value), 0, false, false, false);
   }
 
   @Test

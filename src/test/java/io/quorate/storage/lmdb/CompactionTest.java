@@ -1,49 +1,24 @@
 package io.quorate.storage.lmdb;
 
+import static io.quorate.core.mvcc.KvOps.deleteOf;
+import static io.quorate.core.mvcc.KvOps.putOf;
+import static io.quorate.core.mvcc.KvOps.txnOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
+import io.quorate.core.mvcc.DiskRows;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.KvOp;
-import io.quorate.core.mvcc.KvStoreHarness;
 import io.quorate.core.mvcc.RevisionRow;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class CompactionTest {
-  @TempDir Path dir;
-
-  private LmdbDisk disk;
-  private KvStoreHarness harness;
-
-  @BeforeEach
-  void open() {
-    disk = new LmdbDisk(dir);
-    harness = new KvStoreHarness(disk);
-  }
-
-  @AfterEach
-  void close() {
-    disk.close();
-  }
-
-  private static KvOp.Put putOf(String key, String value) {
-    return new KvOp.Put(Bytes.utf8(key), Bytes.utf8(value), 0, false, false, false);
-  }
-
-  private static KvOp.DeleteRange deleteOf(String key) {
-    return new KvOp.DeleteRange(KeyRange.single(Bytes.utf8(key)), false);
-  }
-
+class CompactionTest extends LmdbFixture {
   private void put(String key) {
     harness.write(putOf(key, "v"));
   }
@@ -59,26 +34,13 @@ class CompactionTest {
 
   /** The rows on disk as {@code key@main.sub}, with a dash after a tombstone. */
   private List<String> rows() {
-    List<String> rows = new ArrayList<>();
-    try (DiskView view = disk.openView();
-        DiskView.RevisionCursor cursor = view.revisions(0)) {
-      while (cursor.next()) {
-        RevisionRow row = cursor.row();
-        rows.add(row.key() + "@" + row.main() + "." + row.sub() + (row.isTombstone() ? "-" : ""));
-      }
-    }
-    return rows;
+    return DiskRows.of(disk).stream()
+        .map(row -> row.key() + "@" + row.main() + "." + row.sub() + (row.isTombstone() ? "-" : ""))
+        .toList();
   }
 
   private long recountedBytes() {
-    long bytes = 0;
-    try (DiskView view = disk.openView();
-        DiskView.RevisionCursor cursor = view.revisions(0)) {
-      while (cursor.next()) {
-        bytes += cursor.row().countedBytes();
-      }
-    }
-    return bytes;
+    return DiskRows.of(disk).stream().mapToLong(RevisionRow::countedBytes).sum();
   }
 
   private boolean hasKey(String key) {
@@ -149,7 +111,7 @@ class CompactionTest {
     String key = "k".repeat(keyBytes);
     put(key); // 2
     harness.write(
-        txn(new KvOp.DeleteRange(new KeyRange(Bytes.EMPTY, null), false), putOf(key, "new")));
+        txnOf(new KvOp.DeleteRange(new KeyRange(Bytes.EMPTY, null), false), putOf(key, "new")));
     put("z"); // 4
     harness.compact(4);
     assertThat(harness.removeRows(100)).isTrue();
@@ -168,10 +130,6 @@ class CompactionTest {
     harness.compact(harness.store().revision());
     assertThat(harness.removeRows(3)).isFalse();
     assertThat(rows()).hasSize(17);
-  }
-
-  private static KvOp.Txn txn(KvOp... ops) {
-    return new KvOp.Txn(List.of(), List.of(ops), List.of());
   }
 
   @Test

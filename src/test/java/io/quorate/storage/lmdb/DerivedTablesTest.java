@@ -1,9 +1,12 @@
 package io.quorate.storage.lmdb;
 
+import static io.quorate.core.mvcc.KvOps.deleteOf;
+import static io.quorate.core.mvcc.KvOps.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
+import io.quorate.core.mvcc.DiskRows;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.KvOp;
@@ -31,24 +34,20 @@ class DerivedTablesTest {
   @TempDir Path dir;
   private List<String> intact;
 
-  private static KvOp put(String key, String value, long lease) {
-    return new KvOp.Put(Bytes.utf8(key), Bytes.utf8(value), lease, false, false, false);
-  }
-
   @BeforeEach
   void write() {
-    List<KvOp> leased = new ArrayList<>(List.of(put("l".repeat(600), "long", LEASE)));
+    List<KvOp> leased = new ArrayList<>(List.of(putOf("l".repeat(600), "long", LEASE)));
     for (int i = 0; i < MANY; i++) {
-      leased.add(put("k" + i, "v", LEASE));
+      leased.add(putOf("k" + i, "v", LEASE));
     }
     try (LmdbDisk disk = new LmdbDisk(dir)) {
       KvStoreHarness harness = new KvStoreHarness(disk);
       harness.grant(LEASE);
-      harness.write(put("a", "old", 0));
-      harness.write(put("a", "new", 0));
-      harness.write(put("large", "v".repeat(5_000), 0));
+      harness.write(putOf("a", "old", 0));
+      harness.write(putOf("a", "new", 0));
+      harness.write(putOf("large", "v".repeat(5_000), 0));
       harness.write(new KvOp.Txn(List.of(), leased, List.of()));
-      harness.write(new KvOp.DeleteRange(KeyRange.single(Bytes.utf8("k1")), false));
+      harness.write(deleteOf("k1"));
       harness.flush();
     }
     // The harness keeps leases only in memory.
@@ -118,14 +117,14 @@ class DerivedTablesTest {
     KvOp deletion = new KvOp.DeleteRange(new KeyRange(Bytes.EMPTY, null), false);
     try (LmdbDisk disk = new LmdbDisk(other)) {
       KvStoreHarness harness = new KvStoreHarness(disk);
-      harness.write(put("a", "first", 0));
-      harness.write(put("b", "first", 0));
+      harness.write(putOf("a", "first", 0));
+      harness.write(putOf("b", "first", 0));
       harness.write(
           new KvOp.Txn(
               List.of(),
-              List.of(deletion, put("a", "second", 0), put("b", "second", 0)),
+              List.of(deletion, putOf("a", "second", 0), putOf("b", "second", 0)),
               List.of()));
-      harness.write(put("c", "v", 0));
+      harness.write(putOf("c", "v", 0));
       harness.compact(harness.store().revision());
       harness.removeRows(100);
       assertThat(DerivedTables.hasDroppedKeys(disk.store())).isFalse();
@@ -134,20 +133,15 @@ class DerivedTablesTest {
         lmdb.keys().delete(txn, new LmdbKeys().ofKey(Bytes.utf8("a")));
         txn.commit();
       }
-      harness.write(put("a", "again", 0));
-      harness.write(put("b", "again", 0));
+      harness.write(putOf("a", "again", 0));
+      harness.write(putOf("b", "again", 0));
       harness.flush();
       assertThat(DerivedTables.hasDroppedKeys(disk.store())).isTrue();
 
       DerivedTables.restoreDroppedKeys(disk.store(), key -> {});
-      List<String> left = new ArrayList<>();
-      try (DiskView view = disk.openView();
-          DiskView.RevisionCursor rows = view.revisions(0)) {
-        while (rows.next()) {
-          left.add(rows.row().key() + "=" + rows.row().kv().value());
-        }
-      }
-      assertThat(left).containsExactly("b=second", "c=v", "a=again", "b=again");
+      assertThat(DiskRows.of(disk))
+          .map(row -> row.key() + "=" + row.kv().value())
+          .containsExactly("b=second", "c=v", "a=again", "b=again");
     }
   }
 

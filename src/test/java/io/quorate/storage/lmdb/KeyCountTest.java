@@ -8,7 +8,6 @@ import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.KvStore;
-import io.quorate.core.mvcc.KvStoreHarness;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.StateMachine;
 import java.io.IOException;
@@ -20,17 +19,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-class KeyCountTest {
+class KeyCountTest extends LmdbFixture {
   private static final int KEYS = 30;
 
-  @TempDir Path dir;
-  private LmdbDisk disk;
-  private KvStoreHarness harness;
   private final Set<Bytes> live = new TreeSet<>();
 
   /** Every third key is too long for LMDB. */
@@ -50,17 +44,10 @@ class KeyCountTest {
 
   @BeforeEach
   void write() {
-    disk = new LmdbDisk(dir);
-    harness = new KvStoreHarness(disk);
     for (int i = 0; i < KEYS; i++) {
       put(i);
     }
     harness.flush();
-  }
-
-  @AfterEach
-  void close() {
-    disk.close();
   }
 
   private OptionalLong count() {

@@ -1,11 +1,14 @@
 package io.quorate.storage.lmdb;
 
+import static io.quorate.core.mvcc.KvOps.deleteOf;
+import static io.quorate.core.mvcc.KvOps.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Membership;
+import io.quorate.core.mvcc.DiskRows;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.KvOp;
@@ -15,6 +18,7 @@ import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.StoreMeta;
+import io.quorate.testkit.Folders;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -23,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,32 +35,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LmdbStoreTest {
   @TempDir Path dir;
 
-  private static KvOp.Put putOf(String key, String value) {
-    return new KvOp.Put(Bytes.utf8(key), Bytes.utf8(value), 0, false, false, false);
-  }
-
-  static List<RevisionRow> rows(DiskView view) {
-    List<RevisionRow> rows = new ArrayList<>();
-    try (DiskView.RevisionCursor cursor = view.revisions(0)) {
-      while (cursor.next()) {
-        rows.add(cursor.row());
-      }
-    }
-    return rows;
-  }
-
-  static List<RevisionRow> rows(LmdbDisk disk) {
-    try (DiskView view = disk.openView()) {
-      return rows(view);
-    }
-  }
-
-  private List<String> files() throws IOException {
-    try (Stream<Path> files = Files.list(dir)) {
-      return files.map(file -> file.getFileName().toString()).sorted().toList();
-    }
-  }
-
   @Test
   void isEmptyWhenItIsNew() throws IOException {
     try (LmdbStore store = new LmdbStore(dir, LmdbDisk.MAP_BYTES);
@@ -65,7 +42,7 @@ class LmdbStoreTest {
       assertThat(store.meta()).isNull();
       assertThat(store.diskBytes()).isZero();
       assertThat(store.compactionProgress().finished()).isEqualTo(KvStore.NEVER_COMPACTED);
-      assertThat(rows(view)).isEmpty();
+      assertThat(DiskRows.of(view)).isEmpty();
       assertThat(view.newest(Bytes.utf8("a"))).isNull();
       assertThat(view.at(new Revision(2, 0))).isNull();
     }
@@ -133,9 +110,9 @@ class LmdbStoreTest {
       harness.write(putOf("a", "1"));
       harness.flush();
       harness.write(putOf("b", "2"));
-      List<RevisionRow> before = rows(disk);
+      List<RevisionRow> before = DiskRows.of(disk);
       disk.reopen();
-      assertThat(rows(disk)).isEqualTo(before).hasSize(1);
+      assertThat(DiskRows.of(disk)).isEqualTo(before).hasSize(1);
       assertThat(disk.store().meta().revision()).isEqualTo(2);
       assertThat(disk.bytes()).isEqualTo(RevisionRow.countedBytes(1, 1));
     }
@@ -148,18 +125,18 @@ class LmdbStoreTest {
       harness.write(putOf("a", "1"));
       harness.flush();
       try (DiskView old = disk.openView()) {
-        List<RevisionRow> before = rows(old);
+        List<RevisionRow> before = DiskRows.of(old);
         for (int i = 0; i < 20; i++) {
           harness.write(putOf("a", "next" + i));
           harness.flush();
         }
         harness.compact(harness.store().revision());
         assertThat(harness.removeRows(100)).isTrue();
-        assertThat(rows(old)).isEqualTo(before);
+        assertThat(DiskRows.of(old)).isEqualTo(before);
         assertThat(old.newest(Bytes.utf8("a")).kv().value()).isEqualTo(Bytes.utf8("1"));
       }
       try (DiskView fresh = disk.openView()) {
-        assertThat(rows(fresh)).hasSize(1);
+        assertThat(DiskRows.of(fresh)).hasSize(1);
         assertThat(fresh.newest(Bytes.utf8("a")).kv().value()).isEqualTo(Bytes.utf8("next19"));
       }
     }
@@ -178,22 +155,22 @@ class LmdbStoreTest {
       assertThat(harness.removeRows(10_000)).isTrue();
       long before = disk.store().fileBytes();
       try (DiskView old = disk.openView()) {
-        List<RevisionRow> oldRows = rows(old);
+        List<RevisionRow> oldRows = DiskRows.of(old);
         Path copy = disk.store().beginDefragmentation().run();
         harness.write(putOf("key3", "while it copies"));
         harness.write(putOf("new", "while it copies"));
         harness.write(putOf("k".repeat(601), "while it copies"));
-        harness.write(new KvOp.DeleteRange(KeyRange.single(Bytes.utf8("key4")), false));
+        harness.write(deleteOf("key4"));
         harness.store().putTable(SystemTable.LEASE, Bytes.ofLong(9), Bytes.utf8("while it copies"));
         harness.flush();
-        List<RevisionRow> all = rows(disk);
+        List<RevisionRow> all = DiskRows.of(disk);
         disk.store().finishDefragmentation(copy);
-        assertThat(rows(disk)).isEqualTo(all);
+        assertThat(DiskRows.of(disk)).isEqualTo(all);
         // A view of the old generation stays valid.
-        assertThat(rows(old)).isEqualTo(oldRows);
+        assertThat(DiskRows.of(old)).isEqualTo(oldRows);
       }
       assertThat(disk.store().fileBytes()).isLessThan(before / 4);
-      assertThat(files()).containsExactly("CURRENT", "gen-2");
+      assertThat(Folders.names(dir)).containsExactly("CURRENT", "gen-2");
       checkAfterDefragmentation(harness);
       harness.restart();
       checkAfterDefragmentation(harness);
@@ -221,7 +198,7 @@ class LmdbStoreTest {
       KvStoreHarness harness = new KvStoreHarness(disk);
       for (int i = 0; i < 30; i++) {
         harness.write(putOf("a", "v" + i));
-        harness.write(new KvOp.DeleteRange(KeyRange.single(Bytes.utf8("a")), false));
+        harness.write(deleteOf("a"));
       }
       harness.write(putOf("b", "last"));
       harness.compact(harness.store().revision());
@@ -231,7 +208,7 @@ class LmdbStoreTest {
       while (!harness.removeRows(10)) {
         disk.defragment();
       }
-      assertThat(rows(disk)).hasSize(1);
+      assertThat(DiskRows.of(disk)).hasSize(1);
       assertThat(disk.bytes()).isEqualTo(RevisionRow.countedBytes(1, 4));
     }
   }
@@ -242,19 +219,19 @@ class LmdbStoreTest {
       KvStoreHarness harness = new KvStoreHarness(disk);
       harness.write(putOf("a", "1"));
       harness.flush();
-      List<RevisionRow> before = rows(disk);
+      List<RevisionRow> before = DiskRows.of(disk);
       disk.store().beginDefragmentation().run();
       Files.createDirectory(dir.resolve("copy-of-f7fd05d"));
-      assertThat(files()).hasSize(4).contains("CURRENT", "gen-1", "gen-2");
+      assertThat(Folders.names(dir)).hasSize(4).contains("CURRENT", "gen-1", "gen-2");
       Files.writeString(dir.resolve("CURRENT.new"), "gen-2\n");
       disk.reopen();
-      assertThat(files()).contains("CURRENT", "gen-1").doesNotContain("gen-2");
-      assertThat(files().stream().filter(file -> file.startsWith("copy-"))).isEmpty();
-      assertThat(rows(disk)).isEqualTo(before);
+      assertThat(Folders.names(dir)).contains("CURRENT", "gen-1").doesNotContain("gen-2");
+      assertThat(Folders.names(dir).stream().filter(file -> file.startsWith("copy-"))).isEmpty();
+      assertThat(DiskRows.of(disk)).isEqualTo(before);
       disk.defragment();
       disk.reopen();
-      assertThat(files()).contains("CURRENT", "gen-2").doesNotContain("gen-1");
-      assertThat(rows(disk)).isEqualTo(before);
+      assertThat(Folders.names(dir)).contains("CURRENT", "gen-2").doesNotContain("gen-1");
+      assertThat(DiskRows.of(disk)).isEqualTo(before);
     }
   }
 
@@ -268,7 +245,7 @@ class LmdbStoreTest {
                 Files.createDirectory(dir.resolve(leftover)).resolve("data.mdb").toFile(), "rw")) {
       file.setLength(bytes);
       disk.reopen();
-      assertThat(files()).containsExactly("CURRENT", "gen-1");
+      assertThat(Folders.names(dir)).containsExactly("CURRENT", "gen-1");
       await().until(() -> file.length() < bytes);
     }
   }
@@ -284,9 +261,9 @@ class LmdbStoreTest {
       assertThat(harness.removeRows(100)).isTrue();
       disk.store().openSnapshot().close();
       disk.store().beginDefragmentation().close();
-      assertThat(rows(all.get(0))).hasSize(2);
+      assertThat(DiskRows.of(all.get(0))).hasSize(2);
       all.forEach(DiskView::close);
-      assertThat(rows(disk)).hasSize(1);
+      assertThat(DiskRows.of(disk)).hasSize(1);
     }
   }
 
@@ -296,7 +273,7 @@ class LmdbStoreTest {
     DiskView open = disk.openView();
     disk.close();
     // A view that was open stays valid.
-    assertThat(rows(open)).isEmpty();
+    assertThat(DiskRows.of(open)).isEmpty();
     open.close();
     assertThatThrownBy(disk::openView).isInstanceOf(IllegalStateException.class);
   }

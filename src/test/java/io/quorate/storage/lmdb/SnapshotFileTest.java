@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
 import io.quorate.storage.lmdb.SnapshotFile.SnapshotStatus;
+import io.quorate.testkit.Folders;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -73,10 +74,7 @@ class SnapshotFileTest {
   @Test
   void readingLeavesNoFiles() throws IOException {
     read(file);
-    try (var files = Files.list(dir)) {
-      assertThat(files.map(path -> path.getFileName().toString()).sorted())
-          .containsExactly("s.db", "store");
-    }
+    assertThat(Folders.names(dir)).containsExactly("s.db", "store");
   }
 
   @Test

@@ -1,9 +1,10 @@
 package io.quorate.storage.lmdb;
 
+import static io.quorate.core.mvcc.KvOps.deleteOf;
+import static io.quorate.core.mvcc.KvOps.putOf;
+
 import io.quorate.base.Bytes;
 import io.quorate.base.Membership;
-import io.quorate.core.mvcc.KeyRange;
-import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.KvStoreHarness;
 import io.quorate.core.mvcc.SystemTable;
@@ -60,12 +61,12 @@ public final class SnapshotFixtures {
 
   private static void fill(LmdbDisk disk) {
     KvStoreHarness harness = new KvStoreHarness(disk);
-    harness.write(put("a", "old"));
-    harness.write(put("a", "new"));
-    harness.write(put("b", "x".repeat(RowCodec.VALUE_INLINE_BYTES_MAX + 1)));
-    harness.write(put(LONG_KEY, "long"));
-    harness.write(put("gone", "soon"));
-    harness.write(new KvOp.DeleteRange(KeyRange.single(Bytes.utf8("gone")), false));
+    harness.write(putOf("a", "old"));
+    harness.write(putOf("a", "new"));
+    harness.write(putOf("b", "x".repeat(RowCodec.VALUE_INLINE_BYTES_MAX + 1)));
+    harness.write(putOf(LONG_KEY, "long"));
+    harness.write(putOf("gone", "soon"));
+    harness.write(deleteOf("gone"));
     harness.flush();
     KvStore rest = new KvStore(REVISION, KvStore.NEVER_COMPACTED, 0);
     for (long id : new long[] {1, 2, 3}) {
@@ -86,10 +87,6 @@ public final class SnapshotFixtures {
                 KvStore.NEVER_COMPACTED,
                 99,
                 Membership.of(Set.of(1L, 2L, 3L))));
-  }
-
-  private static KvOp.Put put(String key, String value) {
-    return new KvOp.Put(Bytes.utf8(key), Bytes.utf8(value), 0, false, false, false);
   }
 
   /**

@@ -6,35 +6,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.core.mvcc.KvOp;
-import io.quorate.core.mvcc.KvStoreHarness;
 import io.quorate.platform.files.UncachedFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-class SnapshotPagesTest {
+class SnapshotPagesTest extends LmdbFixture {
   private static final int KEYS = 40;
   private static final int VALUE_BYTES = 100_000;
 
-  @TempDir Path dir;
-  private LmdbDisk disk;
-  private KvStoreHarness harness;
-
   @BeforeEach
   void fill() {
-    disk = new LmdbDisk(dir);
-    harness = new KvStoreHarness(disk);
     write("first");
-  }
-
-  @AfterEach
-  void close() {
-    disk.close();
   }
 
   private void write(String value) {

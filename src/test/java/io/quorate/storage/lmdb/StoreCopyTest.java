@@ -3,40 +3,26 @@ package io.quorate.storage.lmdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
+import io.quorate.core.mvcc.DiskRows;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KvOp;
-import io.quorate.core.mvcc.KvStoreHarness;
 import io.quorate.core.mvcc.RevisionRow;
+import io.quorate.testkit.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-class StoreCopyTest {
+class StoreCopyTest extends LmdbFixture {
   private static final int VALUE_BYTES = 100_000;
   private static final int KEYS = 40;
 
-  @TempDir Path dir;
-
-  private LmdbDisk disk;
-  private KvStoreHarness harness;
-
   @BeforeEach
   void fill() {
-    disk = new LmdbDisk(dir);
-    harness = new KvStoreHarness(disk);
     writeInOneRevision(KEYS);
-  }
-
-  @AfterEach
-  void close() {
-    disk.close();
   }
 
   private void writeInOneRevision(int keys) {
@@ -52,14 +38,12 @@ class StoreCopyTest {
 
   private static List<RevisionRow> rows(Path copy) {
     try (DiskView view = new LmdbGeneration(copy, LmdbDisk.MAP_BYTES).view()) {
-      return LmdbStoreTest.rows(view);
+      return DiskRows.of(view);
     }
   }
 
   private long generations() throws IOException {
-    try (Stream<Path> files = Files.list(dir)) {
-      return files.filter(file -> file.getFileName().toString().startsWith("gen-")).count();
-    }
+    return Folders.names(dir).stream().filter(name -> name.startsWith("gen-")).count();
   }
 
   @Test
@@ -79,7 +63,7 @@ class StoreCopyTest {
     StoreCopy copy = disk.store().beginDefragmentation();
     writeInOneRevision(KEYS / 2);
     writeInOneRevision(KEYS / 2);
-    assertThat(rows(copy.run())).hasSize(2 * KEYS).isEqualTo(LmdbStoreTest.rows(disk));
+    assertThat(rows(copy.run())).hasSize(2 * KEYS).isEqualTo(DiskRows.of(disk));
   }
 
   @Test
@@ -89,9 +73,9 @@ class StoreCopyTest {
     Path copied = copy.run();
     assertThat(rows(copied)).hasSizeBetween(KEYS + 1, 3 * KEYS);
 
-    List<RevisionRow> all = LmdbStoreTest.rows(disk);
+    List<RevisionRow> all = DiskRows.of(disk);
     disk.store().finishDefragmentation(copied);
-    assertThat(LmdbStoreTest.rows(disk)).hasSize(4 * KEYS).isEqualTo(all);
+    assertThat(DiskRows.of(disk)).hasSize(4 * KEYS).isEqualTo(all);
   }
 
   @Test

@@ -10,15 +10,14 @@ import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.StoreMeta;
+import io.quorate.testkit.Folders;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,9 +38,7 @@ class StoreImportTest {
   }
 
   private List<String> left() throws IOException {
-    try (Stream<Path> files = Files.list(dir)) {
-      return files.map(file -> file.getFileName().toString()).filter(n -> n.contains("-")).toList();
-    }
+    return Folders.names(dir).stream().filter(name -> name.contains("-")).toList();
   }
 
   @Test

@@ -2,9 +2,11 @@ package io.quorate.storage.lmdb;
 
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
+import io.quorate.core.statemachine.StoreMeta;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -150,6 +152,22 @@ public final class Tampering {
       while (generation.dir().startsWith(store) && LmdbGeneration.OPEN.contains(generation)) {
         generation.release();
       }
+    }
+  }
+
+  /** Changes the digest, as if an entry had had another effect than on the other members. */
+  public static void changeDigest(Path store) throws IOException {
+    try (LmdbStore disk = new LmdbStore(store, LmdbDisk.MAP_BYTES)) {
+      StoreMeta meta = disk.meta();
+      disk.writeCheckpoint(
+          new KvStore(1, KvStore.NEVER_COMPACTED, 0).switchMemtable(),
+          new StoreMeta(
+              meta.appliedIndex(),
+              meta.appliedTerm(),
+              meta.revision(),
+              meta.compacted(),
+              meta.digest() + 1,
+              meta.membership()));
     }
   }
 }
