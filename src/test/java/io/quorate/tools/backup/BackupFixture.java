@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Client;
 import io.quorate.embedded.Quorate;
+import io.quorate.testkit.Folders;
 import io.quorate.tools.utl.UtlMain;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -15,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,9 +55,7 @@ abstract class BackupFixture {
   }
 
   List<String> names() throws IOException {
-    try (Stream<Path> files = Files.list(backups)) {
-      return files.map(file -> file.getFileName().toString()).sorted().toList();
-    }
+    return Folders.names(backups);
   }
 
   BackupFiles files() throws IOException {

@@ -13,7 +13,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,16 +21,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Bytes that are not UTF-8. In the strings of this test each character is one byte. */
 class CtlBytesTest {
-  private static Quorate member;
+  @AutoClose private static Quorate member;
 
   @BeforeAll
   static void start() {
     member = Quorate.start();
-  }
-
-  @AfterAll
-  static void stop() {
-    member.close();
   }
 
   private static String ctl(String line, String input) {

@@ -8,17 +8,12 @@ import io.quorate.client.Put;
 import io.quorate.embedded.Quorate;
 import io.quorate.platform.freeports.FreePorts;
 import io.quorate.testkit.Stages;
-import io.quorate.tools.ctl.output.Output;
-import io.quorate.tools.ctl.session.Session.Standard;
-import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,10 +24,8 @@ class InspectionTest {
   private static final String ODD = RawText.of(new byte[] {'o', '/', 0x1b, '[', '\n', (byte) 0xff});
   private static final String ODD_SHOWN = "o/\\x1b[\\n\\xff";
 
-  private static Quorate server;
+  @AutoClose private static Quorate server;
   private static String endpoint;
-
-  private record Result(int exit, String out, String err) {}
 
   @BeforeAll
   static void fill() {
@@ -52,26 +45,8 @@ class InspectionTest {
     }
   }
 
-  @AfterAll
-  static void stop() {
-    server.close();
-  }
-
-  private static Result run(String endpoints, String... arguments) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    ByteArrayOutputStream err = new ByteArrayOutputStream();
-    Map<String, String> variables = Map.of("ETCDCTL_ENDPOINTS", endpoints);
-    int exit =
-        CtlMain.execute(
-            new Standard(
-                InputStream.nullInputStream(), new Output(out), new Output(err), variables),
-            arguments);
-    return new Result(
-        exit, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
-  }
-
   private static String ok(String... arguments) {
-    Result result = run(endpoint, arguments);
+    CtlRun result = CtlRun.of(endpoint, arguments);
     assertThat(result.exit()).as(result.err()).isZero();
     return result.out();
   }
@@ -121,7 +96,7 @@ class InspectionTest {
         .contains(
             "\"mod_revision\":3},\"deleted\":true,\"unix_seconds\":",
             "\"version\":1},\"value_bytes\":7,");
-    assertThat(run(endpoint, "history", "none").err()).isEqualTo("The key has no history.\n");
+    assertThat(CtlRun.of(endpoint, "history", "none").err()).isEqualTo("The key has no history.\n");
   }
 
   @Test
@@ -144,7 +119,8 @@ class InspectionTest {
   void countsAMemberWithTwoNamesOnce() {
     ok("top", "--window=0s");
     ok("get", "hot/key");
-    Result result = run(endpoint + "," + endpoint.replace("http://", ""), "top", "--window=200ms");
+    CtlRun result =
+        CtlRun.of(endpoint + "," + endpoint.replace("http://", ""), "top", "--window=200ms");
     assertThat(result.out()).containsOnlyOnce("(last ").contains("  hot/\n", "KV/Range\n");
     assertThat(ok("top", "--cluster", "--window=0s", "-w", "json"))
         .startsWith("[{\"endpoint\":\"" + endpoint + "\",\"header\":");
@@ -172,7 +148,7 @@ class InspectionTest {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String address = "127.0.0.1:" + silent.getLocalPort();
       for (String command : List.of("ls", "usage", "top")) {
-        Result result = run(address, command, "--command-timeout=200ms");
+        CtlRun result = CtlRun.of(address, command, "--command-timeout=200ms");
         assertThat(result.exit()).isEqualTo(1);
         assertThat(result.err()).contains(address, "context deadline exceeded");
       }
@@ -184,7 +160,7 @@ class InspectionTest {
     ok("top", "--window=0s");
     ok("get", "", "--prefix", "--limit=1");
     String dead = "http://127.0.0.1:" + FreePorts.find(1).get(0);
-    Result result = run(endpoint + "," + dead, "top", "--window=0s", "--limit=100");
+    CtlRun result = CtlRun.of(endpoint + "," + dead, "top", "--window=0s", "--limit=100");
     assertThat(result.out()).contains("  (all keys)\n");
     assertThat(result.err()).contains(dead + ": Connection refused").hasLineCount(1);
   }
@@ -204,15 +180,15 @@ class InspectionTest {
             "top a",
             "top --limit=0",
             "top --window=1h")) {
-      assertThat(run(endpoint, line.split(" ")).exit()).as(line).isEqualTo(128);
+      assertThat(CtlRun.of(endpoint, line.split(" ")).exit()).as(line).isEqualTo(128);
     }
-    assertThat(run(endpoint, "ls", "-w", "fields").err()).contains("fields not supported");
+    assertThat(CtlRun.of(endpoint, "ls", "-w", "fields").err()).contains("fields not supported");
   }
 
   @Test
   void keepsTheAbbreviationsOfEtcdctl() {
     Map.of("t", "txn", "us", "user", "h", "help", "hist", "history", "usa", "usage")
         .forEach((typed, name) -> assertThat(ok(typed, "--help")).contains("quorate ctl " + name));
-    assertThat(run(endpoint, "histroy").err()).contains("Did you mean this?\n\thistory\n");
+    assertThat(CtlRun.of(endpoint, "histroy").err()).contains("Did you mean this?\n\thistory\n");
   }
 }

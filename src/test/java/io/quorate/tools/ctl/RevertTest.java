@@ -14,22 +14,14 @@ import io.quorate.embedded.Quorate;
 import io.quorate.embedded.QuorateOptions;
 import io.quorate.testkit.Stages;
 import io.quorate.tools.ctl.flags.Flag;
-import io.quorate.tools.ctl.output.Output;
-import io.quorate.tools.ctl.session.Session.Standard;
 import io.quorate.tools.ctl.undo.RevertCommand;
-import io.quorate.tools.utl.UtlMain;
-import java.io.ByteArrayOutputStream;
+import io.quorate.tools.utl.UtlRun;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -50,13 +42,6 @@ class RevertTest {
 
   @TempDir Path temp;
 
-  private record Result(int exit, String out, String err) {
-    /** The arguments of the command that the output proposes last. */
-    String proposed() {
-      return out.substring(out.lastIndexOf("quorate ctl ") + "quorate ctl ".length()).strip();
-    }
-  }
-
   @BeforeAll
   static void start() {
     server =
@@ -73,27 +58,14 @@ class RevertTest {
     server.close();
   }
 
-  private static Result run(String... arguments) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    ByteArrayOutputStream err = new ByteArrayOutputStream();
-    Map<String, String> variables = Map.of("ETCDCTL_ENDPOINTS", endpoint);
-    int exit =
-        CtlMain.execute(
-            new Standard(
-                InputStream.nullInputStream(), new Output(out), new Output(err), variables),
-            arguments);
-    return new Result(
-        exit, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
-  }
-
-  private static Result ok(String line) {
-    Result result = run(line.split(" ", -1));
+  private static CtlRun ok(String line) {
+    CtlRun result = CtlRun.of(endpoint, line.split(" ", -1));
     assertThat(result.exit()).as(result.err()).isZero();
     return result;
   }
 
   private static String refusal(String line) {
-    Result result = run(line.split(" ", -1));
+    CtlRun result = CtlRun.of(endpoint, line.split(" ", -1));
     assertThat(result.exit()).as(result.out()).isNotZero();
     return result.err();
   }
@@ -133,7 +105,7 @@ class RevertTest {
     client.delete("a/1");
     long now = put("a/2=hotfix", "a/4=new");
 
-    Result preview = ok("revert a/ --prefix --diff --rev=" + then);
+    CtlRun preview = ok("revert a/ --prefix --diff --rev=" + then);
     assertThat(preview.out())
         .isEqualTo(
             """
@@ -156,7 +128,7 @@ class RevertTest {
                 .formatted(then, now));
     assertThat(client.range(Range.of("a")).revision()).isEqualTo(now);
 
-    Result applied = ok(preview.proposed());
+    CtlRun applied = ok(preview.proposed());
     assertThat(pairs("a/")).containsExactly("a/1=old", "a/2=hotfix", "a/3=old", "a/4=new");
     put("a/5=later");
     ok(ok(applied.proposed()).proposed());
@@ -221,7 +193,8 @@ class RevertTest {
     assertThat(ok("ls e/").out()).isEmpty();
     assertThat(ok("ls e --deleted").out())
         .startsWith("e/1 (deleted at revision " + deletion + ", 2");
-    assertThat(run("get", "e/1", "--time", "0s ago")).isEqualTo(new Result(0, "", ""));
+    assertThat(CtlRun.of(endpoint, "get", "e/1", "--time", "0s ago"))
+        .isEqualTo(new CtlRun(0, "", ""));
     assertThat(refusal("get e/1 --time=2226-01-01T00:00:00Z")).hasLineCount(1).contains("future");
     assertThat(refusal("get e/1 --rev=2" + time)).contains("choose one");
     assertThat(ok("revert e/" + time).err()).contains("No such key existed", "and --prefix");
@@ -259,10 +232,7 @@ class RevertTest {
   }
 
   private static String utl(String line) {
-    StringWriter text = new StringWriter();
-    PrintWriter both = new PrintWriter(text);
-    assertThat(UtlMain.execute(both, both, line.split(" ", -1))).as("%s", text).isZero();
-    return text.toString();
+    return UtlRun.ok(line.split(" ", -1));
   }
 
   @Test
@@ -320,11 +290,18 @@ class RevertTest {
     delete("-g");
     delete("g");
     assertThat(
-            run("revert", "--prefix", "--rev=" + then, "--user=me:secret", "--", "-g it's")
+            CtlRun.of(
+                    endpoint,
+                    "revert",
+                    "--prefix",
+                    "--rev=" + then,
+                    "--user=me:secret",
+                    "--",
+                    "-g it's")
                 .proposed())
         .startsWith("--user=me revert --prefix")
         .endsWith(" --yes -- '-g it'\\''s'");
-    assertThat(run("revert", "g\n", "--prefix", "--rev=" + then).out())
+    assertThat(CtlRun.of(endpoint, "revert", "g\n", "--prefix", "--rev=" + then).out())
         .contains("  g\\n/1\n", "revert $'\\x67\\x0a' --prefix");
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.tools.utl;
 
+import static io.quorate.tools.etcdformat.bbolt.EtcdFiles.bucket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
@@ -13,57 +14,31 @@ import io.quorate.core.statemachine.ReplicatedLease;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.storage.lmdb.SnapshotFixtures;
 import io.quorate.storage.lmdb.StoreBuilder;
-import io.quorate.tools.etcdformat.bbolt.BoltCursor;
-import io.quorate.tools.etcdformat.bbolt.BoltFile;
 import io.quorate.tools.etcdformat.bbolt.EtcdFiles;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code quorate utl import} and {@code quorate utl export}. */
-class ExportCommandTest {
-  @TempDir Path dir;
-  private final StringWriter out = new StringWriter();
-  private final StringWriter err = new StringWriter();
-
+class ExportCommandTest extends UtlFixture {
   private int run(Object... args) {
-    out.getBuffer().setLength(0);
-    err.getBuffer().setLength(0);
-    return UtlMain.execute(
-        new PrintWriter(out),
-        new PrintWriter(err),
-        Arrays.stream(args).map(Object::toString).toArray(String[]::new));
+    return run(Arrays.stream(args).map(Object::toString).toArray(String[]::new));
   }
 
   private void refused(int exit, String why, Object... args) {
     assertThat(run(args)).isEqualTo(exit);
     assertThat(err.toString()).matches("Error: " + why + "\n");
     assertThat(out.toString()).isEmpty();
-  }
-
-  private static TreeMap<Bytes, Bytes> bucket(Path snapshot, String name) throws IOException {
-    TreeMap<Bytes, Bytes> all = new TreeMap<>();
-    try (BoltFile file = BoltFile.open(snapshot, Files.size(snapshot) - EtcdFiles.DIGEST_BYTES)) {
-      BoltCursor cursor = file.bucket(name);
-      while (cursor.next()) {
-        all.put(cursor.key(), cursor.value());
-      }
-    }
-    return all;
   }
 
   @Test

@@ -17,9 +17,7 @@ import io.quorate.storage.journal.LogTails;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.SnapshotFixtures;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.RandomAccessFile;
-import java.io.StringWriter;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,17 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * clusters}.
  */
 @Tag("slow")
-class OfflineToolsTest {
-  @TempDir Path dir;
-  private final StringWriter out = new StringWriter();
-  private final StringWriter err = new StringWriter();
-
-  private int run(String... args) {
-    out.getBuffer().setLength(0);
-    err.getBuffer().setLength(0);
-    return UtlMain.execute(new PrintWriter(out), new PrintWriter(err), args);
-  }
-
+class OfflineToolsTest extends UtlFixture {
   private void prints(String text, String... args) {
     assertThat(run(args)).as(err.toString()).isZero();
     assertThat(out.toString()).isEqualTo(text);

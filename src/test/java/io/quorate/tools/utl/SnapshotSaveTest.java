@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.base.Bytes;
 import io.quorate.base.WaitLimit;
 import io.quorate.client.ClientException;
+import io.quorate.testkit.Folders;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.SnapshotSave;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.concurrent.Flow.Publisher;
 import java.util.concurrent.Flow.Subscriber;
 import java.util.concurrent.Flow.Subscription;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,12 +77,6 @@ class SnapshotSaveTest {
     }
   }
 
-  private List<String> files() throws IOException {
-    try (Stream<Path> files = Files.list(dir)) {
-      return files.map(path -> path.getFileName().toString()).sorted().toList();
-    }
-  }
-
   @Test
   void writesACompleteFileReadableByItsOwnerOnly() throws Exception {
     Path file = dir.resolve("s.db");
@@ -93,7 +86,7 @@ class SnapshotSaveTest {
     assertThat(Files.readAllLines(file)).hasSize(1000).first().isEqualTo("part 1");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
         .isEqualTo("rw-------");
-    assertThat(files()).containsExactly("s.db");
+    assertThat(Folders.names(dir)).containsExactly("s.db");
     assertThat(progress).hasSize(1000).last().isEqualTo(Files.size(file));
     // 64 chunks of 32 KiB: at most 2 MiB are in flight.
     assertThat(parts.askedMost).isEqualTo(64);
@@ -109,7 +102,7 @@ class SnapshotSaveTest {
         .extracting(e -> ((CommandException) e).exit())
         .isEqualTo(5);
     assertThat(file).hasContent("before");
-    assertThat(files()).containsExactly("s.db");
+    assertThat(Folders.names(dir)).containsExactly("s.db");
   }
 
   @Test
@@ -118,7 +111,7 @@ class SnapshotSaveTest {
     ChunkPublisher endless = new ChunkPublisher(3, null, false);
     assertThatThrownBy(() -> SnapshotSave.save(endless, file, Duration.ofMillis(1), bytes -> {}))
         .hasMessage("context deadline exceeded");
-    assertThat(files()).isEmpty();
+    assertThat(Folders.names(dir)).isEmpty();
   }
 
   @Test
@@ -127,7 +120,7 @@ class SnapshotSaveTest {
     SnapshotSave.save(
         new ChunkPublisher(1, null, true), dir.resolve("s.db"), WaitLimit.MAX, bytes -> {});
     assertThat(dir.resolve("s.db")).hasContent("part 1\n");
-    assertThat(files()).containsExactly("s.db");
+    assertThat(Folders.names(dir)).containsExactly("s.db");
   }
 
   @Test

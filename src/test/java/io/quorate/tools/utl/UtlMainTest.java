@@ -8,30 +8,21 @@ import io.quorate.storage.lmdb.SnapshotFixtures;
 import io.quorate.tools.etcdformat.bbolt.EtcdFiles;
 import io.quorate.tools.utl.flags.RowCheck;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Messages and exit codes were recorded from etcdutl and etcdctl 3.7.3 with the same arguments. */
-class UtlMainTest {
-  @TempDir Path dir;
-  private final StringWriter out = new StringWriter();
-  private final StringWriter err = new StringWriter();
-
-  private int run(String... args) {
-    out.getBuffer().setLength(0);
-    err.getBuffer().setLength(0);
-    return UtlMain.execute(new PrintWriter(out), new PrintWriter(err), args);
-  }
-
+class UtlMainTest extends UtlFixture {
   private void refused(int exit, String why, String... args) {
     assertThat(run(args)).isEqualTo(exit);
     assertThat(err.toString()).isEqualTo("Error: " + why + "\n");
     assertThat(out.toString()).isEmpty();
+  }
+
+  private void restoreRefused(int exit, String why, String file, String flag) {
+    refused(exit, why, "snapshot", "restore", file, flag);
   }
 
   private Path snapshot() throws IOException {
@@ -147,35 +138,18 @@ class UtlMainTest {
   void restoreRefusesAsEtcdutl() throws Exception {
     refused(128, "snapshot restore requires exactly one argument", "snapshot", "restore");
     String file = snapshot().toString();
-    refused(
-        128,
-        "--mark-compacted required if --revision-bump > 0",
-        "snapshot",
-        "restore",
-        file,
-        "--bump-revision=5");
-    refused(
-        128,
-        "--mark-compacted required if --revision-bump > 0",
-        "snapshot",
-        "restore",
-        file,
-        "--mark-compacted=true");
-    refused(
+    restoreRefused(
+        128, "--mark-compacted required if --revision-bump > 0", file, "--bump-revision=5");
+    restoreRefused(
+        128, "--mark-compacted required if --revision-bump > 0", file, "--mark-compacted=true");
+    restoreRefused(
         1,
         "invalid argument \"x\" for \"--bump-revision\" flag: strconv.ParseUint: parsing \"x\":"
             + " invalid syntax",
-        "snapshot",
-        "restore",
         file,
         "--bump-revision=x");
-    refused(
-        1,
-        "couldn't find local name \"x\" in the initial cluster configuration",
-        "snapshot",
-        "restore",
-        file,
-        "--name=x");
+    restoreRefused(
+        1, "couldn't find local name \"x\" in the initial cluster configuration", file, "--name=x");
     Path none = dir.resolve("none");
     refused(
         1,

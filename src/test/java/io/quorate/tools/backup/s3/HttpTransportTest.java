@@ -21,7 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,12 +34,9 @@ class HttpTransportTest {
 
   @TempDir Path home;
   private final TestAuthority authority = new TestAuthority("private");
-  private final ExecutorService threads = Executors.newCachedThreadPool();
 
-  @AfterEach
-  void stop() {
-    threads.shutdownNow();
-  }
+  @AutoClose("shutdownNow")
+  private final ExecutorService threads = Executors.newCachedThreadPool();
 
   private BucketStandIn withTls(String host) throws Exception {
     KeyPair keys = TestAuthority.keyPair("EC");

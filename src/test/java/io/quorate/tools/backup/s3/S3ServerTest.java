@@ -5,17 +5,14 @@ import static io.quorate.tools.backup.s3.S3TargetTest.read;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
 import io.quorate.embedded.Quorate;
 import io.quorate.junit.QuorateTest;
 import io.quorate.platform.freeports.FreePorts;
 import io.quorate.testkit.Programs;
 import io.quorate.tools.backup.BackupTarget;
-import io.quorate.tools.utl.UtlMain;
+import io.quorate.tools.utl.UtlRun;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -77,7 +74,6 @@ class S3ServerTest {
             .start();
     bucket = new Bucket(options("").build(), SdkClients.PAUSES);
     Awaitility.await()
-        .atMost(WaitLimit.MAX)
         .ignoreExceptions()
         .until(() -> bucket.call("", s3 -> s3.listBuckets()) != null);
     // It then keeps each version of an object, as for Object Lock at AWS.
@@ -185,10 +181,7 @@ class S3ServerTest {
       all.addAll(List.of(args));
       all.addAll(List.of("--target=s3://" + BUCKET + "/cluster", "--s3-endpoint=" + endpoint));
       all.add("--s3-credentials-file=" + Files.writeString(folder.resolve("key"), key));
-      StringWriter text = new StringWriter();
-      PrintWriter both = new PrintWriter(text, true);
-      assertThat(UtlMain.execute(both, both, all.toArray(String[]::new))).as("%s", text).isZero();
-      return text.toString();
+      return UtlRun.ok(all.toArray(String[]::new));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.quorate.tools.etcdformat.bbolt;
 
+import static io.quorate.tools.etcdformat.bbolt.EtcdFiles.bucket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
-import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,17 +31,6 @@ class BoltFileTest {
     content = Files.readAllBytes(snapshot);
   }
 
-  private static TreeMap<Bytes, Bytes> read(Path path, String bucket) throws IOException {
-    TreeMap<Bytes, Bytes> all = new TreeMap<>();
-    try (BoltFile file = BoltFile.open(path, Files.size(path) - EtcdFiles.DIGEST_BYTES)) {
-      BoltCursor cursor = file.bucket(bucket);
-      while (cursor.next()) {
-        all.put(cursor.key(), cursor.value());
-      }
-    }
-    return all;
-  }
-
   private Path altered() throws IOException {
     return Files.write(dir.resolve("altered.db"), content);
   }
@@ -49,15 +38,15 @@ class BoltFileTest {
   @Test
   void readsTheBucketsOfEtcd() throws Exception {
     // The compaction has removed four revisions. One of the others takes three pages.
-    assertThat(read(snapshot, "key")).hasSize(18);
-    assertThat(read(snapshot, "key").values()).anyMatch(value -> value.size() > 2 * PAGE_BYTES);
-    assertThat(read(snapshot, "lease")).hasSize(2);
-    assertThat(read(snapshot, "authRoles").keySet())
+    assertThat(bucket(snapshot, "key")).hasSize(18);
+    assertThat(bucket(snapshot, "key").values()).anyMatch(value -> value.size() > 2 * PAGE_BYTES);
+    assertThat(bucket(snapshot, "lease")).hasSize(2);
+    assertThat(bucket(snapshot, "authRoles").keySet())
         .containsExactly(Bytes.utf8("reader"), Bytes.utf8("root"));
-    assertThat(read(snapshot, "meta").get(Bytes.utf8("storageVersion")))
+    assertThat(bucket(snapshot, "meta").get(Bytes.utf8("storageVersion")))
         .isEqualTo(Bytes.utf8("3.7.0"));
-    assertThat(read(snapshot, "members_removed")).isEmpty();
-    assertThat(read(snapshot, "none")).isEmpty();
+    assertThat(bucket(snapshot, "members_removed")).isEmpty();
+    assertThat(bucket(snapshot, "none")).isEmpty();
   }
 
   @Test
@@ -66,18 +55,18 @@ class BoltFileTest {
       content = Files.readAllBytes(snapshot);
       content[page * PAGE_BYTES + 40] ^= 1;
       // A snapshot has the same content in both.
-      assertThat(read(altered(), "key")).isEqualTo(read(snapshot, "key"));
+      assertThat(bucket(altered(), "key")).isEqualTo(bucket(snapshot, "key"));
     }
   }
 
   @Test
   void refusesForeignAndTruncatedFiles() throws Exception {
     Path foreign = Files.write(dir.resolve("foreign"), new byte[3 * PAGE_BYTES]);
-    assertThatThrownBy(() -> read(foreign, "key"))
+    assertThatThrownBy(() -> bucket(foreign, "key"))
         .isInstanceOf(BoltException.class)
         .hasMessage(foreign + " is not an etcd (bbolt) store");
     Path empty = Files.write(dir.resolve("empty"), new byte[EtcdFiles.DIGEST_BYTES]);
-    assertThatThrownBy(() -> read(empty, "key"))
+    assertThatThrownBy(() -> bucket(empty, "key"))
         .hasMessageContaining("is not an etcd (bbolt) store");
     assertThatThrownBy(() -> BoltFile.open(snapshot, content.length / 2))
         .isInstanceOf(BoltException.class)
@@ -95,7 +84,7 @@ class BoltFileTest {
       }
     }
     Path file = altered();
-    assertThatThrownBy(() -> read(file, "key")).isInstanceOf(BoltException.class);
+    assertThatThrownBy(() -> bucket(file, "key")).isInstanceOf(BoltException.class);
   }
 
   @Test
@@ -111,7 +100,7 @@ class BoltFileTest {
       Path file = altered();
       try {
         for (String bucket : BUCKETS) {
-          read(file, bucket);
+          bucket(file, bucket);
         }
       } catch (BoltException e) {
         refused++;

@@ -1,10 +1,12 @@
 package io.quorate.tools.etcdformat.bbolt;
 
+import io.quorate.base.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.zip.GZIPInputStream;
 
 /** Files that etcd has written, from {@code src/test/resources/etcd}. */
@@ -23,5 +25,17 @@ public final class EtcdFiles {
       Files.copy(packed, file);
     }
     return file;
+  }
+
+  /** The content of a bucket of a snapshot. */
+  public static TreeMap<Bytes, Bytes> bucket(Path snapshot, String name) throws IOException {
+    TreeMap<Bytes, Bytes> all = new TreeMap<>();
+    try (BoltFile file = BoltFile.open(snapshot, Files.size(snapshot) - DIGEST_BYTES)) {
+      BoltCursor cursor = file.bucket(name);
+      while (cursor.next()) {
+        all.put(cursor.key(), cursor.value());
+      }
+    }
+    return all;
   }
 }

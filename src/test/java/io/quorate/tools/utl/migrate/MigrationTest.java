@@ -14,10 +14,7 @@ import io.quorate.client.Lease;
 import io.quorate.client.Put;
 import io.quorate.server.TestMember;
 import io.quorate.storage.lmdb.SnapshotFixtures;
-import io.quorate.tools.utl.UtlMain;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.io.Writer;
+import io.quorate.tools.utl.UtlRun;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -202,11 +199,9 @@ class MigrationTest {
   @Test
   void tellsClustersWithEqualIdsApart() throws Exception {
     Path snapshot = SnapshotFixtures.save(dir.resolve("store"), dir.resolve("s.db"));
-    PrintWriter none = new PrintWriter(Writer.nullWriter());
     for (String name : List.of("a", "b")) {
       String data = "--data-dir=" + dir.resolve(name);
-      assertThat(UtlMain.execute(none, none, "snapshot", "restore", snapshot.toString(), data))
-          .isZero();
+      UtlRun.ok("snapshot", "restore", snapshot.toString(), data);
       start(name, data);
     }
     refused(from("source"), to("a", "b"), "--to names two clusters, a and b: they do not share .*");
@@ -348,13 +343,9 @@ class MigrationTest {
     assertFenced();
     assertThat(result(copy.maintenance().alarms())).isEmpty();
 
-    StringWriter out = new StringWriter();
-    for (int i = 0; i < 2; i++) {
-      String from = "--from=" + endpoints.get("source");
-      PrintWriter writer = new PrintWriter(out);
-      assertThat(UtlMain.execute(writer, writer, "migrate", from, "--lift-fence")).isZero();
-    }
-    assertThat(out.toString()).containsSubsequence("the fence is lifted", "has no fence");
+    String from = "--from=" + endpoints.get("source");
+    assertThat(UtlRun.ok("migrate", from, "--lift-fence")).contains("the fence is lifted");
+    assertThat(UtlRun.ok("migrate", from, "--lift-fence")).contains("has no fence");
     result(source.put("k", "v"));
   }
 
