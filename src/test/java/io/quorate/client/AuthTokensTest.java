@@ -15,18 +15,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Calls with credentials. */
 class AuthTokensTest {
   private final FakeStore store = new FakeStore();
-  private final FakeGrpcMember member = new FakeGrpcMember(store);
-
-  @AfterEach
-  void close() {
-    member.close();
-  }
+  @AutoClose private final FakeGrpcMember member = new FakeGrpcMember(store);
 
   private Client open(Duration callTimeout) {
     store.requireTokens();

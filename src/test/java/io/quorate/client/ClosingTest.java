@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import static io.quorate.testkit.Waits.awaitLatch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,12 +30,7 @@ class ClosingTest {
   private static final int MANY = 1_000;
 
   private final FakeStore store = new FakeStore();
-  private final FakeGrpcMember member = new FakeGrpcMember(store);
-
-  @AfterEach
-  void close() {
-    member.close();
-  }
+  @AutoClose private final FakeGrpcMember member = new FakeGrpcMember(store);
 
   private Client open() {
     return Client.at(member.endpoint())
@@ -189,14 +185,6 @@ class ClosingTest {
     Stages.get(blocked);
     assertThat(Stages.failure(other)).isExactlyInstanceOf(ClientException.Closed.class);
     await().until(() -> threads() == 0);
-  }
-
-  private static void awaitLatch(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      throw new AssertionError(e);
-    }
   }
 
   @Test

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
 import io.quorate.client.fake.FakeGrpcMember;
-import io.quorate.client.fake.FakeStore;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.testkit.SignalRecorder;
 import io.quorate.testkit.Stages;
@@ -15,34 +14,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Leases that a client keeps alive, with members that expire them, in virtual time. */
-class LeaseRenewerTest {
+class LeaseRenewerTest extends TwoMemberFixture {
   private static final Duration TTL = Duration.ofSeconds(3);
 
-  private final VirtualClock clock = new VirtualClock();
-  private final FakeStore store = new FakeStore();
-  private final FakeGrpcMember one = new FakeGrpcMember(store);
-  private final FakeGrpcMember two = new FakeGrpcMember(store);
   private final List<FakeGrpcMember> members = List.of(one, two);
-  private final Client client = clock.open(Client.at(one.endpoint(), two.endpoint()));
+  @AutoClose private final Client client = clock.open(Client.at(one.endpoint(), two.endpoint()));
 
   @BeforeEach
   void connect() {
     store.clock = clock;
     await().until(() -> one.health().listeners() + two.health().listeners() == 2);
-  }
-
-  @AfterEach
-  void close() {
-    client.close();
-    one.close();
-    two.close();
   }
 
   private Lease lease() {

@@ -10,7 +10,6 @@ import io.quorate.base.WaitLimit;
 import io.quorate.client.Maintenance.Alarm;
 import io.quorate.client.Maintenance.Hash;
 import io.quorate.client.fake.FakeGrpcMember;
-import io.quorate.client.fake.FakeStore;
 import io.quorate.client.fake.Http2FaultProxy;
 import io.quorate.client.wire.RpcMethod;
 import io.quorate.client.wire.RpcMethods;
@@ -26,25 +25,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.assertj.core.api.AbstractThrowableAssert;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** The maintenance API: which member responds, and what is retried. */
-class MaintenanceTest {
+class MaintenanceTest extends TwoMemberFixture {
   private static final Alarm NOSPACE = new Alarm(0xff00_0000_0000_0001L, Alarm.Type.NOSPACE);
 
-  private final VirtualClock clock = new VirtualClock();
-  private final FakeStore store = new FakeStore();
-  private final FakeGrpcMember one = new FakeGrpcMember(store);
-  private final FakeGrpcMember two = new FakeGrpcMember(store);
-  private final Client client = open(one);
-
-  @AfterEach
-  void close() {
-    client.close();
-    one.close();
-    two.close();
-  }
+  @AutoClose private final Client client = open(one);
 
   private static Client open(FakeGrpcMember... members) {
     return at(members).callTimeout(WaitLimit.MAX).open();

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
 import io.quorate.client.fake.FakeGrpcMember;
-import io.quorate.client.fake.FakeStore;
 import io.quorate.client.fake.FakeWatchStream;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.testkit.SignalRecorder;
@@ -17,28 +16,17 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Watches while members and connections fail. */
-class WatchSubscriptionTest {
-  private final FakeStore store = new FakeStore();
-  private final FakeGrpcMember one = new FakeGrpcMember(store);
-  private final FakeGrpcMember two = new FakeGrpcMember(store);
-  private final VirtualClock clock = new VirtualClock();
-  private final Client client = clock.open(Client.at(one.endpoint(), two.endpoint()));
+class WatchSubscriptionTest extends TwoMemberFixture {
+  @AutoClose private final Client client = clock.open(Client.at(one.endpoint(), two.endpoint()));
 
   @BeforeEach
   void connect() {
     await().until(() -> one.health().listeners() + two.health().listeners() == 2);
-  }
-
-  @AfterEach
-  void close() {
-    client.close();
-    one.close();
-    two.close();
   }
 
   private void until(BooleanSupplier condition) {

@@ -1,7 +1,8 @@
 package io.quorate.compat;
 
+import static io.quorate.net.grpc.TestMessages.gzip;
+
 import io.quorate.testkit.GrpcMethods;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -11,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.zip.GZIPOutputStream;
 
 /**
  * A gRPC request that may be malformed, parsed from options {@code name=value}:
@@ -79,7 +79,7 @@ record RawRequest(String method, Map<String, String> options, byte[] message) {
   }
 
   private List<byte[]> frames() throws IOException {
-    byte[] content = options.containsKey("gzip") ? gzipped(message) : message;
+    byte[] content = options.containsKey("gzip") ? gzip(message) : message;
     int length = content.length;
     String wanted = options.getOrDefault("length", "+0");
     length = wanted.startsWith("+") ? length + Integer.parseInt(wanted.substring(1)) : -1;
@@ -98,13 +98,5 @@ record RawRequest(String method, Map<String, String> options, byte[] message) {
       frames.add(Arrays.copyOfRange(body, i * body.length / count, (i + 1) * body.length / count));
     }
     return frames;
-  }
-
-  private static byte[] gzipped(byte[] content) throws IOException {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    try (GZIPOutputStream gzip = new GZIPOutputStream(out)) {
-      gzip.write(content);
-    }
-    return out.toByteArray();
   }
 }

@@ -7,7 +7,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.quorate.base.WaitLimit;
 import io.quorate.testkit.EtcdClient;
 import io.quorate.testkit.GrpcMethods;
 import java.io.IOException;
@@ -226,7 +225,6 @@ final class TranscriptRunner implements AutoCloseable {
   /** Each use prolongs a token, so it is tried seldom. */
   private String expire(String client) {
     return Awaitility.await("end of the token of " + client)
-        .atMost(WaitLimit.MAX)
         .pollDelay(UNUSED)
         .pollInterval(UNUSED)
         .until(() -> call("AuthStatus", tokenOf(client)), answer -> answer.startsWith("UNAUTH"));
@@ -243,7 +241,6 @@ final class TranscriptRunner implements AutoCloseable {
   private String awaitDeletion(String key) {
     String text = "Range count_only: true key: " + key;
     Awaitility.await("gone " + key)
-        .atMost(WaitLimit.MAX)
         .pollInterval(Duration.ofMillis(50))
         .until(() -> !call(text).contains("count="));
     return "gone";
@@ -251,7 +248,6 @@ final class TranscriptRunner implements AutoCloseable {
 
   private String until(String code, String statement) {
     return Awaitility.await(statement)
-        .atMost(WaitLimit.MAX)
         .pollInterval(Duration.ofMillis(20))
         .until(() -> call(statement), answer -> answer.startsWith(code));
   }

@@ -1,14 +1,12 @@
 package io.quorate.server;
 
+import static io.quorate.testkit.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.EtcdError;
-import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
 import io.quorate.node.raft.MemberState;
-import io.quorate.tools.utl.UtlMain;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import io.quorate.tools.utl.UtlRun;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -19,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,10 +36,6 @@ class CatchUpTest {
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   @TempDir Path dir;
-
-  private static <T> T get(CompletionStage<T> call) {
-    return call.toCompletableFuture().orTimeout(WaitLimit.SECONDS, TimeUnit.SECONDS).join();
-  }
 
   private TestMember survivor(boolean withPassword) throws Exception {
     try (TestMember member = TestMember.start(dir, "--bcrypt-cost=4");
@@ -106,10 +99,7 @@ class CatchUpTest {
                 dir.resolve("saved.db").toString(),
                 "--endpoints=127.0.0.1:" + member.clients()));
     args.addAll(List.of(flags));
-    StringWriter text = new StringWriter();
-    PrintWriter out = new PrintWriter(text, true);
-    UtlMain.execute(out, out, args.toArray(String[]::new));
-    return text.toString();
+    return UtlRun.of(args.toArray(String[]::new)).text();
   }
 
   @Test

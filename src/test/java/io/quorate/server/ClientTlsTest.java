@@ -11,6 +11,7 @@ import io.quorate.net.tls.TlsContext;
 import io.quorate.node.datadir.DataDir;
 import io.quorate.platform.freeports.FreePorts;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.testkit.Stages;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -61,12 +62,12 @@ class ClientTlsTest {
             "--client-cert-allowed-cn=alice,carol");
     ServerConfig config = EmbeddedMember.config(List.of(), args, dir);
     member = EmbeddedMember.start(config, DataDir.open(config.dataDir()), false);
-    member.ready().toCompletableFuture().get(WaitLimit.SECONDS, TimeUnit.SECONDS);
+    Stages.get(member.ready());
   }
 
   @AfterAll
   static void stop() throws Exception {
-    member.kill().toCompletableFuture().get(WaitLimit.SECONDS, TimeUnit.SECONDS);
+    Stages.get(member.kill());
   }
 
   private static String url(String scheme) {

@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import static io.quorate.testkit.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.WaitLimit;
@@ -16,8 +17,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -82,10 +81,6 @@ class DiscoverySecurityTest {
   @AfterEach
   void endSearch() {
     stop.complete(null);
-  }
-
-  private static <T> T get(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().orTimeout(WaitLimit.SECONDS, TimeUnit.SECONDS).join();
   }
 
   private CompletableFuture<DataDir.Owner> join(int at, String... flags) throws Exception {

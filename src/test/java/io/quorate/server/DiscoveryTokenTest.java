@@ -9,13 +9,14 @@ import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
 import io.quorate.node.datadir.MemberIdentity.InitialMember;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.testkit.Stages;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Founders find each other in a real member. */
 class DiscoveryTokenTest {
-  private static TestMember registry;
+  @AutoClose private static TestMember registry;
 
   @TempDir Path dir;
   private final CompletableFuture<Void> stop = new CompletableFuture<>();
@@ -34,18 +35,9 @@ class DiscoveryTokenTest {
     registry = TestMember.start(dir);
   }
 
-  @AfterAll
-  static void stop() {
-    registry.close();
-  }
-
   private static void put(String key, String value) {
     try (Client client = Client.at("127.0.0.1:" + registry.clients()).open()) {
-      client
-          .put(key, value)
-          .toCompletableFuture()
-          .orTimeout(WaitLimit.SECONDS, TimeUnit.SECONDS)
-          .join();
+      Stages.get(client.put(key, value));
     }
   }
 

@@ -23,6 +23,7 @@ import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.ServerConfig.LogFormat;
 import io.quorate.server.config.ServerConfig.LogLevel;
+import io.quorate.testkit.Stages;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -36,7 +37,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -98,10 +98,6 @@ class FlagEffectsTest {
     return Client.at("127.0.0.1:" + of.clients()).withoutMemberSync().open();
   }
 
-  private static <T> T get(CompletionStage<T> call) {
-    return call.toCompletableFuture().orTimeout(WaitLimit.SECONDS, TimeUnit.SECONDS).join();
-  }
-
   private static void assertRefused(CompletionStage<?> call, String why) {
     assertThat(call.toCompletableFuture())
         .failsWithin(WaitLimit.MAX)
@@ -118,7 +114,7 @@ class FlagEffectsTest {
   @Test
   void thirdLearnerIsRefused() {
     for (int port = 1; port <= 2; port++) {
-      get(client.cluster().add(List.of("http://127.0.0.1:" + port), true));
+      Stages.get(client.cluster().add(List.of("http://127.0.0.1:" + port), true));
     }
     assertRefused(
         client.cluster().add(List.of("http://127.0.0.1:3"), true),
@@ -128,8 +124,8 @@ class FlagEffectsTest {
   /** A lease lives for at least one and a half election time-outs, in whole heartbeats. */
   @Test
   void heartbeatsAndElectionsTakeAsLongAsToldTo() {
-    long lease = get(client.leases().grant(Duration.ofSeconds(1)));
-    assertThat(get(client.leases().timeToLive(lease, false)).granted()).hasSeconds(13);
+    long lease = Stages.get(client.leases().grant(Duration.ofSeconds(1)));
+    assertThat(Stages.get(client.leases().timeToLive(lease, false)).granted()).hasSeconds(13);
   }
 
   @Test
@@ -147,10 +143,10 @@ class FlagEffectsTest {
   void compactionPausesAfterEachRevision() throws Exception {
     long revision = 0;
     for (int i = 0; i < 6; i++) {
-      revision = get(client.put("k", "v")).revision();
+      revision = Stages.get(client.put("k", "v")).revision();
     }
     long begin = System.nanoTime();
-    get(client.compact(revision, true));
+    Stages.get(client.compact(revision, true));
     assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofMillis(300));
     assertThat(get(metricsPort, "/metrics", "x", ""))
         .containsPattern("_db_compaction_pause_duration_milliseconds_count [4-9]\n");
@@ -234,7 +230,7 @@ class FlagEffectsTest {
 
   @Test
   void metricsHaveAPortOfTheirOwnAndTheDurationOfCalls() throws Exception {
-    get(client.get("k"));
+    Stages.get(client.get("k"));
     assertThat(get(metricsPort, "/metrics", "x", ""))
         .contains("\ngrpc_server_handling_seconds_bucket{");
   }
@@ -291,12 +287,13 @@ class FlagEffectsTest {
             TestMember.start(
                 dir, "--quota-backend-bytes=100000", "--auto-compaction-retention=100ms");
         Client writer = client(small)) {
-      long old = get(writer.put("k", "v")).revision();
+      long old = Stages.get(writer.put("k", "v")).revision();
       await()
           .until(
               () -> {
-                get(writer.put("k", "v"));
-                return get(writer.range(Range.of("k").at(old)).handle((found, why) -> why != null));
+                Stages.get(writer.put("k", "v"));
+                return Stages.get(
+                    writer.range(Range.of("k").at(old)).handle((found, why) -> why != null));
               });
       assertRefused(
           writer.put("k", "v".repeat(200_000)), "etcdserver: mvcc: database space exceeded");
@@ -311,7 +308,7 @@ class FlagEffectsTest {
                 dir, "--warning-unary-request-duration=1ns", "--warning-apply-duration=1ns");
         Client writer = client(slow)) {
       Logs.configure(new ServerConfig.Logging(LogLevel.WARN, LogFormat.JSON), log);
-      get(writer.put("k", "v"));
+      Stages.get(writer.put("k", "v"));
       await()
           .untilAsserted(
               () ->
@@ -326,10 +323,10 @@ class FlagEffectsTest {
 
   /** Enables authentication; returns a token of the user {@code root}. */
   private static String logIn(Client anybody) {
-    get(anybody.auth().addUser("root", "secret"));
-    get(anybody.auth().grantRole("root", "root"));
-    get(anybody.auth().enable());
-    return get(anybody.auth().authenticate("root", "secret"));
+    Stages.get(anybody.auth().addUser("root", "secret"));
+    Stages.get(anybody.auth().grantRole("root", "root"));
+    Stages.get(anybody.auth().enable());
+    return Stages.get(anybody.auth().authenticate("root", "secret"));
   }
 
   @Test

@@ -10,7 +10,7 @@ import io.quorate.net.grpc.MethodTable;
 import io.quorate.net.grpc.RawHttp2;
 import io.quorate.net.grpc.TestCall;
 import io.quorate.net.grpc.TestServer;
-import io.quorate.platform.metrics.MetricsText;
+import io.quorate.testkit.MetricsPages;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -48,9 +48,7 @@ class HeapBreakerTest {
   }
 
   private String trips() {
-    MetricsText page = new MetricsText();
-    breaker.writeTo(page);
-    return page.toString().lines().reduce((first, last) -> last).orElseThrow();
+    return MetricsPages.page(breaker).lines().reduce((first, last) -> last).orElseThrow();
   }
 
   private static TestCall echo(ManagedChannel channel, int bytes) {

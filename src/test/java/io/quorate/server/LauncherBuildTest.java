@@ -4,16 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.WaitLimit;
+import io.quorate.testkit.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,14 +48,11 @@ class LauncherBuildTest extends LauncherTree {
   }
 
   private List<String> files(String folder) throws IOException {
-    try (Stream<Path> files = Files.list(home.resolve(folder))) {
-      return files.map(file -> file.getFileName().toString()).sorted().toList();
-    }
+    return Folders.names(home.resolve(folder));
   }
 
   private void awaitArchives() {
     await()
-        .atMost(Duration.ofSeconds(WaitLimit.SECONDS))
         .ignoreExceptions()
         .until(() -> files("target/dist/archive").equals(List.of("21+1-G1GC.jsa", "21+1-ctl.jsa")));
   }
@@ -102,9 +98,7 @@ class LauncherBuildTest extends LauncherTree {
 
   private void awaitMessage(int process, String message) {
     Path err = outputs.get(process).redirectError().file().toPath();
-    await()
-        .atMost(Duration.ofSeconds(WaitLimit.SECONDS))
-        .until(() -> Files.readString(err).contains(message));
+    await().until(() -> Files.readString(err).contains(message));
   }
 
   @Test

@@ -1,19 +1,17 @@
 package io.quorate.server;
 
+import static io.quorate.testkit.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
 import io.quorate.client.Cluster;
-import io.quorate.tools.utl.UtlMain;
-import java.io.PrintWriter;
-import java.io.Writer;
+import io.quorate.tools.utl.UtlRun;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,10 +33,6 @@ class LostQuorumTest {
         .withoutMemberSync()
         .callTimeout(callTimeout)
         .open();
-  }
-
-  private static <T> T get(CompletionStage<T> call) {
-    return call.toCompletableFuture().orTimeout(WaitLimit.SECONDS, TimeUnit.SECONDS).join();
   }
 
   private static String refusal(CompletionStage<?> call) {
@@ -98,13 +92,12 @@ class LostQuorumTest {
       get(client.put("k", "v"));
       get(client.cluster().add(NOBODY, false));
     }
-    PrintWriter none = new PrintWriter(Writer.nullWriter());
-    assertThat(UtlMain.execute(none, none, "force-new-cluster", data)).isZero();
+    UtlRun.ok("force-new-cluster", data);
     try (TestMember member = TestMember.start(dir, "--data-dir=" + data);
         Client client = client(member)) {
       assertThat(get(client.get("k"))).isPresent();
       assertThat(get(client.cluster().members())).hasSize(1);
-      assertThat(UtlMain.execute(none, none, "force-new-cluster", data)).isOne();
+      assertThat(UtlRun.of("force-new-cluster", data).exit()).isOne();
       get(client.cluster().add(List.of("http://127.0.0.1:2"), true));
     }
     try (TestMember member = TestMember.start(dir, "--data-dir=" + data);

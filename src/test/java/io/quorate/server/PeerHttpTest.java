@@ -8,23 +8,18 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** HTTP on the peer port, with the answers of etcd 3.7.3. */
 class PeerHttpTest {
-  private static TestMember member;
+  @AutoClose private static TestMember member;
 
   @BeforeAll
   static void start(@TempDir Path dir) throws Exception {
     member = TestMember.start(dir);
-  }
-
-  @AfterAll
-  static void stop() {
-    member.close();
   }
 
   private static HttpResponse<String> request(String method, String path) throws Exception {

@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import static io.quorate.testkit.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,17 +11,14 @@ import io.quorate.client.Interval;
 import io.quorate.client.Leases;
 import io.quorate.node.datadir.SnapshotRestore;
 import io.quorate.node.datadir.SnapshotSource;
-import io.quorate.tools.utl.UtlMain;
+import io.quorate.tools.utl.UtlRun;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
-import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,10 +36,6 @@ class ReleasedDataTest {
 
   private static Client client(TestMember member) {
     return Client.at("127.0.0.1:" + member.clients()).open();
-  }
-
-  private static <T> T get(CompletionStage<T> answer) {
-    return answer.toCompletableFuture().join();
   }
 
   private static void checkHash(Client client, Properties said, long revision) {
@@ -168,26 +162,18 @@ class ReleasedDataTest {
     ReleasedData.BEFF47E1.unzip("chain.zip", dir);
     Properties said = ReleasedData.BEFF47E1.said("stopped.txt");
     Path restored = dir.resolve("restored");
-    StringWriter output = new StringWriter();
-    int status =
-        UtlMain.execute(
-            new PrintWriter(output),
-            new PrintWriter(output),
-            "backup",
-            "restore",
-            "--target=" + dir.resolve("chain"),
-            "--work-dir=" + dir,
-            "--data-dir=" + restored);
-    assertThat(status).as("%s", output).isZero();
+    UtlRun.ok(
+        "backup",
+        "restore",
+        "--target=" + dir.resolve("chain"),
+        "--work-dir=" + dir,
+        "--data-dir=" + restored);
     try (TestMember member = TestMember.start(dir, "--data-dir=" + restored);
         Client client = client(member)) {
       checkHash(client, said, number(said, "revision"));
       awaitKeyCount(member, client);
     }
-    PrintWriter both = new PrintWriter(output);
-    assertThat(UtlMain.execute(both, both, "backup", "verify", "--target=" + dir.resolve("chain")))
-        .isZero();
-    assertThat(output.toString())
+    assertThat(UtlRun.ok("backup", "verify", "--target=" + dir.resolve("chain")))
         .endsWith("are readable, but have no fingerprints to compare with\n");
   }
 

@@ -7,13 +7,14 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.unix.DomainSocketAddress;
-import io.quorate.base.WaitLimit;
 import io.quorate.net.grpc.TestCall;
 import io.quorate.node.datadir.DataDir;
 import io.quorate.proto.etcd.Member;
 import io.quorate.proto.etcd.MemberListRequest;
 import io.quorate.proto.etcd.MemberListResponse;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.testkit.Folders;
+import io.quorate.testkit.Stages;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,7 +61,7 @@ class UnixUrlsTest {
         members.add(member(i));
       }
       for (EmbeddedMember member : members) {
-        member.ready().toCompletableFuture().get(WaitLimit.SECONDS, TimeUnit.SECONDS);
+        Stages.get(member.ready());
       }
       assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(ELECTION_TIMEOUT);
       assertThat(memberList().getMembersList())
@@ -75,12 +76,10 @@ class UnixUrlsTest {
           .hasSize(3);
     } finally {
       for (EmbeddedMember member : members) {
-        member.stop().toCompletableFuture().get(WaitLimit.SECONDS, TimeUnit.SECONDS);
+        Stages.get(member.stop());
       }
     }
-    try (var left = Files.list(dir)) {
-      assertThat(left).allMatch(Files::isDirectory);
-    }
+    assertThat(Folders.list(dir)).allMatch(Files::isDirectory);
   }
 
   private MemberListResponse memberList() throws Exception {

@@ -2,8 +2,7 @@ package io.quorate.chaos.grammar;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import io.quorate.proto.etcd.PutRequest;
+import io.quorate.testkit.GrpcCalls;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -11,12 +10,7 @@ class PossibleStoresTest {
   private final PossibleStores possible = new PossibleStores(ResultComparison.EXACT);
 
   private static Call put(String value) {
-    return new Call(
-        Call.Method.PUT,
-        PutRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8("k"))
-            .setValue(ByteString.copyFromUtf8(value))
-            .build());
+    return new Call(Call.Method.PUT, GrpcCalls.putRequest("k", value));
   }
 
   /** Passes on the answer of a store that has executed the puts of {@code values}. */

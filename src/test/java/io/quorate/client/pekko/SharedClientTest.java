@@ -16,7 +16,7 @@ import io.quorate.testkit.Stages;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.apache.pekko.actor.ActorSystem;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,14 +24,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The client that {@code quorate.client} configures. */
 class SharedClientTest {
-  private final Systems systems = new Systems();
+  @AutoClose private final Systems systems = new Systems();
 
   @TempDir Path dir;
-
-  @AfterEach
-  void close() {
-    systems.close();
-  }
 
   private static String setting(String name, Object value) {
     return "quorate.client." + name + " = \"" + value + "\"";

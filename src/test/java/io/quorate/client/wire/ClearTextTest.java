@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,9 +33,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ClearTextTest {
   @TempDir private Path dir;
-  private final FakeGrpcMember plain = new FakeGrpcMember(new FakeStore());
+  @AutoClose private final FakeGrpcMember plain = new FakeGrpcMember(new FakeStore());
   private final String http = "http://" + plain.endpoint();
-  private FakeGrpcMember secure;
+  @AutoClose private FakeGrpcMember secure;
   private Path ca;
   private Map<String, UnaryOperator<ClientBuilder>> settings;
 
@@ -57,12 +57,6 @@ class ClearTextTest {
             "sslContext", builder -> builder.sslContext(context),
             "serverName", builder -> builder.serverName("m"),
             "insecureSkipTlsVerify", ClientBuilder::insecureSkipTlsVerify);
-  }
-
-  @AfterEach
-  void stop() {
-    plain.close();
-    secure.close();
   }
 
   @Test

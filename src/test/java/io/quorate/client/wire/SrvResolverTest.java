@@ -24,7 +24,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,20 +36,14 @@ class SrvResolverTest {
   @TempDir private Path dir;
   private final TestAuthority authority = new TestAuthority("authority");
   private final FakeStore store = new FakeStore();
-  private final FakeGrpcMember plain = new FakeGrpcMember(store);
-  private StubDns dns;
+  @AutoClose private final FakeGrpcMember plain = new FakeGrpcMember(store);
+  @AutoClose private StubDns dns;
   private Path ca;
 
   @BeforeEach
   void start() throws IOException {
     dns = new StubDns();
     ca = authority.writeTo(dir.resolve("ca.pem"));
-  }
-
-  @AfterEach
-  void stop() {
-    dns.close();
-    plain.close();
   }
 
   private ClientBuilder discover() {

@@ -34,7 +34,7 @@ import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TlsSourceTest {
   @TempDir private Path dir;
   private final TestAuthority authority = new TestAuthority("authority");
-  private FakeGrpcMember member;
+  @AutoClose private FakeGrpcMember member;
   private ClientBuilder builder;
   private KeyFiles own;
   private Path ca;
@@ -53,11 +53,6 @@ class TlsSourceTest {
     own = authority.issue(dir.resolve("own"), "own", "127.0.0.1");
     member = new FakeGrpcMember(new FakeStore(), own);
     builder = Client.at("https://" + member.endpoint());
-  }
-
-  @AfterEach
-  void stop() {
-    member.close();
   }
 
   private static String subject(Identity identity) {

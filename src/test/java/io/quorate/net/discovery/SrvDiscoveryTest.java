@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +19,7 @@ class SrvDiscoveryTest {
   private static final LocalPeerUrl OWN =
       new LocalPeerUrl("http", "h1.hosts.test", 2380, "http://h1.hosts.test:2380");
 
-  private StubDns dns;
+  @AutoClose private StubDns dns;
 
   @BeforeEach
   void addRecords() throws IOException {
@@ -29,11 +29,6 @@ class SrvDiscoveryTest {
         List.of("_etcd-server._tcp.hosts.test", "_etcd-server-ssl._tcp.mix.test")) {
       dns.srv(service, 0, "h1.hosts.test.", 2380).srv(service, 0, "h2.hosts.test.", 2380);
     }
-  }
-
-  @AfterEach
-  void close() {
-    dns.close();
   }
 
   @Test

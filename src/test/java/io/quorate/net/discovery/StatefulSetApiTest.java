@@ -13,7 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +26,7 @@ class StatefulSetApiTest {
 
   @TempDir Path folder;
 
-  private StubKubernetes kubernetes;
+  @AutoClose private StubKubernetes kubernetes;
   private final Map<String, String> env = new HashMap<>();
 
   @BeforeEach
@@ -36,11 +36,6 @@ class StatefulSetApiTest {
       String[] parts = variable.split("=");
       env.put(parts[0], parts[1]);
     }
-  }
-
-  @AfterEach
-  void close() {
-    kubernetes.close();
   }
 
   private StatefulSetApi api() {

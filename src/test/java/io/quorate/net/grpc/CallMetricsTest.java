@@ -1,5 +1,7 @@
 package io.quorate.net.grpc;
 
+import static io.quorate.net.grpc.TestMessages.framed;
+import static io.quorate.testkit.MetricsPages.page;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,10 +10,9 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.quorate.base.EtcdError;
 import io.quorate.net.http.ConnectionPolicy;
-import io.quorate.platform.metrics.MetricsText;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -21,34 +22,28 @@ class CallMetricsTest {
       new GrpcLimits(1 << 20, 1 << 20, 1 << 20, Duration.ofSeconds(30), ConnectionPolicy.DEFAULT);
 
   private static final CallMetrics METRICS = new CallMetrics(true);
-  private static TestServer server;
+  @AutoClose private static TestServer server;
   private static ManagedChannel channel;
 
   @BeforeAll
   static void start() {
     MethodTable methods =
         MethodTable.builder(METRICS)
-            .unary("t.T", "Echo", (c, a, o, n, reply) -> reply.ok(message(n)))
+            .unary("t.T", "Echo", (c, a, o, n, reply) -> reply.ok(zeros(n)))
             .unary("t.T", "Refuse", (c, a, o, n, reply) -> reply.fail(EtcdError.EMPTY_KEY))
             .unary("t.T", "Late", (c, a, o, n, reply) -> {})
             .unary("t.T", "Hold", (c, a, o, n, reply) -> {})
             .unary("t.T", "Parts", (c, a, o, n, reply) -> parts(reply))
-            .bidiStream("t.T", "Talk", (c, out) -> new Talk(out))
-            .bidiStream("t.T", "Mute", (c, out) -> new Talk(out))
+            .bidiStream("t.T", "Talk", (c, out) -> talk(out))
+            .bidiStream("t.T", "Mute", (c, out) -> talk(out))
             .build();
     METRICS.initialize();
     server = new TestServer(methods, HttpRoutes.NONE, LIMITS);
     channel = server.channel();
   }
 
-  @AfterAll
-  static void stop() {
-    server.close();
-  }
-
-  private static FramedMessage message(int bytes) {
-    return FramedMessage.ofEncoded(
-        new byte[FramedMessage.PREFIX_BYTES + bytes], FramedMessage.PREFIX_BYTES + bytes);
+  private static FramedMessage zeros(int bytes) {
+    return framed(new byte[bytes]);
   }
 
   private static void parts(UnaryReply reply) {
@@ -59,26 +54,13 @@ class CallMetricsTest {
   }
 
   /** Answers each message twice, and closes the stream when the client does. */
-  private record Talk(ResponseStream out) implements StreamHandler {
-    @Override
-    public void onMessage(byte[] message) {
-      out.offer(CallMetricsTest.message(message.length));
-      out.offer(CallMetricsTest.message(message.length));
-    }
-
-    @Override
-    public void onHalfClose() {
-      out.close();
-    }
-
-    @Override
-    public void onCancel() {}
-  }
-
-  private static String page() {
-    MetricsText page = new MetricsText();
-    METRICS.writeTo(page);
-    return page.toString();
+  private static StreamHandler talk(ResponseStream out) {
+    return new TestStreamHandler(
+        out,
+        message -> {
+          out.offer(zeros(message.length));
+          out.offer(zeros(message.length));
+        });
   }
 
   private static String of(String name, String labels, long value) {
@@ -94,7 +76,7 @@ class CallMetricsTest {
     await()
         .untilAsserted(
             () ->
-                assertThat(page())
+                assertThat(page(METRICS))
                     .contains(
                         of("grpc_server_handled_total", handled, calls),
                         of("grpc_server_started_total", labels(method, type), calls),
@@ -102,7 +84,7 @@ class CallMetricsTest {
   }
 
   private static void assertMessages(String method, String type, long received, long sent) {
-    assertThat(page())
+    assertThat(page(METRICS))
         .contains(
             of("grpc_server_msg_received_total", labels(method, type), received),
             of("grpc_server_msg_sent_total", labels(method, type), sent));
@@ -121,7 +103,7 @@ class CallMetricsTest {
   void countsRefusalsByTheirCode() {
     assertThat(TestCall.unary(channel, "t.T/Refuse", new byte[1]).status().isOk()).isFalse();
     awaitHandled("Refuse", "unary", "InvalidArgument", 1);
-    assertThat(page())
+    assertThat(page(METRICS))
         .contains(
             of("grpc_server_handled_total", "grpc_code=\"OK\"," + labels("Refuse", "unary"), 0));
   }
@@ -135,10 +117,10 @@ class CallMetricsTest {
     await()
         .until(
             () ->
-                page()
+                page(METRICS)
                     .contains(
                         of("grpc_server_handling_seconds_count", labels("Hold", "unary"), 1)));
-    assertThat(page()).contains(of("grpc_server_started_total", labels("Hold", "unary"), 1));
+    assertThat(page(METRICS)).contains(of("grpc_server_started_total", labels("Hold", "unary"), 1));
   }
 
   @Test
@@ -173,9 +155,9 @@ class CallMetricsTest {
     await()
         .until(
             () ->
-                page()
+                page(METRICS)
                     .contains(of("grpc_server_msg_sent_total", labels("Mute", "bidi_stream"), 2)));
-    assertThat(page())
+    assertThat(page(METRICS))
         .contains(of("grpc_server_handling_seconds_count", labels("Mute", "bidi_stream"), 0));
     mute.cancel();
     awaitHandled("Mute", "bidi_stream", "Canceled", 1);
@@ -187,25 +169,19 @@ class CallMetricsTest {
     alone.method("t.T", "Early", CallMetrics.MethodType.UNARY);
     alone.initialize();
     MethodMetrics late = alone.method("t.T", "Late", CallMetrics.MethodType.UNARY);
-    assertThat(write(alone))
+    assertThat(page(alone))
         .contains(
             of("grpc_server_started_total", labels("Early", "unary"), 0),
             of("grpc_server_handled_total", "grpc_code=\"Aborted\"," + labels("Early", "unary"), 0))
         .doesNotContain("grpc_method=\"Late\"");
     late.started();
     late.handled(EtcdError.Code.OK, System.nanoTime());
-    assertThat(write(alone))
+    assertThat(page(alone))
         .contains(
             of("grpc_server_started_total", labels("Late", "unary"), 1),
             of("grpc_server_handled_total", "grpc_code=\"OK\"," + labels("Late", "unary"), 1),
             of("grpc_server_handling_seconds_count", labels("Late", "unary"), 1))
         .doesNotContain("grpc_code=\"Aborted\"," + labels("Late", "unary"));
-  }
-
-  private static String write(CallMetrics metrics) {
-    MetricsText page = new MetricsText();
-    metrics.writeTo(page);
-    return page.toString();
   }
 
   @Test
@@ -215,7 +191,7 @@ class CallMetricsTest {
     method.received(6);
     method.sent(20);
     method.sentBytes(7);
-    assertThat(write(alone))
+    assertThat(page(alone))
         .contains(
             "\netcd_network_client_grpc_received_bytes_total 6\n",
             "\netcd_network_client_grpc_sent_bytes_total 27\n",

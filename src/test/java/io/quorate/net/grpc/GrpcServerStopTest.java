@@ -14,14 +14,14 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What clients observe when a server stops. */
 class GrpcServerStopTest {
   private final Queue<UnaryReply> held = new ConcurrentLinkedQueue<>();
-  private TestServer server;
+  @AutoClose private TestServer server;
 
   @BeforeEach
   void start() {
@@ -30,11 +30,6 @@ class GrpcServerStopTest {
             MethodTable.builder()
                 .unary("t.T", "Hold", (c, a, o, n, reply) -> held.add(reply))
                 .build());
-  }
-
-  @AfterEach
-  void close() {
-    server.close();
   }
 
   private TestCall hold() {

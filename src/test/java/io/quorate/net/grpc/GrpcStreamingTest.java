@@ -1,5 +1,6 @@
 package io.quorate.net.grpc;
 
+import static io.quorate.net.grpc.TestMessages.framed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -116,13 +117,7 @@ class GrpcStreamingTest {
   }
 
   private static FramedMessage utf8(String text) {
-    return bytes(text.getBytes(StandardCharsets.UTF_8));
-  }
-
-  private static FramedMessage bytes(byte[] bytes) {
-    byte[] frame = new byte[FramedMessage.PREFIX_BYTES + bytes.length];
-    System.arraycopy(bytes, 0, frame, FramedMessage.PREFIX_BYTES, bytes.length);
-    return FramedMessage.ofEncoded(frame, frame.length);
+    return framed(text.getBytes(StandardCharsets.UTF_8));
   }
 
   private static byte[] text(String text) {
@@ -210,7 +205,7 @@ class GrpcStreamingTest {
     call.send(text("hello"));
     await().until(() -> opened.size() == 1);
     ResponseStream out = opened.element().out;
-    FramedMessage part = bytes(new byte[10_000]);
+    FramedMessage part = framed(new byte[10_000]);
     AtomicLong taken = new AtomicLong();
     // Socket buffers and flow control windows take some messages; then the queue fills.
     await()
@@ -242,7 +237,7 @@ class GrpcStreamingTest {
     TestCall call = TestCall.stream(channel, "t.T/Talk");
     Recorder recorder = talk(call);
     await().until(() -> recorder.out.queuedBytes() == 0);
-    assertThat(recorder.out.offer(bytes(new byte[5 << 20]))).isTrue();
+    assertThat(recorder.out.offer(framed(new byte[5 << 20]))).isTrue();
     recorder.out.close();
     assertThat(call.status().isOk()).isTrue();
     assertThat(call.messages().get(1)).hasSize(5 << 20);
@@ -277,7 +272,7 @@ class GrpcStreamingTest {
     for (int i = 0; i < 2000; i++) {
       byte[] message = new byte[8 + (i % 50)];
       ByteBuffer.wrap(message).putInt(producer).putInt(i);
-      FramedMessage framed = bytes(message);
+      FramedMessage framed = framed(message);
       while (!out.offer(framed)) {
         Thread.onSpinWait();
       }

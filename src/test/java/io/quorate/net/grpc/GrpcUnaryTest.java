@@ -1,5 +1,6 @@
 package io.quorate.net.grpc;
 
+import static io.quorate.net.grpc.TestMessages.framed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -85,15 +86,8 @@ class GrpcUnaryTest {
     reply.ok(FramedMessage.ofEncoded(new byte[5 + (32 << 20)], 5 + (32 << 20)));
   }
 
-  private static FramedMessage framed(byte[] array, int offset, int length) {
-    byte[] frame = new byte[FramedMessage.PREFIX_BYTES + length];
-    System.arraycopy(array, offset, frame, FramedMessage.PREFIX_BYTES, length);
-    return FramedMessage.ofEncoded(frame, frame.length);
-  }
-
   private static FramedMessage utf8(String text) {
-    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-    return framed(bytes, 0, bytes.length);
+    return framed(text.getBytes(StandardCharsets.UTF_8));
   }
 
   private static byte[] random(int bytes) {

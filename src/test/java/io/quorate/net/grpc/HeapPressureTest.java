@@ -1,11 +1,11 @@
 package io.quorate.net.grpc;
 
+import static io.quorate.testkit.Waits.take;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.ManagedChannel;
 import io.quorate.base.EtcdError;
-import io.quorate.base.WaitLimit;
 import io.quorate.platform.heap.HeapAccount;
 import io.quorate.platform.heap.HeapClaim;
 import io.quorate.platform.heap.HeapUse;
@@ -15,10 +15,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -41,22 +39,13 @@ class HeapPressureTest {
           account);
 
   private StreamHandler pausingAtEachMessage(ResponseStream out) {
-    return new StreamHandler() {
-      @Override
-      public void onMessage(byte[] message) {
-        messages.incrementAndGet();
-        out.pauseRequests();
-        paused.add(out);
-      }
-
-      @Override
-      public void onHalfClose() {
-        out.close();
-      }
-
-      @Override
-      public void onCancel() {}
-    };
+    return new TestStreamHandler(
+        out,
+        message -> {
+          messages.incrementAndGet();
+          out.pauseRequests();
+          paused.add(out);
+        });
   }
 
   @AfterEach
@@ -64,12 +53,6 @@ class HeapPressureTest {
     replies.forEach(reply -> reply.ok(EMPTY));
     server.close();
     await().until(() -> Arrays.stream(HeapUse.values()).allMatch(use -> account.bytes(use) == 0));
-  }
-
-  private static <T> T take(BlockingQueue<T> queue) throws InterruptedException {
-    T next = queue.poll(WaitLimit.SECONDS, TimeUnit.SECONDS);
-    assertThat(next).isNotNull();
-    return next;
   }
 
   private void assertANewClientIsServed() {
@@ -107,11 +90,7 @@ class HeapPressureTest {
   }
 
   private static byte[] gzip(int bytes) throws IOException {
-    ByteArrayOutputStream packed = new ByteArrayOutputStream();
-    try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
-      out.write(new byte[bytes]);
-    }
-    return RawHttp2.grpc(1, packed.toByteArray());
+    return RawHttp2.grpc(1, TestMessages.gzip(new byte[bytes]));
   }
 
   @Test

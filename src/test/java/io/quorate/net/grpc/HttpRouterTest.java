@@ -12,7 +12,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Plain HTTP requests to the gRPC port, from clients of HTTP/1.1 and HTTP/2. */
 class HttpRouterTest {
-  private static TestServer server;
+  @AutoClose private static TestServer server;
 
   @BeforeAll
   static void start() {
@@ -39,11 +39,6 @@ class HttpRouterTest {
               throw new IllegalStateException("x");
             });
     server = new TestServer(MethodTable.builder().build(), routes::get, GrpcLimits.defaults());
-  }
-
-  @AfterAll
-  static void stop() {
-    server.close();
   }
 
   private static byte[] utf8(String text) {

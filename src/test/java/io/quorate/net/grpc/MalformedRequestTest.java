@@ -1,19 +1,18 @@
 package io.quorate.net.grpc;
 
+import static io.quorate.net.grpc.TestMessages.framed;
+import static io.quorate.net.grpc.TestMessages.gzip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.net.grpc.RawHttp2.Response;
 import io.quorate.net.http.ConnectionPolicy;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.zip.GZIPOutputStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -24,24 +23,19 @@ import org.junit.jupiter.api.Test;
 class MalformedRequestTest {
   private static final Queue<UnaryReply> HELD = new ConcurrentLinkedQueue<>();
   private static final byte[] ABC = {'a', 'b', 'c'};
-  private static TestServer server;
+  @AutoClose private static TestServer server;
 
   @BeforeAll
   static void start() {
     MethodTable methods =
         MethodTable.builder()
-            .unary("t.T", "Echo", (c, a, o, n, reply) -> reply.ok(copy(a, o, n)))
+            .unary("t.T", "Echo", (c, a, o, n, reply) -> reply.ok(framed(a, o, n)))
             .unary("t.T", "Hold", (c, a, o, n, reply) -> HELD.add(reply))
             .bidiStream("t.T", "Talk", (c, out) -> new Ignore())
             .build();
     GrpcLimits limits =
         new GrpcLimits(1000, 1000, 1 << 20, Duration.ofSeconds(4), ConnectionPolicy.DEFAULT);
     server = new TestServer(methods, HttpRoutes.NONE, limits);
-  }
-
-  @AfterAll
-  static void stop() {
-    server.close();
   }
 
   private record Ignore() implements StreamHandler {
@@ -53,19 +47,6 @@ class MalformedRequestTest {
 
     @Override
     public void onCancel() {}
-  }
-
-  private static FramedMessage copy(byte[] array, int offset, int length) {
-    return FramedMessage.ofEncoded(
-        RawHttp2.grpc(0, Arrays.copyOfRange(array, offset, offset + length)), 5 + length);
-  }
-
-  private static byte[] gzip(byte[] plain) throws IOException {
-    ByteArrayOutputStream packed = new ByteArrayOutputStream();
-    try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
-      out.write(plain);
-    }
-    return packed.toByteArray();
   }
 
   private static byte[] concat(byte[] a, byte... b) {

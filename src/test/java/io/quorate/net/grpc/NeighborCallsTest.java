@@ -1,14 +1,14 @@
 package io.quorate.net.grpc;
 
+import static io.quorate.net.grpc.TestMessages.framed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.net.grpc.RawHttp2.Response;
-import java.util.Arrays;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +26,7 @@ class NeighborCallsTest {
   private static final int RST_STREAM = 3;
   private static final int WINDOW_UPDATE = 8;
   private static final int UNKNOWN_TYPE = 99;
-  private static TestServer server;
+  @AutoClose private static TestServer server;
 
   /** Sends an odd call on the current stream. */
   @FunctionalInterface
@@ -34,19 +34,8 @@ class NeighborCallsTest {
     void send(RawHttp2 client) throws Exception;
   }
 
-  private record Echo(ResponseStream out) implements StreamHandler {
-    @Override
-    public void onMessage(byte[] message) {
-      out.offer(copy(message, 0, message.length));
-    }
-
-    @Override
-    public void onHalfClose() {
-      out.close();
-    }
-
-    @Override
-    public void onCancel() {}
+  private static StreamHandler echo(ResponseStream out) {
+    return new TestStreamHandler(out, message -> out.offer(framed(message)));
   }
 
   @BeforeAll
@@ -54,31 +43,21 @@ class NeighborCallsTest {
     server =
         new TestServer(
             MethodTable.builder()
-                .unary("t.T", "Echo", (c, a, o, n, reply) -> reply.ok(copy(a, o, n)))
+                .unary("t.T", "Echo", (c, a, o, n, reply) -> reply.ok(framed(a, o, n)))
                 .unary("t.T", "Hold", (c, a, o, n, reply) -> HELD.add(reply))
-                .bidiStream("t.T", "Talk", (c, out) -> new Echo(out))
+                .bidiStream("t.T", "Talk", (c, out) -> echo(out))
                 .unary("t.T", "Fail", (c, a, o, n, reply) -> fail(reply.stream(() -> {})))
                 .build());
   }
 
-  @AfterAll
-  static void stop() {
-    server.close();
-  }
-
   /** Sends a response that has an error of its programmer once the connection takes it. */
   private static void fail(ResponseStream out) {
-    out.offer(copy(MESSAGE, 0, 1));
+    out.offer(framed(MESSAGE, 0, 1));
     out.onWritable(
         0,
         () -> {
           throw new IllegalStateException("an error of the test");
         });
-  }
-
-  private static FramedMessage copy(byte[] array, int offset, int length) {
-    return FramedMessage.ofEncoded(
-        RawHttp2.grpc(0, Arrays.copyOfRange(array, offset, offset + length)), 5 + length);
   }
 
   private static Arguments call(String what, String answer, Odd odd) {
@@ -207,7 +186,7 @@ class NeighborCallsTest {
         assertThat(response.end.equals("end") ? status : response.end).isEqualTo(answer);
       }
 
-      waiting.ok(copy(MESSAGE, 0, 1));
+      waiting.ok(framed(MESSAGE, 0, 1));
       assertThat(client.on(3).response().get("grpc-status")).isEqualTo("0");
       Response talk = client.on(1).data(false, MESSAGE).data(2 * MESSAGE.length);
       assertThat(talk.data.size()).isEqualTo(2 * MESSAGE.length);

@@ -1,15 +1,14 @@
 package io.quorate.net.grpc;
 
+import static io.quorate.testkit.Waits.take;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
-import io.quorate.base.WaitLimit;
 import io.quorate.net.http.ConnectionPolicy;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -31,17 +30,11 @@ class WaitingCallTest {
     waiting.add(reply);
   }
 
-  private UnaryReply take() throws InterruptedException {
-    UnaryReply reply = waiting.poll(WaitLimit.SECONDS, TimeUnit.SECONDS);
-    assertThat(reply).isNotNull();
-    return reply;
-  }
-
   @Test
   void hasNoLimitOfTime() throws Exception {
     try (TestServer server = new TestServer(methods, HttpRoutes.NONE, ONE_MILLISECOND)) {
       TestCall lock = TestCall.unary(server.channel(), "t.T/Lock", new byte[0]);
-      UnaryReply reply = take();
+      UnaryReply reply = take(waiting);
       TestCall read = TestCall.unary(server.channel(), "t.T/Read", new byte[0]);
       await().until(read::isOver);
       assertThat(read.status().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
@@ -58,7 +51,7 @@ class WaitingCallTest {
   void hearsThatTheClientHasGivenUp() throws Exception {
     try (TestServer server = new TestServer(methods, HttpRoutes.NONE, ONE_MILLISECOND)) {
       TestCall lock = TestCall.unary(server.channel(), "t.T/Lock", new byte[0]);
-      UnaryReply reply = take();
+      UnaryReply reply = take(waiting);
       lock.cancel();
       await().until(() -> done.get() == 1);
       reply.onDone(done::incrementAndGet);

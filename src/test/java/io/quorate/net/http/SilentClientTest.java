@@ -14,19 +14,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.ActorSystem;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Connections on which nothing happens any more. */
 class SilentClientTest {
   private static final Duration BRIEF = Duration.ofMillis(10);
 
+  @AutoClose("terminate")
   private final ActorSystem system = ActorSystem.create("silent");
-
-  @AfterEach
-  void stop() {
-    system.terminate();
-  }
 
   @Test
   void aClientWithoutARequestIsDisconnected() throws Exception {

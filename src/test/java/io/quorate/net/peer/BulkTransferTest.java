@@ -1,5 +1,6 @@
 package io.quorate.net.peer;
 
+import static io.quorate.testkit.Stages.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -16,29 +17,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-class BulkTransferTest {
+class BulkTransferTest extends PeerFixture {
   private static final Bytes HEADER = Bytes.utf8("header");
   private static final int CHUNK_BYTES = 64 * 1024;
   private static final Bytes CHUNK = Bytes.wrap(new byte[CHUNK_BYTES]);
-
-  private static ActorSystem system;
-
-  @BeforeAll
-  static void start() {
-    system = ActorSystem.create("transfers");
-  }
-
-  @AfterAll
-  static void stop() {
-    system.terminate();
-  }
 
   private static Source<Bytes, NotUsed> chunks(int count, AtomicInteger taken) {
     return Source.range(1, count)
@@ -54,13 +40,6 @@ class BulkTransferTest {
     return chunks
         .runWith(Sink.fold(0L, (sum, chunk) -> sum + chunk.size()), system)
         .thenApply(sum -> Bytes.utf8(Long.toString(sum)));
-  }
-
-  private static Throwable failure(CompletionStage<Bytes> stage) {
-    CompletableFuture<Throwable> failure = new CompletableFuture<>();
-    stage.whenComplete((bytes, error) -> failure.complete(error));
-    await().until(failure::isDone);
-    return failure.join();
   }
 
   @Test

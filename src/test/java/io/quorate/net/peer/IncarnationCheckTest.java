@@ -8,24 +8,9 @@ import io.quorate.base.Bytes;
 import io.quorate.core.raft.Message;
 import java.time.Duration;
 import java.util.List;
-import org.apache.pekko.actor.ActorSystem;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-class IncarnationCheckTest {
-  private static ActorSystem system;
-
-  @BeforeAll
-  static void start() {
-    system = ActorSystem.create("incarnations");
-  }
-
-  @AfterAll
-  static void stop() {
-    system.terminate();
-  }
-
+class IncarnationCheckTest extends PeerFixture {
   private static Bytes ask(TestPeer from, TestPeer to) {
     return from.links
         .request(to.id, 1, Bytes.utf8("x"), Duration.ofHours(1))

@@ -1,38 +1,18 @@
 package io.quorate.net.peer;
 
+import static io.quorate.testkit.MetricsPages.page;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.Bytes;
 import io.quorate.platform.metrics.MetricsText;
 import java.util.concurrent.CompletableFuture;
-import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Tests the metrics of peer connections. */
-class PeerMetricsTest {
-  private static ActorSystem system;
-
-  @BeforeAll
-  static void start() {
-    system = ActorSystem.create("counted");
-  }
-
-  @AfterAll
-  static void stop() {
-    system.terminate();
-  }
-
-  private static String page(PeerMetrics metrics) {
-    MetricsText page = new MetricsText();
-    metrics.writeTo(page);
-    return page.toString();
-  }
-
+class PeerMetricsTest extends PeerFixture {
   @Test
   void measuresAHeartbeatOnceUntilItIsAnswered() {
     PeerTraffic traffic = new PeerTraffic();

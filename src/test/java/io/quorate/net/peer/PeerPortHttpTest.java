@@ -10,28 +10,13 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.DelayOverflowStrategy;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** A peer port tells HTTP requests from connections of members. The HTTP server here is an echo. */
-class PeerPortHttpTest {
-  private static ActorSystem system;
-
-  @BeforeAll
-  static void start() {
-    system = ActorSystem.create("http");
-  }
-
-  @AfterAll
-  static void stop() {
-    system.terminate();
-  }
-
+class PeerPortHttpTest extends PeerFixture {
   private static TestPeer peer(long id, LinkTiming timing) {
     TestPeer peer = new TestPeer(system, TestPeer.CLUSTER, id, 0, timing);
     peer.links.serveHttp(remote -> Flow.of(ByteString.class));

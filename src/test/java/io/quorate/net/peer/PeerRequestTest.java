@@ -7,6 +7,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.WaitLimit;
 import io.quorate.net.peer.LinkException.Reason;
 import io.quorate.net.tls.TlsContext;
+import io.quorate.testkit.Stages;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -21,28 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.apache.pekko.actor.ActorSystem;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-class PeerRequestTest {
-  private static ActorSystem system;
-
-  @BeforeAll
-  static void start() {
-    system = ActorSystem.create("asks");
-  }
-
-  @AfterAll
-  static void stop() {
-    system.terminate();
-  }
-
-  private static Bytes answer(CompletionStage<Bytes> stage) {
-    return stage.toCompletableFuture().join();
-  }
-
+class PeerRequestTest extends PeerFixture {
   private static LinkException failure(CompletionStage<Bytes> stage) {
     try {
       Bytes unexpected = stage.toCompletableFuture().join();
@@ -62,9 +44,9 @@ class PeerRequestTest {
               CompletableFuture.completedFuture(
                   Bytes.utf8(asked.from() + " " + asked.kind() + " " + asked.request().utf8()));
       a.links.connect(2, List.of(b.url()));
-      assertThat(answer(a.links.request(2, 7, Bytes.utf8("why"), WaitLimit.MAX)).utf8())
+      assertThat(Stages.get(a.links.request(2, 7, Bytes.utf8("why"), WaitLimit.MAX)).utf8())
           .isEqualTo("1 7 why");
-      assertThat(answer(a.links.request(2, 8, Bytes.EMPTY, WaitLimit.MAX)).utf8())
+      assertThat(Stages.get(a.links.request(2, 8, Bytes.EMPTY, WaitLimit.MAX)).utf8())
           .isEqualTo("1 8 ");
     }
   }
@@ -92,10 +74,10 @@ class PeerRequestTest {
       Collections.reverse(backwards);
       backwards.forEach(Runnable::run);
       for (int i = 0; i < stages.size(); i++) {
-        assertThat(answer(stages.get(i))).isEqualTo(Bytes.ofLong(i));
+        assertThat(Stages.get(stages.get(i))).isEqualTo(Bytes.ofLong(i));
       }
       b.answer = asked -> CompletableFuture.completedFuture(asked.request());
-      assertThat(answer(a.links.request(2, 1, Bytes.ofLong(-1), WaitLimit.MAX)))
+      assertThat(Stages.get(a.links.request(2, 1, Bytes.ofLong(-1), WaitLimit.MAX)))
           .isEqualTo(Bytes.ofLong(-1));
     }
   }
@@ -112,7 +94,7 @@ class PeerRequestTest {
       a.connect(b);
       CompletionStage<Bytes> never = a.links.request(2, 1, Bytes.EMPTY, Duration.ofMillis(100));
       assertThat(failure(never).reason()).isEqualTo(Reason.TIMED_OUT);
-      assertThat(answer(a.links.request(2, 2, Bytes.utf8("x"), WaitLimit.MAX)).utf8())
+      assertThat(Stages.get(a.links.request(2, 2, Bytes.utf8("x"), WaitLimit.MAX)).utf8())
           .isEqualTo("x");
     }
   }
@@ -192,7 +174,7 @@ class PeerRequestTest {
       b.banned.add(0L);
       b.answer = asked -> CompletableFuture.completedFuture(Bytes.utf8("for " + asked.from()));
       assertThat(
-              answer(
+              Stages.get(
                       PeerTransport.requestUrl(
                           system, TlsContext.none(), b.url(), 1, Bytes.EMPTY, WaitLimit.MAX))
                   .utf8())
@@ -243,7 +225,7 @@ class PeerRequestTest {
         TestPeer b = new TestPeer(system, 2)) {
       a.connect(b);
       Bytes most = Bytes.wrap(new byte[LinkLimits.REQUEST_BYTES_MAX]);
-      assertThat(answer(a.links.request(2, 1, most, WaitLimit.MAX))).isEqualTo(most);
+      assertThat(Stages.get(a.links.request(2, 1, most, WaitLimit.MAX))).isEqualTo(most);
       Bytes more = Bytes.wrap(new byte[LinkLimits.REQUEST_BYTES_MAX + 1]);
       assertThat(failure(a.links.request(2, 1, more, WaitLimit.MAX)).reason())
           .isEqualTo(Reason.REFUSED);

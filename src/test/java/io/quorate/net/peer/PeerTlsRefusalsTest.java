@@ -12,10 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.apache.pekko.actor.ActorSystem;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,28 +20,16 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Connections that members with TLS refuse, while the connection of two other members stays open.
  */
-class PeerTlsRefusalsTest {
+class PeerTlsRefusalsTest extends PeerFixture {
   private static final String HERE = "127.0.0.1";
   private static final String CLOSED =
       "closed without a response: the peer does not use TLS, or rejects our certificate";
-
-  private static ActorSystem system;
 
   @TempDir Path dir;
   private TestAuthority authority;
   private Path trusted;
   private TestPeer member;
   private TestPeer other;
-
-  @BeforeAll
-  static void start() {
-    system = ActorSystem.create("tls-refusals");
-  }
-
-  @AfterAll
-  static void stop() {
-    system.terminate();
-  }
 
   @BeforeEach
   void link() throws Exception {

@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.WaitLimit;
-import io.quorate.core.raft.LogEntry;
 import io.quorate.core.raft.Message;
 import io.quorate.net.tls.SelfSignedCertificate;
 import io.quorate.net.tls.TestAuthority;
 import io.quorate.net.tls.TlsContext;
+import io.quorate.testkit.Stages;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -17,14 +17,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLHandshakeException;
-import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
 import org.apache.pekko.stream.javadsl.Source;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,24 +30,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Connections between members with TLS, which behave as those without. */
 @Tag("slow")
-class PeerTlsTest {
+class PeerTlsTest extends PeerFixture {
   private static final String HERE = "127.0.0.1";
-
-  private static ActorSystem system;
 
   @TempDir Path dir;
   private TestAuthority authority;
   private Path trusted;
-
-  @BeforeAll
-  static void start() {
-    system = ActorSystem.create("tls");
-  }
-
-  @AfterAll
-  static void stop() {
-    system.terminate();
-  }
 
   @BeforeEach
   void found() throws Exception {
@@ -69,15 +53,6 @@ class PeerTlsTest {
 
   private static TestPeer member(long id, TlsContext tls) {
     return TestPeer.ofTls(system, id, TestPeer.PATIENT, tls);
-  }
-
-  private static Message heartbeat(long from, long to, long round) {
-    return new Message.Heartbeat(from, to, 1, 2, round);
-  }
-
-  private static Message append(long from, long to, long index, int bytes) {
-    LogEntry entry = new LogEntry(1, index + 1, LogEntry.Kind.NORMAL, Bytes.wrap(new byte[bytes]));
-    return new Message.Append(from, to, 1, index, 1, 0, List.of(entry));
   }
 
   private static void passes(TestPeer a, TestPeer b) {
@@ -139,11 +114,7 @@ class PeerTlsTest {
       a.connect(b);
       Bytes chunk = Bytes.wrap(new byte[LinkLimits.CHUNK_BYTES_MAX]);
       assertThat(
-              a.links
-                  .transfer(2, Bytes.utf8("h"), Source.repeat(chunk).take(5))
-                  .toCompletableFuture()
-                  .get(WaitLimit.SECONDS, TimeUnit.SECONDS)
-                  .utf8())
+              Stages.get(a.links.transfer(2, Bytes.utf8("h"), Source.repeat(chunk).take(5))).utf8())
           .isEqualTo("h" + 5L * LinkLimits.CHUNK_BYTES_MAX);
     }
   }

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.WaitLimit;
-import io.quorate.core.raft.LogEntry;
 import io.quorate.core.raft.Message;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,35 +17,11 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.pekko.actor.ActorSystem;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
-class PeerTransportTest {
-  private static ActorSystem system;
-
-  @BeforeAll
-  static void start() {
-    system = ActorSystem.create("links");
-  }
-
-  @AfterAll
-  static void stop() {
-    system.terminate();
-  }
-
-  private static Message heartbeat(long from, long to, long round) {
-    return new Message.Heartbeat(from, to, 1, 2, round);
-  }
-
-  private static Message append(long from, long to, long index, int bytes) {
-    LogEntry entry = new LogEntry(1, index + 1, LogEntry.Kind.NORMAL, Bytes.wrap(new byte[bytes]));
-    return new Message.Append(from, to, 1, index, 1, 0, List.of(entry));
-  }
-
+class PeerTransportTest extends PeerFixture {
   private static LinkTiming idleTimeout(Duration idle) {
     return TestPeer.timing(Duration.ofHours(1), idle, Duration.ofHours(1));
   }

@@ -9,17 +9,16 @@ import io.quorate.net.tls.TlsContext;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
-import org.apache.pekko.actor.ActorSystem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members on one machine that reach each other by paths. */
-class PeerUnixSocketTest {
+class PeerUnixSocketTest extends PeerFixture {
   @TempDir Path dir;
 
-  private TestPeer member(ActorSystem system, long id, TlsContext tls) {
+  private TestPeer member(long id, TlsContext tls) {
     List<PeerTransport.Endpoint> listen =
         List.of(
             new PeerTransport.Endpoint(
@@ -39,9 +38,8 @@ class PeerUnixSocketTest {
           TlsContext.open(
               TestAuthority.mutual(authority.issue(dir, "member", "localhost"), trusted));
     }
-    ActorSystem system = ActorSystem.create("paths");
-    try (TestPeer a = member(system, 1, tls)) {
-      try (TestPeer b = member(system, 2, tls)) {
+    try (TestPeer a = member(1, tls)) {
+      try (TestPeer b = member(2, tls)) {
         a.links.connect(2, List.of(scheme + "://" + dir.resolve("m2")));
         a.awaitUp(2);
         Message message = new Message.Heartbeat(1, 2, 1, 2, 3);
@@ -49,8 +47,6 @@ class PeerUnixSocketTest {
         await().until(() -> b.messages.contains(message));
       }
       await().until(() -> a.events.contains("down 2 refused"));
-    } finally {
-      system.terminate();
     }
   }
 

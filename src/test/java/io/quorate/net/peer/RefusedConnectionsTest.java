@@ -14,26 +14,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import org.apache.pekko.actor.ActorSystem;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class RefusedConnectionsTest {
-  private static ActorSystem system;
-
-  @BeforeAll
-  static void start() {
-    system = ActorSystem.create("refused-connections");
-  }
-
-  @AfterAll
-  static void stop() {
-    system.terminate();
-  }
-
+class RefusedConnectionsTest extends PeerFixture {
   private static byte[] http() {
     String text =
         "GET /raft/stream/message/8e9e05c52164694d HTTP/1.1\r\nHost: 127.0.0.1:2380\r\n"

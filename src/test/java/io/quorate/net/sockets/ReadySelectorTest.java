@@ -3,7 +3,7 @@ package io.quorate.net.sockets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.base.WaitLimit;
+import io.quorate.testkit.Stages;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -16,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class ReadySelectorTest {
@@ -51,7 +50,7 @@ class ReadySelectorTest {
       SocketChannel.open(address).close();
       assertThat(freed).isNotDone();
       goOn.complete(null);
-      freed.get(WaitLimit.SECONDS, TimeUnit.SECONDS);
+      Stages.get(freed);
       assertThatThrownBy(() -> SocketChannel.open(address)).isInstanceOf(ConnectException.class);
       ready.close();
     } finally {

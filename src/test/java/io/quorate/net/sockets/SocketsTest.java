@@ -1,5 +1,6 @@
 package io.quorate.net.sockets;
 
+import static io.quorate.testkit.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -26,7 +27,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.ActorSystem;
@@ -34,7 +34,7 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -44,7 +44,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sockets as streams, against those of the JDK and against each other. */
 class SocketsTest {
+  @AutoClose("terminate")
   private static final ActorSystem SYSTEM = ActorSystem.create("sockets");
+
   private static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
@@ -52,15 +54,6 @@ class SocketsTest {
   private static final String SYN_SENT = "02";
 
   @TempDir Path dir;
-
-  @AfterAll
-  static void stop() {
-    SYSTEM.terminate();
-  }
-
-  private static <T> T get(CompletionStage<T> stage) throws Exception {
-    return stage.toCompletableFuture().get(WaitLimit.SECONDS, TimeUnit.SECONDS);
-  }
 
   @Test
   @EnabledOnOs(OS.LINUX)
@@ -270,7 +263,7 @@ class SocketsTest {
       long before = connecting(port);
       assertThatThrownBy(() -> dial(silent.address(), Duration.ofMillis(10)))
           .hasMessageEndingWith(": i/o timeout");
-      await().atMost(WaitLimit.MAX).until(() -> connecting(port) == before);
+      await().until(() -> connecting(port) == before);
     }
   }
 

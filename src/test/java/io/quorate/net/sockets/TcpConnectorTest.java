@@ -19,29 +19,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import jdk.net.ExtendedSocketOptions;
 import org.apache.pekko.actor.ActorSystem;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class TcpConnectorTest {
+  @AutoClose("terminate")
   private static final ActorSystem SYSTEM = ActorSystem.create("connector");
+
   private static final InetSocketAddress HOST = InetSocketAddress.createUnresolved("host", 1);
   private static final Duration SHORT = Duration.ofMillis(20);
 
+  @AutoClose
   private final ServerSocket server = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
+
   private final InetSocketAddress listening = (InetSocketAddress) server.getLocalSocketAddress();
 
   TcpConnectorTest() throws IOException {}
-
-  @AfterEach
-  void closeServer() throws IOException {
-    server.close();
-  }
-
-  @AfterAll
-  static void stop() {
-    SYSTEM.terminate();
-  }
 
   private static SocketChannel connect(
       ReadySelector ready, Duration timeout, TcpConnector.Resolver resolver) throws Exception {

@@ -1,5 +1,6 @@
 package io.quorate.net.tls;
 
+import static io.quorate.testkit.Waits.take;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -31,14 +31,16 @@ import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests handshakes that compete for turns and threads. The test runs their tasks. */
 class HandshakesTest {
+  @AutoClose("terminate")
   private static final ActorSystem SYSTEM = ActorSystem.create("handshakes");
+
   private static final Duration NEVER = Duration.ofHours(1);
 
   private static TlsContext tls;
@@ -60,11 +62,6 @@ class HandshakesTest {
     ByteBuffer record = ByteBuffer.allocate(1 << 16);
     tls.clientEngine("127.0.0.1", 1).wrap(ByteBuffer.allocate(0), record);
     hello = ByteString.fromByteBuffer(record.flip());
-  }
-
-  @AfterAll
-  static void stop() {
-    SYSTEM.terminate();
   }
 
   private SSLEngine engine() {
@@ -92,12 +89,6 @@ class HandshakesTest {
     return client;
   }
 
-  private Runnable nextTask() throws InterruptedException {
-    Runnable task = tasks.poll(WaitLimit.SECONDS, TimeUnit.SECONDS);
-    assertThat(task).isNotNull();
-    return task;
-  }
-
   private static void assertFails(Client client, String reason) {
     assertThat(client.ended())
         .failsWithin(WaitLimit.MAX)
@@ -109,7 +100,7 @@ class HandshakesTest {
   void clientThatHasLeftGetsNoEngine() throws Exception {
     Handshakes handshakes = new Handshakes(tasks::add, NEVER, 1, Long.MAX_VALUE);
     Client first = connect(handshakes);
-    Runnable ofFirst = nextTask();
+    Runnable ofFirst = take(tasks);
     Client leaving = connect(handshakes);
     await().until(() -> handshakes.waiting() == 1);
     leaving.sends().complete();
@@ -121,7 +112,7 @@ class HandshakesTest {
     await().until(() -> handshakes.waiting() == 0);
     ofFirst.run();
     assertThat(engines).isEmpty();
-    nextTask().run();
+    take(tasks).run();
     assertThat(engines).hasSize(1);
   }
 
@@ -138,8 +129,8 @@ class HandshakesTest {
   @Test
   void nothingIsSignedForAClientThatHasLeft() throws Exception {
     Client client = connect(new Handshakes(tasks::add, NEVER, 1, Long.MAX_VALUE));
-    nextTask().run();
-    Runnable signing = nextTask();
+    take(tasks).run();
+    Runnable signing = take(tasks);
     client.sends().complete();
     assertFails(client, "closed the connection");
     signing.run();
@@ -150,7 +141,7 @@ class HandshakesTest {
   void boundsTheBytesOfThoseThatWait() throws Exception {
     Handshakes handshakes = new Handshakes(tasks::add, NEVER, 1, hello.size());
     connect(handshakes);
-    nextTask();
+    take(tasks);
     Client waiting = connect(handshakes);
     await().until(() -> handshakes.waiting() == 1);
     assertFails(connect(handshakes), "too many connections wait");
@@ -162,16 +153,16 @@ class HandshakesTest {
     Duration timeout = Duration.ofMillis(100);
     Handshakes handshakes = new Handshakes(tasks::add, timeout, 1, Long.MAX_VALUE);
     Client slow = connect(handshakes);
-    Runnable creation = nextTask();
+    Runnable creation = take(tasks);
     Client waiting = connect(handshakes);
     await().until(() -> handshakes.waiting() == 1);
     await().during(timeout.multipliedBy(5)).until(() -> !slow.ended().isDone());
     assertThat(waiting.ended()).isNotDone();
 
     creation.run();
-    nextTask().run();
+    take(tasks).run();
     assertFails(slow, "no TLS handshake within");
-    nextTask().run();
+    take(tasks).run();
     assertThat(engines).hasSize(2);
   }
 

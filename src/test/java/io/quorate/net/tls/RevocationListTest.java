@@ -9,7 +9,6 @@ import io.quorate.net.x509.RevocationFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,8 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** All certificate revocation lists of a file count, whatever their authority and encoding. */
 class RevocationListTest {
   private static final String HOST = "127.0.0.1";
-  private static final int STEPS_MAX = 100;
-  private static final int BUFFER_BYTES = 1 << 16;
 
   @TempDir Path dir;
 
@@ -183,28 +180,7 @@ class RevocationListTest {
 
   private static void shakeHands(TlsContext dialling, TlsContext accepting) throws SSLException {
     SSLEngine client = dialling.clientEngine(HOST, 1);
-    SSLEngine server = accepting.serverEngine();
-    ByteBuffer toClient = ByteBuffer.allocate(BUFFER_BYTES);
-    ByteBuffer toServer = ByteBuffer.allocate(BUFFER_BYTES);
-    client.beginHandshake();
-    server.beginHandshake();
-    for (int i = 0; i < STEPS_MAX; i++) {
-      step(client, toClient, toServer);
-      step(server, toServer, toClient);
-    }
+    TestHandshake.serverSession(client, accepting.serverEngine());
     assertThat(client.getHandshakeStatus()).isEqualTo(HandshakeStatus.NOT_HANDSHAKING);
-    assertThat(server.getHandshakeStatus()).isEqualTo(HandshakeStatus.NOT_HANDSHAKING);
-  }
-
-  private static void step(SSLEngine engine, ByteBuffer in, ByteBuffer out) throws SSLException {
-    switch (engine.getHandshakeStatus()) {
-      case NEED_TASK -> engine.getDelegatedTask().run();
-      case NEED_WRAP -> engine.wrap(ByteBuffer.allocate(0), out);
-      default -> {
-        in.flip();
-        engine.unwrap(in, ByteBuffer.allocate(BUFFER_BYTES));
-        in.compact();
-      }
-    }
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.net.x509.CertificateNames;
 import io.quorate.net.x509.Pem;
+import io.quorate.testkit.Folders;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,9 +96,7 @@ class SelfSignedCertificateTest {
             TlsContext.open(TlsContext.Settings.selfSigned(files, TlsContext.Protocol.DEFAULT))
                 .canListen())
         .isTrue();
-    try (var all = Files.list(fixtures)) {
-      assertThat(all).hasSize(2);
-    }
+    assertThat(Folders.list(fixtures)).hasSize(2);
   }
 
   @Test

@@ -24,7 +24,7 @@ import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,7 +39,9 @@ class TlsStageTest {
 
   @TempDir Path dir;
 
+  @AutoClose("terminate")
   private final ActorSystem system = ActorSystem.create("tls");
+
   private final Random random = new Random(1);
   private TlsContext tlsContext;
 
@@ -50,11 +52,6 @@ class TlsStageTest {
     tlsContext =
         TlsContext.open(
             TestAuthority.mutual(authority.issue(dir.resolve("m"), "m", "127.0.0.1"), trusted));
-  }
-
-  @AfterEach
-  void stop() {
-    system.terminate();
   }
 
   private BidiFlow<ByteString, ByteString, ByteString, ByteString, NotUsed> stage(

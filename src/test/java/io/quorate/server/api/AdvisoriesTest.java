@@ -30,7 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +47,7 @@ class AdvisoriesTest {
   private static final long LEASE = 7;
 
   @TempDir static Path folder;
-  private static TestMember member;
+  @AutoClose private static TestMember member;
   private static String alice;
 
   /** Alice may read and write {@code own}, write {@code drop}, and read {@code news}. */
@@ -66,11 +66,6 @@ class AdvisoriesTest {
     member.addUser(nobody, "root", "root");
     member.call(nobody, "Auth/AuthEnable", AuthEnableRequest.getDefaultInstance());
     alice = member.login("alice");
-  }
-
-  @AfterAll
-  static void stop() {
-    member.close();
   }
 
   private static void permit(Permission.Type type, String key) {

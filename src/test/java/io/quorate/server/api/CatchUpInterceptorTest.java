@@ -1,16 +1,17 @@
 package io.quorate.server.api;
 
+import static io.quorate.net.grpc.TestMessages.framed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.MethodDescriptor.MethodType;
 import io.quorate.base.EtcdError;
-import io.quorate.net.grpc.FramedMessage;
 import io.quorate.net.grpc.MethodTable;
 import io.quorate.net.grpc.ResponseStream;
 import io.quorate.net.grpc.StreamHandler;
 import io.quorate.net.grpc.TestCall;
 import io.quorate.net.grpc.TestServer;
+import io.quorate.net.grpc.TestStreamHandler;
 import io.quorate.node.raft.MemberState;
 import io.quorate.proto.etcd.AuthEnableRequest;
 import java.io.IOException;
@@ -46,9 +47,9 @@ class CatchUpInterceptorTest {
                     "Unary",
                     (context, array, offset, length, reply) -> {
                       member.clients().access(context);
-                      reply.ok(echo(Arrays.copyOfRange(array, offset, offset + length)));
+                      reply.ok(framed(Arrays.copyOfRange(array, offset, offset + length)));
                     })
-                .bidiStream(SERVICE, "Stream", (context, out) -> new Echo(out))
+                .bidiStream(SERVICE, "Stream", (context, out) -> echo(out))
                 .intercept(
                     new CatchUpInterceptor(member.clients(), member.node().requests(), behind()))
                 .build());
@@ -64,28 +65,15 @@ class CatchUpInterceptorTest {
     return new MemberState(1, 1, List.of(), 0, 0);
   }
 
-  private static FramedMessage echo(byte[] message) {
-    byte[] framed = new byte[FramedMessage.PREFIX_BYTES + message.length];
-    System.arraycopy(message, 0, framed, FramedMessage.PREFIX_BYTES, message.length);
-    return FramedMessage.ofEncoded(framed, framed.length);
-  }
-
-  private record Echo(ResponseStream out) implements StreamHandler {
-    @Override
-    public void onMessage(byte[] message) {
-      if (message.length == 0) {
-        throw EtcdError.EMPTY_KEY.exception();
-      }
-      out.offer(echo(message));
-    }
-
-    @Override
-    public void onHalfClose() {
-      out.close();
-    }
-
-    @Override
-    public void onCancel() {}
+  private static StreamHandler echo(ResponseStream out) {
+    return new TestStreamHandler(
+        out,
+        message -> {
+          if (message.length == 0) {
+            throw EtcdError.EMPTY_KEY.exception();
+          }
+          out.offer(framed(message));
+        });
   }
 
   private static byte[] bytes(String text) {

@@ -15,8 +15,7 @@ import io.quorate.proto.health.HealthCheckResponse.ServingStatus;
 import io.quorate.proto.health.HealthListResponse;
 import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -26,10 +25,11 @@ class HealthServiceTest {
   private static final byte[] OTHER =
       HealthCheckRequest.newBuilder().setService("etcdserverpb.KV").build().toByteArray();
 
+  @AutoClose("shutdownTestKit")
   private static final ActorTestKit KIT = ActorTestKit.create();
 
   private final HealthService health = new HealthService();
-  private TestServer server;
+  @AutoClose private TestServer server;
   private ManagedChannel channel;
 
   @BeforeEach
@@ -38,16 +38,6 @@ class HealthServiceTest {
     health.service().addTo(methods, KIT.system());
     server = new TestServer(methods.build());
     channel = server.channel();
-  }
-
-  @AfterEach
-  void stop() {
-    server.close();
-  }
-
-  @AfterAll
-  static void stopKit() {
-    KIT.shutdownTestKit();
   }
 
   private static ServingStatus status(byte[] message) {

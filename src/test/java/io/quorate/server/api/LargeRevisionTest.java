@@ -24,8 +24,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -40,17 +40,12 @@ class LargeRevisionTest {
   private static final ByteString FROM = text("k/");
   private static final ByteString END = text("k0");
 
-  private static TestMember member;
+  @AutoClose private static TestMember member;
   private List<KeyValue> pairs;
 
   @BeforeAll
   static void start(@TempDir Path dir) throws IOException {
     member = new TestMember(dir);
-  }
-
-  @AfterAll
-  static void stop() {
-    member.close();
   }
 
   @BeforeEach

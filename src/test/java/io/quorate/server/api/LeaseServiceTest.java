@@ -58,7 +58,7 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -67,7 +67,9 @@ class LeaseServiceTest {
   private static final RequestContext CONTEXT =
       RequestContext.of("/etcdserverpb.Lease/x", Map.of());
 
+  @AutoClose("shutdownTestKit")
   private final ActorTestKit kit = ActorTestKit.create();
+
   private final FakeMemberFacts facts = new FakeMemberFacts();
   private final AtomicLong nanos = new AtomicLong();
   private final Port port = new Port();
@@ -242,11 +244,6 @@ class LeaseServiceTest {
             return next;
           }
         });
-  }
-
-  @AfterEach
-  void stop() {
-    kit.shutdownTestKit();
   }
 
   private byte[] call(String method, MessageLite request) {

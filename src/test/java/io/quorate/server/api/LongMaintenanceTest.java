@@ -14,13 +14,13 @@ import io.quorate.net.grpc.TestServer;
 import io.quorate.net.http.ConnectionPolicy;
 import io.quorate.node.Node;
 import io.quorate.node.store.CompactionHold;
-import io.quorate.platform.metrics.MetricsText;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.KV;
 import io.quorate.proto.etcd.Maintenance;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.server.api.common.CallQueue;
 import io.quorate.server.api.kv.KvService;
+import io.quorate.testkit.MetricsPages;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -94,9 +94,8 @@ class LongMaintenanceTest {
 
       read.close();
       TestCall.unary(channel, Maintenance.name + "/HashKV", EMPTY).only();
-      MetricsText page = new MetricsText();
-      member.node().metrics().writeTo(page);
-      assertThat(page.toString()).containsPattern("hash_rev_duration_seconds_count [123]\n");
+      assertThat(MetricsPages.page(member.node().metrics()))
+          .containsPattern("hash_rev_duration_seconds_count [123]\n");
     }
   }
 }

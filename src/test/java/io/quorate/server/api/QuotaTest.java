@@ -13,7 +13,6 @@ import com.google.protobuf.MessageLite;
 import com.typesafe.config.ConfigFactory;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
-import io.quorate.base.WaitLimit;
 import io.quorate.core.statemachine.AutoCompaction;
 import io.quorate.net.grpc.CallMetrics;
 import io.quorate.net.grpc.GrpcLimits;
@@ -39,12 +38,12 @@ import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.StatusResponse;
 import io.quorate.proto.own.TopResponse;
 import io.quorate.server.login.TestLogins;
+import io.quorate.testkit.Stages;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,7 +94,7 @@ class QuotaTest {
   @AfterEach
   void stop() {
     server.close();
-    node.stop().toCompletableFuture().orTimeout(WaitLimit.SECONDS, TimeUnit.SECONDS).join();
+    Stages.get(node.stop());
   }
 
   private Status call(String method, MessageLite request) {

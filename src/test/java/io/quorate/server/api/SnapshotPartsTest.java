@@ -19,14 +19,15 @@ import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An open snapshot pins pages of the store, so it must be closed however its call ends. */
 class SnapshotPartsTest {
+  @AutoClose("shutdownTestKit")
   private static final ActorTestKit KIT = ActorTestKit.create();
 
   private final CompletableFuture<SnapshotPages> opened = new CompletableFuture<>();
@@ -44,11 +45,6 @@ class SnapshotPartsTest {
   void isClosed() {
     await().until(() -> !pages.isOpen());
     store.close();
-  }
-
-  @AfterAll
-  static void stop() {
-    KIT.shutdownTestKit();
   }
 
   private Source<SnapshotResponse, NotUsed> parts(Runnable permission) {

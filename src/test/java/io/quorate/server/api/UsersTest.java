@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.quorate.base.EtcdError;
-import io.quorate.base.WaitLimit;
 import io.quorate.core.auth.User;
 import io.quorate.proto.etcd.AuthEnableRequest;
 import io.quorate.proto.etcd.RangeRequest;
+import io.quorate.testkit.Stages;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,13 +26,7 @@ class UsersTest {
     try (TestMember member = new TestMember(folder)) {
       member.addUser(TestMember.NOBODY, "root", "root");
       member.call(TestMember.NOBODY, "Auth/AuthEnable", AuthEnableRequest.getDefaultInstance());
-      member
-          .node()
-          .maintenance()
-          .defragment()
-          .toCompletableFuture()
-          .orTimeout(WaitLimit.SECONDS, TimeUnit.SECONDS)
-          .join();
+      Stages.get(member.node().maintenance().defragment());
     }
     try (TestMember member = new TestMember(folder)) {
       assertThat(member.usersAtStart()).extracting(User::name).containsExactly("root");

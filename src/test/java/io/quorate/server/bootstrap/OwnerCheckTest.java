@@ -11,13 +11,11 @@ import io.quorate.platform.freeports.FreePorts;
 import io.quorate.server.EmbeddedMember;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.storage.lmdb.SnapshotFixtures;
-import io.quorate.tools.utl.UtlMain;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import io.quorate.testkit.Stages;
+import io.quorate.tools.utl.UtlRun;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,8 +33,7 @@ class OwnerCheckTest {
     List<String> args = new ArrayList<>(List.of("snapshot", "restore", snapshot.toString()));
     args.add("--data-dir=" + dir.resolve("d"));
     args.addAll(List.of(flags));
-    PrintWriter output = new PrintWriter(new StringWriter());
-    assertThat(UtlMain.execute(output, output, args.toArray(String[]::new))).isZero();
+    UtlRun.ok(args.toArray(String[]::new));
   }
 
   private ServerConfig config(String name, String peerUrl, String... flags) throws Exception {
@@ -66,13 +63,13 @@ class OwnerCheckTest {
     ServerConfig config = config("controlplane", urls.get(0), flags);
     EmbeddedMember member = EmbeddedMember.start(config, DataDir.open(config.dataDir()), false);
     try (Client client = Client.at(urls.get(1)).callTimeout(WaitLimit.MAX).open()) {
-      member.ready().toCompletableFuture().get(WaitLimit.SECONDS, TimeUnit.SECONDS);
+      Stages.get(member.ready());
       assertThat(client.get("a").toCompletableFuture().join()).isPresent();
       assertThat(client.cluster().members().toCompletableFuture().join())
           .extracting(Cluster.Member::name)
           .containsExactly("controlplane");
     } finally {
-      member.kill().toCompletableFuture().get(WaitLimit.SECONDS, TimeUnit.SECONDS);
+      Stages.get(member.kill());
     }
     check("controlplane", urls.get(0), flags);
     assertThatThrownBy(() -> check("b", B))

@@ -34,7 +34,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,7 +59,7 @@ class JsonGatewayTest {
 
   private static final String SECOND = "x".repeat(4 * PART_BYTES);
 
-  private static TestServer server;
+  @AutoClose private static TestServer server;
 
   @BeforeAll
   static void start() {
@@ -72,11 +72,6 @@ class JsonGatewayTest {
     server =
         new TestServer(
             methods, HttpRoutes.NONE.withGateway(new JsonGateway(methods, limits)), limits);
-  }
-
-  @AfterAll
-  static void stop() {
-    server.close();
   }
 
   /** Answers with the key, and the client's token as its value. */

@@ -18,7 +18,7 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Clients learn when to come back after a refusal. */
@@ -40,14 +40,11 @@ class PushBackTest {
               })
           .build();
   private final GrpcLimits limits = GrpcLimits.defaults();
+
+  @AutoClose
   private final TestServer server =
       new TestServer(
           methods, HttpRoutes.NONE.withGateway(new JsonGateway(methods, limits)), limits);
-
-  @AfterEach
-  void stop() {
-    server.close();
-  }
 
   /** Its own pause would be longer than any test may take. */
   @Test

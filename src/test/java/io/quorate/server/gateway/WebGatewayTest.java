@@ -14,6 +14,7 @@ import io.quorate.net.grpc.MethodTable;
 import io.quorate.net.grpc.ResponseStream;
 import io.quorate.net.grpc.StreamHandler;
 import io.quorate.net.grpc.TestServer;
+import io.quorate.net.grpc.TestStreamHandler;
 import io.quorate.net.grpc.UnaryReply;
 import io.quorate.net.http.RequestHead;
 import io.quorate.net.http.RequestReader;
@@ -32,7 +33,7 @@ import java.util.Map;
 import java.util.Set;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSession;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,21 +62,16 @@ class WebGatewayTest {
                   reply.fail(EtcdError.Code.NOT_FOUND, "no ä\r\n"))
           .unary(
               "t.T", "Parts", (context, array, offset, length, reply) -> parts(reply, length == 0))
-          .bidiStream("t.T", "Talk", (context, out) -> new Repeater(out))
+          .bidiStream("t.T", "Talk", (context, out) -> repeater(out))
           .build();
   private static final HttpClient CLIENT =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-  private static TestServer server;
+  @AutoClose private static TestServer server;
 
   @BeforeAll
   static void start() {
     server = serve(new HttpAccess(Set.of(ORIGIN), Set.of("127.0.0.1")));
-  }
-
-  @AfterAll
-  static void stop() {
-    server.close();
   }
 
   private static TestServer serve(HttpAccess access) {
@@ -96,19 +92,9 @@ class WebGatewayTest {
     out.close(whole ? EtcdError.Code.OK : EtcdError.Code.UNAVAILABLE, "");
   }
 
-  private record Repeater(ResponseStream out) implements StreamHandler {
-    @Override
-    public void onMessage(byte[] message) {
-      out.offer(frame(new String(message, US_ASCII).repeat(2)));
-    }
-
-    @Override
-    public void onHalfClose() {
-      out.close();
-    }
-
-    @Override
-    public void onCancel() {}
+  private static StreamHandler repeater(ResponseStream out) {
+    return new TestStreamHandler(
+        out, message -> out.offer(frame(new String(message, US_ASCII).repeat(2))));
   }
 
   private static HttpRequest.Builder request(TestServer to, String method) {

@@ -2,17 +2,15 @@ package io.quorate.server.load;
 
 import static java.util.stream.Collectors.joining;
 
+import io.quorate.platform.files.FileTrees;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** The processes of a setup, each with a small heap and few file descriptors. */
 final class Cluster implements AutoCloseable {
@@ -85,10 +83,6 @@ final class Cluster implements AutoCloseable {
   @Override
   public void close() throws IOException {
     processes.forEach(ServerProcess::close);
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
+    FileTrees.delete(folder);
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.server.load;
 
+import static io.quorate.net.grpc.TestMessages.gzip;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
@@ -9,14 +10,11 @@ import com.google.protobuf.Message;
 import io.quorate.server.load.Load.Format;
 import io.quorate.server.load.Load.Transport;
 import io.quorate.server.load.Load.Wire;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
 import java.util.StringJoiner;
-import java.util.zip.GZIPOutputStream;
 
 /** The bytes of one request in the body of a call. */
 final class Encoding {
@@ -32,14 +30,6 @@ final class Encoding {
     frame.put((byte) (wire.gzip() ? 1 : 0)).putInt(message.length).put(message);
     boolean isText = wire.format() == Format.GRPC_WEB_TEXT;
     return isText ? Base64.getEncoder().encode(frame.array()) : frame.array();
-  }
-
-  private static byte[] gzip(byte[] plain) throws IOException {
-    ByteArrayOutputStream packed = new ByteArrayOutputStream();
-    try (OutputStream out = new GZIPOutputStream(packed)) {
-      out.write(plain);
-    }
-    return packed.toByteArray();
   }
 
   /** A text frame whose mask is zero. */

@@ -12,17 +12,12 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Passwords, mostly at the lowest cost. */
 class PasswordHasherTest {
-  private final PasswordHasher hasher = new PasswordHasher(LoginSettings.COST_MIN, 1);
-
-  @AfterEach
-  void close() {
-    hasher.close();
-  }
+  @AutoClose private final PasswordHasher hasher = new PasswordHasher(LoginSettings.COST_MIN, 1);
 
   private static <T> T result(CompletionStage<T> stage) {
     return stage.toCompletableFuture().orTimeout(WaitLimit.MAX.toSeconds(), SECONDS).join();

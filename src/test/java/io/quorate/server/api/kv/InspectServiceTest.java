@@ -31,7 +31,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +47,7 @@ class InspectServiceTest {
           "Top", TopRequest.class);
   private static final String DENIED = EtcdError.PERMISSION_DENIED.text();
 
-  private TestMember member;
+  @AutoClose private TestMember member;
 
   /** Writes the revisions 2 to 7. */
   @BeforeEach
@@ -60,11 +60,6 @@ class InspectServiceTest {
     etcd("KV/Put", "key: '/app/Name' value: 'four' lease: 9");
     etcd("KV/Put", "key: '/app/jobs/1' value: '1'");
     etcd("KV/Put", "key: '/ab/secret' value: 'se'");
-  }
-
-  @AfterEach
-  void stop() {
-    member.close();
   }
 
   private void etcd(String method, String request) {

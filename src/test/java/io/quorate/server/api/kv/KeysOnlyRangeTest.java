@@ -9,7 +9,6 @@ import com.google.protobuf.MessageLite;
 import com.typesafe.config.ConfigFactory;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
-import io.quorate.base.WaitLimit;
 import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.net.grpc.GrpcLimits;
 import io.quorate.net.grpc.HttpRoutes;
@@ -30,10 +29,10 @@ import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.proto.etcd.TxnResponse;
 import io.quorate.server.api.TestClients;
+import io.quorate.testkit.Stages;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
@@ -112,10 +111,7 @@ class KeysOnlyRangeTest {
     server = new TestServer(table.build(), HttpRoutes.NONE, GrpcLimits.defaults());
     channel = server.channel();
     await().until(node.state()::isLeader);
-    node.requests()
-        .propose(new StateMachineCommand.LeaseGrant(LEASE, 1000))
-        .toCompletableFuture()
-        .get(WaitLimit.SECONDS, TimeUnit.SECONDS);
+    Stages.get(node.requests().propose(new StateMachineCommand.LeaseGrant(LEASE, 1000)));
     for (int i = 0; i < KEYS; i++) {
       PutRequest put =
           PutRequest.newBuilder()
@@ -125,10 +121,7 @@ class KeysOnlyRangeTest {
               .build();
       assertThat(call("Put", put).status().isOk()).isTrue();
       if (i == KEYS / 2) {
-        node.maintenance()
-            .checkpoint()
-            .toCompletableFuture()
-            .get(WaitLimit.SECONDS, TimeUnit.SECONDS);
+        Stages.get(node.maintenance().checkpoint());
       }
     }
   }

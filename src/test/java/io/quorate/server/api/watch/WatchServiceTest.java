@@ -34,7 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class WatchServiceTest {
@@ -44,7 +44,9 @@ class WatchServiceTest {
   private static final RequestContext CONTEXT =
       RequestContext.of("/etcdserverpb.Watch/Watch", Map.of());
 
+  @AutoClose("shutdownTestKit")
   private final ActorTestKit kit = ActorTestKit.create();
+
   private final FakeHistory history = new FakeHistory();
   private final FakeMemberFacts facts = new FakeMemberFacts();
   private final FakeResponseStream out = new FakeResponseStream();
@@ -52,11 +54,6 @@ class WatchServiceTest {
   private ActorRef<WatchActor.Command> actor;
   private WatchService service;
   private StreamHandler stream;
-
-  @AfterEach
-  void stop() {
-    kit.shutdownTestKit();
-  }
 
   private void start(WatchLimits limits, WatchGuard guard) {
     long start = System.nanoTime();

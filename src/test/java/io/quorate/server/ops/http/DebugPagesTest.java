@@ -15,7 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import jdk.jfr.consumer.RecordingFile;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,16 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 class DebugPagesTest {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-  private static Quorate quorate;
+  @AutoClose private static Quorate quorate;
 
   @BeforeAll
   static void start() {
     quorate = Quorate.start(QuorateOptions.defaults().withFlags("--enable-pprof"));
-  }
-
-  @AfterAll
-  static void stop() {
-    quorate.close();
   }
 
   private static CompletableFuture<HttpResponse<byte[]>> ask(String path) {

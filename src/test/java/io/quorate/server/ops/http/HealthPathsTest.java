@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.base.EtcdError;
 import io.quorate.core.statemachine.Alarm;
 import io.quorate.net.grpc.HttpRoutes;
-import io.quorate.platform.metrics.MetricsText;
+import io.quorate.testkit.MetricsPages;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -278,9 +278,7 @@ class HealthPathsTest {
     facts.leader = false;
     get("/health");
     get("/health");
-    MetricsText page = new MetricsText();
-    paths.writeTo(page);
-    assertThat(page.toString())
+    assertThat(MetricsPages.page(paths))
         .contains(
             "\netcd_server_health_success 1\n",
             "\netcd_server_health_failures 2\n",

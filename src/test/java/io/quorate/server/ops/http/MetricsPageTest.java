@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +33,7 @@ class MetricsPageTest {
   private static final TestAuthority AUTHORITY = new TestAuthority("ca");
 
   @TempDir static Path dir;
-  private static Quorate quorate;
+  @AutoClose private static Quorate quorate;
 
   @BeforeAll
   static void start() throws IOException {
@@ -57,11 +57,6 @@ class MetricsPageTest {
         Quorate.start(
             QuorateOptions.defaults()
                 .withFlags(Stream.concat(files, others).toArray(String[]::new)));
-  }
-
-  @AfterAll
-  static void stop() {
-    quorate.close();
   }
 
   private static Stream<String> keyFlags(String prefix) {

@@ -2,7 +2,7 @@ package io.quorate.server.ops.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.platform.metrics.MetricsText;
+import io.quorate.testkit.MetricsPages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,9 +14,7 @@ class ProcessMetricsTest {
   @TempDir Path proc;
 
   private String page() {
-    MetricsText page = new MetricsText();
-    new ProcessMetrics(proc).writeTo(page);
-    return page.toString();
+    return MetricsPages.page(new ProcessMetrics(proc));
   }
 
   private void write(String file, String text) throws IOException {

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.FileAppender;
 import io.quorate.server.config.LogRotation;
+import io.quorate.testkit.Folders;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,9 +17,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
-import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,16 +52,10 @@ class EtcdRollingPolicyTest {
     }
   }
 
-  private List<String> files() throws Exception {
-    try (Stream<Path> files = Files.list(dir)) {
-      return files.map(path -> path.getFileName().toString()).sorted().toList();
-    }
-  }
-
   @Test
   void renamesAFullFile() throws Exception {
     write(new LogRotation(20, Duration.ZERO, 0, false, false), 5);
-    assertThat(files())
+    assertThat(Folders.names(dir))
         .containsExactly("a-2026-01-04T03-04-05.006.log", "a-2026-01-06T03-04-05.006.log", "a.log");
     assertThat(dir.resolve("a-2026-01-06T03-04-05.006.log")).hasContent("line 2   \nline 3   \n");
     assertThat(dir.resolve("a.log")).hasContent("line 4   \n");
@@ -72,7 +65,7 @@ class EtcdRollingPolicyTest {
   void keepsTheNewestBackups() throws Exception {
     Files.createFile(dir.resolve("a-other.log"));
     write(new LogRotation(10, Duration.ZERO, 2, false, false), 5);
-    assertThat(files())
+    assertThat(Folders.names(dir))
         .containsExactly(
             "a-2026-01-05T03-04-05.006.log",
             "a-2026-01-06T03-04-05.006.log",
@@ -83,14 +76,14 @@ class EtcdRollingPolicyTest {
   @Test
   void deletesOldBackups() throws Exception {
     write(new LogRotation(10, Duration.ofDays(1), 0, false, false), 5);
-    assertThat(files()).containsExactly("a-2026-01-06T03-04-05.006.log", "a.log");
+    assertThat(Folders.names(dir)).containsExactly("a-2026-01-06T03-04-05.006.log", "a.log");
   }
 
   @Test
   void compressesBackups() throws Exception {
     write(new LogRotation(10, Duration.ZERO, 0, false, true), 2);
     Path backup = dir.resolve("a-2026-01-03T03-04-05.006.log.gz");
-    assertThat(files()).containsExactly(backup.getFileName().toString(), "a.log");
+    assertThat(Folders.names(dir)).containsExactly(backup.getFileName().toString(), "a.log");
     try (GZIPInputStream in = new GZIPInputStream(Files.newInputStream(backup))) {
       assertThat(new String(in.readAllBytes(), StandardCharsets.UTF_8)).isEqualTo("line 0   \n");
     }

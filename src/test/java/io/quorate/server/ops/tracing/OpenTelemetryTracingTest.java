@@ -12,6 +12,7 @@ import io.quorate.net.grpc.RawHttp2;
 import io.quorate.platform.freeports.FreePorts;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RangeRequest;
+import io.quorate.testkit.GrpcCalls;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,10 +52,7 @@ class OpenTelemetryTracingTest {
   }
 
   private static PutRequest put(String key) {
-    return PutRequest.newBuilder()
-        .setKey(ByteString.copyFromUtf8(key))
-        .setValue(ByteString.copyFromUtf8("secret"))
-        .build();
+    return GrpcCalls.putRequest(key, "secret");
   }
 
   @Test
