@@ -35,11 +35,15 @@ class PodSimulationTest {
     LongStream.range(0, seeds).forEach(i -> run(first + i));
   }
 
-  /** Seeds with a foreign pod at the URLs of a learner, and a silent pod beside a new cluster. */
+  /**
+   * Seeds with a foreign pod at the URLs of a learner, a silent pod beside a new cluster, and a
+   * leader that is outnumbered for less than a second.
+   */
   @Test
   void keepsAllInvariantsInRareSituations() {
     run(49);
     run(111);
+    run(108886402590168L);
   }
 
   @Test

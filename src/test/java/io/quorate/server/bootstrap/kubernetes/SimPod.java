@@ -235,6 +235,13 @@ final class SimPod implements MemberChanges.Cluster, MemberChanges.PromotionList
         : !state.hasLeader() && 2 * voters >= state.voters().size();
   }
 
+  /** A pod acts on responses, which may describe a situation that has ended since. */
+  void noteIfOutnumbered() {
+    if (isOutnumbered(set.replicas, any -> true)) {
+      mayExitUntil = nanoTime() + STALE_MAX;
+    }
+  }
+
   private boolean isSameCluster(Volume other) {
     return other.known.mayBe(volume.known.id(), volume.known.incarnation());
   }
@@ -310,6 +317,9 @@ final class SimPod implements MemberChanges.Cluster, MemberChanges.PromotionList
 
   /** Takes the state and the status that the leader would have sent. */
   void catchUp() {
+    if (!state.members().isEmpty()) {
+      noteIfOutnumbered();
+    }
     Optional<SimPod> leader = leader();
     ClusterMembers known = leader.isPresent() ? volume.group.committed : volume.known;
     volume.known = known;
@@ -355,9 +365,7 @@ final class SimPod implements MemberChanges.Cluster, MemberChanges.PromotionList
     if (state.isLeader()) {
       state.members().stream().filter(ClusterMember::learner).forEach(m -> changes.promote(m.id()));
     }
-    if (isOutnumbered(set.replicas, any -> true)) {
-      mayExitUntil = nanoTime() + STALE_MAX;
-    }
+    noteIfOutnumbered();
     boolean mustExit =
         !set.hasFaults && !terminating && isOutnumbered(set.replicas, set::isListening);
     mustExitBy =
