@@ -18,15 +18,18 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <ul>
  *   <li>{@code sim.first}: the first seed of the long run; by default a new one
- *   <li>{@code sim.seeds}: the number of seeds for each row of the long run
+ *   <li>{@code sim.percent}: the length of the long run; 100 by default
  *   <li>{@code sim.only}, {@code sim.seed}: the workload and size, such as {@code API:3}, and the
  *       seed that replace those of the short run, to replay a failure
  * </ul>
  */
 class SimulationTest {
 
-  /** Runs go on while a kind of fault has not occurred, but no longer than this. */
+  /** Runs go on while too many faults have not occurred, but no longer than this. */
   private static final int RUNS_MAX = 300;
+
+  /** A shortened run may miss this share of the faults, since the rarest take dozens of runs. */
+  private static final double RARE_SHARE = 0.1;
 
   /** The faults that one member alone can have; nobody else could elect, repair or replace it. */
   private static final Set<SimFault> OF_ONE_MEMBER =
@@ -90,15 +93,19 @@ class SimulationTest {
   @Tag("proof")
   void keepsAllInvariantsWithNewSeeds(Workload workload, int size, int usualSeeds) {
     long firstSeed = Long.getLong("sim.first", System.currentTimeMillis());
-    int seeds = Integer.getInteger("sim.seeds", usualSeeds);
+    int percent = Integer.getInteger("sim.percent", 100);
+    int seeds = usualSeeds * percent / 100;
     List<SimFault> missed = new ArrayList<>(expected(size, workload));
+    int missedMax = percent < 100 ? (int) Math.round(RARE_SHARE * missed.size()) : 0;
     SimStats all = new SimStats();
-    for (int i = 0; i < seeds || i < RUNS_MAX && !missed.isEmpty(); i++) {
+    for (int i = 0; i < seeds || i < RUNS_MAX && missed.size() > missedMax; i++) {
       all.add(run(firstSeed + i, size, workload));
       missed.retainAll(all.never());
     }
     System.out.printf(Locale.ROOT, "%s, %d members: %s%n", workload, size, all);
-    assertThat(missed).as("faults that never took effect from seed %d on", firstSeed).isEmpty();
+    assertThat(missed)
+        .as("faults that never took effect from seed %d on", firstSeed)
+        .hasSizeLessThanOrEqualTo(missedMax);
   }
 
   @ParameterizedTest
