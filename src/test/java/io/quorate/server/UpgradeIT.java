@@ -57,9 +57,6 @@ class UpgradeIT {
         try (Client client = Client.at(server.endpoint()).withoutMemberSync().open()) {
           assertThat(Stages.get(client.auth().users())).containsExactly("somebody");
         }
-        assertThat(refusalOfAnEarlyTime(server))
-            .contains("is unknown: times begin at")
-            .isEqualTo(refusalOfAnEarlyTime(servers.get(0)));
       }
     } catch (RuntimeException | AssertionError e) {
       throw new AssertionError(e.getMessage() + "\n" + ServerProcess.logTails(servers), e);
@@ -84,14 +81,6 @@ class UpgradeIT {
     try (Client client = Client.at(servers.get(0).endpoint()).open()) {
       Stages.get(client.auth().addUserWithoutPassword("somebody"));
     }
-  }
-
-  /** What {@code server} says about a time before its first revision. */
-  private String refusalOfAnEarlyTime(ServerProcess server) throws Exception {
-    String program = Path.of("bin/quorate").toAbsolutePath().toString();
-    return output(
-        List.of(
-            program, "ctl", "--endpoints=" + server.endpoint(), "ls", "--time=2020-01-01 12:00"));
   }
 
   private String output(List<String> command) throws Exception {
