@@ -62,6 +62,7 @@
     <reactive.streams.version>1.0.4</reactive.streams.version>
     <playwright.version>1.64.0</playwright.version>
     <errorprone.version>2.42.0</errorprone.version>
+    <formatter.version>1.28.0</formatter.version>
     <nullaway.version>0.14.4</nullaway.version>
 
     <argLine/>
@@ -902,7 +903,7 @@
               <include>src/test/java/**/*.java</include>
             </includes>
             <googleJavaFormat>
-              <version>1.28.0</version>
+              <version>${formatter.version}</version>
             </googleJavaFormat>
             <removeUnusedImports/>
           </java>
@@ -1177,6 +1178,16 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- No version of google-java-format runs on both JDK 17 and JDK 25. -->
+    <profile>
+      <id>newer-formatter</id>
+      <activation>
+        <jdk>[25,)</jdk>
+      </activation>
+      <properties>
+        <formatter.version>1.30.0</formatter.version>
+      </properties>
     </profile>
     <!-- -DskipTests does not compile the tests either. -->
     <profile>

@@ -30,7 +30,9 @@ class LocalesTest {
   private static final String PRELUDE =
       """
       utf8=$(printf '\\303\\244') latin=$(printf '\\344')
-      run() { "$JAVA" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$@"; }
+      quiet='--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow'
+      quick='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
+      run() { "$JAVA" -XX:+IgnoreUnrecognizedVMOptions $quiet $quick "$@"; }
       ctl() { run io.quorate.tools.ctl.CtlMain "$@"; }
       utl() { run io.quorate.tools.utl.UtlMain "$@"; }
       serve() { run io.quorate.server.Main --log-level=x "$@"; }

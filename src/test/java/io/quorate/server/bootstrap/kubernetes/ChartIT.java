@@ -299,8 +299,8 @@ class ChartIT {
         name: shop
         version: 1.0.0
         dependencies:
-          - {name: quorate, version: "*", alias: etcd, condition: etcd.enabled}
-          - {name: quorate, version: "*", alias: Lock_Store}
+          - {name: quorate, version: ">=0.0.0-0", alias: etcd, condition: etcd.enabled}
+          - {name: quorate, version: ">=0.0.0-0", alias: Lock_Store}
         """);
     Files.writeString(
         parent.resolve("values.yaml"),
