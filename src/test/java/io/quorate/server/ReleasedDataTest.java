@@ -11,6 +11,7 @@ import io.quorate.client.Interval;
 import io.quorate.client.Leases;
 import io.quorate.node.datadir.SnapshotRestore;
 import io.quorate.node.datadir.SnapshotSource;
+import io.quorate.tools.ctl.CtlRun;
 import io.quorate.tools.utl.UtlRun;
 import java.io.IOException;
 import java.io.InputStream;
@@ -140,6 +141,18 @@ class ReleasedDataTest {
       assertThat(identity()).isEqualTo(before.replace("format=1\n", "format=2\nreader=0.2.0\n"));
       get(client.put("a", "b"));
       assertThat(identity()).isEqualTo(before.replace("format=1\n", "format=4\nreader=0.2.0\n"));
+    }
+  }
+
+  @Test
+  void revisionsFromBeforeTheUpgradeHaveNoTime() throws Exception {
+    ReleasedData.AT_30EF7B04.unzip("stopped.zip", dir);
+    try (TestMember member = start();
+        Client client = client(member)) {
+      get(client.put("a", "b"));
+      String endpoint = "127.0.0.1:" + member.clients();
+      CtlRun run = CtlRun.of(endpoint, "ls", "--command-timeout=2m", "--time=2020-01-01 12:00");
+      assertThat(run.err()).contains("is unknown: times begin at");
     }
   }
 
