@@ -5,7 +5,9 @@ import io.quorate.client.ClientException;
 import io.quorate.client.wire.Backoff;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 
 /** Whether and when a recipe repeats a step. */
 final class Retries {
@@ -46,8 +48,12 @@ final class Retries {
         || String.valueOf(refusal.getMessage()).contains(LEASE_QUOTA);
   }
 
-  /** Runs {@code step} after the back-off for that many {@code failures} in a row. */
+  /**
+   * Runs {@code step}, which must not block, after the back-off for that many {@code failures} in a
+   * row. It runs on the JDK's timer thread, since the application may occupy the common pool.
+   */
   static void schedule(int failures, Runnable step) {
-    RecipeFuture.schedule(BACKOFF.delayMillis(failures, ThreadLocalRandom.current()), step);
+    long millis = BACKOFF.delayMillis(failures, ThreadLocalRandom.current());
+    CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run).execute(step);
   }
 }
