@@ -36,14 +36,15 @@ class PodSimulationTest {
   }
 
   /**
-   * Seeds with a foreign pod at the URLs of a learner, a silent pod beside a new cluster, and a
-   * leader that is outnumbered for less than a second.
+   * Seeds with a foreign pod at the URLs of a learner, a silent pod beside a new cluster, and
+   * leaders that are outnumbered just before or after they lose the leadership.
    */
   @Test
   void keepsAllInvariantsInRareSituations() {
     run(49);
     run(111);
     run(108886402590168L);
+    run(47889722949371L);
   }
 
   @Test

@@ -80,6 +80,8 @@ final class SimPod implements MemberChanges.Cluster, MemberChanges.PromotionList
   private int replicasRead;
 
   private List<SimPod> witnesses = List.of();
+  private long ledAt = -STALE_MAX;
+  private long leaderlessAt = -STALE_MAX;
   private long mayExitUntil;
   private long mustExitBy = Long.MAX_VALUE;
 
@@ -216,28 +218,35 @@ final class SimPod implements MemberChanges.Cluster, MemberChanges.PromotionList
       set.check(volume.group == null, "%s discards its data", this);
       startAnew(cause);
     } else {
-      boolean mayExit = nanoTime() < mayExitUntil || isOutnumbered(replicasRead, any -> true);
+      boolean mayExit =
+          nanoTime() < mayExitUntil || isOutnumbered(replicasRead, any -> true, STALE_MAX);
       set.check(mayExit, "%s exits although its cluster can have a quorum", this);
       exit("exits: " + cause.getMessage());
     }
   }
 
-  /** Whether those of {@code pods} that have foreign volumes leave its cluster no way to serve. */
-  private boolean isOutnumbered(int replicas, IntPredicate pods) {
+  /**
+   * Whether those of {@code pods} that have foreign volumes leave its cluster no way to serve, by
+   * the rule of a role that it has had within {@code age}.
+   */
+  private boolean isOutnumbered(int replicas, IntPredicate pods, long age) {
     IntPredicate foreign =
         pods.and(i -> set.volumes[i] != null && set.volumes[i].known.hasStartedMember());
     IntPredicate otherId = foreign.and(i -> set.volumes[i].known.id() != volume.known.id());
     IntPredicate otherGroup = foreign.and(i -> !isSameCluster(set.volumes[i]));
     long voters =
         state.voters().stream().mapToInt(SimStatefulSet::ordinalOf).filter(otherId).count();
-    return state.isLeader()
-        ? IntStream.range(0, replicas).filter(otherGroup).count() > replicas / 2
-        : !state.hasLeader() && 2 * voters >= state.voters().size();
+    boolean leads = state.isLeader() || nanoTime() - ledAt < age;
+    boolean isLeaderless = !state.hasLeader() || nanoTime() - leaderlessAt < age;
+    return leads && IntStream.range(0, replicas).filter(otherGroup).count() > replicas / 2
+        || isLeaderless && 2 * voters >= state.voters().size();
   }
 
   /** A pod acts on responses, which may describe a situation that has ended since. */
-  void noteIfOutnumbered() {
-    if (isOutnumbered(set.replicas, any -> true)) {
+  private void noteIfOutnumbered() {
+    ledAt = state.isLeader() ? nanoTime() : ledAt;
+    leaderlessAt = state.hasLeader() ? leaderlessAt : nanoTime();
+    if (isOutnumbered(set.replicas, any -> true, STALE_MAX)) {
       mayExitUntil = nanoTime() + STALE_MAX;
     }
   }
@@ -367,7 +376,7 @@ final class SimPod implements MemberChanges.Cluster, MemberChanges.PromotionList
     }
     noteIfOutnumbered();
     boolean mustExit =
-        !set.hasFaults && !terminating && isOutnumbered(set.replicas, set::isListening);
+        !set.hasFaults && !terminating && isOutnumbered(set.replicas, set::isListening, 0);
     mustExitBy =
         mustExit ? Math.min(mustExitBy, nanoTime() + SimStatefulSet.GRACE) : Long.MAX_VALUE;
     set.check(nanoTime() < mustExitBy, "%s keeps running beside a larger cluster", this);
