@@ -1,6 +1,5 @@
 package io.quorate.net.discovery;
 
-
 /**
  * A member that discovery has found.
  *
