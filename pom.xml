@@ -853,6 +853,8 @@
           <failIfNoTests>true</failIfNoTests>
           <trimStackTrace>false</trimStackTrace>
           <forkCount>${test.forks}</forkCount>
+          <!-- The default is the order of the file system, which differs between machines. -->
+          <runOrder>alphabetical</runOrder>
           <groups>${test.groups}</groups>
           <excludedGroups>${test.excluded.groups}</excludedGroups>
           <skipTests>${skipTests}</skipTests>
@@ -870,6 +872,7 @@
           </environmentVariables>
           <trimStackTrace>false</trimStackTrace>
           <forkCount>${test.process.forks}</forkCount>
+          <runOrder>alphabetical</runOrder>
           <groups>${test.groups}</groups>
           <excludedGroups>${test.excluded.groups}</excludedGroups>
           <skipTests>${skipTests}</skipTests>

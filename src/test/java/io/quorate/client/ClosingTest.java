@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 class ClosingTest {
   private static final int MANY = 1_000;
 
+  private final List<Thread> ofOtherTests = clientThreads().toList();
   private final FakeStore store = new FakeStore();
   @AutoClose private final FakeGrpcMember member = new FakeGrpcMember(store);
 
@@ -39,10 +41,13 @@ class ClosingTest {
         .open();
   }
 
-  private static long threads() {
+  private static Stream<Thread> clientThreads() {
     return Thread.getAllStackTraces().keySet().stream()
-        .filter(thread -> thread.getName().startsWith("quorate-client"))
-        .count();
+        .filter(thread -> thread.getName().startsWith("quorate-client"));
+  }
+
+  private long threads() {
+    return clientThreads().filter(thread -> !ofOtherTests.contains(thread)).count();
   }
 
   private static long pinned() {
@@ -97,6 +102,7 @@ class ClosingTest {
     for (int round = 0; round < 100; round++) {
       Client client = open();
       Stages.get(client.get("k"));
+      assertThat(threads()).isPositive();
       client.close();
       assertThat(threads()).isZero();
     }

@@ -42,7 +42,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,7 +61,7 @@ class InspectorTest extends StoreFixture {
   /** The changes of each key, newest first. */
   private final Map<String, List<KeyChange>> model = new TreeMap<>();
 
-  @AutoClose private GrpcChannel channel;
+  private GrpcChannel channel;
   private Calls calls;
   private long revision;
 
@@ -80,6 +80,11 @@ class InspectorTest extends StoreFixture {
     model.clear();
     write(Map.of("first", Optional.of("")));
     compact(revision);
+  }
+
+  @AfterEach
+  void disconnect() {
+    channel.close();
   }
 
   /** An inspector as users have it, and one whose member lacks the service and takes small txns. */
