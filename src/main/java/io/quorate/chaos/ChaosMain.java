@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "quorate chaos",
     mixinStandardHelpOptions = true,
-    synopsisSubcommandLabel = "run | check | report | replay",
+    synopsisSubcommandLabel = "run | check | report | replay | availability",
     description = {
       "Runs clients and faults against a cluster, and checks whether its guarantees held.",
       ""
@@ -18,7 +18,13 @@ import picocli.CommandLine.Command;
       "The exit status is 0 if all guarantees held, 1 if one was violated, 3 if inconclusive,",
       "and 2 for a usage error."
     },
-    subcommands = {RunCommand.class, CheckCommand.class, ReportCommand.class, ReplayCommand.class})
+    subcommands = {
+      RunCommand.class,
+      CheckCommand.class,
+      ReportCommand.class,
+      ReplayCommand.class,
+      AvailabilityCommand.class
+    })
 public final class ChaosMain {
   /** Every guarantee held. */
   public static final int HELD = 0;

@@ -170,10 +170,14 @@ final class RunCommand implements Callable<Integer> {
     if (!hook.isBlank()) {
       throw new IllegalArgumentException("--hook needs --endpoints");
     }
+    return new Target.Local(command(program), members, sites);
+  }
+
+  static List<String> command(String program) {
     if (program.isBlank()) {
       throw new IllegalArgumentException("--program is required: the command that starts a member");
     }
-    return new Target.Local(List.of(program.strip().split(" +")), members, sites);
+    return List.of(program.strip().split(" +"));
   }
 
   private void log(String line) {
@@ -198,7 +202,7 @@ final class RunCommand implements Callable<Integer> {
     throw new IllegalArgumentException("too many directories named chaos-" + seed);
   }
 
-  private static Duration duration(String text) {
+  static Duration duration(String text) {
     try {
       return GoDuration.parseExtended(text.strip());
     } catch (NumberFormatException e) {
@@ -206,8 +210,7 @@ final class RunCommand implements Callable<Integer> {
     }
   }
 
-  private static <T> List<T> parseChoices(
-      String flag, String text, T[] all, Function<T, String> label) {
+  static <T> List<T> parseChoices(String flag, String text, T[] all, Function<T, String> label) {
     if (text.equals(ALL)) {
       return List.of(all);
     }

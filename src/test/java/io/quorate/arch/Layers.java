@@ -339,6 +339,7 @@ final class Layers {
                   "platform.freeports",
                   "platform.html",
                   "platform.process",
+                  "net.tls",
                   "proto",
                   "client")),
           // The file format of etcd's store, and what etcd keeps in it.

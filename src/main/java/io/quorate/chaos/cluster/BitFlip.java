@@ -5,6 +5,7 @@ import io.quorate.platform.process.MemberProgram;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -90,6 +91,19 @@ public record BitFlip(Path file, long offset, int before, int after) {
       channel.write(ByteBuffer.wrap(new byte[] {(byte) after}), block.offset() + place);
       channel.force(true);
       return new BitFlip(block.file(), block.offset() + place, before, after);
+    }
+  }
+
+  /** Flips a bit in each block of {@code file} that contains {@code text}, which is ASCII. */
+  static void flipEach(Path file, String text) throws IOException {
+    try (FileChannel channel =
+        FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      for (long offset = 0; offset < channel.size(); offset += BLOCK_BYTES) {
+        int at = new String(read(channel, offset), StandardCharsets.ISO_8859_1).indexOf(text);
+        if (at >= 0) {
+          channel.write(ByteBuffer.wrap(new byte[] {(byte) (text.charAt(0) ^ 1)}), offset + at);
+        }
+      }
     }
   }
 

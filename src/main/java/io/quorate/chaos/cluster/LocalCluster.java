@@ -42,6 +42,7 @@ public final class LocalCluster implements AutoCloseable {
    * @param setsClocks whether clocks must be adjustable, if possible
    * @param flags flags of each member after those with its name and addresses
    * @param seed the seed of random network faults
+   * @param isTls whether all URLs use TLS, for which the flags must name certificates
    */
   public record Setup(
       MemberProgram program,
@@ -49,7 +50,8 @@ public final class LocalCluster implements AutoCloseable {
       int diskMebibytes,
       boolean setsClocks,
       List<String> flags,
-      long seed) {
+      long seed,
+      boolean isTls) {
     /** Copies the collections and checks the numbers. */
     public Setup {
       flags = List.copyOf(flags);
@@ -63,22 +65,27 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Creates a setup with disks of {@link #DISK_MEBIBYTES} MiB, correct clocks and no flags. */
     public static Setup of(MemberProgram program, int members, long seed) {
-      return new Setup(program, members, DISK_MEBIBYTES, false, List.of(), seed);
+      return new Setup(program, members, DISK_MEBIBYTES, false, List.of(), seed, false);
     }
 
     /** Returns the same setup with these flags. */
     public Setup withFlags(List<String> others) {
-      return new Setup(program, members, diskMebibytes, setsClocks, others, seed);
+      return new Setup(program, members, diskMebibytes, setsClocks, others, seed, isTls);
     }
 
     /** Returns the same setup with disks of this size; 0 for plain folders. */
     public Setup withDisks(int mebibytes) {
-      return new Setup(program, members, mebibytes, setsClocks, flags, seed);
+      return new Setup(program, members, mebibytes, setsClocks, flags, seed, isTls);
     }
 
     /** Returns the same setup with adjustable clocks, if possible. */
     public Setup withClocks() {
-      return new Setup(program, members, diskMebibytes, true, flags, seed);
+      return new Setup(program, members, diskMebibytes, true, flags, seed, isTls);
+    }
+
+    /** Returns the same setup with TLS. */
+    public Setup withTls() {
+      return new Setup(program, members, diskMebibytes, setsClocks, flags, seed, true);
     }
   }
 
@@ -142,7 +149,7 @@ public final class LocalCluster implements AutoCloseable {
             ? FaketimeClock.library()
             : Optional.empty();
     MemberProcess.LaunchOptions launch =
-        new MemberProcess.LaunchOptions(setup.program(), setup.flags(), clock);
+        new MemberProcess.LaunchOptions(setup.program(), setup.flags(), clock, setup.isTls());
     MemberProcess member =
         new MemberProcess(name, memberFolder, disk(memberFolder), listenPorts, launch);
     members.add(member);

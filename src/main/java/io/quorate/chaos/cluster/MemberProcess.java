@@ -65,8 +65,10 @@ public final class MemberProcess implements AutoCloseable {
    * @param program the program
    * @param flags flags after those with its name and addresses
    * @param clockLibrary libfaketime, if its clock must be adjustable
+   * @param isTls whether its URLs use TLS
    */
-  record LaunchOptions(MemberProgram program, List<String> flags, Optional<Path> clockLibrary) {}
+  record LaunchOptions(
+      MemberProgram program, List<String> flags, Optional<Path> clockLibrary, boolean isTls) {}
 
   private final String name;
   private final Path folder;
@@ -134,17 +136,21 @@ public final class MemberProcess implements AutoCloseable {
 
   /** Returns its client URL, through the network. */
   public String endpoint() {
-    return "http://" + HOST + ":" + ports.proxies().clients();
+    return url(ports.proxies().clients());
   }
 
   /** Returns its client URL without a proxy, for monitoring that network faults must not affect. */
   public String directEndpoint() {
-    return "http://" + HOST + ":" + ports.clients();
+    return url(ports.clients());
   }
 
   /** Returns its peer URL, through the network. */
   public String peerUrl() {
-    return "http://" + HOST + ":" + ports.proxies().peers();
+    return url(ports.proxies().peers());
+  }
+
+  private String url(int port) {
+    return (launch.isTls() ? "https://" : "http://") + HOST + ":" + port;
   }
 
   /** Starts it and waits until it is ready. That needs a majority of members. */
@@ -183,7 +189,7 @@ public final class MemberProcess implements AutoCloseable {
     flags.addAll(launch.flags());
     flags.addAll(ownFlags);
     Urls clients = new Urls(directEndpoint(), endpoint());
-    Urls peers = new Urls("http://" + HOST + ":" + ports.peers(), peerUrl());
+    Urls peers = new Urls(url(ports.peers()), peerUrl());
     Placement at = new Placement(name, dataDir(), clients, peers, initialCluster, initialState);
     return launch.program().member(at, flags, logFile());
   }
@@ -301,6 +307,13 @@ public final class MemberProcess implements AutoCloseable {
       throw new IllegalStateException(name + " is running, so its files must not be changed");
     }
     return BitFlip.flip(BitFlip.files(dataDir(), launch.program().kind(), fileKind), random);
+  }
+
+  /** Flips a bit in each copy of {@code text} in its store. The member must not run. */
+  public void damage(String text) throws IOException {
+    for (Path file : BitFlip.files(dataDir(), launch.program().kind(), BitFlip.FileKind.STORE)) {
+      BitFlip.flipEach(file, text);
+    }
   }
 
   /** Returns whether its process exists and all threads are stopped. */

@@ -80,6 +80,13 @@ public final class Network implements AutoCloseable {
   }
 
   /**
+   * Discards all bytes from {@code from} to {@code to} until {@link #heal}, as a broken proxy does.
+   */
+  public void discard(String from, String to) {
+    change(from, to, LinkRule::lossy);
+  }
+
+  /**
    * Delays all bytes that {@code from} sends to {@code to} from now on.
    *
    * @param delay the least delay

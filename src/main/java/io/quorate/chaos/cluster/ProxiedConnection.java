@@ -127,6 +127,9 @@ final class ProxiedConnection {
       ended(side, Kind.END);
       return;
     }
+    if (rule.isLossy()) {
+      return;
+    }
     long due = network.dueNanos(rule);
     Traffic.Counter counter = network.counter(side.in.link());
     if (network.breaksConnection(rule)) {
