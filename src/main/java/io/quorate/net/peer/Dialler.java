@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.apache.pekko.Done;
@@ -17,9 +18,11 @@ import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
+import scala.concurrent.duration.FiniteDuration;
 
 /** Opens connections to other members. Thread-safe. */
 final class Dialler {
@@ -29,6 +32,7 @@ final class Dialler {
   private final RefusalLog refusals;
   private final OpenConnections open;
   private final ResponseCheck responseCheck;
+  private volatile boolean isWarm;
 
   /** Judges a member that has accepted a connection. */
   interface ResponseCheck {
@@ -59,7 +63,7 @@ final class Dialler {
   static final class Attempt {
     private final SharedKillSwitch kill = KillSwitches.shared("link");
     private final CompletableFuture<Done> ended = new CompletableFuture<>();
-    private volatile boolean heard;
+    private final AtomicLong chunks = new AtomicLong();
     private volatile boolean accepted;
     private volatile boolean finishedByPeer;
     private volatile boolean closedHere;
@@ -76,7 +80,7 @@ final class Dialler {
      * that accepts connections for a process that does not run.
      */
     boolean hasHeard() {
-      return heard;
+      return chunks.get() > 0;
     }
 
     /** Whether the other side accepted the connection. */
@@ -104,8 +108,16 @@ final class Dialler {
     }
 
     /** Closes the connection unless {@link #hasHeard}. If this returns true, it never opens. */
-    synchronized boolean closeIfSilent() {
-      if (heard) {
+    boolean closeIfSilent() {
+      return closeIfSilentSince(0);
+    }
+
+    private boolean isOpening() {
+      return !accepted && !ended.isDone();
+    }
+
+    private synchronized boolean closeIfSilentSince(long chunksHeard) {
+      if (accepted || chunks.get() > chunksHeard) {
         return false;
       }
       close();
@@ -126,6 +138,62 @@ final class Dialler {
    * creates the flow that reads frames, with their lengths, and writes bytes.
    */
   Attempt dial(PeerUrl url, Preface preface, Supplier<Flow<ByteString, ByteString, ?>> then) {
+    Attempt attempt = connect(url, preface, then);
+    if (!preface.isFromNonMember()) {
+      new SilenceCheck(attempt, url, preface).schedule();
+    }
+    return attempt;
+  }
+
+  /**
+   * Tells a slow peer, which needs patience, from a connection whose bytes were lost. While an
+   * attempt is silent, a probe is dialled beside it. A peer serves handshakes in order, so the
+   * attempt is given up if a probe overtakes it. The probe is a connection for requests, since one
+   * for Raft would replace the attempt at the peer.
+   */
+  private final class SilenceCheck {
+    private final Attempt attempt;
+    private final PeerUrl url;
+    private final Preface preface;
+    private @Nullable Attempt probe;
+    private long chunksHeard;
+
+    SilenceCheck(Attempt attempt, PeerUrl url, Preface of) {
+      this.attempt = attempt;
+      this.url = url;
+      this.preface = new Preface(ConnectionType.REQUEST, of.cluster(), of.sender(), of.receiver());
+    }
+
+    void schedule() {
+      materializer.scheduleOnce(
+          FiniteDuration.fromNanos(timing.redialAfter(isWarm).toNanos()), this::check);
+    }
+
+    private void check() {
+      if (probe != null) {
+        probe.close();
+      }
+      if (!attempt.isOpening()) {
+        return;
+      }
+      long chunks = attempt.chunks.get();
+      if (chunks == chunksHeard) {
+        probe =
+            connect(
+                url,
+                preface,
+                () -> {
+                  attempt.closeIfSilentSince(chunks);
+                  return Flow.fromSinkAndSourceCoupled(Sink.ignore(), Source.empty());
+                });
+      }
+      chunksHeard = chunks;
+      schedule();
+    }
+  }
+
+  private Attempt connect(
+      PeerUrl url, Preface preface, Supplier<Flow<ByteString, ByteString, ?>> then) {
     Attempt attempt = new Attempt();
     Flow<ByteString, ByteString, NotUsed> flow =
         Flow.of(ByteString.class)
@@ -135,12 +203,13 @@ final class Dialler {
                 first -> {
                   responseCheck.check(preface.receiver(), readResponse(first));
                   attempt.accept();
+                  isWarm = true;
                   return Frames.split(preface.type().payloadBytesMax()).via(then.get());
                 })
             .prepend(Source.single(Frames.of(preface.encode())))
             .via(attempt.kill.flow());
     sockets
-        .dial(url, timing.connectTimeout(), () -> attempt.heard = true)
+        .dial(url, timing.connectTimeout(), attempt.chunks::incrementAndGet)
         .join(
             open.track(
                 flow,

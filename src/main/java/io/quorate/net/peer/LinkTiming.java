@@ -16,6 +16,8 @@ import java.time.Duration;
  *     quarter of it
  * @param probeTimeout how long to probe whether the process of a peer has ended: after the peer has
  *     closed a connection, it is dialled again at once
+ * @param redial how long a connection that is being opened may be silent before another one is
+ *     dialled beside it
  */
 public record LinkTiming(
     Duration backoffMin,
@@ -24,7 +26,8 @@ public record LinkTiming(
     Duration prefaceTimeout,
     Duration keepAlive,
     Duration idleTimeout,
-    Duration probeTimeout) {
+    Duration probeTimeout,
+    Duration redial) {
   /** The timeouts of members. */
   public static final LinkTiming DEFAULT =
       new LinkTiming(
@@ -34,13 +37,17 @@ public record LinkTiming(
           Duration.ofSeconds(5),
           Duration.ofSeconds(1),
           Duration.ofSeconds(5),
-          Duration.ofMillis(250));
+          Duration.ofMillis(250),
+          Duration.ofMillis(1500));
 
   /**
    * How many times as long the preface may take behind a handshake. A new JVM needs seconds of CPU
    * time for its first ones. If it has little, each attempt that is given up only adds to its work.
    */
   private static final int TLS_FACTOR = 12;
+
+  /** How many times as long a member waits to redial before its first handshake. */
+  private static final int COLD_FACTOR = 6;
 
   /** Checks that keep-alives prevent idle timeouts. */
   public LinkTiming {
@@ -49,6 +56,11 @@ public record LinkTiming(
         "idle time-out %s, keep-alive %s",
         idleTimeout,
         keepAlive);
+  }
+
+  /** A member that has yet to complete its first handshake may itself cause the silence. */
+  Duration redialAfter(boolean isWarm) {
+    return isWarm ? redial : redial.multipliedBy(COLD_FACTOR);
   }
 
   /** How long the other side may take from the start of a connection to its preface. */

@@ -370,4 +370,61 @@ class PeerTransportTest extends PeerFixture {
       await().until(() -> b.links.connectedFor(1).isZero());
     }
   }
+
+  private static TestPeer redialling() {
+    Duration never = Duration.ofHours(1);
+    LinkTiming timing = TestPeer.timing(never, never, never, Duration.ofMillis(100));
+    return new TestPeer(system, TestPeer.CLUSTER, 1, 0, timing);
+  }
+
+  /** The next connection of {@code type}. Earlier ones are accepted, as by a healthy peer. */
+  private static Socket acceptUntil(ServerSocket proxy, ConnectionType type) throws IOException {
+    long deadline = System.nanoTime() + WaitLimit.MAX.toNanos();
+    proxy.setSoTimeout((int) WaitLimit.MAX.toMillis());
+    while (System.nanoTime() - deadline < 0) {
+      Socket socket = proxy.accept();
+      try {
+        if (Preface.decode(RawPeerSocket.read(socket)).type() == type) {
+          return socket;
+        }
+        RawPeerSocket.write(socket, Preface.accepted(0));
+        RawPeerSocket.awaitEnd(socket);
+      } catch (IOException replaced) {
+        // The next probe has replaced this one.
+      }
+      socket.close();
+    }
+    throw new AssertionError("no connection for " + type);
+  }
+
+  @Test
+  void givesUpASilentConnectionThatAnotherOneOvertakes() throws Exception {
+    try (ServerSocket proxy = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        TestPeer a = redialling()) {
+      a.links.connect(2, List.of("http://127.0.0.1:" + proxy.getLocalPort()));
+      try (Socket lost = acceptUntil(proxy, ConnectionType.RAFT);
+          Socket next = acceptUntil(proxy, ConnectionType.RAFT)) {
+        RawPeerSocket.awaitEnd(lost);
+        RawPeerSocket.write(next, Preface.accepted(0));
+        a.awaitUp(2);
+      }
+    }
+  }
+
+  @Test
+  void waitsForAPeerThatIsSlowOnEveryConnection() throws Exception {
+    try (ServerSocket proxy = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        TestPeer a = redialling()) {
+      a.links.connect(2, List.of("http://127.0.0.1:" + proxy.getLocalPort()));
+      try (Socket slow = acceptUntil(proxy, ConnectionType.RAFT)) {
+        for (int i = 0; i < 3; i++) {
+          try (Socket probe = acceptUntil(proxy, ConnectionType.REQUEST)) {
+            RawPeerSocket.awaitEnd(probe);
+          }
+        }
+        RawPeerSocket.write(slow, Preface.accepted(0));
+        a.awaitUp(2);
+      }
+    }
+  }
 }

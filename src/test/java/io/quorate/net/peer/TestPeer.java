@@ -72,6 +72,10 @@ final class TestPeer implements LinkListener, AutoCloseable {
 
   /** Timeouts of which only the given ones matter. */
   static LinkTiming timing(Duration preface, Duration idle, Duration probe) {
+    return timing(preface, idle, probe, Duration.ofHours(1));
+  }
+
+  static LinkTiming timing(Duration preface, Duration idle, Duration probe, Duration redial) {
     return new LinkTiming(
         Duration.ofMillis(50),
         Duration.ofMillis(200),
@@ -79,7 +83,8 @@ final class TestPeer implements LinkListener, AutoCloseable {
         preface,
         idle.dividedBy(8),
         idle,
-        probe);
+        probe,
+        redial);
   }
 
   /** A member that listens with TLS. */
