@@ -67,10 +67,19 @@ public final class Node implements MemberFacts {
 
   final NodeAssembly parts;
   private final FairExecutor clientReads;
+  private final Availability availability;
 
   private Node(NodeAssembly parts) {
     this.parts = parts;
     this.clientReads = new FairExecutor(parts.threads.readerPool(), CLIENT_READS_MAX);
+    this.availability =
+        new Availability(
+            parts.settings,
+            parts.state,
+            parts.requests,
+            parts.cluster,
+            () -> parts.diskSpace.isWriteWaiting() || parts.readiness.isQuarantined(),
+            parts.threads.clock());
   }
 
   /**
@@ -227,6 +236,11 @@ public final class Node implements MemberFacts {
   /** Whether clients should use this member. */
   public Readiness readiness() {
     return parts.readiness;
+  }
+
+  /** Whether other members would serve clients better. The owner of the node runs its checks. */
+  public Availability availability() {
+    return availability;
   }
 
   /** The priority of this member as a leader. */

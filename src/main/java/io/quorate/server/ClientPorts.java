@@ -16,6 +16,7 @@ import io.quorate.net.http.HttpServer;
 import io.quorate.net.sockets.ConnectionLimit;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.net.urls.EtcdUrl;
+import io.quorate.node.Availability;
 import io.quorate.node.Node;
 import io.quorate.node.fleet.Fleet;
 import io.quorate.platform.heap.HeapUse;
@@ -23,6 +24,7 @@ import io.quorate.platform.metrics.MetricsSource;
 import io.quorate.server.admission.AdmissionControl;
 import io.quorate.server.api.EtcdServices;
 import io.quorate.server.api.HealthService;
+import io.quorate.server.api.RedirectInterceptor;
 import io.quorate.server.config.AdmissionSettings;
 import io.quorate.server.config.HttpSettings;
 import io.quorate.server.config.ServerConfig;
@@ -47,6 +49,9 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 
 /** The ports at which a member serves gRPC, HTTP and metrics, and the services behind them. */
 final class ClientPorts {
+  /** After how many checks a withdrawn member first asks its clients to reconnect. */
+  private static final int FIRST_DRAIN_CHECKS = 32;
+
   private final Node node;
   private final CallContext callContext;
   private final Fleet fleet;
@@ -55,6 +60,8 @@ final class ClientPorts {
   private final HeapBreaker breaker;
   private final List<GrpcServer> servers = new ArrayList<>();
   private final List<GrpcServer> httpServers = new ArrayList<>();
+  private final RedirectInterceptor redirects;
+  private long withdrawnChecks;
 
   ClientPorts(Node node, CallContext callContext, Fleet fleet, HealthService health) {
     this.node = node;
@@ -63,6 +70,29 @@ final class ClientPorts {
     this.health = health;
     this.clients = new ClientConnections(node.heap());
     this.breaker = HeapBreaker.ofProcess(clients);
+    this.redirects =
+        new RedirectInterceptor(node.availability()::state, node, node.threads()::schedule);
+  }
+
+  /**
+   * Sends away the clients that another member would serve better. A client behind a load balancer
+   * reaches one only on a new connection, and only after the balancer has noticed. So a withdrawn
+   * member drains its connections at intervals that double. For one thread at a time.
+   */
+  void checkAvailability() {
+    node.availability().check();
+    Availability.State state = node.availability().state();
+    if (state != Availability.State.SERVING) {
+      allServers().forEach(server -> server.endStreams(redirects::refusalOfStream));
+    }
+    withdrawnChecks = state == Availability.State.WITHDRAWN ? withdrawnChecks + 1 : 0;
+    if (withdrawnChecks >= FIRST_DRAIN_CHECKS && Long.bitCount(withdrawnChecks) == 1) {
+      servers.forEach(GrpcServer::drain);
+    }
+  }
+
+  private Stream<GrpcServer> allServers() {
+    return Stream.concat(servers.stream(), httpServers.stream());
   }
 
   /** Starts the circuit breaker on the heap. */
@@ -78,7 +108,7 @@ final class ClientPorts {
   /** Closes all ports; running calls may continue for {@code grace}. */
   CompletableFuture<Void> stop(Duration grace) {
     return CompletableFuture.allOf(
-        Stream.concat(servers.stream(), httpServers.stream())
+        allServers()
             .map(server -> server.stop(grace).toCompletableFuture())
             .toArray(CompletableFuture[]::new));
   }
@@ -166,7 +196,11 @@ final class ClientPorts {
             calls,
             traffic::top);
     MethodTable admitted =
-        admission.map(each -> each.interceptor(users)).map(services::behind).orElse(services);
+        admission
+            .map(each -> each.interceptor(users))
+            .map(services::behind)
+            .orElse(services)
+            .behind(redirects);
     MethodTable audited =
         callContext
             .audit()

@@ -6,6 +6,7 @@ import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.discovery.DiscoverySettings;
 import io.quorate.net.discovery.StatefulSetApi;
 import io.quorate.net.tls.TlsContext;
+import io.quorate.node.Availability;
 import io.quorate.node.Node;
 import io.quorate.node.config.Host;
 import io.quorate.node.config.NodeSettings;
@@ -44,9 +45,6 @@ public final class MemberServer implements RunningMember {
   /** How long running calls may go on after a stop begins. */
   private static final Duration STOP_GRACE = Duration.ofMillis(500);
 
-  /** How often the health service learns whether the member can serve. */
-  private static final Duration HEALTH_INTERVAL = Duration.ofMillis(100);
-
   /** How long a member that is not ready runs without the circuit breaker on its heap. */
   private static final Duration UNGUARDED_MAX = Duration.ofSeconds(5);
 
@@ -60,6 +58,7 @@ public final class MemberServer implements RunningMember {
   private final ClientPorts ports;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final AtomicBoolean stopping = new AtomicBoolean();
+  private volatile boolean isPublished;
 
   private MemberServer(
       Node node, CallContext callContext, Fleet fleet, Optional<PodLifecycle> pod) {
@@ -105,6 +104,7 @@ public final class MemberServer implements RunningMember {
           .join();
       throw new StartException("cannot listen for clients: " + e.getMessage(), e);
     }
+    node.threads().scheduleRepeatedly(Availability.INTERVAL, member::checkHealth);
     new Publication(
             node.requests(),
             node.state(),
@@ -185,18 +185,24 @@ public final class MemberServer implements RunningMember {
   }
 
   private void becomeReady() {
-    scheduleHealthUpdates();
+    isPublished = true;
+    updateHealthService();
     ready.complete(null);
     fleet.start();
   }
 
-  /** Keeps the health service up to date from now on. */
-  private void scheduleHealthUpdates() {
-    health.setServing(node.readiness().isServing());
-    node.threads()
-        .scheduleRepeatedly(
-            HEALTH_INTERVAL,
-            () -> health.setServing(!stopping.get() && node.readiness().isServing()));
+  private void checkHealth() {
+    if (!stopping.get()) {
+      ports.checkAvailability();
+    }
+    if (isPublished) {
+      updateHealthService();
+    }
+  }
+
+  private void updateHealthService() {
+    boolean isWithdrawn = node.availability().state() == Availability.State.WITHDRAWN;
+    health.setServing(!stopping.get() && node.readiness().isServing() && !isWithdrawn);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.quorate.base.SeededRandom;
 import io.quorate.chaos.grammar.Call;
 import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.net.peer.LinkLimits;
+import io.quorate.node.Availability;
 import io.quorate.node.Node;
 import io.quorate.node.lease.LeaseActor;
 import io.quorate.node.raft.MemberState;
@@ -25,7 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that waits end. Transactions that pause are queued at all times, and one trouble follows
- * the other. At each member without trouble, every kind of request must succeed in bounded time.
+ * the other. At each member without trouble, every kind of request must succeed in bounded time. So
+ * must the write of a client that picks the troubled member, and goes to another one only if it is
+ * sent there.
  */
 final class SimWaits {
   private static final int WRITERS = 8;
@@ -49,6 +52,8 @@ final class SimWaits {
   private static final int MAINTENANCE_SECONDS = 10;
   private static final long RETRY = 100 * VirtualTime.MILLIS;
   private static final long LEASE = 1;
+  private static final Attempt WRITE =
+      (node, outcome) -> node.propose(puts(1), (id, response) -> outcome.accept(response != null));
   private static final Attempt LEASE_KEYS =
       calling(at -> LeaseActor.timeToLive(at.leases(), LEASE, true, true));
 
@@ -147,7 +152,8 @@ final class SimWaits {
     SimNode node = random.chance(500) ? cluster.leader() : healthy();
     troubled = node;
     load();
-    switch (random.nextInt(6)) {
+    int trouble = random.nextInt(6);
+    switch (trouble) {
       case 0 -> node.crash();
       case 1 -> node.process().pause(true);
       case 2 -> cluster.network.isolate(node.id, cluster.ids(), 0);
@@ -162,6 +168,17 @@ final class SimWaits {
       expectRequests();
       time.run(VirtualTime.SECONDS);
     }
+    boolean runs = trouble > 1;
+    if (runs) {
+      expect(
+          "a write that begins at " + node.id,
+          REQUEST_SECONDS,
+          (other, outcome) -> WRITE.at(keepsClients(node) ? node : other, outcome));
+    }
+  }
+
+  private static boolean keepsClients(SimNode node) {
+    return node.takesClients() && node.node().availability().state() == Availability.State.SERVING;
   }
 
   /** A learner or a read replica joins, and then runs short of disk space. */
@@ -224,11 +241,7 @@ final class SimWaits {
   }
 
   private void expectRequests() {
-    expect(
-        "a write",
-        REQUEST_SECONDS,
-        (node, outcome) ->
-            node.propose(puts(1), (id, response) -> outcome.accept(response != null)));
+    expect("a write", REQUEST_SECONDS, WRITE);
     expect("a read", REQUEST_SECONDS, calling(at -> at.requests().readIndex()));
     expectRenewal();
     healthy()

@@ -1,11 +1,13 @@
 package io.quorate.net.grpc;
 
+import io.quorate.base.EtcdException;
 import io.quorate.net.http.ClientConnections;
 import io.quorate.net.http.HttpServer;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +63,21 @@ public final class GrpcServer {
   /** The number of open streams. */
   public int openStreams() {
     return shared.streams().size();
+  }
+
+  /** Ends the open streams for which {@code statuses} has one. */
+  public void endStreams(Function<RequestContext, @Nullable EtcdException> statuses) {
+    for (StreamingServerCall stream : shared.streams()) {
+      EtcdException status = statuses.apply(stream.context());
+      if (status != null) {
+        stream.out().close(status);
+      }
+    }
+  }
+
+  /** See {@link HttpServer#drain}. */
+  public void drain() {
+    server.drain();
   }
 
   /**

@@ -52,6 +52,10 @@ final class StreamingServerCall extends PendingCalls.Entry
     method.metrics().started();
   }
 
+  RequestContext context() {
+    return context;
+  }
+
   ResponseQueue out() {
     return out;
   }

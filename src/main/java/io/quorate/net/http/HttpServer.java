@@ -144,6 +144,11 @@ public final class HttpServer {
     return listener.address();
   }
 
+  /** Lets the open connections end with their exchanges, and still accepts new ones. */
+  public void drain() {
+    connections.open.forEach(ConnectionStage.Control::shutDown);
+  }
+
   /**
    * Accepts no new connections, and lets the open ones end with their exchanges. The stage
    * completes when the last connection is closed, at the latest a second after {@code grace}. Call

@@ -229,6 +229,18 @@ public final class RaftRequests {
     return future;
   }
 
+  /** Like {@link #readIndex()}, without an effect on {@link MemberState#hasCaughtUp}. */
+  public CompletionStage<ReadConfirmed> probe() {
+    CompletableFuture<ReadConfirmed> future = new CompletableFuture<>();
+    confirm(Completion.of(future));
+    return future;
+  }
+
+  /** Whether a proposal or a read is waiting. */
+  public boolean hasPending() {
+    return inFlight.proposals().size() > 0 || inFlight.reads().size() > 0;
+  }
+
   /** Records the outcome in the state before {@code completion} hears of it. */
   private Completion<ReadConfirmed> catchingUp(Completion<ReadConfirmed> completion) {
     return new Completion<>() {

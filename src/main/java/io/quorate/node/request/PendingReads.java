@@ -73,6 +73,11 @@ public final class PendingReads {
     return slow;
   }
 
+  /** The number of pending reads. Any thread. */
+  public int size() {
+    return waiting.get();
+  }
+
   /** Queues a read; false if too many are pending. */
   public boolean add(Completion<ReadConfirmed> completion, long nowNanos) {
     return add(new Read(completion, nowNanos + timeoutNanos, true));

@@ -45,9 +45,6 @@ final class MemberStateInterceptor implements MethodTable.Interceptor {
           "/etcdserverpb.Maintenance/HashKV",
           "/etcdserverpb.Maintenance/Defragment");
 
-  private static final String LEADER_KEY = "hasleader";
-  private static final String LEADER_VALUE = "true";
-
   private final MemberState state;
   private final BooleanSupplier quarantined;
   private final BooleanSupplier replica;
@@ -69,7 +66,7 @@ final class MemberStateInterceptor implements MethodTable.Interceptor {
       if (isRestricted(path)) {
         checkForLearner(path, array, offset, length);
       }
-      if (!state.hasLeader() && LEADER_VALUE.equals(context.metadata(LEADER_KEY))) {
+      if (!state.hasLeader() && RequireLeaderInterceptor.appliesTo(context)) {
         throw EtcdError.NO_LEADER.exception();
       }
       next.call(context, array, offset, length, reply);

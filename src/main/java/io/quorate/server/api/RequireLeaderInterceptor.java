@@ -2,6 +2,7 @@ package io.quorate.server.api;
 
 import io.quorate.base.EtcdError;
 import io.quorate.net.grpc.MethodTable;
+import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.ResponseStream;
 import io.quorate.net.grpc.StreamHandler;
 import io.quorate.net.grpc.StreamMethod;
@@ -33,6 +34,11 @@ public final class RequireLeaderInterceptor implements MethodTable.Interceptor {
     this.facts = facts;
   }
 
+  /** Whether the client requires a leader for this call. */
+  static boolean appliesTo(RequestContext context) {
+    return VALUE.equals(context.metadata(KEY));
+  }
+
   @Override
   public UnaryHandler unary(String path, UnaryHandler next) {
     return next;
@@ -44,7 +50,7 @@ public final class RequireLeaderInterceptor implements MethodTable.Interceptor {
       return method;
     }
     return (context, out) -> {
-      if (!VALUE.equals(context.metadata(KEY))) {
+      if (!appliesTo(context)) {
         return method.open(context, out);
       }
       if (!facts.hasLeader()) {

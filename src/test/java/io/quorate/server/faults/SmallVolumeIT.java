@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorate.base.Redirects;
 import io.quorate.base.WaitLimit;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.DefragmentRequest;
@@ -12,6 +13,7 @@ import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.testkit.BulkData;
 import io.quorate.testkit.EtcdClient;
+import io.quorate.testkit.GrpcCalls;
 import io.quorate.testkit.Programs;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
@@ -152,6 +154,7 @@ class SmallVolumeIT {
   @Test
   void aVoterWithAFullDiskStopsNobodyAndCatchesUp() throws IOException {
     ServerProcess full = start(3, 100);
+    await().ignoreExceptions().until(() -> GrpcCalls.range(full, "k", false).hasHeader());
     fillTheVolume();
     full.awaitLog("nearly full");
     BulkData data = new BulkData("/a/", 50, 0, 100_000, 0);
@@ -160,6 +163,12 @@ class SmallVolumeIT {
         .ignoreExceptions()
         .untilAsserted(() -> write(servers.get(1), data));
     awaitWaits(full, 1);
+    await()
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(() -> GrpcCalls.range(full, "k", false))
+                    .hasMessageContaining(Redirects.WITHDRAWN));
+    assertThat(GrpcCalls.memberId(full)).as("the status for operators").isNotZero();
     Files.delete(ballast);
     awaitCount(full, data, data.keys());
     assertThat(Files.readString(servers.get(1).logFile())).doesNotContain("NOSPACE");

@@ -18,6 +18,7 @@ import io.quorate.core.statemachine.CommandResponse;
 import io.quorate.core.statemachine.StateMachine;
 import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.net.tls.TlsContext;
+import io.quorate.node.Availability;
 import io.quorate.node.LoginListener;
 import io.quorate.node.Node;
 import io.quorate.node.NodeProbe;
@@ -155,6 +156,9 @@ public final class SimNode extends SimMachine {
         assertDoesNotThrow(() -> Node.start(started, settings, listeners, ConfigFactory.empty()));
     disk.isDamaged &= !node.readiness().isQuarantined();
     node.failed().thenAccept(cause -> started.later(0, () -> exit(cause)));
+    if (world.swarm().workload == Workload.WAITS) {
+      node.threads().scheduleRepeatedly(Availability.INTERVAL, node.availability()::check);
+    }
     ready =
         new Publication(
                 node.requests(),

@@ -162,7 +162,8 @@ public final class KvService implements KV {
     return write(txn, reply, result -> responses.txn((KvOpResult.Txn) result), null);
   }
 
-  private static boolean isSerializable(TxnRequest request) {
+  /** Whether a member answers {@code request} without consensus. */
+  public static boolean isSerializable(TxnRequest request) {
     return request.getSuccessList().stream().allMatch(op -> op.getRequestRange().getSerializable())
         && request.getFailureList().stream().allMatch(op -> op.getRequestRange().getSerializable());
   }

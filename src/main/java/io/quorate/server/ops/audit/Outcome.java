@@ -2,6 +2,7 @@ package io.quorate.server.ops.audit;
 
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdError.Code;
+import io.quorate.base.Redirects;
 import io.quorate.net.grpc.GrpcStatus;
 import io.quorate.node.commands.AuthRequests;
 import io.quorate.node.integrity.QuarantinedException;
@@ -24,6 +25,8 @@ enum Outcome {
           EtcdError.UNHEALTHY.text(),
           QuarantinedException.REFUSAL,
           MemberState.NOT_CAUGHT_UP,
+          Redirects.FOR_GO_CLIENT,
+          Redirects.WITHDRAWN,
           AuthRequests.noPassword().text(),
           "election: not leader",
           "election: no leader",

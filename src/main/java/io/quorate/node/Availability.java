@@ -1,0 +1,230 @@
+package io.quorate.node;
+
+import io.quorate.base.Bytes;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.net.peer.LinkException;
+import io.quorate.node.config.NodeSettings;
+import io.quorate.node.members.NodeCluster;
+import io.quorate.node.members.PeerRequest;
+import io.quorate.node.raft.MemberState;
+import io.quorate.node.raft.RaftRequests;
+import io.quorate.node.raft.RaftStatus;
+import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Decides whether clients are better served by other members. A member is behind while a
+ * linearizable read of its own is overdue, whatever the cause. It then asks its peers for the same
+ * read, and sends clients away only if one of them overtakes it, or none responds. A member that is
+ * merely slow serves again each time that its read completes. An idle member that has a leader
+ * sends nothing. Thread-safe.
+ */
+public final class Availability {
+  /** How often {@link #check} is to be called. */
+  public static final Duration INTERVAL = Duration.ofMillis(100);
+
+  private static final Logger LOG = FieldLogger.of(Availability.class);
+
+  /** How this member compares with its peers. */
+  public enum State {
+    /** It serves, or no peer would do better. */
+    SERVING,
+    /** It is behind, and a peer serves. */
+    LAGGING,
+    /** It is behind, and no peer responds. */
+    ISOLATED,
+    /** A peer serves, and calls to this member would time out. */
+    WITHDRAWN
+  }
+
+  private enum Peers {
+    UNKNOWN,
+    SERVING,
+    BEHIND,
+    SILENT
+  }
+
+  /** The time from the start of a read until one succeeds. */
+  private static final class Wait {
+    private long nextPollNanos;
+    private boolean isPolling;
+    private Peers peers = Peers.UNKNOWN;
+    private long peersSinceNanos;
+
+    Wait(long overdueNanos) {
+      this.nextPollNanos = overdueNanos;
+    }
+  }
+
+  private final MemberState member;
+  private final RaftRequests requests;
+  private final NodeCluster cluster;
+  private final BooleanSupplier isDisabled;
+  private final Clock clock;
+  private final Duration electionTimeout;
+  private final Duration requestTimeout;
+  private volatile State state = State.SERVING;
+
+  // Guarded by this.
+  private @Nullable Wait wait;
+  private boolean isReading;
+
+  /**
+   * @param isDisabled whether the member waits for disk space or for a repair
+   */
+  Availability(
+      NodeSettings settings,
+      MemberState member,
+      RaftRequests requests,
+      NodeCluster cluster,
+      BooleanSupplier isDisabled,
+      Clock clock) {
+    this.member = member;
+    this.requests = requests;
+    this.cluster = cluster;
+    this.isDisabled = isDisabled;
+    this.clock = clock;
+    this.electionTimeout = settings.timing().electionTimeout();
+    this.requestTimeout = settings.requestTimeout();
+  }
+
+  /** The state as of a moment ago. */
+  public State state() {
+    return state;
+  }
+
+  /** Updates the state. */
+  public void check() {
+    // Requests are sent without the lock, which their completions take.
+    if (beginRead()) {
+      requests.probe().whenComplete((confirmed, failure) -> onRead(failure == null));
+    }
+    Wait overdue = beginPoll();
+    if (overdue != null) {
+      poll().thenAccept(peers -> onPolled(overdue, peers));
+    }
+  }
+
+  private synchronized boolean beginRead() {
+    if (wait == null && isInDoubt() && isDispensable()) {
+      wait = new Wait(clock.nanoTime() + overdueNanos());
+    }
+    if (wait == null || isReading) {
+      return false;
+    }
+    isReading = true;
+    return true;
+  }
+
+  private boolean isInDoubt() {
+    return requests.hasPending()
+        || !member.hasLeader()
+        || member.status().condition() == RaftStatus.Condition.STALLED
+        || isDisabled.getAsBoolean();
+  }
+
+  private boolean isDispensable() {
+    return otherVoters().size() > member.voters().size() / 2;
+  }
+
+  private List<Long> otherVoters() {
+    return member.voters().stream()
+        .map(ClusterMember::id)
+        .filter(id -> id != member.memberId())
+        .toList();
+  }
+
+  private long overdueNanos() {
+    return electionTimeout.toNanos() / 2;
+  }
+
+  private synchronized void onRead(boolean succeeded) {
+    isReading = false;
+    if (succeeded && !isDisabled.getAsBoolean()) {
+      wait = null;
+      enter(State.SERVING);
+    }
+  }
+
+  private synchronized @Nullable Wait beginPoll() {
+    if (wait == null || wait.isPolling) {
+      return null;
+    }
+    long now = clock.nanoTime();
+    boolean isUrgent = wait.peers == Peers.UNKNOWN && isDisabled.getAsBoolean();
+    if (!isUrgent && now - wait.nextPollNanos < 0) {
+      return null;
+    }
+    wait.isPolling = true;
+    wait.nextPollNanos = now + overdueNanos();
+    return wait;
+  }
+
+  private CompletionStage<Peers> poll() {
+    return anyAnswers(PeerRequest.MEMBERS, electionTimeout, Availability::isBusy)
+        .thenCompose(
+            isHeard ->
+                isHeard
+                    ? anyAnswers(PeerRequest.CONFIRMED_MEMBERS, requestTimeout, failure -> false)
+                        .thenApply(serves -> serves ? Peers.SERVING : Peers.BEHIND)
+                    : CompletableFuture.completedFuture(Peers.SILENT));
+  }
+
+  /** A request that found the link busy says nothing against the link. */
+  private static boolean isBusy(Throwable failure) {
+    return failure.getCause() instanceof LinkException link
+        && link.reason() == LinkException.Reason.TOO_MANY;
+  }
+
+  private CompletionStage<Boolean> anyAnswers(
+      PeerRequest request, Duration timeout, Predicate<Throwable> counts) {
+    CompletableFuture<Boolean> any = new CompletableFuture<>();
+    CompletableFuture<?>[] answers =
+        otherVoters().stream()
+            .map(id -> cluster.askIfReachable(id, request, Bytes.EMPTY, timeout))
+            .map(
+                answer ->
+                    answer.handle((result, failure) -> failure == null || counts.test(failure)))
+            .map(answer -> answer.thenApply(yes -> yes && any.complete(true)).toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new);
+    var unused = CompletableFuture.allOf(answers).thenRun(() -> any.complete(false));
+    return any;
+  }
+
+  private synchronized void onPolled(Wait polled, Peers peers) {
+    if (polled != wait) {
+      return;
+    }
+    long now = clock.nanoTime();
+    polled.isPolling = false;
+    if (polled.peers != peers) {
+      polled.peers = peers;
+      polled.peersSinceNanos = now;
+    }
+    boolean isLasting =
+        isDisabled.getAsBoolean() || now - polled.peersSinceNanos >= requestTimeout.toNanos();
+    enter(
+        switch (peers) {
+          case SERVING -> isLasting ? State.WITHDRAWN : State.LAGGING;
+          case SILENT -> State.ISOLATED;
+          case BEHIND, UNKNOWN -> State.SERVING;
+        });
+  }
+
+  private void enter(State next) {
+    if (next == State.WITHDRAWN && state != State.WITHDRAWN) {
+      LOG.warn("this member cannot serve; sending clients to other members");
+    } else if (next != State.WITHDRAWN && state == State.WITHDRAWN) {
+      LOG.info("accepting client requests again");
+    }
+    state = next;
+  }
+}

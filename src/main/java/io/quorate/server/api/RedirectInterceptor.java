@@ -1,0 +1,150 @@
+package io.quorate.server.api;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.base.EtcdError;
+import io.quorate.base.EtcdException;
+import io.quorate.base.Redirects;
+import io.quorate.net.grpc.MethodTable;
+import io.quorate.net.grpc.RequestContext;
+import io.quorate.net.grpc.StreamMethod;
+import io.quorate.net.grpc.UnaryHandler;
+import io.quorate.node.Availability;
+import io.quorate.node.Availability.State;
+import io.quorate.node.MemberFacts;
+import io.quorate.platform.heap.HeapClaim;
+import io.quorate.platform.heap.HeapUse;
+import io.quorate.proto.etcd.RangeRequest;
+import io.quorate.proto.etcd.TxnRequest;
+import io.quorate.server.api.kv.KvService;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An interceptor that sends clients to other members, as {@link Availability} advises. It refuses a
+ * call before any handler has seen it, so a retry cannot apply a write twice. For the same reason
+ * it must not see the inner calls of locks and elections.
+ *
+ * <p>A withdrawn member refuses every client. One that may serve again at any moment refuses only
+ * etcd's Go client, which is known to retry. Serializable reads and the calls of operators always
+ * pass. Thread-safe.
+ */
+public final class RedirectInterceptor implements MethodTable.Interceptor {
+  /**
+   * Delays a refusal unless the member has withdrawn. The 100 attempts of a client without a better
+   * endpoint then outlast the request timeout, so it succeeds whenever waiting would have.
+   */
+  static final Duration PAUSE = Duration.ofMillis(200);
+
+  /** The metadata entry that etcd's Go client adds in the interceptor that also retries. */
+  private static final String GO_CLIENT_KEY = "client-api-version";
+
+  private static final String KEEP_ALIVE = "/etcdserverpb.Lease/LeaseKeepAlive";
+
+  private static final List<String> PREFIXES =
+      List.of(
+          "/etcdserverpb.KV/",
+          "/etcdserverpb.Watch/",
+          "/etcdserverpb.Lease/",
+          "/etcdserverpb.Auth/Authenticate",
+          "/v3lockpb.",
+          "/v3electionpb.");
+
+  private final Supplier<State> state;
+  private final MemberFacts facts;
+  private final BiConsumer<Duration, Runnable> scheduler;
+
+  /** An interceptor for all ports of one member. */
+  public RedirectInterceptor(
+      Supplier<State> state, MemberFacts facts, BiConsumer<Duration, Runnable> scheduler) {
+    this.state = state;
+    this.facts = facts;
+    this.scheduler = scheduler;
+  }
+
+  @Override
+  public UnaryHandler unary(String path, UnaryHandler next) {
+    if (!isRedirected(path)) {
+      return next;
+    }
+    return (context, array, offset, length, reply) -> {
+      State now = state.get();
+      if (!refuses(now, context) || isSerializable(path, ByteBuffer.wrap(array, offset, length))) {
+        next.call(context, array, offset, length, reply);
+      } else if (now == State.WITHDRAWN) {
+        reply.fail(refusal(context));
+      } else {
+        // The timer keeps the call, even if its client cancels it.
+        HeapClaim kept = context.claim(HeapUse.CALLS);
+        scheduler.accept(
+            PAUSE,
+            () -> {
+              kept.close();
+              reply.fail(refusal(context));
+            });
+      }
+    };
+  }
+
+  @Override
+  public StreamMethod stream(String path, StreamMethod next) {
+    return (context, out) -> {
+      EtcdException refusal = refusalOfStream(context);
+      if (refusal != null) {
+        throw refusal;
+      }
+      return next.open(context, out);
+    };
+  }
+
+  /** The status that ends a new or an open stream, or null if it may go on. */
+  public @Nullable EtcdException refusalOfStream(RequestContext context) {
+    State now = state.get();
+    if (!refuses(now, context) || !isRedirected(context.path())) {
+      return null;
+    }
+    // Renewals need only the leader, and cannot wait for a withdrawal.
+    boolean ends =
+        context.path().equals(KEEP_ALIVE)
+            ? now == State.ISOLATED || !facts.hasLeader()
+            : now == State.WITHDRAWN;
+    return ends ? refusal(context) : null;
+  }
+
+  /** A client that has asked to be told of a missing leader gets etcd's error instead. */
+  private boolean refuses(State now, RequestContext context) {
+    return switch (now) {
+      case SERVING -> false;
+      case LAGGING, ISOLATED ->
+          isGoClient(context)
+              && (facts.hasLeader() || !RequireLeaderInterceptor.appliesTo(context));
+      case WITHDRAWN -> true;
+    };
+  }
+
+  private static boolean isRedirected(String path) {
+    return PREFIXES.stream().anyMatch(path::startsWith);
+  }
+
+  private static boolean isGoClient(RequestContext context) {
+    return context.metadata(GO_CLIENT_KEY) != null;
+  }
+
+  private static boolean isSerializable(String path, ByteBuffer request)
+      throws InvalidProtocolBufferException {
+    return switch (path) {
+      case "/etcdserverpb.KV/Range" -> RangeRequest.parseFrom(request).getSerializable();
+      case "/etcdserverpb.KV/Txn" -> KvService.isSerializable(TxnRequest.parseFrom(request));
+      default -> false;
+    };
+  }
+
+  private static EtcdException refusal(RequestContext context) {
+    return new EtcdException(
+        EtcdError.Code.UNAVAILABLE,
+        isGoClient(context) ? Redirects.FOR_GO_CLIENT : Redirects.WITHDRAWN);
+  }
+}

@@ -1,0 +1,92 @@
+package io.quorate.node;
+
+import io.quorate.node.Availability.State;
+import io.quorate.node.config.NodeSettings;
+import io.quorate.simulator.member.SimDisk;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** When a member sends its clients to others. */
+class AvailabilityTest extends SimulatedCluster {
+  private static final Duration LONG = Duration.ofSeconds(15);
+
+  @Override
+  Node launch(NodeSettings.Cluster cluster, long id) throws IOException {
+    Node node = super.launch(cluster, id);
+    node.threads().scheduleRepeatedly(Availability.INTERVAL, node.availability()::check);
+    return node;
+  }
+
+  private SimDisk disk(Node node) {
+    return machines.get(node.memberId()).disk();
+  }
+
+  private static State state(Node node) {
+    return node.availability().state();
+  }
+
+  private boolean allServe() {
+    return nodes.values().stream().allMatch(node -> state(node) == State.SERVING);
+  }
+
+  private void startThree() {
+    bootstrap(3);
+    putMany(1);
+    pass(Duration.ofSeconds(1));
+  }
+
+  @Test
+  void aMemberWithAFullDiskWithdrawsAtOnceAndComesBack() {
+    startThree();
+    Node full = follower();
+    disk(full).setRoom(SimDisk.Room.FULL);
+    putMany(1);
+    pass(Duration.ofMillis(300));
+    assertHolds(LONG, () -> state(full) == State.WITHDRAWN);
+    disk(full).setRoom(SimDisk.Room.AMPLE);
+    await(this::allServe);
+    put(full, "k", "v");
+  }
+
+  @Test
+  void aMemberWithAHungDiskWithdrawsOnlyOnceCallsWouldTimeOut() {
+    startThree();
+    Node hung = follower();
+    disk(hung).isHung = true;
+    putMany(3);
+    pass(Duration.ofMillis(1500));
+    assertHolds(Duration.ofSeconds(4), () -> state(hung) == State.LAGGING);
+    await(() -> state(hung) == State.WITHDRAWN);
+    disk(hung).isHung = false;
+    await(this::allServe);
+  }
+
+  @Test
+  void aMemberThatIsCutOffNeverWithdraws() {
+    startThree();
+    Node alone = leader();
+    world.network().isolate(Set.of(alone.memberId()), members.keySet());
+    pass(Duration.ofSeconds(3));
+    assertHolds(LONG, () -> state(alone) == State.ISOLATED);
+    world.network().endFaults();
+    await(this::allServe);
+  }
+
+  @Test
+  void nobodyWithdrawsIfAllHaveTheSameTrouble() {
+    startThree();
+    nodes.values().forEach(node -> disk(node).setRoom(SimDisk.Room.FULL));
+    beginPut(leader(), "k", "v");
+    pass(LONG);
+    assertHolds(LONG, this::allServe);
+  }
+
+  @Test
+  void aMemberThatTheOthersNeedKeepsItsClients() {
+    bootstrap(2);
+    kill(follower().memberId());
+    assertHolds(LONG, this::allServe);
+  }
+}
