@@ -10,14 +10,17 @@ import io.quorate.platform.metrics.MetricsText;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
+import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import javax.management.JMException;
 import javax.management.Notification;
 import javax.management.NotificationEmitter;
+import javax.management.ObjectName;
 import javax.management.openmbean.CompositeData;
 import org.slf4j.Logger;
 
@@ -25,7 +28,7 @@ import org.slf4j.Logger;
  * A circuit breaker on the real heap, for whatever the heap account does not count. If the heap is
  * nearly full after a collection, it stops reading from clients. A full collection then tells
  * whether that was garbage. If not, it closes the connections that have sent most until there is
- * room.
+ * room. If that does not help, clients are not the cause: it reads again, and tolerates that much.
  */
 final class HeapBreaker implements MetricsSource {
   /** The system property that switches it off with the value {@code off}. */
@@ -40,7 +43,11 @@ final class HeapBreaker implements MetricsSource {
   /** The pause for closed connections to release their memory. It grows with each round. */
   private static final long PAUSE_MILLIS_FIRST = 100;
 
-  private static final long PAUSE_MILLIS_MAX = 10_000;
+  /** It gives up instead of a longer pause, which is after about 11 s. */
+  private static final long PAUSE_MILLIS_MAX = 5_000;
+
+  /** By how much of the heap the live data may grow after it has given up. */
+  private static final int TOLERANCE_PERCENT = 4;
 
   private static final Logger LOG = FieldLogger.of(HeapBreaker.class);
 
@@ -49,7 +56,9 @@ final class HeapBreaker implements MetricsSource {
   private final LongSupplier liveBytes;
   private final Counter trips = new Counter();
   private final AtomicBoolean isOpen = new AtomicBoolean();
+  private final Counter collections = new Counter();
   private final ScheduledExecutorService thread;
+  private volatile long toleratedBytes;
 
   /**
    * @param liveBytes collects the whole heap, and returns what is left
@@ -78,8 +87,22 @@ final class HeapBreaker implements MetricsSource {
   }
 
   private static long collect() {
+    WeakReference<Object> garbage = new WeakReference<>(new Object());
     System.gc();
+    if (!garbage.refersTo(null)) {
+      collectByCommand();
+    }
     return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+  }
+
+  /** Works despite {@code -XX:+DisableExplicitGC}, but loads the MBean server. */
+  private static void collectByCommand() {
+    try {
+      ManagementFactory.getPlatformMBeanServer()
+          .invoke(new ObjectName("com.sun.management:type=DiagnosticCommand"), "gcRun", null, null);
+    } catch (JMException e) {
+      LOG.debug("cannot collect the heap", e);
+    }
   }
 
   /** Follows the collections for the life of the process, unless it is switched off. */
@@ -115,7 +138,11 @@ final class HeapBreaker implements MetricsSource {
 
   /** A collection has left {@code usedBytes}, which may include garbage. */
   void collected(long usedBytes) {
-    if (usedBytes >= heapBytes / 100 * SUSPECT_PERCENT && !isOpen.getAndSet(true)) {
+    if (usedBytes < percent(FULL_PERCENT)) {
+      toleratedBytes = 0;
+    }
+    if (usedBytes >= Math.max(percent(SUSPECT_PERCENT), toleratedBytes)
+        && !isOpen.getAndSet(true)) {
       clients.pauseReading(true);
       thread.execute(() -> relieve(PAUSE_MILLIS_FIRST));
     }
@@ -124,7 +151,15 @@ final class HeapBreaker implements MetricsSource {
   /** Reads from clients again if there is room, or else closes some and looks again later. */
   private void relieve(long pauseMillis) {
     long live = liveBytes.getAsLong();
-    if (live < heapBytes / 100 * FULL_PERCENT) {
+    collections.increment();
+    if (pauseMillis > PAUSE_MILLIS_MAX && live >= percent(FULL_PERCENT)) {
+      toleratedBytes = live + percent(TOLERANCE_PERCENT);
+      LOG.atWarn()
+          .addKeyValue("live-bytes", live)
+          .addKeyValue("max-bytes", heapBytes)
+          .log("heap stays nearly full without clients; serving them again");
+    }
+    if (live < Math.max(percent(FULL_PERCENT), toleratedBytes)) {
       clients.pauseReading(false);
       isOpen.set(false);
       return;
@@ -138,12 +173,18 @@ final class HeapBreaker implements MetricsSource {
           .addKeyValue("largest-client", closed.isEmpty() ? "" : closed.get(0))
           .log("heap is nearly full; closing the connections that have sent most");
     }
-    long next = Math.min(PAUSE_MILLIS_MAX, pauseMillis * 3 / 2);
+    long next = pauseMillis * 3 / 2;
     var unused = thread.schedule(() -> relieve(next), pauseMillis, TimeUnit.MILLISECONDS);
+  }
+
+  private long percent(int percent) {
+    return heapBytes / 100 * percent;
   }
 
   @Override
   public void writeTo(MetricsText page) {
+    page.counter(
+        "quorate_heap_breaker_collections_total", "Full collections by the breaker.", collections);
     page.counter(
         "quorate_heap_breaker_trips_total", "Times that the live heap was nearly full.", trips);
   }

@@ -14,6 +14,9 @@ import io.quorate.testkit.MetricsPages;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -85,5 +88,26 @@ class HeapBreakerTest {
     collection.complete(null);
     assertThat(paused.status().isOk()).isTrue();
     assertThat(trips()).isEqualTo("quorate_heap_breaker_trips_total 0");
+  }
+
+  @Test
+  void readsAgainIfClientsAreNotTheCauseUntilTheHeapGrows() throws Exception {
+    ScheduledExecutorService atOnce =
+        new ScheduledThreadPoolExecutor(0) {
+          @Override
+          public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+            task.run();
+            return null;
+          }
+        };
+    HeapBreaker hasty = new HeapBreaker(server.clients(), HEAP, live::get, atOnce);
+    live.set(890);
+    hasty.collected(890);
+    assertThat(echo(server.channel(), 1_000_000).status().isOk()).isTrue();
+    hasty.collected(950);
+    assertThat(MetricsPages.page(hasty)).contains("trips_total 1", "collections_total 12");
+    live.set(950);
+    hasty.collected(950);
+    assertThat(MetricsPages.page(hasty)).contains("trips_total 2");
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.net.grpc;
 
+import io.quorate.net.http.ClientConnections;
 import io.quorate.net.http.RequestHead;
 import io.quorate.net.http.StreamMemory;
 import io.quorate.platform.heap.HeapClaim;
@@ -34,8 +35,7 @@ public final class RequestContext {
   public record Peer(String address, @Nullable SSLSession tls) {
     /** Its address without the port. */
     public String host() {
-      int port = address.lastIndexOf(':');
-      return port < 0 ? address : address.substring(0, port);
+      return ClientConnections.hostOf(address);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.net.http;
 
 import io.quorate.platform.heap.HeapAccount;
+import io.quorate.platform.heap.HeapHolder;
 import io.quorate.platform.heap.HeapUse;
 import io.quorate.platform.log.FieldLogger;
 import java.time.Duration;
@@ -12,12 +13,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * The HTTP connections of all ports of a member, as holders of its heap. The account refuses those
- * that hold much; this class takes memory back from those that do not release it. Thread-safe.
+ * that hold much; this class takes memory back from those that do not release it. Connections
+ * themselves are charged to their host, so that a leak is stopped like one large client.
+ * Thread-safe.
  */
 public final class ClientConnections {
   /** How often {@link #sweep} is to be called. */
@@ -36,8 +41,16 @@ public final class ClientConnections {
 
   private record Ranked(ConnectionMemory connection, long bytes) {}
 
+  /** The connections from one address, and the holder of what they take while idle. */
+  private record Host(HeapHolder holder, Set<ConnectionMemory> connections) {
+    long bytes() {
+      return connections.stream().mapToLong(ConnectionMemory::longLivedBytes).sum();
+    }
+  }
+
   private final HeapAccount account;
-  private final Set<ConnectionMemory> connections = ConcurrentHashMap.newKeySet();
+  // Changed under its own lock.
+  private final Map<String, Host> hosts = new ConcurrentHashMap<>();
   private final Map<ConnectionMemory, Integer> overBudget = new LinkedHashMap<>();
   private volatile boolean isPaused;
 
@@ -56,9 +69,25 @@ public final class ClientConnections {
    * @param abort closes the connection immediately; thread-safe
    */
   ConnectionMemory open(String remote, Runnable abort) {
-    ConnectionMemory connection = new ConnectionMemory(account, remote, abort);
-    connections.add(connection);
-    return connection;
+    synchronized (hosts) {
+      Host host =
+          hosts.computeIfAbsent(
+              hostOf(remote),
+              first -> new Host(account.newHolder(), ConcurrentHashMap.newKeySet(1)));
+      ConnectionMemory connection = new ConnectionMemory(account, host.holder(), remote, abort);
+      host.connections().add(connection);
+      return connection;
+    }
+  }
+
+  /** The address of a client without its port. */
+  public static String hostOf(String remote) {
+    int colon = remote.lastIndexOf(':');
+    return colon < 0 ? remote : remote.substring(0, colon);
+  }
+
+  private Stream<ConnectionMemory> connections() {
+    return hosts.values().stream().flatMap(host -> host.connections().stream());
   }
 
   /** Reserves the {@code bytes} of an idle connection, or else admits it over budget. */
@@ -81,28 +110,60 @@ public final class ClientConnections {
     synchronized (overBudget) {
       overBudget.remove(connection);
     }
-    connections.remove(connection);
+    synchronized (hosts) {
+      hosts.computeIfPresent(
+          hostOf(connection.remote()),
+          (name, host) -> {
+            host.connections().remove(connection);
+            return host.connections().isEmpty() ? null : host;
+          });
+    }
     connection.close();
   }
 
   /** Closes the connections that keep others from their share. For one thread at a time. */
   public void sweep() {
     account.refresh();
+    long wantedBytes;
     synchronized (overBudget) {
       overBudget.entrySet().removeIf(entry -> entry.getKey().admitLater(entry.getValue()));
+      wantedBytes = overBudget.values().stream().mapToLong(Integer::longValue).sum();
     }
-    connections.forEach(ConnectionMemory::sweep);
+    connections().forEach(ConnectionMemory::sweep);
     logRefusals();
     if (account.pollShortage()) {
       closeStalled();
     }
-    if (connections.stream().anyMatch(each -> account.isEvictable(each.holder()))) {
-      closeLargestWatchers();
+    long missingBytes = Math.max(wantedBytes, account.longLivedMissingBytes());
+    if (missingBytes > 0) {
+      makeRoom(missingBytes);
+    }
+  }
+
+  /** Evicts connections of the hosts that hold most, and working ones only if none is idle. */
+  private void makeRoom(long bytes) {
+    long most = hosts.values().stream().mapToLong(Host::bytes).max().orElse(0);
+    List<ConnectionMemory> culprits =
+        hosts.values().stream()
+            .filter(host -> host.bytes() >= most / 2)
+            .flatMap(host -> host.connections().stream())
+            .toList();
+    List<Ranked> idle =
+        ranked(culprits.stream(), ConnectionMemory::idleSweeps).stream()
+            .map(each -> new Ranked(each.connection, each.connection.longLivedBytes()))
+            .toList();
+    if (!idle.isEmpty()) {
+      describe(LOG.atWarn(), close(idle, bytes))
+          .log("closed idle connections to make room for others");
+    }
+    if (sum(idle) < bytes
+        && culprits.stream().anyMatch(each -> account.isEvictable(each.holder()))) {
+      closeLargestWatchers(culprits);
     }
   }
 
   private void closeStalled() {
-    List<Ranked> stalled = ranked(ConnectionMemory::stalledBytes);
+    List<Ranked> stalled = ranked(connections(), ConnectionMemory::stalledBytes);
     List<Ranked> closed = close(stalled, sum(stalled) - account.stalledBytesMax());
     if (!closed.isEmpty()) {
       describe(LOG.atWarn(), closed)
@@ -110,10 +171,10 @@ public final class ClientConnections {
     }
   }
 
-  private void closeLargestWatchers() {
+  private void closeLargestWatchers(List<ConnectionMemory> culprits) {
     List<Ranked> closed =
         close(
-            ranked(each -> each.holder().longLivedBytes()),
+            ranked(culprits.stream(), ConnectionMemory::longLivedBytes),
             Math.max(1, account.longLivedExcessBytes()));
     if (!closed.isEmpty()) {
       describe(LOG.atWarn(), closed)
@@ -133,12 +194,21 @@ public final class ClientConnections {
     if (refusals == loggedRefusals || quietSweeps > 0) {
       return;
     }
-    List<Ranked> largest =
-        ranked(each -> each.holder().longLivedBytes() + each.holder().transientBytes());
+    Map.Entry<String, Long> largest =
+        connections()
+            .collect(
+                Collectors.groupingBy(
+                    each -> hostOf(each.remote()),
+                    Collectors.summingLong(
+                        each -> each.longLivedBytes() + each.holder().transientBytes())))
+            .entrySet()
+            .stream()
+            .max(Map.Entry.comparingByValue())
+            .orElse(Map.entry("", 0L));
     LOG.atWarn()
         .addKeyValue("count", refusals - loggedRefusals)
-        .addKeyValue("largest-client", largest.isEmpty() ? "" : largest.get(0).connection.remote())
-        .addKeyValue("largest-client-bytes", largest.isEmpty() ? 0 : largest.get(0).bytes)
+        .addKeyValue("largest-client", largest.getKey())
+        .addKeyValue("largest-client-bytes", largest.getValue())
         .log("refused requests for lack of memory");
     loggedRefusals = refusals;
     quietSweeps = QUIET_SWEEPS;
@@ -154,18 +224,25 @@ public final class ClientConnections {
   }
 
   /**
-   * Closes the connections that have recently sent most, and half of all bytes together.
+   * Closes the connections that have recently sent most, and half of all bytes together. As long as
+   * any sends more than it usually does, only that excess counts. So a client that is always busy,
+   * such as kube-apiserver, is the last suspect.
    *
    * @return their addresses, the largest sender first
    */
   public List<String> closeLargestSenders() {
-    List<Ranked> senders = ranked(ConnectionMemory::recentBytes);
+    List<Ranked> senders =
+        ranked(connections().filter(each -> !each.isProbe()), ConnectionMemory::surgeBytes);
+    if (senders.isEmpty()) {
+      senders = ranked(connections(), ConnectionMemory::recentBytes);
+    }
     return close(senders, sum(senders) / 2).stream().map(each -> each.connection.remote()).toList();
   }
 
   /** The connections that have any {@code bytes}, the largest first. */
-  private List<Ranked> ranked(ToLongFunction<ConnectionMemory> bytes) {
-    return connections.stream()
+  private static List<Ranked> ranked(
+      Stream<ConnectionMemory> connections, ToLongFunction<ConnectionMemory> bytes) {
+    return connections
         .map(each -> new Ranked(each, bytes.applyAsLong(each)))
         .filter(each -> each.bytes > 0)
         .sorted(Comparator.comparingLong(Ranked::bytes).reversed())

@@ -37,6 +37,9 @@ final class ConnectionMemory {
   /** At each sweep, this part of what a client has sent is forgotten. */
   private static final int DECAY_DIVISOR = 32;
 
+  /** What a client usually sends is averaged over about this many sweeps. */
+  private static final int USUAL_SWEEPS = 256;
+
   private final HeapAccount account;
   private final HeapHolder holder;
   private final HeapClaim state;
@@ -47,6 +50,7 @@ final class ConnectionMemory {
   private final AtomicLong sentBytes = new AtomicLong();
   private final AtomicLong waitingBytes = new AtomicLong();
   private volatile long forgottenBytes;
+  private volatile long usualBytes;
   private volatile boolean hasUnsentParts;
 
   // Used by the connection's thread.
@@ -56,11 +60,16 @@ final class ConnectionMemory {
   // Used by the sweep.
   private long movedBytesAtProgress;
   private int sweepsWithoutProgress;
+  private long movedBytesAtSweep;
+  private long silentSweeps;
 
-  ConnectionMemory(HeapAccount account, String remote, Runnable abort) {
+  /**
+   * @param host holds the idle connections of the client's host, however many it opens
+   */
+  ConnectionMemory(HeapAccount account, HeapHolder host, String remote, Runnable abort) {
     this.account = account;
     this.holder = account.newHolder();
-    this.state = holder.claim(HeapUse.CONNECTIONS);
+    this.state = host.claim(HeapUse.CONNECTIONS);
     this.codec = holder.claim(HeapUse.BUFFERS);
     this.remote = remote;
     this.abort = abort;
@@ -147,10 +156,30 @@ final class ConnectionMemory {
     return receivedBytes.get() - forgottenBytes;
   }
 
+  /** By how much {@link #recentBytes} exceeds what is usual for this client. */
+  long surgeBytes() {
+    return recentBytes() - 2 * usualBytes;
+  }
+
+  /** What the connection, its streams and its watches hold. */
+  long longLivedBytes() {
+    return state.bytes() + holder.longLivedBytes();
+  }
+
+  /** For how many sweeps it has had neither a stream nor a call; 0 after only a short pause. */
+  long idleSweeps() {
+    boolean isUnused = holder.longLivedBytes() == 0 && holder.bytes(HeapUse.CALLS) == 0;
+    return isUnused && silentSweeps >= STALLED_SWEEPS ? silentSweeps : 0;
+  }
+
   /** Notes the progress since the last sweep. */
   void sweep() {
     forgottenBytes = receivedBytes.get() - recentBytes() * (DECAY_DIVISOR - 1) / DECAY_DIVISOR;
+    long usual = usualBytes;
+    usualBytes = usual + (recentBytes() - usual) / USUAL_SWEEPS;
     long moved = receivedBytes.get() + sentBytes.get();
+    silentSweeps = moved == movedBytesAtSweep ? silentSweeps + 1 : 0;
+    movedBytesAtSweep = moved;
     if (moved - movedBytesAtProgress >= dependentBytes() / PROGRESS_DIVISOR) {
       movedBytesAtProgress = moved;
       sweepsWithoutProgress = 0;

@@ -217,14 +217,18 @@ public final class HeapAccount implements MetricsSource {
     return CALLS_RESERVES * reserveBytes - roomForCalls();
   }
 
+  /** What long-lived uses must release for light clients to find room; negative if they do. */
+  public long longLivedMissingBytes() {
+    return longLivedExcessBytes() + reserveBytes / LOW_WATERMARK_DIVISOR;
+  }
+
   /**
    * Whether long-lived uses exceed their part, or nearly fill it while {@code holder} has much of
    * it. Light clients then soon find no room for a stream.
    */
   public boolean isEvictable(HeapHolder holder) {
-    long left = -longLivedExcessBytes();
-    return left < 0
-        || (left < reserveBytes / LOW_WATERMARK_DIVISOR
+    return longLivedExcessBytes() > 0
+        || (longLivedMissingBytes() > 0
             && holder.longLivedBytes() > reserveBytes / EVICTABLE_DIVISOR);
   }
 

@@ -151,4 +151,63 @@ class ClientConnectionsTest {
     assertThat(account.bytes(HeapUse.BUFFERS)).isZero();
     assertThat(connection.holdBuffers(0, 20 * MIB)).isFalse();
   }
+
+  /** Opens connections from {@code host} until one finds no room. */
+  private void leak(String host) {
+    for (int port = 0; account.refusals(HeapUse.CONNECTIONS) == 0; port++) {
+      clients.admit(connection(host + ":" + port), ConnectionMemory.PLAIN_BYTES);
+    }
+  }
+
+  @Test
+  void aLeakLeavesRoomForOtherHostsAndForWatches() {
+    HeapClaim watches = connection("leaks:watcher").holder().claim(HeapUse.WATCHES);
+    watches.add(3 * MIB);
+    leak("leaks");
+    clients.sweep();
+    assertThat(closed).isEmpty();
+    assertThat(watches.tryAdd(3 * MIB)).isTrue();
+    assertThat(connection("other:1").admit(ConnectionMemory.PLAIN_BYTES)).isTrue();
+  }
+
+  @Test
+  void aLeakLosesTheConnectionThatHasBeenIdleLongest() {
+    clients.admit(connection("other:idle"), ConnectionMemory.PLAIN_BYTES);
+    connection("leaks:watcher").holder().claim(HeapUse.WATCHES).add(3 * MIB);
+    connection("leaks:caller").holder().claim(HeapUse.CALLS).add(1);
+    ConnectionMemory busy = connection("leaks:busy");
+    clients.sweep();
+    clients.admit(connection("leaks:oldest"), ConnectionMemory.PLAIN_BYTES);
+    for (int i = 0; i < 5; i++) {
+      busy.received(1);
+      clients.sweep();
+    }
+    leak("leaks");
+    clients.sweep();
+    assertThat(closed).containsExactly("leaks:oldest");
+  }
+
+  @Test
+  void aHostWithManySmallConnectionsPaysBeforeOneWithALargeOne() {
+    connection("apiserver:1").holder().claim(HeapUse.WATCHES).add(10 * MIB);
+    for (int i = 0; i < 87; i++) {
+      connection("many:" + i).holder().claim(HeapUse.WATCHES).add(MIB);
+    }
+    clients.sweep();
+    assertThat(closed).singleElement().asString().startsWith("many:");
+  }
+
+  @Test
+  void aClientThatAlwaysSendsMostIsTheLastSuspect() {
+    ConnectionMemory steady = connection("apiserver");
+    for (int i = 0; i < 300; i++) {
+      steady.received(MIB);
+      clients.sweep();
+    }
+    ConnectionMemory surging = connection("new");
+    surging.received(4 * MIB);
+    assertThat(clients.closeLargestSenders()).containsExactly("new");
+    clients.close(surging);
+    assertThat(clients.closeLargestSenders()).containsExactly("apiserver");
+  }
 }
