@@ -34,9 +34,8 @@ public final class ClusterHeap {
   }
 
   /**
-   * The smallest heap. A member of an earlier release reports none, nor does one that has been down
-   * since this one started. It counts with the default of earlier releases, unless the cluster
-   * already holds clearly more than that allows.
+   * The smallest heap. A member of an earlier release reports none. It counts with the default of
+   * earlier releases, unless the cluster already holds clearly more than that allows.
    */
   public long smallestBytes() {
     long unreported = MemoryLimits.UNREPORTED_HEAP_BYTES;

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.EtcdError;
+import io.quorate.base.Heap;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.CommandResponse;
 import io.quorate.net.peer.LogCapture;
+import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.members.MemberGoneException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -317,5 +319,14 @@ class ClusterTest extends SimulatedCluster {
     await(back::hasLeader);
     put(back, "b", "2");
     assertThat(keys(back)).containsExactly("a=1", "b=2");
+  }
+
+  @Test
+  void aMemberThatHasNotStartedDoesNotLimitTheLeases() {
+    bootstrap(3);
+    add(4, true);
+    assertThat(Heap.MAX_BYTES).isGreaterThan(MemoryLimits.UNREPORTED_HEAP_BYTES);
+    ClusterHeap heap = leader().clusterHeap();
+    assertHolds(Duration.ofSeconds(10), () -> heap.smallestBytes() == Heap.MAX_BYTES);
   }
 }

@@ -33,6 +33,9 @@ public final class PeerCapabilities {
   /** How long a member may take to answer. */
   private static final Duration ANSWER_WITHIN = Duration.ofSeconds(2);
 
+  /** A member that is connected for longer without an answer does not know the question. */
+  private static final Duration REPORT_WITHIN = Duration.ofSeconds(5);
+
   private static final long UNREPORTED = 0;
 
   /** Clocks that differ by more are compared again, at most once in {@link #CLOCK_AGE_MAX}. */
@@ -78,15 +81,16 @@ public final class PeerCapabilities {
   }
 
   /**
-   * The smallest maximum heap of all members, with learners and this one.
+   * The smallest maximum heap of all members, with learners and this one. A member that has had no
+   * chance to answer does not count, since a guess would limit the cluster until it starts.
    *
-   * @param unreportedBytes the heap of a member that has not reported its own
+   * @param unreportedBytes the heap of a member of an earlier release, which reports none
    */
   public long smallestHeapBytes(long unreportedBytes) {
     long smallest = Heap.MAX_BYTES;
     for (ClusterMember member : state.members()) {
-      if (member.id() != state.memberId()) {
-        Report known = answers.get(member.id());
+      Report known = answers.get(member.id());
+      if (known != null || cluster.connectedFor(member.id()).compareTo(REPORT_WITHIN) > 0) {
         long heap = known == null ? UNREPORTED : known.heapBytes();
         smallest = Math.min(smallest, heap == UNREPORTED ? unreportedBytes : heap);
       }
