@@ -29,6 +29,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -157,6 +158,9 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
 
   /** The most queries for keys of leases, of each kind, that wait for their turn. */
   private static final int LEASE_QUERIES_MAX = 10_000;
+
+  /** After so many leases and keys, further queries wait for the next batch. */
+  private static final int LEASE_QUERY_STEPS_MAX = 512;
 
   /** An entry is logged when it has taken so many steps. */
   private static final int LOGGED_STEPS = 16;
@@ -515,24 +519,29 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
   }
 
   private void answerLeaseQueries() {
-    if (canAnswer(inexactQueries)) {
-      answer(inexactQueries.remove());
+    long visited = 0;
+    while (visited < LEASE_QUERY_STEPS_MAX && canAnswer(inexactQueries)) {
+      visited += 1 + answer(inexactQueries.remove());
     }
     if (canAnswer(exactQueries)) {
       answer(exactQueries.remove());
     }
   }
 
-  private void answer(VisitLeaseKeys query) {
+  /** Returns the number of keys that were visited. */
+  private long answer(VisitLeaseKeys query) {
+    AtomicLong keys = new AtomicLong();
+    Consumer<Bytes> visitor = query.visitor().andThen(key -> keys.incrementAndGet());
     // Only a batch can read the store. This one writes nothing.
     try (DiskView view = dependencies.disk().openView()) {
       machine.beginBatch(view);
-      RelayPool.runLongTask(() -> machine.forEachKeyOfLease(query.id(), query.visitor()));
+      RelayPool.runLongTask(() -> machine.forEachKeyOfLease(query.id(), visitor));
       query.done().complete(null);
     } catch (EtcdException refusal) {
       query.done().completeExceptionally(refusal);
     } finally {
       machine.endBatch();
     }
+    return keys.get();
   }
 }

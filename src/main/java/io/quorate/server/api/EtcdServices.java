@@ -179,6 +179,7 @@ public final class EtcdServices {
             authenticator,
             () -> quota.check(QuotaCost.LEASE_BYTES),
             new SecureRandom()::nextLong,
+            new CallQueue(node.threads(), LeaseService.QUICK_CHECKS_MAX),
             new CallQueue(node.threads()),
             new CallQueue(node.threads())),
         HeapGuard.leases(

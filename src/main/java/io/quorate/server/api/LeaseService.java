@@ -43,6 +43,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -60,7 +61,8 @@ final class LeaseService implements Lease, Renewal {
    *
    * @param quota refuses a grant for which there is no room
    * @param random generates 64 random bits, for the ids of leases that clients leave to the server
-   * @param keyChecks admits checks of the permissions for the keys of a lease
+   * @param quickChecks admits checks of the permissions for the keys of a lease, if these are few
+   * @param keyChecks admits the other ones
    * @param keyLists admits the listing of these keys, which also waits for large entries and the
    *     leader
    */
@@ -71,11 +73,18 @@ final class LeaseService implements Lease, Renewal {
       Authenticator authenticator,
       Runnable quota,
       LongSupplier random,
+      CallQueue quickChecks,
       CallQueue keyChecks,
       CallQueue keyLists) {}
 
   /** The heap that a lease takes while it is listed: its id, and its part of the message. */
   private static final int LISTED_BYTES = 80;
+
+  /** How many quick checks are in progress at a time. */
+  static final int QUICK_CHECKS_MAX = 256;
+
+  /** A quick check gives up beyond so many keys. */
+  static final int QUICK_KEYS_MAX = 16;
 
   private final Shared shared;
   private final LeasePort port;
@@ -136,8 +145,8 @@ final class LeaseService implements Lease, Renewal {
   }
 
   /**
-   * As in etcd, one lease is renewed at a time, so the responses have the order of the requests.
-   * The client port has the same effect by calling {@link #renew} without a stream.
+   * As in etcd, the responses have the order of the requests. The client port has the same effect
+   * by calling {@link #renew} without a stream.
    */
   @Override
   public Source<LeaseKeepAliveResponse, NotUsed> leaseKeepAlive(
@@ -162,8 +171,24 @@ final class LeaseService implements Lease, Renewal {
     return CompletableFuture.completedFuture(null);
   }
 
+  /** Each check waits for a batch of writes, so those of usual leases must not take turns. */
   private CompletionStage<Void> checkKeys(long id, Consumer<Bytes> check) {
-    return shared.keyChecks().take(call, () -> port.checkKeys(id, check));
+    AtomicInteger visited = new AtomicInteger();
+    Consumer<Bytes> quickCheck =
+        key -> {
+          if (visited.incrementAndGet() > QUICK_KEYS_MAX) {
+            throw EtcdError.CANCELED.exception();
+          }
+          check.accept(key);
+        };
+    return shared
+        .quickChecks()
+        .take(call, () -> port.checkKeys(id, quickCheck))
+        .exceptionallyCompose(
+            failure ->
+                visited.get() > QUICK_KEYS_MAX
+                    ? shared.keyChecks().take(call, () -> port.checkKeys(id, check))
+                    : CompletableFuture.failedFuture(failure));
   }
 
   private CompletionStage<LeaseKeepAliveResponse> renewPermitted(long id) {

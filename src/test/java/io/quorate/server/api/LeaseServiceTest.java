@@ -44,6 +44,7 @@ import io.quorate.server.api.common.CallQueue;
 import io.quorate.server.api.common.HeapGuard;
 import io.quorate.server.api.common.ResponseHeaderCodec;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -82,8 +84,13 @@ class LeaseServiceTest {
   private final class Port implements LeasePort {
     @Override
     public CompletionStage<Void> checkKeys(long id, Consumer<Bytes> check) {
-      return keys(id).thenAccept(attached -> attached.forEach(check));
+      return CompletableFuture.runAsync(() -> firstKeys.forEach(check), Runnable::run)
+          .thenCompose(done -> keys(id))
+          .thenAccept(attached -> attached.forEach(check));
     }
+
+    /** Further keys of every lease, which a check reaches without waiting for its scan. */
+    volatile List<Bytes> firstKeys = List.of();
 
     final Set<Long> leases = new ConcurrentSkipListSet<>();
     final List<StateMachineCommand> proposed = new CopyOnWriteArrayList<>();
@@ -92,6 +99,8 @@ class LeaseServiceTest {
     volatile boolean fresh = true;
     volatile boolean leads = true;
     volatile long atLeader = 77;
+    volatile boolean holdsRenewals;
+    final Map<Long, CompletableFuture<Long>> held = new ConcurrentHashMap<>();
 
     @Override
     public void counted(int count) {}
@@ -160,6 +169,9 @@ class LeaseServiceTest {
 
     @Override
     public CompletionStage<Long> renewAtLeader(long id) {
+      if (holdsRenewals) {
+        return held.computeIfAbsent(id, any -> new CompletableFuture<>());
+      }
       return atLeader >= 0
           ? CompletableFuture.completedFuture(atLeader)
           : CompletableFuture.failedFuture(EtcdError.TIMEOUT.exception());
@@ -225,6 +237,7 @@ class LeaseServiceTest {
                 clients,
                 () -> {},
                 () -> -5,
+                new CallQueue(Runnable::run, LeaseService.QUICK_CHECKS_MAX),
                 new CallQueue(Runnable::run),
                 new CallQueue(Runnable::run)),
             HeapGuard.leases(
@@ -290,7 +303,7 @@ class LeaseServiceTest {
   private List<String> renewals(StreamHandler stream, long... ids) throws Exception {
     int before = out.messages().size();
     for (long id : ids) {
-      stream.onMessage(LeaseKeepAliveRequest.newBuilder().setID(id).build().toByteArray());
+      stream.onMessage(renewal(id));
     }
     await().until(() -> out.messages().size() == before + ids.length);
     List<String> answers = new ArrayList<>();
@@ -350,7 +363,7 @@ class LeaseServiceTest {
     port.leads = false;
     nanos.set(61 * SECOND);
     StreamHandler stream = keepAlive.open(CONTEXT, out);
-    stream.onMessage(LeaseKeepAliveRequest.newBuilder().setID(7).build().toByteArray());
+    stream.onMessage(renewal(7));
     assertThat(timeToLive(7, false).getTTL()).isEqualTo(-1);
     assertThat(port.proposed).hasSize(1);
     port.leads = true;
@@ -382,7 +395,7 @@ class LeaseServiceTest {
     assertThat(renewals(stream, 7)).containsExactly("7:77");
     assertThat(timeToLive(7, false).getTTL()).isEqualTo(50);
     port.atLeader = -1;
-    stream.onMessage(LeaseKeepAliveRequest.newBuilder().setID(7).build().toByteArray());
+    stream.onMessage(renewal(7));
     await().until(() -> out.status() != null);
     assertThat(out.status()).isEqualTo("unavailable etcdserver: request timed out");
   }
@@ -407,13 +420,14 @@ class LeaseServiceTest {
 
   @Test
   void connectionsTakeTurnsToCheckTheKeysOfTheirLeases() throws Exception {
-    serve(TestClients.reading("a"));
+    serve(TestClients.writing("a"));
+    port.firstKeys = Collections.nCopies(LeaseService.QUICK_KEYS_MAX + 1, Bytes.utf8("a"));
     port.scanned = new CompletableFuture<>();
     RequestContext greedy = TestClients.context();
     for (long id : new long[] {1, 1, 1, 1, 1, 2}) {
       keepAlive
           .open(id == 1 ? greedy : TestClients.context(), new FakeResponseStream())
-          .onMessage(LeaseKeepAliveRequest.newBuilder().setID(id).build().toByteArray());
+          .onMessage(renewal(id));
     }
     assertThat(port.scans).containsExactly(1L, 1L);
     port.scanned.complete(true);
@@ -452,10 +466,51 @@ class LeaseServiceTest {
   @Test
   void aRenewalWithoutPermissionEndsTheStream() throws Exception {
     serve(TestClients.reading("a"));
-    keepAlive
-        .open(TestClients.context(), out)
-        .onMessage(LeaseKeepAliveRequest.newBuilder().setID(7).build().toByteArray());
+    keepAlive.open(TestClients.context(), out).onMessage(renewal(7));
     await().until(out::isClosed);
     assertThat(out.status()).isEqualTo("permission_denied etcdserver: permission denied");
+  }
+
+  @Test
+  void aKeyBeyondTheQuickCheckNeedsPermissionToo() throws Exception {
+    serve(TestClients.writing("a"));
+    port.firstKeys = Collections.nCopies(LeaseService.QUICK_KEYS_MAX + 1, Bytes.utf8("a"));
+    keepAlive.open(TestClients.context(), out).onMessage(renewal(7));
+    await().until(out::isClosed);
+    assertThat(out.status()).isEqualTo("permission_denied etcdserver: permission denied");
+  }
+
+  @Test
+  void leasesWithFewKeysAreCheckedTogether() throws Exception {
+    serve(TestClients.writing("a"));
+    port.scanned = new CompletableFuture<>();
+    for (int id = 1; id <= 100; id++) {
+      keepAlive.open(TestClients.context(), new FakeResponseStream()).onMessage(renewal(id));
+    }
+    assertThat(port.scans).hasSize(100);
+  }
+
+  @Test
+  void renewalsThatHaveQueuedUpRunTogetherAndAreAnsweredInOrder() throws Exception {
+    actor.tell(new LeaseActor.Demoted());
+    port.holdsRenewals = true;
+    StreamHandler stream = keepAlive.open(CONTEXT, out);
+    for (int id = 1; id <= 100; id++) {
+      stream.onMessage(renewal(id));
+    }
+    await().until(() -> port.held.containsKey(1L));
+    port.held.get(1L).complete(60L);
+    await().until(() -> port.held.size() == 100);
+    for (long id = 100; id > 1; id--) {
+      port.held.get(id).complete(60L);
+    }
+    await().until(() -> out.messages().size() == 100);
+    for (int i = 0; i < 100; i++) {
+      assertThat(LeaseKeepAliveResponse.parseFrom(out.messages().get(i)).getID()).isEqualTo(i + 1);
+    }
+  }
+
+  private static byte[] renewal(long id) {
+    return LeaseKeepAliveRequest.newBuilder().setID(id).build().toByteArray();
   }
 }

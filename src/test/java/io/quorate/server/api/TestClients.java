@@ -27,7 +27,15 @@ public final class TestClients {
 
   /** Authentication is enabled, and the client of {@link #context} may only read {@code key}. */
   public static Authenticator reading(String key) {
-    AuthState state = state(key);
+    return of(state(key));
+  }
+
+  /** Like {@link #reading}, for a client that may only write {@code key}. */
+  static Authenticator writing(String key) {
+    return of(state(Permission.Type.WRITE, key));
+  }
+
+  private static Authenticator of(AuthState state) {
     TokenProvider tokens = TestLogins.tokens(Duration.ofMinutes(5));
     tokens.remember("prefix", 1, USER);
     return new Authenticator(() -> state, tokens, false);
@@ -35,9 +43,11 @@ public final class TestClients {
 
   /** Authentication is enabled, and {@link #USER} may only read {@code key}. */
   public static AuthState state(String key) {
-    Role role =
-        new Role(
-            "reader", List.of(new Permission(Permission.Type.READ, Bytes.utf8(key), Bytes.EMPTY)));
+    return state(Permission.Type.READ, key);
+  }
+
+  private static AuthState state(Permission.Type type, String key) {
+    Role role = new Role("reader", List.of(new Permission(type, Bytes.utf8(key), Bytes.EMPTY)));
     User user = new User(USER, User.Password.DISABLED, List.of(role.name()));
     return AuthState.restore(true, 2, List.of(user), List.of(role));
   }

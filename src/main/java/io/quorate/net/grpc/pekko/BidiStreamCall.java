@@ -8,6 +8,8 @@ import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.ResponseStream;
 import io.quorate.platform.heap.HeapClaim;
 import io.quorate.platform.heap.HeapUse;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -15,8 +17,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
  * A bidirectional call with one response for each request. A generated handler answers the requests
- * as unary calls, one at a time and in order. No Pekko stream is materialized, which would cost
- * five times as much CPU time as a lease renewal: etcd's clients may open a call for each.
+ * as unary calls, and the responses keep their order. No Pekko stream is materialized, which would
+ * cost five times as much CPU time as a lease renewal: etcd's clients may open a call for each.
  */
 final class BidiStreamCall extends StreamingCall {
   /** The largest request: an id, or the name of a symbol. */
@@ -34,15 +36,24 @@ final class BidiStreamCall extends StreamingCall {
   /** No further request is answered while the client has not read this much. */
   private static final int UNREAD_BYTES_MAX = 4 * 1024;
 
+  /**
+   * How many requests that have queued up are handled together. A renewal takes a round of
+   * consensus, so one at a time would limit a client to a few leases for each write batch.
+   */
+  static final int BATCH_MAX = 128;
+
   private static final GrpcStatus OK = new GrpcStatus(EtcdError.Code.OK, "");
 
   private final Feed<byte[]> requests = new Feed<>(message -> message.length);
   private final AtomicBoolean paused = new AtomicBoolean();
   private final HeapClaim claim;
+  private final int batchMax;
   private volatile CompletionStage<?> answering = CompletableFuture.completedFuture(null);
 
-  private BidiStreamCall(HandledMethod method, RequestContext context, ResponseStream out) {
+  private BidiStreamCall(
+      HandledMethod method, RequestContext context, ResponseStream out, int batchMax) {
     super(method, context, out);
+    this.batchMax = batchMax;
     this.claim = context.claim(HeapUse.REQUESTS);
   }
 
@@ -50,12 +61,17 @@ final class BidiStreamCall extends StreamingCall {
    * Opens a call whose requests {@code method} answers.
    *
    * @param methodBytes the heap that the method takes for the call
+   * @param batchMax at most {@link #BATCH_MAX}, and 1 unless all responses are small
    */
   static BidiStreamCall open(
-      HandledMethod method, RequestContext context, ResponseStream out, int methodBytes) {
+      HandledMethod method,
+      RequestContext context,
+      ResponseStream out,
+      int methodBytes,
+      int batchMax) {
     HeapClaim state = context.holder().claim(HeapUse.CONNECTIONS);
     state.reserve(STATE_BYTES + methodBytes);
-    BidiStreamCall call = new BidiStreamCall(method, context, out);
+    BidiStreamCall call = new BidiStreamCall(method, context, out, batchMax);
     call.onDone(state::close);
     // A request that is being answered outlasts a cancellation.
     call.onDone(() -> call.answering.whenComplete((done, failure) -> call.claim.close()));
@@ -78,18 +94,33 @@ final class BidiStreamCall extends StreamingCall {
     }
   }
 
-  private CompletionStage<Void> answer(byte[] request) {
+  /** Answers {@code first}, and the requests behind it as far as the heap has room. */
+  private CompletionStage<Void> answer(byte[] first) {
+    List<CompletableFuture<HttpResponse>> batch = new ArrayList<>(1);
     claim.add(ANSWERING_BYTES);
-    CompletionStage<HttpResponse> handled =
-        handle(request)
-            .whenComplete(
-                (done, failure) -> claim.release(ANSWERING_BYTES + WAITING_BYTES + request.length));
-    answering = handled;
-    return handled.thenCompose(
-        response -> {
-          FramedMessage message = HandledMethod.message(response);
-          return message != null ? send(message) : close(Statuses.of(response.getHeaders()));
-        });
+    batch.add(begin(first));
+    while (batch.size() < batchMax && requests.hasNext() && claim.tryAdd(ANSWERING_BYTES)) {
+      batch.add(begin(requests.next().join().orElseThrow()));
+    }
+    answering = CompletableFuture.allOf(batch.toArray(CompletableFuture<?>[]::new));
+    CompletionStage<Void> sent = CompletableFuture.completedFuture(null);
+    for (CompletableFuture<HttpResponse> handled : batch) {
+      sent = sent.thenCompose(previous -> handled).thenCompose(this::respond);
+    }
+    return sent;
+  }
+
+  private CompletableFuture<HttpResponse> begin(byte[] request) {
+    int bytes = WAITING_BYTES + request.length;
+    return handle(request)
+        .whenComplete((done, failure) -> claim.release(bytes))
+        .toCompletableFuture();
+  }
+
+  private CompletionStage<Void> respond(HttpResponse response) {
+    claim.release(ANSWERING_BYTES);
+    FramedMessage message = HandledMethod.message(response);
+    return message != null ? send(message) : close(Statuses.of(response.getHeaders()));
   }
 
   private CompletionStage<Void> send(FramedMessage response) {

@@ -106,6 +106,11 @@ public final class Feed<T> {
     }
   }
 
+  /** Whether {@link #next} has an element at once. */
+  synchronized boolean hasNext() {
+    return !waiting.isEmpty();
+  }
+
   /** The next element, or empty at the end; for a consumer that takes one at a time. */
   CompletableFuture<Optional<T>> next() {
     T element;

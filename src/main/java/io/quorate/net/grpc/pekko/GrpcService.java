@@ -92,7 +92,10 @@ public final class GrpcService<S> {
         GrpcService<?> unary = Objects.requireNonNull(exchange, name);
         HandledMethod method = unary.handled(unary.methods().get(0), mapper, system);
         table.bidiStream(
-            service, name, (context, out) -> BidiStreamCall.open(method, context, out, 0));
+            service,
+            name,
+            (context, out) ->
+                BidiStreamCall.open(method, context, out, 0, BidiStreamCall.BATCH_MAX));
       } else if (each.isServerStreaming()) {
         table.serverStream(service, name, streaming(handled(each, mapper, system), system));
       } else if (waiting.contains(name)) {

@@ -54,7 +54,7 @@ public final class Reflection {
   /** The requests of a call are answered one at a time, so it has at most one stream. */
   private static StreamHandler open(
       HandledMethod method, RequestContext context, ResponseStream out) {
-    return BidiStreamCall.open(method, context, out, ServerStreamCall.STATE_BYTES);
+    return BidiStreamCall.open(method, context, out, ServerStreamCall.STATE_BYTES, 1);
   }
 
   /**

@@ -30,7 +30,12 @@ public final class CallQueue {
    * @param threads begin the work
    */
   public CallQueue(Executor threads) {
-    turns = new FairExecutor(threads, RUNNING_MAX);
+    this(threads, RUNNING_MAX);
+  }
+
+  /** A queue for work that is cheap enough to admit {@code runningMax} at a time. */
+  public CallQueue(Executor threads, int runningMax) {
+    turns = new FairExecutor(threads, runningMax);
   }
 
   /**

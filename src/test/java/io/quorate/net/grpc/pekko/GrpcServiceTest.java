@@ -289,7 +289,8 @@ class GrpcServiceTest {
             new HandledMethod("/a/b", each -> request -> first.thenApply(done -> empty)),
             RequestContext.of(KEEP_ALIVE, Map.of()),
             out,
-            0);
+            0,
+            BidiStreamCall.BATCH_MAX);
     for (int i = 0; i < 20_000; i++) {
       call.onMessage(new byte[0]);
     }
