@@ -43,8 +43,11 @@ import org.jspecify.annotations.Nullable;
 public final class WatchHub {
   private static final String EMPTY_RANGE = "mvcc: watcher range is empty";
   private static final String DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream";
-  private static final String NO_ROOM =
+
+  /** The reason for a watch that is refused for lack of memory. */
+  public static final String NO_ROOM =
       EtcdError.REQUEST_TOO_MANY_REQUESTS.text() + ": no memory for another watch";
+
   private static final int JITTER_SHARE = 10;
 
   private final WatchLimits limits;

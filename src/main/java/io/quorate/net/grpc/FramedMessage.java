@@ -24,6 +24,9 @@ public final class FramedMessage implements BodyPart {
   /** The largest message, in bytes: an array of the JVM minus the prefix. */
   public static final int MESSAGE_BYTES_MAX = Integer.MAX_VALUE - 8 - PREFIX_BYTES;
 
+  /** From this size on, a message counts once for all streams that send it, and is never copied. */
+  public static final int SHARED_BYTES_MIN = 8 << 10;
+
   private final byte[] array;
   private final int length;
   private final @Nullable SharedClaim claim;
@@ -31,7 +34,7 @@ public final class FramedMessage implements BodyPart {
   private FramedMessage(byte[] array, int length) {
     this.array = array;
     this.length = length;
-    this.claim = length > StreamMemory.SMALL_PART_BYTES_MAX ? new SharedClaim(array.length) : null;
+    this.claim = length >= SHARED_BYTES_MIN ? new SharedClaim(array.length) : null;
   }
 
   /**
@@ -105,6 +108,10 @@ public final class FramedMessage implements BodyPart {
   boolean reserveIn(StreamMemory memory, int overheadBytes) {
     int bytes = length + overheadBytes;
     return claim == null ? memory.reserve(bytes) : memory.reserve(bytes, claim);
+  }
+
+  boolean isShared() {
+    return claim != null;
   }
 
   /** The size on the wire, in bytes, prefix included. */

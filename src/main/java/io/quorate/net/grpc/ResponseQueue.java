@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ResponseQueue implements ResponseStream, ResponseBody {
   /**
-   * The largest DATA chunk that combines messages. A larger message is sent alone, without a copy.
+   * The largest DATA chunk that combines messages. A shared message is sent alone, without a copy.
    */
   static final int BATCH_BYTES = StreamMemory.SMALL_PART_BYTES_MAX;
 
@@ -254,7 +254,7 @@ final class ResponseQueue implements ResponseStream, ResponseBody {
         idle = true;
         return null;
       }
-      chunk = queue.isEmpty() ? single(first) : batch(first);
+      chunk = queue.isEmpty() || first.isShared() ? single(first) : batch(first);
       drainedBytes += chunk.length();
       if (queuedBytes <= writableBytes) {
         toRun = writable;
@@ -286,7 +286,7 @@ final class ResponseQueue implements ResponseStream, ResponseBody {
     int bytes = first.length();
     int count = 0;
     for (FramedMessage next : queue) {
-      if ((long) bytes + next.length() > BATCH_BYTES) {
+      if (next.isShared() || (long) bytes + next.length() > BATCH_BYTES) {
         break;
       }
       bytes += next.length();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.base.EtcdError;
 import io.quorate.net.http.ConnectionPolicy;
 import io.quorate.net.http.StreamMemory;
+import io.quorate.platform.heap.HeapAccount;
 import io.quorate.platform.heap.HeapHolder;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -136,5 +137,18 @@ class ResponseQueueTest {
     assertThat(queue.isRequestPaused()).isTrue();
     queue.close();
     assertThat(queue.isRequestPaused()).isFalse();
+  }
+
+  @Test
+  void anEventForManyStreamsCountsOnceAndIsNotCopied() {
+    HeapHolder client = new HeapAccount(4 << 20, 0).newHolder();
+    FramedMessage event = bytes(20_000);
+    for (int i = 0; i < 1_000; i++) {
+      ResponseQueue stream = new ResponseQueue(LIMITS, new StreamMemory(client), () -> {});
+      assertThat(stream.offer(bytes(10)) && stream.offer(event) && stream.offer(bytes(10)))
+          .isTrue();
+      assertThat(stream.poll().length()).isEqualTo(10);
+      assertThat(stream.poll()).isSameAs(event);
+    }
   }
 }

@@ -33,7 +33,7 @@ final class WatchEncoder {
    * Responses with events of at least this size share them in memory, rather than copy them for
    * each watch.
    */
-  private static final int SHARED_BYTES_MIN = 8 << 10;
+  private static final int SHARED_BYTES_MIN = FramedMessage.SHARED_BYTES_MIN;
 
   private static final int VARINT = 0;
   private static final int DELIMITED = 2;

@@ -8,6 +8,7 @@ import io.quorate.base.EtcdException;
 import io.quorate.base.Heap;
 import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.watch.Delivery;
+import io.quorate.core.watch.WatchHub;
 import io.quorate.net.grpc.FramedMessage;
 import io.quorate.net.grpc.MethodTable;
 import io.quorate.net.grpc.RequestContext;
@@ -194,13 +195,20 @@ public final class WatchService implements StreamMethod {
     @Override
     public void onMessage(byte[] message) throws InvalidProtocolBufferException {
       // The end of a range may be derived from its key.
-      long bytes = REQUEST_BYTES + 2 * Heap.sizeOf(message.length);
-      waiting.reserve(bytes);
-      boolean pauses = waiting.bytes() >= WAITING_BYTES_MAX;
+      long keysBytes = 2 * Heap.sizeOf(message.length);
+      // Without room, one request at a time passes, so that the other watches of the stream go on.
+      boolean hasRoom = waiting.tryReserve(REQUEST_BYTES + keysBytes);
+      long bytes = hasRoom ? REQUEST_BYTES + keysBytes : 0;
+      boolean pauses = !hasRoom || waiting.bytes() >= WAITING_BYTES_MAX;
       if (pauses) {
         out.pauseRequests();
       }
-      pass(WatchRequest.parseFrom(message));
+      WatchRequest request = WatchRequest.parseFrom(message);
+      if (hasRoom || !request.hasCreateRequest()) {
+        pass(request);
+      } else {
+        actor.tell(new WatchActor.Refuse(id, WatchHub.NO_ROOM));
+      }
       actor.tell(
           new WatchActor.Fence(
               () -> {

@@ -16,6 +16,9 @@ import io.quorate.net.grpc.StreamHandler;
 import io.quorate.net.grpc.StreamMethod;
 import io.quorate.node.ReadAccess;
 import io.quorate.node.watch.WatchActor;
+import io.quorate.platform.heap.HeapAccount;
+import io.quorate.platform.heap.HeapHolder;
+import io.quorate.platform.heap.HeapUse;
 import io.quorate.proto.etcd.WatchCancelRequest;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchProgressRequest;
@@ -292,5 +295,22 @@ class WatchServiceTest {
     assertThat(stats().streams()).isEqualTo(2);
     org.assertj.core.api.Assertions.assertThatThrownBy(() -> guarded.open(asks, other))
         .hasMessage("etcdserver: no leader");
+  }
+
+  @Test
+  void aWatchWithoutRoomIsRefusedButTheStreamContinues() throws Exception {
+    start();
+    HeapHolder client = new HeapAccount(1 << 20, 0).newHolder();
+    stream = service.open(RequestContext.of(CONTEXT.path(), Map.of(), CONTEXT.peer(), client), out);
+    create(key("a"));
+    assertThat(response(0).getCanceled()).isFalse();
+    client.claim(HeapUse.REQUESTS).add(2 << 20);
+    create(key("b"));
+    assertThat(response(1).getCancelReason()).startsWith("etcdserver: too many requests");
+    apply("a");
+    assertThat(response(2).getEventsCount()).isOne();
+    send(WatchRequest.newBuilder().setCancelRequest(WatchCancelRequest.newBuilder()));
+    assertThat(response(3).getCanceled()).isTrue();
+    await().until(() -> !out.paused);
   }
 }
