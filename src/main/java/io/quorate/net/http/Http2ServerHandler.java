@@ -59,6 +59,12 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
    */
   private static final int WIDE_WINDOW_BYTES = 512 * 1024;
 
+  /**
+   * Replaces the 64 KiB once a message has had to wait for memory, so that the rest of a burst
+   * waits in the client. It is enough for a message to ask for admission.
+   */
+  private static final int NARROW_WINDOW_BYTES = PartialMessage.BEGUN_BYTES + 1024;
+
   /** What all streams may have in flight. It refills at once, so that none can block another. */
   private static final int CONNECTION_WINDOW_BYTES = 8 << 20;
 
@@ -88,6 +94,7 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
   private final PingStrikes strikes;
   private ChannelHandlerContext ctx;
   private boolean lastGoAwaySent;
+  private boolean isNarrowed;
 
   @SuppressWarnings("NullAway.Init") // handlerAdded sets the context
   private Http2ServerHandler(
@@ -209,6 +216,14 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
           .incrementWindowSize(stream, WIDE_WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
     } catch (Http2Exception e) {
       onError(ctx, false, e);
+    }
+  }
+
+  private void narrowWindowsIfAnyWaits() {
+    if (!isNarrowed && !context.waiting().isEmpty()) {
+      isNarrowed = true;
+      Http2Settings narrow = new Http2Settings().initialWindowSize(NARROW_WINDOW_BYTES);
+      var unused = encoder().writeSettings(ctx, narrow, ctx.newPromise());
     }
   }
 
@@ -395,6 +410,7 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
       }
       if (data.isReadable()) {
         exchange.onData(data);
+        narrowWindowsIfAnyWaits();
       }
       if (isLast) {
         exchange.onRequestEnd();
@@ -436,6 +452,13 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
     @Override
     public void onSettingsAckRead(ChannelHandlerContext at) throws Http2Exception {
       limitHeaders();
+      // Narrowing may have closed a window, and Netty would refill it only after further data.
+      connection()
+          .forEachActiveStream(
+              stream -> {
+                decoder().flowController().incrementWindowSize(stream, 0);
+                return true;
+              });
     }
   }
 

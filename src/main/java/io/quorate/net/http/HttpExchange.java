@@ -154,9 +154,13 @@ abstract class HttpExchange implements Responder, WaitingExchanges.Waiter {
       read(array, at, length);
       at += length;
     }
-    taken(at - from);
-    if (at < to) {
-      Unread rest = new Unread(ByteBuffer.wrap(Arrays.copyOfRange(array, at, to)), to - at);
+    // A message that has to wait gets no window for its rest.
+    boolean waits = partialMessage != null && partialMessage.needsAdmission() && !mayRead();
+    int takenBytes = waits ? 0 : at - from;
+    taken(takenBytes);
+    if (at < to || waits) {
+      Unread rest =
+          new Unread(ByteBuffer.wrap(Arrays.copyOfRange(array, at, to)), to - from - takenBytes);
       unread.add(rest);
       if (!unreadClaim().tryAdd(rest.heapBytes())) {
         unreadClaim().add(rest.heapBytes());

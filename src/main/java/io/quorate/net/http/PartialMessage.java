@@ -18,8 +18,8 @@ import java.util.List;
  * connection's thread.
  */
 public final class PartialMessage {
-  /** A larger message must be admitted. A client may send as much without waiting for a window. */
-  public static final int SMALL_BYTES_MAX = 64 << 10;
+  /** A larger message must be admitted. This much arrives in one frame. */
+  public static final int SMALL_BYTES_MAX = 16 << 10;
 
   /** Admission follows only after so many bytes, so that a mere announcement reserves nothing. */
   static final int BEGUN_BYTES = 8 << 10;

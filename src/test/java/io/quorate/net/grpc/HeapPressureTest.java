@@ -11,6 +11,7 @@ import io.quorate.platform.heap.HeapClaim;
 import io.quorate.platform.heap.HeapUse;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -166,5 +167,30 @@ class HeapPressureTest {
       }
       assertThat(client.status()).isEqualTo("8");
     }
+  }
+
+  @Test
+  void aBurstOfMediumRequestsWaitsInTheClientAndOlderStreamsGoOn() throws Exception {
+    ManagedChannel channel = server.channel();
+    TestCall older = TestCall.stream(channel, "t.T/Pause");
+    // More than a narrow window, but too little for an update of the usual one.
+    older.send(new byte[15_000]);
+    take(paused).resumeRequests();
+
+    byte[] request = new byte[60_000];
+    List<TestCall> calls = new ArrayList<>();
+    for (int i = 0; i < 60; i++) {
+      Stream.generate(() -> TestCall.unary(channel, "t.T/Keep", request))
+          .limit(10)
+          .forEach(calls::add);
+      assertThat(TestCall.unary(channel, "t.T/Echo", new byte[1]).status().isOk()).isTrue();
+    }
+    assertThat(replies.size()).isLessThan(calls.size());
+    for (int i = 0; i < calls.size(); i++) {
+      take(replies).ok(EMPTY);
+    }
+    assertThat(calls).allMatch(call -> call.status().isOk());
+    older.send(new byte[1]);
+    take(paused);
   }
 }
