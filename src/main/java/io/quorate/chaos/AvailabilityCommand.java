@@ -123,7 +123,7 @@ final class AvailabilityCommand implements Callable<Integer> {
       }
     }
     if (!all.stream().allMatch(Trial::hasHit)) {
-      print("* the member's log shows no sign of the fault", List.of());
+      print("* the logs show no sign of the fault", List.of());
     }
   }
 

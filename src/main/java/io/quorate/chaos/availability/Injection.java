@@ -17,8 +17,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 
 /** Injects an {@link Outage}, and heals it when it is closed. */
 final class Injection implements Closeable {
@@ -107,7 +107,7 @@ final class Injection implements Closeable {
         }
         cluster.launchStopped();
       }
-      case SNAPSHOT -> victim.launch();
+      case SNAPSHOT -> victim.start();
       case DEFRAGMENT -> defragment();
     }
   }
@@ -149,15 +149,21 @@ final class Injection implements Closeable {
     }
   }
 
-  /** Restarts the member with a damaged value, and makes it read that. */
+  /** Restarts the member with a damaged value, and waits until it serves that key again. */
   private void damage() throws IOException {
     victim.terminate();
     victim.damage(marker);
     victim.start();
-    try {
-      var unused = cluster.call(victim, RpcMethods.RANGE, below("damaged"));
-    } catch (CompletionException noticed) {
-      // The log tells what the member did about it.
+    try (PlainClient client = cluster.connect(List.of(victim))) {
+      BooleanSupplier reads =
+          () ->
+              client
+                  .call(RpcMethods.RANGE, below("damaged"), CallLog.SLOW)
+                  .handle((response, failure) -> failure == null)
+                  .join();
+      if (!TrialCluster.await(MemberProcess.READY_WITHIN, reads)) {
+        throw new IOException(victim.name() + " has not repaired its store\n" + victim.logTail());
+      }
     }
   }
 

@@ -22,7 +22,7 @@ public enum Outage {
   RESTART(""),
   BLACK_HOLE(""),
   RESTART_ALL(""),
-  SNAPSHOT("(appl|install|receiv)[a-z ]* snapshot"),
+  SNAPSHOT("rows of a snapshot|applied snapshot"),
   DEFRAGMENT("defragment");
 
   /** Whom a fault hits. */

@@ -7,7 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -44,7 +46,10 @@ public record Trial(
     MemberProcess victim = role == Outage.Victim.LEADER ? leader : cluster.others(leader).get(0);
     Injection injection = new Injection(cluster, victim);
     injection.prepare(outage);
-    long logOffset = Files.size(victim.logFile());
+    Map<Path, Long> logOffsets = new HashMap<>();
+    for (MemberProcess member : cluster.members()) {
+      logOffsets.put(member.logFile(), Files.size(member.logFile()));
+    }
     try (PlainClient client = cluster.connect(cluster.members())) {
       SteadyLoad load = new SteadyLoad(client, TrialCluster.MEMBERS);
       Thread.sleep(WARM_UP.toMillis());
@@ -71,7 +76,7 @@ public record Trial(
           Duration.ofNanos(normal - healed),
           load.holdsLeases(),
           !load.hasLostWatch() && load.hasWatched(written),
-          outage.showsIn(read(victim.logFile(), logOffset)));
+          outage.showsIn(read(logOffsets)));
     }
   }
 
@@ -80,11 +85,15 @@ public record Trial(
     return System.nanoTime() - CallLog.SLOW.toNanos();
   }
 
-  private static String read(Path log, long offset) throws IOException {
-    try (InputStream in = Files.newInputStream(log)) {
-      in.skipNBytes(offset);
-      return new String(in.readNBytes(LOG_BYTES_MAX), StandardCharsets.UTF_8);
+  private static String read(Map<Path, Long> logOffsets) throws IOException {
+    StringBuilder text = new StringBuilder();
+    for (Map.Entry<Path, Long> log : logOffsets.entrySet()) {
+      try (InputStream in = Files.newInputStream(log.getKey())) {
+        in.skipNBytes(log.getValue());
+        text.append(new String(in.readNBytes(LOG_BYTES_MAX), StandardCharsets.UTF_8));
+      }
     }
+    return text.toString();
   }
 
   /** The figures in the columns of {@link #HEADINGS}. A star marks a fault without evidence. */
