@@ -26,12 +26,14 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2HeadersDecoder;
+import io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import io.netty.util.AsciiString;
 import io.quorate.base.EtcdError;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +67,9 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
    */
   private static final int NARROW_WINDOW_BYTES = PartialMessage.BEGUN_BYTES + 1024;
 
+  /** How long windows stay narrow after the last wait. They cost a round trip for each message. */
+  private static final Duration NARROW_FOR = Duration.ofSeconds(10);
+
   /** What all streams may have in flight. It refills at once, so that none can block another. */
   private static final int CONNECTION_WINDOW_BYTES = 8 << 20;
 
@@ -95,6 +100,7 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
   private ChannelHandlerContext ctx;
   private boolean lastGoAwaySent;
   private boolean isNarrowed;
+  private long waitedNanos;
 
   @SuppressWarnings("NullAway.Init") // handlerAdded sets the context
   private Http2ServerHandler(
@@ -219,11 +225,19 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
     }
   }
 
-  private void narrowWindowsIfAnyWaits() {
-    if (!isNarrowed && !context.waiting().isEmpty()) {
-      isNarrowed = true;
-      Http2Settings narrow = new Http2Settings().initialWindowSize(NARROW_WINDOW_BYTES);
-      var unused = encoder().writeSettings(ctx, narrow, ctx.newPromise());
+  private void fitInitialWindow() {
+    boolean waits = !context.waiting().isEmpty();
+    if (waits) {
+      waitedNanos = System.nanoTime();
+    }
+    boolean narrow =
+        waits || (isNarrowed && System.nanoTime() - waitedNanos < NARROW_FOR.toNanos());
+    if (narrow != isNarrowed) {
+      isNarrowed = narrow;
+      int bytes = narrow ? NARROW_WINDOW_BYTES : Http2CodecUtil.DEFAULT_WINDOW_SIZE;
+      var unused =
+          encoder()
+              .writeSettings(ctx, new Http2Settings().initialWindowSize(bytes), ctx.newPromise());
     }
   }
 
@@ -410,7 +424,7 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
       }
       if (data.isReadable()) {
         exchange.onData(data);
-        narrowWindowsIfAnyWaits();
+        fitInitialWindow();
       }
       if (isLast) {
         exchange.onRequestEnd();
@@ -453,10 +467,13 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
     public void onSettingsAckRead(ChannelHandlerContext at) throws Http2Exception {
       limitHeaders();
       // Narrowing may have closed a window, and Netty would refill it only after further data.
+      // A window that stayed negative would reject even the empty frame that ends a request.
+      Http2LocalFlowController flow = decoder().flowController();
       connection()
           .forEachActiveStream(
               stream -> {
-                decoder().flowController().incrementWindowSize(stream, 0);
+                int excess = flow.unconsumedBytes(stream) - flow.initialWindowSize(stream);
+                flow.incrementWindowSize(stream, Math.max(0, excess));
                 return true;
               });
     }
