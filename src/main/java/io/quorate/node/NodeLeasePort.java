@@ -9,6 +9,7 @@ import io.quorate.core.auth.AuthInfo;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.CommandResponse;
 import io.quorate.core.statemachine.StateMachineCommand;
+import io.quorate.net.peer.LinkLimits;
 import io.quorate.node.apply.ApplyActor;
 import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.lease.LeasePort;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -37,6 +39,9 @@ final class NodeLeasePort implements LeasePort {
   /** A listed key is copied into the message, and that into the response. */
   private static final int KEY_COPIES = 3;
 
+  /** Leaves room on the link to the leader for the member's own requests. */
+  private static final int FORWARDED_MAX = LinkLimits.REQUESTS_MAX * 7 / 8;
+
   private final MemberState state;
   private final RaftRequests requests;
   private final NodeCluster cluster;
@@ -45,6 +50,7 @@ final class NodeLeasePort implements LeasePort {
   private final HeapAccount heap;
   private final NodeMetrics metrics;
   private final HeapClaim leases;
+  private final Semaphore forwarded = new Semaphore(FORWARDED_MAX);
   private volatile int count;
 
   NodeLeasePort(
@@ -146,10 +152,16 @@ final class NodeLeasePort implements LeasePort {
   private CompletionStage<Bytes> askLeader(
       PeerRequest kind, Bytes request, Supplier<CompletionStage<Bytes>> here) {
     return cluster.retrying(
-        () -> state.isLeader() ? here.get() : cluster.askLeader(kind, request),
+        () -> state.isLeader() ? here.get() : forward(kind, request),
         refusal ->
             refusal.code() != EtcdError.Code.NOT_FOUND
                 && refusal.code() != EtcdError.Code.RESOURCE_EXHAUSTED);
+  }
+
+  private CompletionStage<Bytes> forward(PeerRequest kind, Bytes request) {
+    return forwarded.tryAcquire()
+        ? cluster.askLeader(kind, request).whenComplete((answer, failure) -> forwarded.release())
+        : CompletableFuture.failedFuture(EtcdError.TIMEOUT.exception());
   }
 
   @Override

@@ -42,6 +42,9 @@ final class BidiStreamCall extends StreamingCall {
    */
   static final int BATCH_MAX = 128;
 
+  /** A batch grows only while this is free, since a refusal of what follows would end the call. */
+  private static final int HEADROOM_BYTES = 256 << 10;
+
   private static final GrpcStatus OK = new GrpcStatus(EtcdError.Code.OK, "");
 
   private final Feed<byte[]> requests = new Feed<>(message -> message.length);
@@ -99,7 +102,8 @@ final class BidiStreamCall extends StreamingCall {
     List<CompletableFuture<HttpResponse>> batch = new ArrayList<>(1);
     claim.add(ANSWERING_BYTES);
     batch.add(begin(first));
-    while (batch.size() < batchMax && requests.hasNext() && claim.tryAdd(ANSWERING_BYTES)) {
+    while (batch.size() < batchMax && requests.hasNext() && claim.tryAdd(HEADROOM_BYTES)) {
+      claim.release(HEADROOM_BYTES - ANSWERING_BYTES);
       batch.add(begin(requests.next().join().orElseThrow()));
     }
     answering = CompletableFuture.allOf(batch.toArray(CompletableFuture<?>[]::new));
