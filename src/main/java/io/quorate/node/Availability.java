@@ -2,7 +2,6 @@ package io.quorate.node;
 
 import io.quorate.base.Bytes;
 import io.quorate.core.statemachine.ClusterMember;
-import io.quorate.net.peer.LinkException;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.members.NodeCluster;
 import io.quorate.node.members.PeerRequest;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -24,8 +22,8 @@ import org.slf4j.Logger;
  * Decides whether clients are better served by other members. A member is behind while a
  * linearizable read of its own is overdue, whatever the cause. It then asks its peers for the same
  * read, and sends clients away only if one of them overtakes it, or none responds. A member that is
- * merely slow serves again each time that its read completes. An idle member that has a leader
- * sends nothing. Thread-safe.
+ * steadily slow keeps its clients, since some may have no other endpoint. An idle member that has a
+ * leader sends nothing. Thread-safe.
  */
 public final class Availability {
   /** How often {@link #check} is to be called. */
@@ -54,13 +52,15 @@ public final class Availability {
 
   /** The time from the start of a read until one succeeds. */
   private static final class Wait {
+    private final long sinceNanos;
     private long nextPollNanos;
     private boolean isPolling;
     private Peers peers = Peers.UNKNOWN;
     private long peersSinceNanos;
 
-    Wait(long overdueNanos) {
-      this.nextPollNanos = overdueNanos;
+    Wait(long sinceNanos, long patienceNanos) {
+      this.sinceNanos = sinceNanos;
+      this.nextPollNanos = sinceNanos + patienceNanos;
     }
   }
 
@@ -76,6 +76,7 @@ public final class Availability {
   // Guarded by this.
   private @Nullable Wait wait;
   private boolean isReading;
+  private long lastWaitNanos;
 
   /**
    * @param isDisabled whether the member waits for disk space or for a repair
@@ -115,7 +116,8 @@ public final class Availability {
 
   private synchronized boolean beginRead() {
     if (wait == null && isInDoubt() && isDispensable()) {
-      wait = new Wait(clock.nanoTime() + overdueNanos());
+      long usual = Math.min(2 * lastWaitNanos, requestTimeout.toNanos());
+      wait = new Wait(clock.nanoTime(), Math.max(overdueNanos(), usual));
     }
     if (wait == null || isReading) {
       return false;
@@ -126,6 +128,7 @@ public final class Availability {
 
   private boolean isInDoubt() {
     return requests.hasPending()
+        || lastWaitNanos > overdueNanos()
         || !member.hasLeader()
         || member.status().condition() == RaftStatus.Condition.STALLED
         || isDisabled.getAsBoolean();
@@ -148,7 +151,8 @@ public final class Availability {
 
   private synchronized void onRead(boolean succeeded) {
     isReading = false;
-    if (succeeded && !isDisabled.getAsBoolean()) {
+    if (wait != null && succeeded && !isDisabled.getAsBoolean()) {
+      lastWaitNanos = clock.nanoTime() - wait.sinceNanos;
       wait = null;
       enter(State.SERVING);
     }
@@ -169,33 +173,23 @@ public final class Availability {
   }
 
   private CompletionStage<Peers> poll() {
-    return anyAnswers(PeerRequest.MEMBERS, electionTimeout, Availability::isBusy)
+    return anyAnswers(PeerRequest.MEMBERS, electionTimeout)
         .thenCompose(
             isHeard ->
                 isHeard
-                    ? anyAnswers(PeerRequest.CONFIRMED_MEMBERS, requestTimeout, failure -> false)
+                    ? anyAnswers(PeerRequest.SERVING, requestTimeout)
                         .thenApply(serves -> serves ? Peers.SERVING : Peers.BEHIND)
                     : CompletableFuture.completedFuture(Peers.SILENT));
   }
 
-  /** A request that found the link busy says nothing against the link. */
-  private static boolean isBusy(Throwable failure) {
-    return failure.getCause() instanceof LinkException link
-        && link.reason() == LinkException.Reason.TOO_MANY;
-  }
-
-  private CompletionStage<Boolean> anyAnswers(
-      PeerRequest request, Duration timeout, Predicate<Throwable> counts) {
+  private CompletionStage<Boolean> anyAnswers(PeerRequest request, Duration timeout) {
     CompletableFuture<Boolean> any = new CompletableFuture<>();
     CompletableFuture<?>[] answers =
         otherVoters().stream()
             .map(id -> cluster.askIfReachable(id, request, Bytes.EMPTY, timeout))
-            .map(
-                answer ->
-                    answer.handle((result, failure) -> failure == null || counts.test(failure)))
-            .map(answer -> answer.thenApply(yes -> yes && any.complete(true)).toCompletableFuture())
+            .map(answer -> answer.thenRun(() -> any.complete(true)).toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new);
-    var unused = CompletableFuture.allOf(answers).thenRun(() -> any.complete(false));
+    var unused = CompletableFuture.allOf(answers).handle((all, failure) -> any.complete(false));
     return any;
   }
 
@@ -205,7 +199,8 @@ public final class Availability {
     }
     long now = clock.nanoTime();
     polled.isPolling = false;
-    if (polled.peers != peers) {
+    // A large entry is progress, and the watches here are about to get its events.
+    if (polled.peers != peers || requests.isInLargeEntry()) {
       polled.peers = peers;
       polled.peersSinceNanos = now;
     }

@@ -78,7 +78,7 @@ public final class Node implements MemberFacts {
             parts.state,
             parts.requests,
             parts.cluster,
-            () -> parts.diskSpace.isWriteWaiting() || parts.readiness.isQuarantined(),
+            parts.handler::isDisabled,
             parts.threads.clock());
   }
 

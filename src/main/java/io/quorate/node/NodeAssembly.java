@@ -117,7 +117,7 @@ final class NodeAssembly {
   private final HashCache hashes = new HashCache();
   private final LeaseRevocations revocations = new LeaseRevocations();
   private final NoSpaceReport noSpaceReport;
-  private final NodeRequestHandler handler;
+  final NodeRequestHandler handler;
 
   NodeAssembly(Host host, NodeSettings settings, Node.Listeners listeners, Config config)
       throws IOException {

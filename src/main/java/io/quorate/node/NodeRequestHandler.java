@@ -65,6 +65,10 @@ record NodeRequestHandler(
             case OFFER -> offered(from, request);
             case READ_REPLICA -> CompletableFuture.completedFuture(readReplica());
             case DISK_ROOM -> CompletableFuture.completedFuture(diskRoom());
+            case SERVING ->
+                isDisabled()
+                    ? CompletableFuture.failedFuture(EtcdError.UNHEALTHY.exception())
+                    : requests.probe().thenApply(confirmed -> Bytes.EMPTY);
           };
     } catch (RuntimeException e) {
       answer = CompletableFuture.failedFuture(e);
@@ -78,6 +82,11 @@ record NodeRequestHandler(
   private CompletionStage<Bytes> offered(long from, Bytes request) {
     requests.offered(from, LeaderPriority.Offer.decode(request));
     return CompletableFuture.completedFuture(Bytes.EMPTY);
+  }
+
+  /** Whether this member waits for disk space or for a repair. */
+  boolean isDisabled() {
+    return diskSpace.isWriteWaiting() || corruptionChecker.isQuarantined();
   }
 
   private Bytes readReplica() {

@@ -71,7 +71,8 @@ final class ClientPorts {
     this.clients = new ClientConnections(node.heap());
     this.breaker = HeapBreaker.ofProcess(clients);
     this.redirects =
-        new RedirectInterceptor(node.availability()::state, node, node.threads()::schedule);
+        new RedirectInterceptor(
+            node.availability()::state, node, node.state()::hasCaughtUp, node.threads()::schedule);
   }
 
   /**

@@ -1,11 +1,14 @@
 package io.quorate.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.node.Availability.State;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.simulator.member.SimDisk;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 /** When a member sends its clients to others. */
@@ -88,5 +91,20 @@ class AvailabilityTest extends SimulatedCluster {
     bootstrap(2);
     kill(follower().memberId());
     assertHolds(LONG, this::allServe);
+  }
+
+  @Test
+  void aMemberThatIsSteadilySlowKeepsItsClients() {
+    startThree();
+    Node slow = follower();
+    for (int round = 0; round < 4; round++) {
+      disk(slow).isHung = true;
+      putMany(3);
+      CompletionStage<?> read = slow.requests().readIndex();
+      pass(Duration.ofSeconds(2));
+      assertThat(state(slow)).isEqualTo(round == 0 ? State.LAGGING : State.SERVING);
+      disk(slow).isHung = false;
+      join(read);
+    }
   }
 }

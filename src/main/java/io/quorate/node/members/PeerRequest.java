@@ -57,7 +57,9 @@ public enum PeerRequest implements CodedEnum {
   /** Asks a learner whether it is a read replica, which is not promoted automatically. */
   READ_REPLICA(33),
   /** Asks whether the disks of the member have room. */
-  DISK_ROOM(40);
+  DISK_ROOM(40),
+  /** Is answered after a linearizable read, unless the member waits for space or a repair. */
+  SERVING(41);
 
   /** Answers requests of other members. */
   public interface Handler {

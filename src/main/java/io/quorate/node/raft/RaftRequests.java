@@ -236,6 +236,11 @@ public final class RaftRequests {
     return future;
   }
 
+  /** Whether this member is in the middle of applying a large entry. */
+  public boolean isInLargeEntry() {
+    return inFlight.reads().isInLargeEntry();
+  }
+
   /** Whether a proposal or a read is waiting. */
   public boolean hasPending() {
     return inFlight.proposals().size() > 0 || inFlight.reads().size() > 0;

@@ -42,7 +42,7 @@ public final class PendingReads {
   private volatile boolean immediate;
   private @Nullable Batch asked;
   private long nextContext;
-  private boolean paused;
+  private volatile boolean paused;
 
   /**
    * @param firstContext the context of the first batch. It differs between runs, since a response
@@ -71,6 +71,11 @@ public final class PendingReads {
    */
   public Counter slowRounds() {
     return slow;
+  }
+
+  /** Whether reads wait for a large entry. Any thread. */
+  public boolean isInLargeEntry() {
+    return paused;
   }
 
   /** The number of pending reads. Any thread. */

@@ -6,6 +6,7 @@ import io.quorate.base.EtcdException;
 import io.quorate.base.Redirects;
 import io.quorate.net.grpc.MethodTable;
 import io.quorate.net.grpc.RequestContext;
+import io.quorate.net.grpc.StreamHandler;
 import io.quorate.net.grpc.StreamMethod;
 import io.quorate.net.grpc.UnaryHandler;
 import io.quorate.node.Availability;
@@ -20,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RedirectInterceptor implements MethodTable.Interceptor {
   /**
-   * Delays a refusal unless the member has withdrawn. The 100 attempts of a client without a better
-   * endpoint then outlast the request timeout, so it succeeds whenever waiting would have.
+   * Delays a refusal, except that of a unary call at a withdrawn member. A client without a better
+   * endpoint then does not spin, and its 100 attempts outlast the request timeout.
    */
   static final Duration PAUSE = Duration.ofMillis(200);
 
@@ -55,13 +57,18 @@ public final class RedirectInterceptor implements MethodTable.Interceptor {
 
   private final Supplier<State> state;
   private final MemberFacts facts;
+  private final BooleanSupplier hasCaughtUp;
   private final BiConsumer<Duration, Runnable> scheduler;
 
   /** An interceptor for all ports of one member. */
   public RedirectInterceptor(
-      Supplier<State> state, MemberFacts facts, BiConsumer<Duration, Runnable> scheduler) {
+      Supplier<State> state,
+      MemberFacts facts,
+      BooleanSupplier hasCaughtUp,
+      BiConsumer<Duration, Runnable> scheduler) {
     this.state = state;
     this.facts = facts;
+    this.hasCaughtUp = hasCaughtUp;
     this.scheduler = scheduler;
   }
 
@@ -77,14 +84,7 @@ public final class RedirectInterceptor implements MethodTable.Interceptor {
       } else if (now == State.WITHDRAWN) {
         reply.fail(refusal(context));
       } else {
-        // The timer keeps the call, even if its client cancels it.
-        HeapClaim kept = context.claim(HeapUse.CALLS);
-        scheduler.accept(
-            PAUSE,
-            () -> {
-              kept.close();
-              reply.fail(refusal(context));
-            });
+        afterPause(context, () -> reply.fail(refusal(context)));
       }
     };
   }
@@ -93,11 +93,34 @@ public final class RedirectInterceptor implements MethodTable.Interceptor {
   public StreamMethod stream(String path, StreamMethod next) {
     return (context, out) -> {
       EtcdException refusal = refusalOfStream(context);
-      if (refusal != null) {
-        throw refusal;
+      if (refusal == null) {
+        return next.open(context, out);
       }
-      return next.open(context, out);
+      afterPause(context, () -> out.close(refusal));
+      return new Discarding();
     };
+  }
+
+  private void afterPause(RequestContext context, Runnable refuse) {
+    // The timer keeps the call, even if its client cancels it.
+    HeapClaim kept = context.claim(HeapUse.CALLS);
+    scheduler.accept(
+        PAUSE,
+        () -> {
+          kept.close();
+          refuse.run();
+        });
+  }
+
+  private static final class Discarding implements StreamHandler {
+    @Override
+    public void onMessage(byte[] message) {}
+
+    @Override
+    public void onHalfClose() {}
+
+    @Override
+    public void onCancel() {}
   }
 
   /** The status that ends a new or an open stream, or null if it may go on. */
@@ -111,7 +134,8 @@ public final class RedirectInterceptor implements MethodTable.Interceptor {
         context.path().equals(KEEP_ALIVE)
             ? now == State.ISOLATED || !facts.hasLeader()
             : now == State.WITHDRAWN;
-    return ends ? refusal(context) : null;
+    // Until the member has caught up, CatchUpInterceptor holds every stream.
+    return ends || !hasCaughtUp.getAsBoolean() ? refusal(context) : null;
   }
 
   /** A client that has asked to be told of a missing leader gets etcd's error instead. */
@@ -129,7 +153,7 @@ public final class RedirectInterceptor implements MethodTable.Interceptor {
     return PREFIXES.stream().anyMatch(path::startsWith);
   }
 
-  private static boolean isGoClient(RequestContext context) {
+  static boolean isGoClient(RequestContext context) {
     return context.metadata(GO_CLIENT_KEY) != null;
   }
 

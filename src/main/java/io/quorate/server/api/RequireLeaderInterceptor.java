@@ -1,6 +1,7 @@
 package io.quorate.server.api;
 
 import io.quorate.base.EtcdError;
+import io.quorate.base.Redirects;
 import io.quorate.net.grpc.MethodTable;
 import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.ResponseStream;
@@ -16,7 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * An interceptor for streams with the metadata entry {@code hasleader: true}: they end when this
  * member knows no leader. As in etcd, a new stream is refused immediately, but an open one ends
  * only after three checks in a row without a leader, since a client pays more for reconnecting than
- * for a refused request. Thread-safe.
+ * for a refused request. etcd's Go client is first sent to its next endpoint, where its watches
+ * resume, or else learn that there is no leader. Thread-safe.
  */
 public final class RequireLeaderInterceptor implements MethodTable.Interceptor {
   private static final Set<String> PATHS =
@@ -56,7 +58,11 @@ public final class RequireLeaderInterceptor implements MethodTable.Interceptor {
       if (!facts.hasLeader()) {
         throw EtcdError.NO_LEADER.exception();
       }
-      MonitoredStream monitored = new MonitoredStream(method.open(context, out), out);
+      String text =
+          RedirectInterceptor.isGoClient(context)
+              ? Redirects.FOR_GO_CLIENT
+              : EtcdError.NO_LEADER.text();
+      MonitoredStream monitored = new MonitoredStream(method.open(context, out), out, text);
       streams.put(monitored, Boolean.TRUE);
       return monitored;
     };
@@ -69,7 +75,7 @@ public final class RequireLeaderInterceptor implements MethodTable.Interceptor {
       withoutLeader = 0;
     } else if (++withoutLeader >= CHECKS_WITHOUT_LEADER_MAX) {
       for (MonitoredStream stream : streams.keySet()) {
-        stream.out.close(EtcdError.NO_LEADER);
+        stream.out.close(EtcdError.Code.UNAVAILABLE, stream.statusText);
         stream.onCancel();
       }
     }
@@ -82,9 +88,11 @@ public final class RequireLeaderInterceptor implements MethodTable.Interceptor {
   private final class MonitoredStream implements StreamHandler {
     private final StreamHandler handler;
     private final ResponseStream out;
+    private final String statusText;
     private boolean cancelled;
 
-    MonitoredStream(StreamHandler handler, ResponseStream out) {
+    MonitoredStream(StreamHandler handler, ResponseStream out, String statusText) {
+      this.statusText = statusText;
       this.handler = handler;
       this.out = out;
     }

@@ -1,6 +1,7 @@
 package io.quorate.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import com.google.protobuf.MessageLite;
 import io.quorate.base.EtcdException;
@@ -28,9 +29,11 @@ class RedirectInterceptorTest {
 
   private final FakeMemberFacts facts = new FakeMemberFacts();
   private final List<Runnable> timers = new ArrayList<>();
+  private boolean hasCaughtUp = true;
 
   private RedirectInterceptor interceptor(State state) {
-    return new RedirectInterceptor(() -> state, facts, (pause, task) -> timers.add(task));
+    return new RedirectInterceptor(
+        () -> state, facts, () -> hasCaughtUp, (pause, task) -> timers.add(task));
   }
 
   private static RequestContext context(String method, String client) {
@@ -101,5 +104,24 @@ class RedirectInterceptorTest {
       State state, String method, String client, boolean hasLeader, boolean ends) {
     facts.leader = hasLeader;
     assertThat(interceptor(state).refusalOfStream(context(method, client)) != null).isEqualTo(ends);
+  }
+
+  @Test
+  void renewalsDoNotWaitForAMemberThatIsStarting() {
+    RequestContext renewals = context("Lease/LeaseKeepAlive", "go");
+    assertThat(interceptor(State.LAGGING).refusalOfStream(renewals)).isNull();
+    hasCaughtUp = false;
+    assertThat(interceptor(State.LAGGING).refusalOfStream(renewals)).isNotNull();
+  }
+
+  @Test
+  void aNewStreamIsRefusedAfterAPause() {
+    RequestContext watch = context("Watch/Watch", "go");
+    FakeResponseStream out = new FakeResponseStream();
+    interceptor(State.WITHDRAWN).stream(watch.path(), (context, o) -> fail("opened"))
+        .open(watch, out);
+    assertThat(out.isClosed()).isFalse();
+    timers.forEach(Runnable::run);
+    assertThat(out.status()).isEqualTo("unavailable there is no connection available");
   }
 }

@@ -1,10 +1,12 @@
 package io.quorate.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.StreamHandler;
+import io.quorate.net.grpc.StreamMethod;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -63,5 +65,17 @@ class RequireLeaderInterceptorTest {
     stream.onCancel();
     assertThat(calls).containsExactly("message", "cancel");
     assertThat(out.status()).isEqualTo("unavailable etcdserver: no leader");
+  }
+
+  @Test
+  void theGoClientTriesAnotherEndpointBeforeItHearsOfNoLeader() {
+    RequestContext go =
+        RequestContext.of(CONTEXT.path(), Map.of("hasleader", "true", "client-api-version", "3.7"));
+    StreamMethod watch = interceptor.stream(go.path(), (context, o) -> new Handler());
+    watch.open(go, out);
+    loseLeader();
+    assertThat(out.status()).isEqualTo("unavailable there is no connection available");
+    assertThatThrownBy(() -> watch.open(go, new FakeResponseStream()))
+        .hasMessageContaining("no leader");
   }
 }

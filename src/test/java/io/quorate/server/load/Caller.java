@@ -18,7 +18,7 @@ final class Caller implements AutoCloseable {
   private static final Pattern TEMPORARY =
       Pattern.compile(
           "etcdserver: (too many requests|request timed out|leader changed"
-              + "|revision of auth store is old)");
+              + "|revision of auth store is old|member cannot serve)");
 
   private TextCalls calls;
   private int retries;
