@@ -203,11 +203,13 @@ final class WatchEncoder {
     byte[] bytes = cache.get(event);
     if (bytes == null) {
       bytes = encode(event, withPrevious);
-      cachedBytes += bytes.length;
+      // The cache keeps the event, with a previous value that may not be encoded.
+      long keptBytes = Math.max(bytes.length, event.heapBytes());
+      cachedBytes += keptBytes;
       if (cachedBytes > CACHED_BYTES_MAX) {
         cachedEvents.clear();
         cachedEventsWithPrevious.clear();
-        cachedBytes = bytes.length;
+        cachedBytes = keptBytes;
       }
       cache.put(event, bytes);
     }

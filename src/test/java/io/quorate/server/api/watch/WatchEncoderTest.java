@@ -11,6 +11,8 @@ import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.server.api.FakeMemberFacts;
 import io.quorate.server.api.FakeResponseStream;
 import io.quorate.server.api.common.ResponseHeaderCodec;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -135,5 +137,21 @@ class WatchEncoderTest {
     assertThat(encode(encoder, new Delivery.Events(ids, 1, events.subList(0, 2), 5, true, true)))
         .as("small")
         .hasSize(1);
+  }
+
+  @Test
+  void previousValuesCountAgainstTheCacheEvenIfNobodyAsksForThem() {
+    WatchEncoder encoder = new WatchEncoder(facts, 1 << 20);
+    Bytes key = Bytes.utf8("k");
+    List<WeakReference<Event>> sent = new ArrayList<>();
+    for (int revision = 2; revision < 30; revision++) {
+      MvccKeyValue large = new MvccKeyValue(key, 1, 1, 1, Bytes.wrap(new byte[100_000]), 0);
+      Event event = new Event(MvccKeyValue.tombstone(key, revision), large);
+      sent.add(new WeakReference<>(event));
+      encode(encoder, new Delivery.Events(new long[1], 1, List.of(event), revision, false, false));
+    }
+    System.gc();
+    assertThat(sent.get(0).get()).isNull();
+    Reference.reachabilityFence(encoder);
   }
 }
