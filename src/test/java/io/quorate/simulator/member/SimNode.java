@@ -156,7 +156,7 @@ public final class SimNode extends SimMachine {
         assertDoesNotThrow(() -> Node.start(started, settings, listeners, ConfigFactory.empty()));
     disk.isDamaged &= !node.readiness().isQuarantined();
     node.failed().thenAccept(cause -> started.later(0, () -> exit(cause)));
-    if (world.swarm().workload == Workload.WAITS) {
+    if (world.swarm().checksAvailability) {
       node.threads().scheduleRepeatedly(Availability.INTERVAL, node.availability()::check);
     }
     ready =
