@@ -129,7 +129,16 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
         .local()
         .flowController(
             new DefaultHttp2LocalFlowController(
-                connection, DefaultHttp2LocalFlowController.DEFAULT_WINDOW_UPDATE_RATIO, true));
+                connection, DefaultHttp2LocalFlowController.DEFAULT_WINDOW_UPDATE_RATIO, true) {
+              // Unlike the listener, this also sees the frames of streams that were reset.
+              @Override
+              public void receiveFlowControlledFrame(
+                  Http2Stream stream, ByteBuf data, int padding, boolean isLast)
+                  throws Http2Exception {
+                context.memory().decoded();
+                super.receiveFlowControlledFrame(stream, data, padding, isLast);
+              }
+            });
     UniformStreamByteDistributor turns = new UniformStreamByteDistributor(connection);
     turns.minAllocationChunk(TURN_BYTES);
     connection.remote().flowController(new DefaultHttp2RemoteFlowController(connection, turns));
@@ -416,7 +425,6 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
     @Override
     public int onDataRead(
         ChannelHandlerContext at, int id, ByteBuf data, int padding, boolean isLast) {
-      context.memory().decoded();
       Http2Stream stream = connection().stream(id);
       Http2Exchange exchange = stream == null ? null : exchange(stream);
       if (exchange == null) {

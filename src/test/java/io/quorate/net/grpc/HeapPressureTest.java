@@ -193,4 +193,16 @@ class HeapPressureTest {
     older.send(new byte[1]);
     take(paused);
   }
+
+  @Test
+  void discardedFramesDoNotCount() throws Exception {
+    try (RawHttp2 client = new RawHttp2(server.port())) {
+      client.next().headers(false, "/t.T/Keep").reset();
+      for (int i = 0; i < 2_000; i++) {
+        client.data(false, new byte[16_000]);
+      }
+      client.next().headers(false, "/t.T/Echo").data(true, RawHttp2.grpc(0));
+      assertThat(client.response().get("grpc-status")).isEqualTo("0");
+    }
+  }
 }
