@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import javax.crypto.ShortBufferException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
@@ -339,6 +340,14 @@ public final class TlsContext {
     if (text.startsWith("Empty client certificate chain")
         || text.startsWith("Empty server certificate chain")) {
       return "no certificate was presented";
+    }
+    // A client that has no keys yet sends its alert in clear, which the JDK tries to decrypt.
+    if (failure.getCause() instanceof ShortBufferException
+        || text.startsWith("Insufficient buffer remaining for AEAD")) {
+      return "the peer gave up the TLS handshake; its log says why";
+    }
+    if (text.equals("Unexpected exception") && failure.getCause() != null) {
+      return describeFailure(failure.getCause());
     }
     return text;
   }

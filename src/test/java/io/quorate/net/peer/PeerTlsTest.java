@@ -1,6 +1,7 @@
 package io.quorate.net.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.Bytes;
@@ -10,6 +11,7 @@ import io.quorate.net.tls.SelfSignedCertificate;
 import io.quorate.net.tls.TestAuthority;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.testkit.Stages;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -17,6 +19,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
@@ -280,5 +285,31 @@ class PeerTlsTest extends PeerFixture {
   void describesTlsFailuresAlikeForEveryJdk(String message, String expected) {
     assertThat(TlsContext.describeFailure(new SSLHandshakeException(message)))
         .isEqualTo(expected.replace("%s", "the peer aborted the TLS handshake:"));
+  }
+
+  @Test
+  void describesAHandshakeThatTheClientGaveUp() throws Exception {
+    TlsContext tls =
+        TlsContext.open(
+            TlsContext.Settings.selfSigned(
+                SelfSignedCertificate.loadOrCreate(dir.resolve("own"), List.of(), 1),
+                TlsContext.Protocol.DEFAULT));
+    SSLEngine client = tls.clientEngine("localhost", 1);
+    SSLEngine server = tls.serverEngine();
+    server.unwrap(output(client), ByteBuffer.allocate(1 << 16));
+    server.getDelegatedTask().run();
+    while (server.getHandshakeStatus() == SSLEngineResult.HandshakeStatus.NEED_WRAP) {
+      output(server);
+    }
+    client.closeOutbound();
+    assertThatThrownBy(() -> server.unwrap(output(client), ByteBuffer.allocate(1 << 16)))
+        .extracting(TlsContext::describeFailure)
+        .isEqualTo("the peer gave up the TLS handshake; its log says why");
+  }
+
+  private static ByteBuffer output(SSLEngine engine) throws SSLException {
+    ByteBuffer record = ByteBuffer.allocate(1 << 16);
+    engine.wrap(ByteBuffer.allocate(0), record);
+    return record.flip();
   }
 }

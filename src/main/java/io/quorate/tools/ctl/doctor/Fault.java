@@ -9,6 +9,7 @@ enum Fault {
   FORCE_FLAG_SET("ForceFlagSet", "runbook.md#the-force-flag-is-set"),
   DISK_FULL("QuorateDiskFull"),
   NO_LEADER("QuorateNoLeader"),
+  FENCED("Fenced", "migration.md#live-migration"),
   CORRUPTION("QuorateCorruption"),
   QUOTA_FULL("QuorateQuotaFull"),
   MEMBER_DOWN("QuorateMemberDown"),

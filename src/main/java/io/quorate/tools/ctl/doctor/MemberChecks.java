@@ -31,8 +31,7 @@ record MemberChecks(Up member, Findings findings) {
   private static final List<String> LONG_LIVED = List.of("watches", "leases", "users");
 
   private static final String REPAIR =
-      "Save a snapshot first. Then stop, verify and repair one member at a time, and run"
-          + " \"quorate ctl alarm disarm\".";
+      "Save a snapshot first. Then stop, verify and repair one member at a time.";
 
   void run() {
     checkAlarms();
@@ -69,16 +68,29 @@ record MemberChecks(Up member, Findings findings) {
     return member.last().value(metric);
   }
 
+  /** That command disarms all alarms, so it would lift a fence. */
+  private String thenDisarm(String remedy) {
+    return remedy + (member.last().isFenced() ? "" : " Then run \"quorate ctl alarm disarm\".");
+  }
+
   private void checkAlarms() {
+    if (member.last().isFenced()) {
+      findings.problem(
+          Fault.FENCED,
+          "a migration has fenced this cluster, so writes fail; nothing is damaged",
+          "Point the clients to the new cluster. Leave the alarm raised: a write here would be"
+              + " missing there.");
+    }
     if (member.last().hasAlarm("CORRUPT")) {
-      findings.problem(Fault.CORRUPTION, "the CORRUPT alarm is raised, so writes fail", REPAIR);
+      findings.problem(
+          Fault.CORRUPTION, "the CORRUPT alarm is raised, so writes fail", thenDisarm(REPAIR));
     }
     if (member.last().hasAlarm("NOSPACE")) {
       findings.problem(
           Fault.QUOTA_FULL,
           "the NOSPACE alarm is raised, so puts fail",
-          "Mend the lack of quota or disk space that is listed below, if it remains. Then run"
-              + " \"quorate ctl alarm disarm\".");
+          thenDisarm(
+              "Resolve the lack of quota or disk space that is listed below, if it remains."));
     }
   }
 
@@ -149,7 +161,7 @@ record MemberChecks(Up member, Findings findings) {
           Fault.CORRUPTION,
           member.name() + " has found a damaged row",
           member.last().hasAlarm("CORRUPT")
-              ? REPAIR
+              ? thenDisarm(REPAIR)
               : "Bring all members up, so that it can repair itself, and read its log.");
     } else if (value("quorate_repairs_total") > 0) {
       findings.advice(

@@ -1,6 +1,7 @@
 package io.quorate.tools.ctl.doctor;
 
 import io.quorate.proto.etcd.StatusResponse;
+import io.quorate.tools.cli.MigrationFence;
 import io.quorate.tools.ctl.session.MemberMetrics;
 import io.quorate.tools.ctl.session.MemberMetrics.Sample;
 import java.util.List;
@@ -113,10 +114,22 @@ record Reading(Observation<StatusResponse> status, Observation<Scrape> scrape) {
 
   /** Whether the cluster has an alarm, such as {@code NOSPACE}. */
   boolean hasAlarm(String type) {
+    return hasAlarm(type, false);
+  }
+
+  /** Whether the cluster is the source of a migration, which has stopped its writes. */
+  boolean isFenced() {
+    return hasAlarm("CORRUPT", true);
+  }
+
+  private boolean hasAlarm(String type, boolean ofFence) {
+    long fence = MigrationFence.MEMBER_ID;
     return status.value().stream()
             .flatMap(known -> known.getErrorsList().stream())
+            .filter(error -> error.contains("memberID:" + fence + " ") == ofFence)
             .anyMatch(error -> error.contains("alarm:" + type))
         || samples("etcd_debugging_server_alarms").stream()
+            .filter(alarm -> alarm.label("server_id").equals(Long.toHexString(fence)) == ofFence)
             .anyMatch(alarm -> alarm.value() > 0 && alarm.label("alarm_type").equals(type));
   }
 

@@ -9,16 +9,22 @@ import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.Delete;
 import io.quorate.client.Interval;
+import io.quorate.client.KeyValue;
 import io.quorate.client.Maintenance.Hash;
 import io.quorate.client.Op;
 import io.quorate.client.Put;
 import io.quorate.client.Range;
 import io.quorate.client.Txn;
+import io.quorate.client.Watch;
+import io.quorate.client.WatchSignal;
+import io.quorate.client.Watcher;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The keys of the cluster that a migration writes to. Each revision of the source becomes one
@@ -41,6 +47,11 @@ final class ClusterCopy {
   private static final int REQUEST_OVERHEAD_BYTES = 1024;
 
   private static final int OP_OVERHEAD_BYTES = 40;
+
+  /** How long the cause of a failure is looked for. */
+  private static final int CAUSE_SECONDS_MAX = 10;
+
+  private static final String OTHER_WRITER = "another client is writing to the copy";
 
   /** A read that only asks for the revision. */
   static final Range REVISION = Range.of("a").only(Range.Parts.COUNT);
@@ -158,9 +169,8 @@ final class ClusterCopy {
     long now = revision(to);
     if (now != copied) {
       throw failed(
-          ("the copy is at revision %d instead of %d: another client is writing to the"
-                  + " copy; start over")
-              .formatted(now, copied));
+          "the copy is at revision %d instead of %d: %s; start over"
+              .formatted(now, copied, expiry(now).orElse(OTHER_WRITER)));
     }
   }
 
@@ -192,9 +202,51 @@ final class ClusterCopy {
     }
     if (reached != revision) {
       throw failed(
-          ("revision %d of the source became %d: another client is writing to the copy;"
-                  + " start over")
-              .formatted(revision, reached));
+          "revision %d of the source became %d: %s; start over"
+              .formatted(revision, reached, expiry(revision).orElse(OTHER_WRITER)));
+    }
+  }
+
+  /** Names the lease whose expiry is {@code revision} of the copy, but not of the source. */
+  Optional<String> expiry(long revision) {
+    List<Change> changes = changes(to, revision);
+    List<Long> ended =
+        changes.stream()
+            .map(
+                change ->
+                    change
+                        .previous()
+                        .filter(kv -> change.isDelete())
+                        .map(KeyValue::lease)
+                        .orElse(0L))
+            .distinct()
+            .toList();
+    if (ended.size() != 1 || ended.get(0) == 0 || changes.equals(changes(from, revision))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "lease %016x expired in the copy at revision %d".formatted(ended.get(0), revision));
+  }
+
+  /** The changes of one revision; empty if they cannot be read. */
+  private static List<Change> changes(Client cluster, long revision) {
+    if (revision <= 1 || revision > revision(cluster)) {
+      return List.of();
+    }
+    CompletableFuture<List<Change>> first = new CompletableFuture<>();
+    Watcher watcher =
+        cluster.watch(
+            Watch.of(Interval.all()).at(revision).withPrevious(),
+            signal -> {
+              if (signal instanceof WatchSignal.Changes found) {
+                first.complete(found.changes());
+              } else if (signal instanceof WatchSignal.Resync) {
+                first.complete(List.of());
+              }
+            },
+            failure -> first.complete(List.of()));
+    try (watcher) {
+      return first.completeOnTimeout(List.of(), CAUSE_SECONDS_MAX, TimeUnit.SECONDS).join();
     }
   }
 

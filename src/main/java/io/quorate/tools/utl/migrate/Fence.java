@@ -4,6 +4,7 @@ import static io.quorate.tools.utl.migrate.Calls.result;
 
 import io.quorate.client.Maintenance;
 import io.quorate.client.Maintenance.Alarm;
+import io.quorate.tools.cli.MigrationFence;
 
 /**
  * Stops all changes of keys and leases in a cluster, with the CORRUPT alarm. An alarm is an entry
@@ -11,8 +12,7 @@ import io.quorate.client.Maintenance.Alarm;
  * deletions pass. Blocks.
  */
 record Fence(Maintenance cluster) {
-  /** The ID is "fence" in ASCII, so that lifting it never disarms the alarm of a real member. */
-  private static final Alarm ALARM = new Alarm(0x66656e6365L, Alarm.Type.CORRUPT);
+  private static final Alarm ALARM = new Alarm(MigrationFence.MEMBER_ID, Alarm.Type.CORRUPT);
 
   boolean isRaised() {
     return result(cluster.alarms()).contains(ALARM);

@@ -284,8 +284,13 @@ final class Migration {
     report.accept("waiting for all members of both clusters, and comparing their keys");
     MigrationSide.check(fromSide, toSide);
     copied = ClusterCopy.revision(to);
-    behind();
-    copy.compare(copied);
+    try {
+      behind();
+      copy.compare(copied);
+    } catch (CommandException differs) {
+      String remedy = ": start over, and start the copy after \"waiting for the copy\"";
+      throw copy.expiry(copied).map(cause -> ClusterCopy.failed(cause + remedy)).orElse(differs);
+    }
     long behind = behind();
     report.accept("copying from revision " + copied + ", " + behind + " behind");
     return copied + behind;

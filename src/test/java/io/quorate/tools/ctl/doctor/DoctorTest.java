@@ -6,10 +6,14 @@ import static io.quorate.tools.ctl.doctor.DoctorRun.finds;
 import static io.quorate.tools.ctl.doctor.DoctorRun.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.client.Client;
+import io.quorate.client.Maintenance.Alarm;
+import io.quorate.client.blocking.BlockingClient;
 import io.quorate.embedded.Quorate;
 import io.quorate.embedded.QuorateOptions;
 import io.quorate.tools.backup.BackupPart;
 import io.quorate.tools.backup.MetricsFile;
+import io.quorate.tools.cli.MigrationFence;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -85,6 +89,20 @@ class DoctorTest {
         List.of("extra", "--window=-1s", "--backup=s3://b", "--backup-max-age=0s")) {
       // No endpoint: a run that got further would fail with another text.
       assertThat(ctl(" ", "doctor", wrong).err()).containsPattern("Error: (doctor command|--)");
+    }
+  }
+
+  @Test
+  void knowsTheFenceOfAMigrationAndNeverAdvisesToLiftIt() {
+    try (Quorate member = Quorate.start(QuorateOptions.defaults());
+        Client client = Client.at(member.endpoints().get(0).toString()).open()) {
+      Object endpoint = member.endpoints().get(0);
+      BlockingClient.await(
+          client.maintenance().raise(new Alarm(MigrationFence.MEMBER_ID, Alarm.Type.CORRUPT)));
+      assertThat(until(finds("Fenced"), endpoint).text()).doesNotContain("disarm", "repair");
+      BlockingClient.await(client.maintenance().raise(new Alarm(1, Alarm.Type.NOSPACE)));
+      assertThat(until(finds("Fenced", "QuorateQuotaFull"), endpoint).text())
+          .doesNotContain("disarm");
     }
   }
 }

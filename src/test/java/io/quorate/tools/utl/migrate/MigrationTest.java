@@ -373,4 +373,17 @@ class MigrationTest {
     assertThatThrownBy(() -> migration(operator).runFenced(() -> true))
         .hasMessageStartingWith("somebody has lifted the fence");
   }
+
+  @Test
+  void namesALeaseThatHasExpiredInTheCopy() {
+    for (Client cluster : List.of(source, copy)) {
+      result(cluster.leases().grant(7, HOUR));
+      result(cluster.put(Put.of("leader", "1").withLease(7)));
+    }
+    result(copy.leases().revoke(7));
+    String cause = "lease 0000000000000007 expired in the copy at revision 3: start over.*";
+    refused(from("source"), to("copy"), cause);
+    result(source.put("a", "1"));
+    refused(from("source"), to("copy"), cause);
+  }
 }
