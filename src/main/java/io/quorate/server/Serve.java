@@ -29,6 +29,7 @@ import io.quorate.server.config.YamlFile;
 import io.quorate.server.ops.log.LogFormatter;
 import io.quorate.server.ops.log.LogOutputs;
 import io.quorate.storage.journal.CorruptJournalException;
+import io.quorate.storage.journal.LogMismatchException;
 import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -293,10 +294,10 @@ public final class Serve {
       LOG.atError()
           .addKeyValue("reason", cause.getMessage())
           .log("store is damaged; restarting to rebuild its keys");
-    } else if (isJournalCorruption(cause) && mayBeReplaced(config)) {
+    } else if (journalCorruption(cause) != null && mayBeReplaced(config)) {
       if (!SoundMajority.await(request)) {
         throw new MemberFailedException(
-            cause
+            describe(cause)
                 + "; keeping the data, because the other members have no quorum without"
                 + " this one");
       }
@@ -314,10 +315,7 @@ public final class Serve {
         request.dataDir().setAsideUnused();
       }
     } else {
-      throw new MemberFailedException(
-          cause instanceof MemberGoneException gone
-              ? String.valueOf(gone.getMessage())
-              : String.valueOf(cause));
+      throw new MemberFailedException(describe(cause));
     }
     return new MemberStarter.Request(
         config,
@@ -345,12 +343,23 @@ public final class Serve {
     };
   }
 
-  private static boolean isJournalCorruption(@Nullable Throwable failure) {
+  /** The class of a failure is named only if that is a defect of the program. */
+  private static String describe(Throwable failure) {
+    if (failure instanceof LogMismatchException) {
+      return failure.getMessage()
+          + "; member/snap/db and member/journal do not belong together: move member away, and"
+          + " restore a snapshot or a copy of all of member, or replace the member";
+    }
+    Throwable known = failure instanceof MemberGoneException ? failure : journalCorruption(failure);
+    return String.valueOf(known == null ? failure : known.getMessage());
+  }
+
+  private static @Nullable Throwable journalCorruption(@Nullable Throwable failure) {
     Throwable cause = failure;
     while (cause != null && !(cause instanceof CorruptJournalException)) {
       cause = cause.getCause();
     }
-    return cause != null;
+    return cause;
   }
 
   /** Host and port, or the path of a Unix domain socket. */

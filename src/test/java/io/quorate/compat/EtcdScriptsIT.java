@@ -2,6 +2,7 @@ package io.quorate.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.proto.etcd.DefragmentRequest;
 import io.quorate.testkit.EtcdClient;
@@ -15,7 +16,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,7 +51,7 @@ class EtcdScriptsIT {
     }
     List<String> command = List.of(folder.resolve("etcd").toString());
     servers.addAll(ServerProcess.cluster(1, command, folder, List.of(flags)));
-    return servers.get(0);
+    return servers.get(servers.size() - 1);
   }
 
   /** Runs a script, which has the data directory in {@code D}. */
@@ -107,9 +111,7 @@ class EtcdScriptsIT {
     ServerProcess server = server(product);
     server.start();
     put(server, "k");
-    try (EtcdClient client = new EtcdClient(server.endpoint())) {
-      client.call(EtcdClient.DEFRAGMENT, DefragmentRequest.getDefaultInstance());
-    }
+    defragment(server);
     script(server, "cp -a $D/member/snap/db backup");
     server.kill();
     script(
@@ -138,5 +140,148 @@ class EtcdScriptsIT {
     script(server, "find $D -type f | sort | xargs cksum | cmp before");
     server.start();
     assertHas(server, "k");
+  }
+
+  /**
+   * What an operator does in {@code member}. {@code $W/old} is an earlier copy of it, {@code
+   * $W/snapshot} is as old, and {@code $W/restored} was restored from that.
+   */
+  private static final List<String> OPERATIONS =
+      List.of(
+          "mv snap wal $W/safe",
+          "mv snap/db $W/safe",
+          "mv snap/db $W/safe; cp $W/safe/db snap",
+          "mv snap wal $W/safe; cp -a $W/safe/* .",
+          "rm -r snap wal",
+          "rm -r wal",
+          "rm wal/*.wal",
+          "rm -r snap",
+          "rm -r snap wal; cp -a $W/restored/member/snap $W/restored/member/wal .",
+          "cp -a $W/restored/member/snap $W/restored/member/wal .",
+          "cp $W/restored/member/snap/db snap",
+          "cp $W/snapshot snap/db",
+          "rm snap/db; cp $W/snapshot snap/db",
+          "cp $W/old/snap/db snap",
+          "cp -a $W/old/snap $W/old/wal .",
+          "rm -r snap wal; cp -a $W/old/snap $W/old/wal .",
+          "cp -a $W/old/. .");
+
+  private static final String REFUSED = "refused";
+
+  @Test
+  void afterAnyOperationOnItsFilesAMemberDoesWhatEtcdDoesOrRefuses() throws Exception {
+    Path root = folder;
+    folder = Files.createDirectory(root.resolve("of-etcd"));
+    Map<String, String> ofEtcd = outcomes(Product.ETCD);
+    folder = Files.createDirectory(root.resolve("of-quorate"));
+    Map<String, String> ours = outcomes(Product.QUORATE);
+    assertThat(ours)
+        .allSatisfy((done, keys) -> assertThat(keys).as(done).isIn(ofEtcd.get(done), REFUSED))
+        .containsEntry("mv snap wal $W/safe; cp -a $W/safe/* .", "[early, late]")
+        .containsEntry("cp -a $W/old/. .", "[early]");
+  }
+
+  private Map<String, String> outcomes(Product product) throws Exception {
+    ServerProcess server = server(product);
+    server.start();
+    put(server, "early");
+    script(
+        server,
+        "%s --endpoints %s snapshot save snapshot"
+            .formatted(Servers.etcdProgram("etcdctl"), server.endpoint()));
+    server.terminate();
+    script(
+        server,
+        """
+        cp -a $D/member old
+        ./etcdutl snapshot restore snapshot --data-dir restored --name %s \\
+          --initial-cluster %s --initial-advertise-peer-urls %s
+        """
+            .formatted(server.name(), server.initialCluster(), server.peerUrl()));
+    server.start();
+    put(server, "late");
+    server.terminate();
+    script(server, "mv $D latest");
+    Map<String, String> outcomes = new LinkedHashMap<>();
+    for (String operation : OPERATIONS) {
+      script(
+          server,
+          "W=$PWD; rm -rf $D safe; mkdir safe; cp -a latest $D; cd $D/member; " + operation);
+      outcomes.put(operation, outcome(product, server));
+    }
+    return outcomes;
+  }
+
+  /** The keys that the member serves after a start, or {@link #REFUSED}. */
+  private String outcome(Product product, ServerProcess server) throws Exception {
+    String moved = "find safe -type f -exec cksum {} + | sort";
+    String data = "find $D -name db -o -name '*.log' -o -name '*.wal' | sort | xargs cksum";
+    script(server, moved + " > moved; " + data + " > data");
+    if (catchThrowable(server::start) != null) {
+      if (product == Product.QUORATE) {
+        assertThat(server.logTail().lines())
+            .last()
+            .asString()
+            .contains("member/")
+            .doesNotContain("Exception");
+        script(server, data + " | cmp data");
+      }
+      return REFUSED;
+    }
+    List<String> keys =
+        Stream.of("early", "late")
+            .filter(key -> GrpcCalls.range(server, key, false).getKvsCount() > 0)
+            .toList();
+    put(server, "more");
+    defragment(server);
+    server.terminate();
+    script(server, moved + " | cmp moved");
+    return keys.toString();
+  }
+
+  private static void defragment(ServerProcess server) {
+    try (EtcdClient client = new EtcdClient(server.endpoint())) {
+      client.call(EtcdClient.DEFRAGMENT, DefragmentRequest.getDefaultInstance());
+    }
+  }
+
+  private static void writeMegabytes(ServerProcess server, int count) {
+    try (EtcdClient client = new EtcdClient(server.endpoint())) {
+      for (int i = 0; i < 2 * count; i++) {
+        client.call(EtcdClient.PUT, GrpcCalls.putRequest("large", "v".repeat(500_000)));
+      }
+    }
+  }
+
+  @Test
+  void startsAfterACopyOntoAnOlderOrANewerDirectory() throws Exception {
+    ServerProcess server = server(Product.QUORATE);
+    server.start();
+    put(server, "k");
+    script(server, "tar -C $D -cf early.tar --warning=no-file-changed . || test $? = 1");
+    for (int i = 0; i < 3; i++) {
+      writeMegabytes(server, 20);
+      defragment(server);
+    }
+    server.terminate();
+    script(
+        server,
+        """
+        test ! -e $D/member/journal/00000000000000000001.log
+        mv $D latest; mkdir $D; tar -C $D -xf early.tar
+        cp -r --remove-destination latest/. $D
+        """);
+    server.start();
+    assertHas(server, "large");
+    server.terminate();
+
+    script(server, "tar -C $D -xf early.tar");
+    assertThatThrownBy(server::start);
+    script(
+        server,
+        "cd $D; rm $(tail -n 1 %s | sed 's/.* remove //; s/\".*//')".formatted(server.logFile()));
+    server.start();
+    assertHas(server, "k");
+    assertThat(GrpcCalls.range(server, "large", false).getKvsCount()).isZero();
   }
 }

@@ -36,6 +36,7 @@ import org.slf4j.Logger;
  *   member/journal/       the Raft log, or a link to it; see {@link LogLocation}
  *   member/store/         the key-value store, in LMDB
  *   member/snap/, wal/    for scripts that were written for etcd; see {@link EtcdPaths}
+ *   member/stamp          see {@link WalStamp}
  *   member/restored       left by a restore, until the member creates its log
  *   member/force-new      makes the next start continue the cluster alone
  *   member/damaged/       identity, journal and store of before the member was replaced
@@ -119,6 +120,9 @@ public final class DataDir implements AutoCloseable {
   public void initialize(Owner owner) throws DataDirException {
     try {
       int format = IdentityFile.format(member().resolve(DataDirLayout.IDENTITY));
+      if (!DataDirLayout.isInitialized(root)) {
+        etcdPaths.forget();
+      }
       IdentityFile.write(member(), owner, format);
       etcdPaths.refresh();
     } catch (IOException e) {
@@ -402,15 +406,14 @@ public final class DataDir implements AutoCloseable {
       DurableFile.syncName(root.resolve(DataDirLayout.MEMBER));
       DataDir locked = new DataDir(root, lock);
       if (DataDirLayout.isInitialized(root)) {
-        locked.etcdPaths.keepForeignFiles();
-        locked.etcdPaths.refresh();
+        locked.etcdPaths.open();
       }
       Optional<Path> aside = unfinishedAside(locked.member());
       if (aside.isPresent()) {
         locked.moveData(aside.get());
       }
       return locked;
-    } catch (IOException e) {
+    } catch (IOException | DataDirException e) {
       lock.close();
       throw e;
     }

@@ -24,4 +24,14 @@ public final class FileTrees {
       throw e.getCause();
     }
   }
+
+  /** As {@link #delete}, for a clean-up that may fail; returns whether {@code root} is gone. */
+  public static boolean tryDelete(Path root) {
+    try {
+      delete(root);
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
 }

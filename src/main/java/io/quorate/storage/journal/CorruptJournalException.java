@@ -12,12 +12,18 @@ public final class CorruptJournalException extends IOException {
 
   private final transient Path file;
   private final long offset;
+  private final String reason;
 
   /** Creates the error for {@code file}, which is corrupt at {@code offset}, in bytes. */
   public CorruptJournalException(Path file, long offset, String reason) {
     super("journal is corrupt: " + file + " at offset " + offset + ": " + reason);
     this.file = file;
     this.offset = offset;
+    this.reason = reason;
+  }
+
+  CorruptJournalException withAdvice(String advice) {
+    return new CorruptJournalException(file, offset, reason + "; " + advice);
   }
 
   /** The corrupt file. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,14 +24,19 @@ final class JournalOpener {
    * @param state everything known of the journal; without segments if it is new
    * @param nextRecordNumber the number of the next record
    * @param torn the record that was removed, if any
+   * @param stale segments that the journal had deleted, and that a copy has left or brought back
    */
-  record Opened(JournalState state, long nextRecordNumber, @Nullable TornRecord torn) {}
+  record Opened(
+      JournalState state, long nextRecordNumber, @Nullable TornRecord torn, List<Path> stale) {}
 
   private final JournalSettings settings;
   private final JournalDisk disk;
   private final JournalState state;
   private long nextRecordNumber = 1;
   private @Nullable TornRecord removed;
+
+  /** The last segment that was read, if the next one does not continue it. */
+  private @Nullable Segment beforeBreak;
 
   private JournalOpener(JournalSettings settings, JournalDisk disk) {
     this.settings = settings;
@@ -39,19 +45,63 @@ final class JournalOpener {
   }
 
   static Opened open(JournalSettings settings, JournalDisk disk) throws IOException {
-    JournalOpener opener = new JournalOpener(settings, disk);
-    opener.open();
-    return new Opened(opener.state, opener.nextRecordNumber, opener.removed);
-  }
-
-  private void open() throws IOException {
     Path directory = settings.directory();
     // The last process may have ended between a rename and its sync.
     disk.force(directory);
     for (Path leftover : disk.list(directory, SegmentedLog.TEMPORARY_SUFFIX)) {
-      disk.delete(leftover);
+      try {
+        disk.delete(leftover);
+      } catch (IOException notYet) {
+        // Nothing reads it, and the next start tries again.
+      }
     }
     List<Path> paths = disk.list(directory, Segment.SUFFIX);
+    CorruptJournalException lastBreak = null;
+    for (int first = 0; ; ) {
+      JournalOpener opener = new JournalOpener(settings, disk);
+      try {
+        opener.read(paths.subList(first, paths.size()), lastBreak);
+        return new Opened(
+            opener.state, opener.nextRecordNumber, opener.removed, paths.subList(0, first));
+      } catch (CorruptJournalException e) {
+        first = opener.afterBreak(paths, e);
+        lastBreak = e;
+      }
+    }
+  }
+
+  /**
+   * A copy onto an existing directory leaves segments of two times. The synced offset has one name,
+   * so it belongs to those that were copied last.
+   *
+   * @return the index of the segment after the break, if the ones before may be stale
+   */
+  private int afterBreak(List<Path> paths, CorruptJournalException failure) throws IOException {
+    Segment before = beforeBreak;
+    SyncedOffset synced = before == null ? null : SyncedOffset.read(disk, settings.directory());
+    if (before == null || synced == null) {
+      throw failure;
+    }
+    int next = paths.indexOf(before.path()) + 1;
+    if (paths.indexOf(Segment.pathOf(settings.directory(), synced.segment())) >= next) {
+      return next;
+    }
+    if (synced.compareTo(new SyncedOffset(before.number(), before.end())) > 0) {
+      throw failure;
+    }
+    // Writes that the disk has lost since the last checkpoint look the same.
+    throw failure.withAdvice(
+        "if an older copy was unpacked over this directory, and only then, remove "
+            + paths.subList(next, paths.size()).stream()
+                .map(path -> "member/journal/" + path.getFileName())
+                .collect(Collectors.joining(" ")));
+  }
+
+  /**
+   * @param skipped why the segments before {@code paths} are skipped; thrown if they are needed
+   */
+  private void read(List<Path> paths, @Nullable CorruptJournalException skipped)
+      throws IOException {
     @Nullable Segment previous = null;
     for (int i = 0; i < paths.size(); i++) {
       previous = scan(paths.get(i), previous, i == paths.size() - 1);
@@ -60,8 +110,10 @@ final class JournalOpener {
     if (previous != null) {
       String lacking = state.incompletePersistenceId();
       if (lacking != null) {
-        throw new CorruptJournalException(
-            paths.get(0), 0, "the previous segment is missing, but " + lacking + " needs it");
+        throw skipped != null
+            ? skipped
+            : new CorruptJournalException(
+                paths.get(0), 0, "the previous segment is missing, but " + lacking + " needs it");
       }
     }
   }
@@ -126,9 +178,11 @@ final class JournalOpener {
     if (previous == null) {
       nextRecordNumber = reader.recordNumber();
     } else if (header.segment() != previous.number() + 1) {
+      beforeBreak = previous;
       throw reader.corruptRecord(
           "segment " + header.segment() + " follows segment " + previous.number());
     } else if (header.previousEnd() != previous.end()) {
+      beforeBreak = previous;
       throw new CorruptJournalException(
           previous.path(),
           previous.end(),
@@ -178,6 +232,7 @@ final class JournalOpener {
       }
       Segment.rewrite(file, reader.recordOffset(), end);
     } else if (torn) {
+      beforeBreak = segment;
       throw new CorruptJournalException(
           segment.path(), end, "a record is incomplete, but another segment follows");
     }

@@ -137,16 +137,21 @@ public final class RaftRecovery {
    * A new group needs it, and so does a member that crashed after it had installed a snapshot and
    * before it reset its log.
    *
-   * @throws IllegalStateException if the journal lacks entries that the store contains, or has
+   * @throws LogMismatchException if the journal ends before the store or begins after it, or has
    *     another entry at the store's applied index: one of the two belongs to another member
    */
   public static @Nullable LogContent resetIfNeeded(LogContent log, StoreState store) {
     long last = log.lastIndex();
     long applied = store.meta().index();
     long logged = log.termAt(applied);
+    if (store.origin() != Origin.QUARANTINED && applied < log.before().prevIndex()) {
+      throw new LogMismatchException(
+          "journal begins at %d, but the store ends at entry %d"
+              .formatted(log.before().prevIndex() + 1, applied));
+    }
     boolean other = store.origin() == Origin.INSTALLED && logged != store.meta().term();
     if (store.origin() == Origin.APPLIED && logged != 0 && logged != store.meta().term()) {
-      throw new IllegalStateException(
+      throw new LogMismatchException(
           "journal holds entry %d of term %d, but the store has term %d"
               .formatted(applied, logged, store.meta().term()));
     }
@@ -155,7 +160,7 @@ public final class RaftRecovery {
     }
     boolean bootstrapped = last == 0 && applied == BOOTSTRAP_INDEX;
     if (!bootstrapped && store.origin() != Origin.INSTALLED) {
-      throw new IllegalStateException(
+      throw new LogMismatchException(
           "journal ends at " + last + ", but the store holds entry " + applied);
     }
     HardState known = log.hardState();

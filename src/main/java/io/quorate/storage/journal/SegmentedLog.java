@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -39,6 +41,10 @@ public final class SegmentedLog implements Closeable {
   private final JournalDisk disk;
   private final Closeable lockFile;
   private final JournalState state;
+
+  /** Unneeded segments. They are deleted after a checkpoint, which proves that the store fits. */
+  private final Queue<Path> leftovers;
+
   private final ExecutorService background;
   private final NextSegment nextSegment;
   private final @Nullable TornRecord tornRecord;
@@ -76,6 +82,7 @@ public final class SegmentedLog implements Closeable {
     this.state = opened.state();
     this.nextRecordNumber = opened.nextRecordNumber();
     this.tornRecord = opened.torn();
+    this.leftovers = new ConcurrentLinkedQueue<>(opened.stale());
     this.background = background;
     this.nextSegment =
         new NextSegment(settings, disk, this::inBackground, () -> space.logVolume().freeBytes());
@@ -84,6 +91,7 @@ public final class SegmentedLog implements Closeable {
       Preallocated first = preallocate("first", settings.firstSegmentBytes());
       this.active = activate(first, state.newHeader(1, 0));
       this.activeFile = first.file();
+      writeSyncedOffset();
     } else {
       this.active = segments.get(segments.size() - 1);
       this.activeFile = disk.open(active.path());
@@ -174,6 +182,7 @@ public final class SegmentedLog implements Closeable {
           () -> {
             savingSyncedOffset.set(false);
             writeSyncedOffset();
+            leftovers.removeIf(this::isDeletedNow);
           });
     }
   }
@@ -361,11 +370,20 @@ public final class SegmentedLog implements Closeable {
     try {
       disk.delete(segment.path());
     } catch (IOException e) {
-      // It is deleted when the journal is opened again.
+      leftovers.add(segment.path());
       LOG.atWarn()
           .addKeyValue("path", segment.path())
           .addKeyValue("error", e.toString())
           .log("cannot delete a segment");
+    }
+  }
+
+  private boolean isDeletedNow(Path leftover) {
+    try {
+      disk.delete(leftover);
+      return true;
+    } catch (IOException notYet) {
+      return false;
     }
   }
 

@@ -1,6 +1,9 @@
 package io.quorate.storage.lmdb;
 
+import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.files.FileSpace;
+import io.quorate.platform.files.FileTrees;
+import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -9,19 +12,25 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The directories of a store, one for each generation. As in LevelDB, file {@code CURRENT} names
  * the one in use, and is replaced by a rename.
  */
 final class GenerationDirs {
+  private static final Logger LOG = FieldLogger.of(GenerationDirs.class);
   private static final String CURRENT = "CURRENT";
   private static final String PREFIX = "gen-";
 
   /** Version 1 of the data directory may have such a copy, made for a snapshot. */
   private static final String SNAPSHOT_COPY = "copy-";
+
+  /** A folder that could not be deleted yet. Earlier releases remove it as a copy. */
+  private static final String DELETED = SNAPSHOT_COPY + "deleted-";
 
   private static final String IMPORT = "import-";
 
@@ -46,7 +55,6 @@ final class GenerationDirs {
     // The last process may have ended between a rename and its sync. The name of a new generation
     // must be durable before the old one is removed, and before the log relies on it.
     fsync(dir);
-    freeAll(dir, SNAPSHOT_COPY, dir);
     freeAll(dir, IMPORT, dir.resolve(PARTIAL));
     freeAll(dir, OLD_PARTIAL, dir);
     boolean named = hasCurrent(dir);
@@ -71,7 +79,8 @@ final class GenerationDirs {
    */
   static void opened(Path dir, Path current) throws IOException {
     fsync(current);
-    removeOthers(dir, current);
+    freeAll(dir, PREFIX, current);
+    sweep(dir, current);
   }
 
   /** Whether a generation was ever made the current one. */
@@ -102,6 +111,8 @@ final class GenerationDirs {
     Files.deleteIfExists(dir.resolve(CURRENT));
     fsync(dir);
     for (Path generation : others(dir, PREFIX, dir)) {
+      // A new store must not find the file of this one.
+      Files.deleteIfExists(dataFile(generation));
       remove(generation);
     }
   }
@@ -110,7 +121,7 @@ final class GenerationDirs {
   static Path createNext(Path dir, Path current) throws IOException {
     Path next = dir.resolve(PREFIX + (number(current) + 1));
     free(next);
-    return Files.createDirectories(next);
+    return Files.createDirectory(next);
   }
 
   /** Creates the directory for an import; an incomplete one is removed. */
@@ -179,8 +190,22 @@ final class GenerationDirs {
     fsync(dir);
   }
 
-  static void removeOthers(Path dir, Path current) throws IOException {
-    freeAll(dir, PREFIX, current);
+  /**
+   * Deletes the folders that could not be deleted before. Readers may still have their files
+   * mapped, so these are not truncated.
+   */
+  static void sweep(Path dir, Path current) {
+    try {
+      for (Path each : others(dir, "", current)) {
+        String name = each.getFileName().toString();
+        boolean former = name.matches(PREFIX + "[0-9]{1,18}") && number(each) < number(current);
+        if (former || name.startsWith(SNAPSHOT_COPY)) {
+          FileTrees.tryDelete(each);
+        }
+      }
+    } catch (IOException e) {
+      // The next checkpoint tries again.
+    }
   }
 
   private static void freeAll(Path dir, String prefix, Path except) throws IOException {
@@ -197,27 +222,40 @@ final class GenerationDirs {
     }
   }
 
-  /** Removes a generation, which may be open. A large file takes seconds; see {@link #free}. */
-  static void remove(Path generation) throws IOException {
-    if (!Files.exists(generation)) {
+  /**
+   * Removes a generation, which may be open. A large file takes seconds; see {@link #free}. NFS
+   * keeps a deleted file under a hidden name while it is open, so the folder may be left to {@link
+   * #sweep}.
+   */
+  static void remove(Path generation) {
+    if (FileTrees.tryDelete(generation)) {
       return;
     }
-    List<Path> files;
-    try (Stream<Path> all = Files.list(generation)) {
-      files = all.toList();
+    try {
+      Path aside = Files.createTempDirectory(generation.resolveSibling(""), DELETED);
+      Files.move(generation, aside, StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      LOG.atWarn()
+          .addKeyValue("path", generation)
+          .addKeyValue("error", FileErrors.reason(e))
+          .log("cannot delete a former store");
     }
-    for (Path file : files) {
-      Files.delete(file);
-    }
-    Files.delete(generation);
   }
 
   /** Removes a generation that is not open, and frees its space in the background. */
-  static void free(Path generation) throws IOException {
-    if (Files.exists(dataFile(generation))) {
-      FileSpace.delete(dataFile(generation));
+  static void free(Path generation) {
+    unlink(generation).ifPresent(FileSpace::free);
+  }
+
+  /** Removes a generation, and returns its file as {@link FileSpace#unlink} does. */
+  static Optional<FileChannel> unlink(Path generation) {
+    try {
+      return FileSpace.unlink(dataFile(generation));
+    } catch (IOException missingOrBusy) {
+      return Optional.empty();
+    } finally {
+      remove(generation);
     }
-    remove(generation);
   }
 
   static void fsync(Path path) throws IOException {

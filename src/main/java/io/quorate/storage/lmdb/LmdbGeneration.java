@@ -297,9 +297,8 @@ final class LmdbGeneration {
    * Deletes this generation, which another one has replaced, and releases the reference of the
    * store. Readers keep the file until the last one has finished.
    */
-  void replaced() throws IOException {
-    replaced = FileSpace.unlink(file()).orElse(null);
-    GenerationDirs.remove(dir);
+  void replaced() {
+    replaced = GenerationDirs.unlink(dir).orElse(null);
     release();
   }
 

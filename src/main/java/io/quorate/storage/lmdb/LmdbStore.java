@@ -281,6 +281,7 @@ public final class LmdbStore implements AutoCloseable {
     keyCount = count;
     meta = state;
     diskBytes = bytes;
+    GenerationDirs.sweep(dir, into.dir());
     return bytes;
   }
 
@@ -405,7 +406,6 @@ public final class LmdbStore implements AutoCloseable {
     current = next;
     announceFile();
     old.replaced();
-    GenerationDirs.removeOthers(dir, copied);
   }
 
   /** The imports next to this store, one of which may then be {@linkplain #install installed}. */
@@ -433,7 +433,6 @@ public final class LmdbStore implements AutoCloseable {
     }
     announceFile();
     old.replaced();
-    GenerationDirs.removeOthers(dir, adopted);
   }
 
   @Override

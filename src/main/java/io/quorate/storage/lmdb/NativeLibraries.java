@@ -1,5 +1,6 @@
 package io.quorate.storage.lmdb;
 
+import io.quorate.platform.files.FileTrees;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,9 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Meta;
 
 /**
- * Loads the native libraries of lmdbjava and jffi, once in a process. Both unpack theirs to a file
- * and delete it at an orderly exit, which a member that a signal ends does not have. Here they
- * unpack to a new folder, which is deleted as soon as they are loaded.
+ * Loads the native libraries of lmdbjava and jffi, once in a process. An installation has them in
+ * the folder that the launcher names. Without one, both unpack theirs to a file and delete it at an
+ * orderly exit, which a member that a signal ends does not have. Here they unpack to a new folder,
+ * which is deleted as soon as they are loaded.
  *
  * <p>The folder is in {@code lmdbjava.extract.dir}, by default {@code java.io.tmpdir}. If that is
  * read-only, full or mounted {@code noexec}, it is beside the store.
@@ -28,6 +30,7 @@ public final class NativeLibraries {
 
   private static final String LMDB_DIR = "lmdbjava.extract.dir";
   private static final String LMDB_FILE = "lmdbjava.native.lib";
+  private static final String INSTALLED = "jffi.boot.library.path";
   private static final String JFFI_DIR = "jffi.extract.dir";
 
   /** What Java calls the processors for which lmdbjava has a library. */
@@ -60,7 +63,8 @@ public final class NativeLibraries {
    * @throws UncheckedIOException if they can be unpacked nowhere, or are for other processors
    */
   public static synchronized void load(Path store) {
-    if (loaded) {
+    if (loaded || loadInstalled()) {
+      loaded = true;
       return;
     }
     Path temporary = Path.of(System.getProperty(LMDB_DIR, System.getProperty("java.io.tmpdir")));
@@ -72,12 +76,29 @@ public final class NativeLibraries {
       try {
         loadFrom(folder);
       } finally {
-        remove(folder);
+        FileTrees.tryDelete(folder);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      throw new UncheckedIOException(e.getMessage(), e);
     }
     loaded = true;
+  }
+
+  private static boolean loadInstalled() {
+    String folder = System.getProperty(INSTALLED);
+    if (folder == null
+        || !"Linux".equals(System.getProperty("os.name"))
+        || System.getProperty("lmdbjava.embedded.lib") != null) {
+      return false;
+    }
+    String processor = System.getProperty("os.arch").replace("amd64", "x86_64");
+    Path library = Path.of(folder, processor + "-Linux", "liblmdb.so").toAbsolutePath();
+    if (!Files.exists(library)) {
+      return false;
+    }
+    System.getProperties().putIfAbsent(LMDB_FILE, library.toString());
+    Meta.version();
+    return true;
   }
 
   /**
@@ -86,7 +107,11 @@ public final class NativeLibraries {
    */
   public static synchronized List<String> jvmOptions() {
     return System.getProperties().stringPropertyNames().stream()
-        .filter(name -> name.equals("java.io.tmpdir") || name.startsWith("lmdbjava."))
+        .filter(
+            name ->
+                name.equals("java.io.tmpdir")
+                    || name.equals(INSTALLED)
+                    || name.startsWith("lmdbjava."))
         .map(name -> "-D" + name + "=" + System.getProperty(name))
         .toList();
   }
@@ -116,7 +141,11 @@ public final class NativeLibraries {
         reasons.append("; ").append(e);
       }
     }
-    throw new IOException("no usable directory for the native LMDB library" + reasons);
+    throw new IOException(
+        "no usable directory for the native LMDB library"
+            + reasons
+            + "; name one with -D"
+            + LMDB_DIR);
   }
 
   /** Tries it with a file of the size of the libraries. Removes {@code folder} if it cannot. */
@@ -130,7 +159,7 @@ public final class NativeLibraries {
       return may;
     } finally {
       if (!may) {
-        remove(folder);
+        FileTrees.tryDelete(folder);
       }
     }
   }
@@ -162,20 +191,11 @@ public final class NativeLibraries {
     try (DirectoryStream<Path> folders = Files.newDirectoryStream(parent, PREFIX + "*")) {
       for (Path folder : folders) {
         if (Files.getLastModifiedTime(folder).toInstant().isBefore(before)) {
-          remove(folder);
+          FileTrees.tryDelete(folder);
         }
       }
     } catch (IOException | DirectoryIteratorException e) {
       // Another member may remove the same folders.
-    }
-  }
-
-  /** A file that cannot be deleted does no harm: it may be that of another user. */
-  private static void remove(Path folder) {
-    try {
-      GenerationDirs.remove(folder);
-    } catch (IOException e) {
-      // The next start tries it again.
     }
   }
 }

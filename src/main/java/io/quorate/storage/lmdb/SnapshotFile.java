@@ -99,6 +99,18 @@ public final class SnapshotFile implements AutoCloseable {
     }
   }
 
+  /** Whether {@code path} is a file of etcd or an intact snapshot, which no live store is. */
+  public static boolean isSaved(Path path) throws IOException {
+    try (SnapshotFile file = open(path)) {
+      if (file.hasDigest) {
+        file.verify(bytes -> {});
+      }
+      return file.hasDigest || file.isOfEtcd();
+    } catch (BadSnapshotException damaged) {
+      return false;
+    }
+  }
+
   /** Whether the file ends with a digest, judged by its size. */
   public boolean hasDigest() {
     return hasDigest;

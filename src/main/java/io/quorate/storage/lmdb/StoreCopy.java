@@ -3,7 +3,6 @@ package io.quorate.storage.lmdb;
 import static org.lmdbjava.PutFlags.MDB_APPEND;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Iterator;
@@ -151,14 +150,6 @@ public final class StoreCopy implements AutoCloseable {
     return target.dir();
   }
 
-  private void delete() {
-    try {
-      GenerationDirs.free(dir());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   /** Ends the copy, and deletes it unless it is complete. */
   @Override
   public void close() {
@@ -171,7 +162,7 @@ public final class StoreCopy implements AutoCloseable {
     source.release();
     target.release();
     if (!complete) {
-      delete();
+      GenerationDirs.free(dir());
     }
   }
 }

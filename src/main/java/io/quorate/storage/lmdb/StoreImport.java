@@ -281,11 +281,7 @@ public final class StoreImport implements AutoCloseable {
     if (state == State.OPEN) {
       end(State.CLOSED);
     }
-    try {
-      GenerationDirs.free(dir);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    GenerationDirs.free(dir);
   }
 
   private void checkOpen() {

@@ -163,7 +163,6 @@ class DataDirTest {
     Files.copy(store, db);
     DataDir.open(dir).close();
     assertThat(Files.isSameFile(db, store)).isTrue();
-    assertThat(dir.resolve("member")).isDirectoryNotContaining("glob:**foreign-*");
   }
 
   @Test
@@ -309,13 +308,54 @@ class DataDirTest {
     for (String file : files) {
       Files.writeString(dir.resolve(file), "of etcd");
     }
-    try (LogCapture log = LogCapture.of(EtcdPaths.class.getName())) {
-      DataDir.open(dir).close();
-      assertThat(log.lines()).anyMatch(line -> line.contains("had files of another store"));
+    assertThatThrownBy(() -> DataDir.open(dir)).hasMessageContaining("is not this member's file");
+    assertThat(files).allSatisfy(file -> assertThat(dir.resolve(file)).hasContent("of etcd"));
+  }
+
+  @Test
+  void neverWritesIntoAStoreThatWasMovedAway() throws Exception {
+    Path moved = Files.move(initializeWithStore(), dir.resolve("db.bak"));
+    DataDir.open(dir).close();
+    Path store = LmdbStore.file(dir.resolve("member/store"));
+    assertThat(store).hasSameBinaryContentAs(moved);
+    assertThat(Files.isSameFile(store, moved)).isFalse();
+  }
+
+  @Test
+  void refusesAnOlderWalUntilTheOperatorAcceptsIt() throws Exception {
+    initializeWithStore();
+    Path stamp = dir.resolve("member/wal/stamp");
+    String older = Files.readString(stamp);
+    try (DataDir data = DataDir.open(dir)) {
+      data.linkStore(Optional.of(LmdbStore.file(data.store())));
+      Files.writeString(stamp, older);
     }
+    assertThatThrownBy(() -> DataDir.open(dir))
+        .hasMessageContaining("member/wal was removed or replaced")
+        .hasMessageEndingWith("delete member/stamp");
+    Files.delete(dir.resolve("member/stamp"));
+    DataDir.open(dir).close();
+  }
+
+  @Test
+  void opensAfterACrashBetweenTheTwoStamps() throws Exception {
+    initializeWithStore();
     Path member = dir.resolve("member");
-    Path kept = member.resolve(DataDir.list(member).get(0));
-    assertThat(files).allSatisfy(file -> assertThat(kept.resolve(file)).hasContent("of etcd"));
-    assertThat(db).doesNotExist();
+    String before = Files.readString(member.resolve("stamp"));
+    WalStamp stamp = new WalStamp(member, member.resolve("wal"));
+    stamp.renew();
+    Files.writeString(member.resolve("stamp"), before);
+    assertThat(stamp.matches()).isTrue();
+  }
+
+  @Test
+  void keepsAFileThatReplacedTheLinkWhileTheMemberRan() throws Exception {
+    Path db = initializeWithStore();
+    try (DataDir data = DataDir.open(dir)) {
+      Files.delete(db);
+      Files.writeString(db, "restored");
+      data.linkStore(Optional.of(LmdbStore.file(data.store())));
+    }
+    assertThat(db).hasContent("restored");
   }
 }

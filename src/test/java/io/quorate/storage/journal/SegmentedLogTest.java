@@ -11,6 +11,7 @@ import static io.quorate.storage.journal.JournalFixture.state;
 import static io.quorate.storage.journal.JournalFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.base.Membership;
 import io.quorate.core.raft.HardState;
@@ -24,6 +25,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SegmentedLogTest {
   private static final String OTHER = "other";
@@ -239,7 +242,7 @@ class SegmentedLogTest {
       log.awaitBackground();
       try (var files = Files.list(directory)) {
         assertThat(files.mapToLong(file -> file.toFile().length()).sum())
-            .isLessThanOrEqualTo(1 << 20);
+            .isLessThanOrEqualTo((1 << 20) + Files.size(SyncedOffset.pathIn(directory)));
       }
     }
   }
@@ -300,5 +303,64 @@ class SegmentedLogTest {
 
   private SegmentedLog open() throws IOException {
     return SegmentedLog.open(settings(directory, SEGMENT_BYTES));
+  }
+
+  /**
+   * Writes a log that deletes its first segments; returns a copy from when it had three entries.
+   */
+  private Path earlyCopyOf(Path journal, long deletedIndex) throws IOException {
+    try (SegmentedLog log = SegmentedLog.open(settings(journal, SEGMENT_BYTES))) {
+      write(log, append(1, 1, 3));
+      log.awaitBackground();
+      Path early = copy(journal, directory.resolve("early"));
+      for (long index = 4; index <= 60; index++) {
+        write(log, append(1, index, index));
+      }
+      log.saveSyncedOffset();
+      log.deleteTo(RAFT_0, log.deletableTo(RAFT_0, deletedIndex));
+      log.awaitBackground();
+      return early;
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {15, 40})
+  void passesOverAStaleSegmentAndDeletesItAfterACheckpoint(long deletedIndex) throws IOException {
+    Path journal = directory.resolve("journal");
+    Files.copy(segment(earlyCopyOf(journal, deletedIndex), 1), segment(journal, 1));
+    try (SegmentedLog log = SegmentedLog.open(settings(journal, SEGMENT_BYTES))) {
+      log.awaitBackground();
+      assertThat(log.state().lastIndex(RAFT_0)).isEqualTo(60);
+      assertThat(segment(journal, 1)).exists();
+      log.saveSyncedOffset();
+      log.awaitBackground();
+      assertThat(segment(journal, 1)).doesNotExist();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 40})
+  void namesTheSegmentsThatAreNewerThanAnUnpackedCopy(long deletedIndex) throws IOException {
+    Path journal = directory.resolve("journal");
+    Path early = earlyCopyOf(journal, deletedIndex);
+    for (Path file : List.of(segment(early, 1), SyncedOffset.pathIn(early))) {
+      Files.write(journal.resolve(file.getFileName()), Files.readAllBytes(file));
+    }
+    String advice = catchThrowable(() -> LogFiles.open(journal)).toString();
+    for (String name : advice.replaceFirst(".* remove ", "").split(" ", -1)) {
+      Files.delete(directory.resolve(name.substring("member/".length())));
+    }
+    try (SegmentedLog log = SegmentedLog.open(settings(journal, SEGMENT_BYTES))) {
+      assertThat(log.state().lastIndex(RAFT_0)).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void neededSegmentThatHasLostItsEndIsDamage() throws IOException {
+    Path journal = directory.resolve("journal");
+    Files.write(segment(journal, 1), Files.readAllBytes(segment(earlyCopyOf(journal, 0), 1)));
+    assertThatThrownBy(() -> LogFiles.open(journal))
+        .hasMessageContaining("the segment ends here")
+        .hasMessageNotContaining("remove");
   }
 }
