@@ -623,6 +623,7 @@
           <finalName>quorate</finalName>
           <archive>
             <manifestEntries>
+              <Main-Class>io.quorate.server.JarMain</Main-Class>
               <Automatic-Module-Name>io.quorate</Automatic-Module-Name>
               <Implementation-Version>${project.version}</Implementation-Version>
             </manifestEntries>

@@ -90,6 +90,7 @@ need_prometheus() {
 need_weed() { [ -n "${QUORATE_WEED:-}" ] || has weed || from_conda seaweedfs seaweedfs=4.18; }
 need_actionlint() { has actionlint || from_conda actionlint actionlint shellcheck; }
 need_gradle() { has gradle || from_conda gradle gradle; }
+need_bindfs() { has bindfs || from_apt bindfs; }
 need_jq() { has jq || from_apt jq; }
 need_faketime() { has faketime || from_apt faketime; }
 need_chromium() {
@@ -109,5 +110,6 @@ need_for() { # the programs that the tests in the files $@ need
   case $* in */kubernetes/*) need kubernetes ;; esac
   case $* in *PrometheusIT*) need prometheus ;; esac
   case $* in */browser/* | *ReportIT*) need chromium ;; esac
+  case $* in *HostSettingsIT*) need bindfs ;; esac
   case $* in *LocalClusterIT*) need faketime ;; esac
 }

@@ -80,6 +80,15 @@
     <!-- Only quorate utl has the AWS SDK on its class path, and only quorate console the scripts. -->
     <libraries todir="${dist}/lib/s3" path="/software/amazon/"/>
     <libraries todir="${dist}/lib/console" path="/org/(mvnpm|webjars)/"/>
+    <!-- Unpacked, so that no code is loaded from a writable volume, which may be mounted noexec. -->
+    <unzip dest="${dist}/lib/native">
+      <fileset dir="${dist}/lib" includes="jffi-*-native.jar native-*.jar"/>
+      <patternset includes="jni/x86_64-Linux/*.so jni/aarch64-Linux/*.so **/*-linux-gnu.so"/>
+      <firstmatchmapper>
+        <globmapper from="jni/*" to="*"/>
+        <globmapper from="org/lmdbjava/native/*-linux-gnu.so" to="*-Linux/liblmdb.so"/>
+      </firstmatchmapper>
+    </unzip>
     <!-- Annotations, and parts of Guava, ASM and ScalaPB that nothing loads. Exclusions in the POM
          would take them from the projects that depend on Quorate, too. -->
     <delete>

@@ -48,24 +48,47 @@ public final class Signals {
   /** Replaces the JVM's handlers of both signals. */
   static Signals install() {
     Signals signals = new Signals();
-    for (Signal signal : Signal.values()) {
-      try {
-        Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
-        Object handler =
-            Proxy.newProxyInstance(
-                Signals.class.getClassLoader(),
-                new Class<?>[] {handlerType},
-                (proxy, method, args) -> {
-                  signals.received.complete(signal);
-                  return null;
-                });
-        handle(signal, handler);
-      } catch (ReflectiveOperationException | RuntimeException e) {
-        // With -Xrs, or on another JVM, a signal ends the process at once.
-        return signals;
+    try {
+      for (Signal signal : Signal.values()) {
+        on(signal.name(), () -> signals.received.complete(signal));
       }
+      // Loading native code would delay the start.
+      var unused = CompletableFuture.runAsync(signals::installReserved);
+    } catch (ReflectiveOperationException | RuntimeException e) {
+      // With -Xrs, or on another JVM, a signal ends the process at once.
     }
     return signals;
+  }
+
+  private void installReserved() {
+    try {
+      ReservedSignals reserved = new ReservedSignals();
+      Runnable interrupted = () -> received.complete(Signal.INT);
+      if (constant("SIG_IGN").equals(on("INT", interrupted))) {
+        reserved.stopIgnoring(Signal.INT.number);
+        on("INT", interrupted);
+      }
+      on("ALRM", reserved::onQuit);
+      reserved.turnQuitIntoAlarm();
+    } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+      // The conventions of the JVM remain.
+    }
+  }
+
+  private static Object on(String signal, Runnable action) throws ReflectiveOperationException {
+    return handle(
+        signal,
+        Proxy.newProxyInstance(
+            Signals.class.getClassLoader(),
+            new Class<?>[] {Class.forName("sun.misc.SignalHandler")},
+            (proxy, method, args) -> {
+              action.run();
+              return null;
+            }));
+  }
+
+  private static Object constant(String name) throws ReflectiveOperationException {
+    return Class.forName("sun.misc.SignalHandler").getField(name).get(null);
   }
 
   /** Completes with the first signal received. */
@@ -79,8 +102,7 @@ public final class Signals {
    */
   static void reraise(Signal signal) {
     try {
-      Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
-      handle(signal, handlerType.getField("SIG_DFL").get(null));
+      handle(signal.name(), constant("SIG_DFL"));
       String command = "kill -" + signal.name() + " " + ProcessHandle.current().pid();
       new ProcessBuilder("/bin/sh", "-c", command)
           .start()
@@ -92,10 +114,11 @@ public final class Signals {
     }
   }
 
-  private static void handle(Signal signal, Object handler) throws ReflectiveOperationException {
+  /** Returns the previous handler. */
+  private static Object handle(String signal, Object handler) throws ReflectiveOperationException {
     Class<?> type = Class.forName("sun.misc.Signal");
     Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
-    Object named = type.getConstructor(String.class).newInstance(signal.name());
-    type.getMethod("handle", type, handlerType).invoke(null, named, handler);
+    Object named = type.getConstructor(String.class).newInstance(signal);
+    return type.getMethod("handle", type, handlerType).invoke(null, named, handler);
   }
 }

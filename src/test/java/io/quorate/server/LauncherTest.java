@@ -239,4 +239,16 @@ class LauncherTest extends LauncherTree {
     // The jar is invalid; the JVM reports that only after it has accepted all flags.
     assertThat(run.err()).startsWith("Error: Could not find or load main class io.quorate.");
   }
+
+  @Test
+  void namesTheSettingThatForbidsExecutableMemory() throws Exception {
+    makeJar();
+    Path jdk = jdk("jdk", "17");
+    String refusal =
+        "Failed to mark memory page as executable - check if grsecurity/PaX is enabled";
+    script(jdk.resolve("bin/java"), "#!/bin/sh\necho '" + refusal + "'; exit 1");
+    assertThat(run(Map.of("QUORATE_JAVA", jdk.toString()), launcher.toString(), "serve").err())
+        .contains("remove MemoryDenyWriteExecute=yes")
+        .hasLineCount(1);
+  }
 }

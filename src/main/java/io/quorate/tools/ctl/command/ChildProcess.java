@@ -33,6 +33,7 @@ final class ChildProcess {
     variables.forEach(
         (name, value) -> builder.environment().put(name, UserInput.word(name, value)));
     restoreLocale(builder.environment());
+    restoreJavaOptions(builder.environment());
     builder.inheritIO().redirectInput(Redirect.from(NOTHING));
     try {
       return builder.start().waitFor();
@@ -50,6 +51,16 @@ final class ChildProcess {
       environment.remove("LC_ALL");
     } else if (locale != null) {
       environment.put("LC_ALL", locale);
+    }
+  }
+
+  /** The launcher removes flags from these variables, and keeps their former values. */
+  private static void restoreJavaOptions(Map<String, String> environment) {
+    for (String name : List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")) {
+      String former = environment.remove("_QUORATE_" + name);
+      if (former != null) {
+        environment.put(name, former);
+      }
     }
   }
 
