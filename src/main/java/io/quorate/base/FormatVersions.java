@@ -79,6 +79,9 @@ public final class FormatVersions {
   /** The record of a quarantine. */
   public static final int QUARANTINE = 1;
 
+  /** A file of the undo history. Earlier releases ignore these files. */
+  public static final int UNDO = 1;
+
   /**
    * The first release of Quorate that reads all of these. Data directories and stores in a later
    * version than the first name it, so that an earlier release can say which one to start.

@@ -17,6 +17,8 @@ import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.etcd.StatusResponse;
 import io.quorate.proto.own.ProofRequest;
 import io.quorate.proto.own.ProofResponse;
+import io.quorate.proto.own.RevisionAtRequest;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow.Publisher;
@@ -236,6 +238,14 @@ public final class Maintenance {
             .setTo(to)
             .build(),
         Maintenance::toProof);
+  }
+
+  /** The time of the cluster, to the second. etcd fails with {@link ClientException.Refused}. */
+  public CompletionStage<Instant> time() {
+    return channel.call(
+        RpcMethods.REVISION_AT,
+        RevisionAtRequest.getDefaultInstance(),
+        response -> Instant.ofEpochSecond(response.getNowUnixSeconds()));
   }
 
   private static Proof toProof(ProofResponse response) {

@@ -38,6 +38,12 @@ public enum Flag {
       "0",
       "store size above which writes are rejected; 0 means 2 GiB, and a negative value disables\n"
           + "the quota"),
+  UNDO_RETENTION(
+      QUORATE_ONLY, DURATION, "24h", "how long to keep compacted revisions for undo; 0 keeps none"),
+  UNDO_MAX_BYTES(
+      QUORATE_ONLY, UINT, "268435456", "maximum disk space of the undo history in bytes"),
+  UNDO_EXCLUDE_KEYS(
+      QUORATE_ONLY, STRING, "", "comma-separated key prefixes that the undo history leaves out"),
   MAX_TXN_OPS(UINT, "128", "maximum number of operations in a transaction"),
   MAX_REQUEST_BYTES(UINT, "1572864", "maximum size of a client request in bytes"),
 

@@ -14,6 +14,7 @@ import io.quorate.node.space.UsageScanner;
 import io.quorate.node.store.StoreReader;
 import io.quorate.node.threads.FairExecutor;
 import io.quorate.node.threads.MemberThreads;
+import io.quorate.node.undo.UndoHistory;
 import io.quorate.node.watch.WatchActor;
 import io.quorate.platform.heap.HeapAccount;
 import io.quorate.platform.heap.HeapHolder;
@@ -131,6 +132,11 @@ public final class Node implements MemberFacts {
     return parts.maintenance;
   }
 
+  /** The history beyond compaction. */
+  public UndoHistory undo() {
+    return parts.undo;
+  }
+
   /** Adds up the space that keys take. */
   public UsageScanner usage() {
     return parts.usage;
@@ -158,6 +164,7 @@ public final class Node implements MemberFacts {
         parts.heap,
         parts.cluster.peerMetrics(),
         parts.corruption,
+        parts.undo,
         new SettingsMetrics(parts.settings, parts.diskSpace));
   }
 
@@ -292,6 +299,7 @@ public final class Node implements MemberFacts {
   public CompletionStage<Void> kill() {
     parts.inFlight.proposals().stop();
     parts.usage.stop();
+    parts.undo.stop();
     parts.diskSpace.stopWaiting();
     ActorSystem<?> system = parts.threads.system();
     return parts

@@ -7,7 +7,6 @@ import io.quorate.core.lease.LessorPromotion;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.MemtableView;
-import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.raft.ConfChange;
 import io.quorate.core.raft.LeaderPriority;
 import io.quorate.core.raft.RaftConfig;
@@ -55,6 +54,7 @@ import io.quorate.node.store.InitialStore;
 import io.quorate.node.store.StoreReader;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.node.threads.RelayPool;
+import io.quorate.node.undo.UndoHistory;
 import io.quorate.node.watch.StoreHistoryReader;
 import io.quorate.node.watch.WatchActor;
 import io.quorate.node.watch.WatchFeed;
@@ -107,6 +107,7 @@ final class NodeAssembly {
   final Readiness readiness;
   final StoreMaintenance maintenance;
   final UsageScanner usage;
+  final UndoHistory undo;
   final NoSpaceAlarmCluster alarmCluster;
   final LeasePort leasePort;
 
@@ -156,6 +157,7 @@ final class NodeAssembly {
     readiness = new Readiness(state, corruption, diskSpace, settings.membership().readReplica());
     maintenance = new StoreMaintenance(disk, diskSpace, reader, hashes, metrics, threads, actors);
     usage = new UsageScanner(reader, threads.readerPool(), clock::nanoTime);
+    undo = new UndoHistory(settings, disk, diskSpace, threads, cluster.capabilities()::unixSeconds);
     noSpaceReport = new NoSpaceReport(usage);
     alarmCluster = new NoSpaceAlarmCluster(state, disk, cluster, requests, host::random);
     handler =
@@ -259,6 +261,7 @@ final class NodeAssembly {
         NoSpaceAlarmActor.create(
             new NoSpaceAlarmActor.Dependencies(
                 state.memberId(), settings.space().quotaBytes(), diskSpace, alarmCluster)));
+    undo.start();
     NodeActors.start(actors.checkpointer(), checkpointer());
     NodeActors.start(actors.apply(), applyActor(leases.minTtlSeconds()));
     NodeActors.start(actors.raft(), raftActor(meta));
@@ -323,6 +326,7 @@ final class NodeAssembly {
         settings.space().pace(),
         new Checkpointer.Dependencies(
             holds,
+            undo,
             hashes,
             index -> actors.raft().tell(new RaftCommand.Checkpointed(index)),
             (bytes, step) -> {
@@ -447,8 +451,8 @@ final class NodeAssembly {
     public long timeToLog() {
       PeerCapabilities peers = cluster.capabilities();
       return state.summary().hasTimes() || peers.areKnownToRead(FormatVersions.DATA_DIR_WITH_TIMES)
-          ? peers.unixSeconds()
-          : RevisionTimes.UNKNOWN;
+          ? peers.agreedSeconds()
+          : RaftOwner.NO_TIMES;
     }
 
     private final LessorPromotion promotion = new LessorPromotion(this);
@@ -463,6 +467,7 @@ final class NodeAssembly {
 
     @Override
     public void promoted(long term) {
+      cluster.capabilities().refresh();
       actors.leases().tell(new LeaseActor.Promoted(term, electionTimeout.toNanos()));
     }
 

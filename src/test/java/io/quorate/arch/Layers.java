@@ -61,7 +61,9 @@ final class Layers {
           "core.watch",
           "core.auth",
           "core.statemachine",
+          "core.undo",
           "storage.lmdb",
+          "storage.undo",
           "storage.journal",
           "net.tls",
           "net.peer",
@@ -109,6 +111,8 @@ final class Layers {
           Map.entry("core.mvcc", Set.of("base")),
           Map.entry("core.lease", Set.of("base")),
           Map.entry("core.watch", Set.of("base", "core.mvcc")),
+          Map.entry("core.undo", Set.of("base", "core.mvcc")),
+          Map.entry("storage.undo", Set.of("base", "platform.files", "core.mvcc", "core.undo")),
           Map.entry("core.auth", Set.of("base")),
           Map.entry(
               "core.statemachine",
@@ -287,7 +291,8 @@ final class Layers {
           Map.entry("tools.cli", Set.of("base", "platform.files")),
           Map.entry("tools.values", Set.of("base")),
           Map.entry("tools.inspect", Set.of("base", "proto", "client")),
-          Map.entry("tools.revert", Set.of("base", "client", "tools.inspect", "tools.values")),
+          Map.entry(
+              "tools.revert", Set.of("base", "proto", "client", "tools.inspect", "tools.values")),
           Map.entry(
               "tools.ctl",
               Set.of(
@@ -323,6 +328,8 @@ final class Layers {
               Set.of(
                   "base",
                   "tools.revert",
+                  "tools.inspect",
+                  "core.undo",
                   "platform.files",
                   "client",
                   "core.mvcc",

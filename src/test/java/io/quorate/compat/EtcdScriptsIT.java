@@ -215,7 +215,8 @@ class EtcdScriptsIT {
   /** The keys that the member serves after a start, or {@link #REFUSED}. */
   private String outcome(Product product, ServerProcess server) throws Exception {
     String moved = "find safe -type f -exec cksum {} + | sort";
-    String data = "find $D -name db -o -name '*.log' -o -name '*.wal' | sort | xargs cksum";
+    // Opening a store cuts off its unused end.
+    String data = "find $D -name '*.log' -o -name '*.wal' | sort | xargs cksum";
     script(server, moved + " > moved; " + data + " > data");
     if (catchThrowable(server::start) != null) {
       if (product == Product.QUORATE) {

@@ -7,6 +7,9 @@ import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.node.members.PeerCapabilities;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -62,16 +65,34 @@ class ClusterTimeTest extends SimulatedCluster {
   }
 
   @Test
-  void timeStandsStillWhenAllClocksAreSetBack() {
-    bootstrap(1);
+  void oneWrongClockGivesNoWrongTimeWhileMembersRestart() {
+    bootstrap(3);
+    awaitAgreement();
     put(leader(), "a", "1");
-    skews.put(1L, HOUR.negated());
-    put(leader(), "a", "2");
-    skews.put(1L, HOUR);
-    put(leader(), "a", "3");
-    List<Long> times = times(leader());
-    assertThat(times.get(1)).isEqualTo(times.get(0));
-    assertThat(times.get(2)).isGreaterThanOrEqualTo(times.get(0) + HOUR.toSeconds());
+    Random random = new Random(1);
+    Set<Boolean> known = new TreeSet<>();
+    for (int round = 0; round < 12; round++) {
+      boolean isThirdDown = round % 2 == 0;
+      skews.put(
+          1L, HOUR.multipliedBy(random.nextInt(1, 9_000) * (random.nextBoolean() ? 1L : -1L)));
+      if (isThirdDown) {
+        stop(3);
+      } else {
+        start(3);
+      }
+      restart(1);
+      moveLeader(1);
+      for (int puts = 0; puts < 3; puts++) {
+        put(leader(), "a", "1");
+        List<Long> times = times(leader());
+        long time = times.get(times.size() - 1);
+        known.add(time != RevisionTimes.UNKNOWN);
+        assertThat(time == RevisionTimes.UNKNOWN ? now() : time).isBetween(now() - 2, now() + 1);
+        pass(Duration.ofMillis(700));
+      }
+    }
+    assertThat(known).hasSize(2);
+    assertThat(times(leader()).get(0)).isPositive();
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.quorate.core.statemachine.AutoCompaction;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.node.config.NodeSettings;
+import io.quorate.node.config.UndoSettings;
 import io.quorate.node.request.EtcdExceptions;
 import io.quorate.platform.files.Volume;
 import java.io.IOException;
@@ -44,6 +45,7 @@ abstract class TestCluster {
   final Map<Long, Long> priorities = new TreeMap<>();
 
   int electionTicks = 10;
+  UndoSettings undo = UndoSettings.DEFAULT;
   boolean autoPromote;
   boolean strictReconfigCheck;
   boolean replaceLost;
@@ -70,7 +72,11 @@ abstract class TestCluster {
         store,
         new NodeSettings.Timing(TICK, electionTicks, Duration.ofMinutes(10)),
         new NodeSettings.Space(
-            -1, any -> volumes.getOrDefault(id, ROOMY), AutoCompaction.Policy.OFF),
+            -1,
+            any -> volumes.getOrDefault(id, ROOMY),
+            AutoCompaction.Policy.OFF,
+            NodeSettings.CompactionPace.DEFAULT,
+            undo),
         peers,
         new NodeSettings.Elections(true, true, priorities.getOrDefault(id, 0L)),
         new NodeSettings.Membership(

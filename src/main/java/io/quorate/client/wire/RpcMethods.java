@@ -88,10 +88,16 @@ import io.quorate.proto.health.HealthCheckRequest;
 import io.quorate.proto.health.HealthCheckResponse;
 import io.quorate.proto.own.ChildrenRequest;
 import io.quorate.proto.own.ChildrenResponse;
+import io.quorate.proto.own.DeletionsRequest;
+import io.quorate.proto.own.DeletionsResponse;
 import io.quorate.proto.own.HistoryRequest;
 import io.quorate.proto.own.HistoryResponse;
+import io.quorate.proto.own.PastRequest;
+import io.quorate.proto.own.PastResponse;
 import io.quorate.proto.own.ProofRequest;
 import io.quorate.proto.own.ProofResponse;
+import io.quorate.proto.own.PurgeRequest;
+import io.quorate.proto.own.PurgeResponse;
 import io.quorate.proto.own.RevisionAtRequest;
 import io.quorate.proto.own.RevisionAtResponse;
 import io.quorate.proto.own.SearchRequest;
@@ -204,6 +210,13 @@ public final class RpcMethods {
       RpcMethod.of("quoratepb.Inspect/Search", Idempotency.IDEMPOTENT, SearchResponse.parser());
   public static final RpcMethod<HistoryRequest, HistoryResponse> HISTORY =
       RpcMethod.of("quoratepb.Inspect/History", Idempotency.IDEMPOTENT, HistoryResponse.parser());
+  public static final RpcMethod<PastRequest, PastResponse> PAST =
+      RpcMethod.of("quoratepb.Inspect/Past", Idempotency.IDEMPOTENT, PastResponse.parser());
+  public static final RpcMethod<DeletionsRequest, DeletionsResponse> DELETIONS =
+      RpcMethod.of(
+          "quoratepb.Inspect/Deletions", Idempotency.IDEMPOTENT, DeletionsResponse.parser());
+  public static final RpcMethod<PurgeRequest, PurgeResponse> PURGE =
+      RpcMethod.of("quoratepb.Inspect/Purge", Idempotency.IDEMPOTENT, PurgeResponse.parser());
   public static final RpcMethod<RevisionAtRequest, RevisionAtResponse> REVISION_AT =
       RpcMethod.of(
           "quoratepb.Inspect/RevisionAt", Idempotency.IDEMPOTENT, RevisionAtResponse.parser());

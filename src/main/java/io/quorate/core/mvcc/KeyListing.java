@@ -40,14 +40,25 @@ public record KeyListing(
    */
   public Page children(StoreView view, Bytes separator) {
     BytePattern pattern = new BytePattern(separator, false);
-    return read(view, key -> true, key -> pattern.endIn(key, prefix.size()));
+    return read(view, rest(), key -> true, key -> pattern.endIn(key, prefix.size()));
   }
 
   /** The keys that contain {@code part} after the prefix; throws as {@link #children} does. */
   public Page search(StoreView view, Bytes part, boolean ignoresCase) {
-    BytePattern pattern = new BytePattern(part, ignoresCase);
+    return search(view, rest(), new BytePattern(part, ignoresCase));
+  }
+
+  /** The keys from {@link #from} on that have the prefix. */
+  public KeyRange rest() {
+    KeyRange all = KeyRange.prefix(prefix);
+    return from.compareTo(all.from()) > 0 ? new KeyRange(from, all.to()) : all;
+  }
+
+  /** A search in {@code keys}, which are some of {@link #rest}. */
+  public Page search(StoreView view, KeyRange keys, BytePattern pattern) {
     return read(
         view,
+        keys,
         key -> pattern.endIn(key, prefix.size()) != BytePattern.ABSENT,
         key -> BytePattern.ABSENT);
   }
@@ -55,11 +66,10 @@ public record KeyListing(
   /**
    * @param commonBytes the length of the prefix that stands for a key, or {@code ABSENT}
    */
-  private Page read(StoreView view, Predicate<Bytes> selects, ToIntFunction<Bytes> commonBytes) {
+  private Page read(
+      StoreView view, KeyRange rest, Predicate<Bytes> selects, ToIntFunction<Bytes> commonBytes) {
     RangeReader.check(view, revision);
     long at = revision > 0 ? revision : view.revision();
-    KeyRange all = KeyRange.prefix(prefix);
-    KeyRange rest = from.compareTo(all.from()) > 0 ? new KeyRange(from, all.to()) : all;
     List<Item> items = new ArrayList<>();
     long bytes = 0;
     long work = 0;

@@ -13,12 +13,12 @@ public record PageLimits(long items, long bytes, long work) {
   private static final int ROW_WORK = 256;
 
   /** The work of reading a row with {@code bytes}. */
-  static long workOf(long bytes) {
+  public static long workOf(long bytes) {
     return ROW_WORK + bytes;
   }
 
   /** Whether a page may grow to {@code count} items of {@code totalBytes}. */
-  boolean admit(int count, long totalBytes) {
+  public boolean admit(int count, long totalBytes) {
     return count == 1 || (count <= items && totalBytes <= bytes);
   }
 }

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The times of the revisions of a view, to the second. They never decrease. Either all revisions
- * that are not compacted have a time, or all from {@link #firstKnown} on.
+ * The times of the revisions of a view, to the second. They ascend within a run. A new run begins
+ * when the clock is set back, and after revisions whose time is unknown.
  *
  * <p>{@link SystemTable#TIME} has a row for each second in which revisions were made, under the
  * last of them. So the first row at or above a revision has its time. The row of the newest second
@@ -25,17 +25,18 @@ public final class RevisionTimes {
   /** How many rows of compacted revisions each new row removes. */
   private static final int REMOVED_ROWS_MAX = 256;
 
-  /** A time that is this far ahead of the next one came from a wrong clock. */
-  private static final long AHEAD_SECONDS_MAX = 24 * 60 * 60;
+  /** Leaders may disagree by this much. The time stands still for a step back within it. */
+  private static final long JITTER_SECONDS_MAX = 2;
 
   /**
    * The time of a revision, and of those that follow it up to the next mark.
    *
    * @param revision the first revision with this time
-   * @param unixSeconds the time at which the leader appended these revisions to its log
+   * @param unixSeconds the time at which the leader appended these revisions to its log, or {@link
+   *     #UNKNOWN}
    */
   public record TimeMark(long revision, long unixSeconds) {
-    /** Encodes marks whose revisions and times ascend, as differences. */
+    /** Encodes marks whose revisions ascend, as differences. */
     public static Bytes encode(List<TimeMark> marks) {
       ByteWriter out = new ByteWriter(16 + 3 * marks.size());
       TimeMark last = new TimeMark(0, 0);
@@ -64,7 +65,7 @@ public final class RevisionTimes {
    * A row.
    *
    * @param first the first revision of this second
-   * @param since the first revision from which all up to this row have a time
+   * @param since the first revision of its run
    * @param older the row before it in the same memtable, if any
    */
   record Row(long first, long unixSeconds, long since, @Nullable Row older) {
@@ -83,12 +84,10 @@ public final class RevisionTimes {
   }
 
   private final StoreView view;
-  private final @Nullable Row newest;
 
   /** The times of {@code view}, valid as long as it is. */
   public RevisionTimes(StoreView view) {
     this.view = view;
-    this.newest = rowOf(NEWEST);
   }
 
   /** Whether a revision on {@code disk} was ever given a time. */
@@ -97,37 +96,33 @@ public final class RevisionTimes {
   }
 
   /**
-   * Gives the next revisions of {@code store} a time, unless the last one is later. {@link
-   * #UNKNOWN} gives them none, and discards the earlier times.
+   * The times of the checkpoint that {@code memtable} is about to make of {@code disk}, with those
+   * that it compacts.
    */
+  public static RevisionTimes beforeCheckpoint(Memtable memtable, long revision, DiskView disk) {
+    MemtableView layers =
+        new MemtableView(
+            0, revision, KvStore.NEVER_COMPACTED, memtable.layer(), MemtableView.Layer.EMPTY);
+    return new RevisionTimes(new StoreView(layers, disk));
+  }
+
+  /** Gives the next revisions of {@code store} a time, or none for {@link #UNKNOWN}. */
   public static void stamp(KvStore store, long unixSeconds) {
-    Row last = new RevisionTimes(store.view()).newest;
+    Row last = new RevisionTimes(store.view()).rowOf(NEWEST);
+    long back = (last == null ? UNKNOWN : last.unixSeconds) - unixSeconds;
+    if (back >= 0 && back <= JITTER_SECONDS_MAX) {
+      return;
+    }
     long next = store.revision() + 1;
-    long since = next;
-    if (unixSeconds == UNKNOWN) {
-      if (last == null) {
-        return;
-      }
-      since = NEWEST;
-    } else if (last != null && last.since != NEWEST && !isAbandoned(last, unixSeconds, store)) {
-      if (unixSeconds <= last.unixSeconds) {
-        return;
-      }
-      since = last.since;
+    long since = unixSeconds == UNKNOWN ? NEWEST : next;
+    if (last != null && last.unixSeconds != UNKNOWN) {
+      since = back < 0 ? last.since : since;
       if (last.first < next) {
         store.putTable(SystemTable.TIME, Bytes.ofLong(next - 1), last.encode());
       }
     }
     store.activeMemtable().putTime(Bytes.ofLong(NEWEST), next, unixSeconds, since);
     removeCompacted(store);
-  }
-
-  /**
-   * Whether a wrong clock has stopped the time, and no revision with a right one is left. Otherwise
-   * a clock that was years ahead for a moment would stop it for years.
-   */
-  private static boolean isAbandoned(Row last, long unixSeconds, KvStore store) {
-    return last.unixSeconds - unixSeconds > AHEAD_SECONDS_MAX && last.first <= store.compacted();
   }
 
   private static void removeCompacted(KvStore store) {
@@ -141,58 +136,83 @@ public final class RevisionTimes {
     keys.forEach(key -> store.putTable(SystemTable.TIME, key, null));
   }
 
-  /** The first revision that has a time and is not compacted; {@link #UNKNOWN} if there is none. */
-  public long firstKnown() {
-    return newest == null || newest.since > view.revision()
-        ? UNKNOWN
-        : Math.max(newest.since, view.compacted());
-  }
-
   /** The time of {@code revision} in seconds since 1970, or {@link #UNKNOWN}. */
   public long secondsOf(long revision) {
     Row row = knownRowOf(revision);
     return row == null ? UNKNOWN : row.unixSeconds;
   }
 
-  /** The last revision whose time is known and at most {@code unixSeconds}, or {@link #UNKNOWN}. */
-  public long lastAt(long unixSeconds) {
-    long found = UNKNOWN;
-    long low = firstKnown();
-    for (long high = view.revision(); low != UNKNOWN && low <= high; ) {
-      long middle = low + (high - low) / 2;
-      if (secondsOf(middle) <= unixSeconds) {
-        found = middle;
-        low = middle + 1;
-      } else {
-        high = middle - 1;
-      }
+  /**
+   * Those marks of the revisions from the compaction on that decide which of them is the last at
+   * {@code unixSeconds}: the ends of each run, and where it passes that time.
+   */
+  public List<TimeMark> marksAround(long unixSeconds) {
+    List<TimeMark> marks = new ArrayList<>();
+    long first = Math.max(view.compacted(), KvStore.FIRST_REVISION + 1);
+    if (first <= view.revision()) {
+      marks.add(new TimeMark(first, secondsOf(first)));
+      bisect(first, view.revision(), unixSeconds, marks);
     }
-    return found;
+    return marks;
+  }
+
+  private void bisect(long low, long high, long unixSeconds, List<TimeMark> marks) {
+    Row first = knownRowOf(low);
+    Row last = knownRowOf(high);
+    boolean isUniform =
+        first == null || last == null
+            ? first == null && last == null && firstOf(rowOf(low)) == firstOf(rowOf(high))
+            : first.since == last.since
+                && (first.unixSeconds <= unixSeconds) == (last.unixSeconds <= unixSeconds);
+    if (isUniform || high - low <= 1) {
+      marks.add(new TimeMark(high, secondsOf(high)));
+    } else {
+      long middle = low + (high - low) / 2;
+      bisect(low, middle, unixSeconds, marks);
+      bisect(middle, high, unixSeconds, marks);
+    }
   }
 
   /**
    * The marks of the revisions above {@code after}, up to {@code last}, in order. Of more than
-   * {@code limit} it returns the latest.
+   * {@code limit} it returns the latest. Revisions before the first mark have no time.
    */
   public List<TimeMark> marks(long after, long last, int limit) {
     List<TimeMark> marks = new ArrayList<>();
-    for (long at = last; at > after && marks.size() < limit; ) {
+    long oldest = Math.max(after + 1, view.compacted());
+    for (long at = last; at >= oldest && marks.size() < limit; ) {
       Row row = knownRowOf(at);
-      if (row == null) {
-        break;
+      long first = row == null ? unknownSince(at, oldest) : Math.max(row.first, after + 1);
+      if (row != null || first > oldest) {
+        marks.add(new TimeMark(first, secondsOf(at)));
       }
-      marks.add(new TimeMark(Math.max(row.first, after + 1), row.unixSeconds));
-      at = row.first - 1;
+      at = first - 1;
     }
     Collections.reverse(marks);
     return marks;
   }
 
+  /** The first revision from {@code oldest} on that finds the same row as {@code unknown}. */
+  private long unknownSince(long unknown, long oldest) {
+    long low = oldest;
+    for (long high = unknown; low < high; ) {
+      long middle = low + (high - low) / 2;
+      if (firstOf(rowOf(middle)) == firstOf(rowOf(unknown))) {
+        high = middle;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return low;
+  }
+
+  private static long firstOf(@Nullable Row row) {
+    return row == null ? UNKNOWN : row.first;
+  }
+
   private @Nullable Row knownRowOf(long revision) {
-    long first = firstKnown();
-    return first == UNKNOWN || revision < first || revision > view.revision()
-        ? null
-        : rowOf(revision);
+    Row row = revision < view.compacted() || revision > view.revision() ? null : rowOf(revision);
+    return row == null || row.first > revision || row.unixSeconds == UNKNOWN ? null : row;
   }
 
   private @Nullable Row rowOf(long revision) {

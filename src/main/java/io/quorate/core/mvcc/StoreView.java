@@ -66,7 +66,7 @@ public final class StoreView {
   }
 
   /** The live row of {@code key} at {@code revision}, or null. */
-  @Nullable RevisionRow get(Bytes key, long revision) {
+  public @Nullable RevisionRow get(Bytes key, long revision) {
     RevisionRow row = newest(key);
     return row == null ? null : live(newestUpTo(row, revision));
   }
@@ -79,7 +79,7 @@ public final class StoreView {
   }
 
   /** The row of a revision, or null when it does not exist or was compacted. */
-  @Nullable RevisionRow at(Revision revision) {
+  public @Nullable RevisionRow at(Revision revision) {
     RevisionRow row = memtables.at(revision);
     return row != null ? row : disk.at(revision);
   }
@@ -164,7 +164,7 @@ public final class StoreView {
    * Passes the rows from {@code from} on to {@code visitor}, in revision order, until it returns
    * false. They may lack their values if {@code withValues} is false.
    */
-  void forEachRow(Revision from, boolean withValues, Predicate<RevisionRow> visitor) {
+  public void forEachRow(Revision from, boolean withValues, Predicate<RevisionRow> visitor) {
     Revision inMemory = memtables.first();
     if (inMemory == null || from.isBefore(inMemory)) {
       try (DiskView.RevisionCursor rows = disk.revisions(from)) {

@@ -191,13 +191,14 @@ public record NodeSettings(
       long quotaBytes,
       Function<Path, Volume> volumes,
       AutoCompaction.Policy compaction,
-      CompactionPace pace) {
+      CompactionPace pace,
+      UndoSettings undo) {
     private static final long QUOTA_DEFAULT_BYTES = 2L << 30;
 
     /** Space with the default pace. */
     public Space(
         long quotaBytes, Function<Path, Volume> volumes, AutoCompaction.Policy compaction) {
-      this(quotaBytes, volumes, compaction, CompactionPace.DEFAULT);
+      this(quotaBytes, volumes, compaction, CompactionPace.DEFAULT, UndoSettings.DEFAULT);
     }
 
     public static Space of(FlagValues values, AutoCompaction.Policy compaction) {
@@ -206,7 +207,8 @@ public record NodeSettings(
           quota == 0 ? QUOTA_DEFAULT_BYTES : quota,
           Volume::of,
           compaction,
-          CompactionPace.of(values));
+          CompactionPace.of(values),
+          UndoSettings.of(values));
     }
   }
 

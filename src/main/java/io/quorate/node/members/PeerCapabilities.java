@@ -5,6 +5,7 @@ import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.FormatVersions;
 import io.quorate.base.Heap;
+import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.threads.MemberThreads;
@@ -40,6 +41,8 @@ public final class PeerCapabilities {
 
   /** Clocks that differ by more are compared again, at most once in {@link #CLOCK_AGE_MAX}. */
   private static final long CLOCK_SKEW_MILLIS_MAX = 1_000;
+
+  private static final long DISAGREEMENT_MILLIS_MAX = 5_000;
 
   private static final Duration CLOCK_AGE_MAX = Duration.ofSeconds(10);
 
@@ -98,25 +101,44 @@ public final class PeerCapabilities {
     return smallest;
   }
 
-  /**
-   * The time of the cluster, in seconds since 1970: the median of the known clocks, or the earlier
-   * of two medians. So a leader with a wrong clock is outvoted.
-   */
+  /** The time of the cluster in seconds since 1970, or that of this member while it is unknown. */
   public long unixSeconds() {
+    long agreed = agreedSeconds();
+    return agreed == RevisionTimes.UNKNOWN ? threads.clock().unixMillis() / 1000 : agreed;
+  }
+
+  /**
+   * The median of the voters' clocks in seconds since 1970, so that a leader with a wrong clock is
+   * outvoted. It is {@link RevisionTimes#UNKNOWN} if it depends on clocks that are not known.
+   */
+  public long agreedSeconds() {
     long own = threads.clock().unixMillis();
     long now = TimeUnit.NANOSECONDS.toMillis(threads.clock().nanoTime());
-    long[] clocks = new long[state.members().size() + 1];
+    List<ClusterMember> members = state.members();
+    long[] clocks = new long[members.size()];
     int count = 0;
-    clocks[count++] = own;
-    for (Report known : answers.values()) {
-      if (known.clockOffset().isPresent() && count < clocks.length) {
+    int voters = 0;
+    for (ClusterMember member : members) {
+      if (member.learner()) {
+        continue;
+      }
+      voters++;
+      Report known = answers.get(member.id());
+      if (member.id() == state.memberId()) {
+        clocks[count++] = own;
+      } else if (known != null && known.clockOffset().isPresent()) {
         clocks[count++] = now + known.clockOffset().getAsLong();
       }
     }
+    int majority = voters / 2 + 1;
     Arrays.sort(clocks, 0, count);
-    long median = clocks[(count - 1) / 2];
+    if (count < majority
+        || clocks[majority - 1] - clocks[count - majority] > DISAGREEMENT_MILLIS_MAX) {
+      return RevisionTimes.UNKNOWN;
+    }
+    long median = clocks[count - majority];
     // Estimates are off by the time that the question took, and age.
-    return (Math.abs(median - own) > CLOCK_SKEW_MILLIS_MAX ? median : own) / 1000;
+    return Math.max(0, Math.abs(median - own) > CLOCK_SKEW_MILLIS_MAX ? median : own) / 1000;
   }
 
   /** Whether all members have answered that they read {@code version}; asks nobody. */
@@ -187,12 +209,13 @@ public final class PeerCapabilities {
   private boolean isCurrent(Report known, long member, long nowNanos) {
     long age = nowNanos - known.askedNanos();
     long own = threads.clock().unixMillis() - TimeUnit.NANOSECONDS.toMillis(nowNanos);
-    boolean isClockInDoubt =
-        known.version() >= FormatVersions.DATA_DIR_WITH_TIMES
-            && (known.clockOffset().isEmpty()
-                || Math.abs(known.clockOffset().getAsLong() - own) > CLOCK_SKEW_MILLIS_MAX);
+    OptionalLong offset = known.clockOffset();
+    boolean isClockDue =
+        offset.isEmpty()
+            || (Math.abs(offset.getAsLong() - own) > CLOCK_SKEW_MILLIS_MAX
+                && age > CLOCK_AGE_MAX.toNanos());
     return isOfConnection(known, member, nowNanos)
-        && !(isClockInDoubt && age > CLOCK_AGE_MAX.toNanos());
+        && !(isClockDue && known.version() >= FormatVersions.DATA_DIR_WITH_TIMES);
   }
 
   private boolean isOfConnection(Report known, long member, long nowNanos) {

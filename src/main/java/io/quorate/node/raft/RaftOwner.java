@@ -42,6 +42,9 @@ public interface RaftOwner {
    */
   void raiseDataDir(int version);
 
-  /** The time of the cluster in seconds since 1970; 0 while a member may be unable to read it. */
+  /** Some member may be unable to read times. */
+  long NO_TIMES = -1;
+
+  /** The time of the cluster in seconds since 1970, 0 if it is unknown, or {@link #NO_TIMES}. */
   long timeToLog();
 }

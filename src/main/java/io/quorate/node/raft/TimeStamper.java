@@ -1,7 +1,6 @@
 package io.quorate.node.raft;
 
 import io.quorate.base.Bytes;
-import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.raft.LogEntry;
 import io.quorate.core.raft.Message;
 import io.quorate.core.raft.RaftCore;
@@ -19,7 +18,7 @@ final class TimeStamper {
   private final RaftOwner owner;
 
   // The last stamp, and the place in the log that it was meant for.
-  private long unixSeconds = RevisionTimes.UNKNOWN;
+  private long unixSeconds = RaftOwner.NO_TIMES;
   private long term;
   private long index;
 
@@ -34,10 +33,10 @@ final class TimeStamper {
     }
     if (raft.term() != term || raft.log().last() < index) {
       // The stamp was refused, or may have been lost with its term.
-      unixSeconds = RevisionTimes.UNKNOWN;
+      unixSeconds = RaftOwner.NO_TIMES;
     }
     long now = owner.timeToLog();
-    if (now <= RevisionTimes.UNKNOWN
+    if (now <= RaftOwner.NO_TIMES
         || now == unixSeconds
         || commands.stream().noneMatch(CommandCodec::mayWriteKeys)) {
       return commands;

@@ -89,6 +89,7 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
    */
   public record Dependencies(
       CompactionHold hold,
+      Archive archive,
       HashCache hashes,
       LongConsumer onWritten,
       CompactionListener onRemoved,
@@ -96,6 +97,20 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
       InstallListener installation,
       LongSupplier requests,
       MemberThreads threads) {}
+
+  /** Keeps what compactions remove. */
+  public interface Archive {
+    /** The checkpoint of {@code memtable} is about to raise the compact revision. */
+    default void compacting(Memtable memtable, StoreMeta last, StoreMeta next) {}
+
+    /** The store on disk has the compact revision {@code at}. */
+    default void compacted(long at) {}
+
+    /**
+     * Whether it has all that it will get up to revision {@code at}, or is too slow to wait for.
+     */
+    boolean isSettled(long at);
+  }
 
   /** Hears when the store is replaced. */
   public interface InstallListener {
@@ -126,6 +141,8 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
 
   /** The pause before a step that a read delays is tried again. */
   private static final Duration HELD_PAUSE = Duration.ofMillis(100);
+
+  private static final Duration ARCHIVE_PAUSE = Duration.ofMillis(10);
 
   /** Above this size of the rows on disk, compaction does not compute a hash. */
   private static final long HASH_BYTES_MAX = 1L << 30;
@@ -200,7 +217,9 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
 
   private void resumeCompaction() {
     StoreMeta meta = store.meta();
-    dependencies.hold().opened(meta == null ? KvStore.NEVER_COMPACTED : meta.compacted());
+    long compacted = meta == null ? KvStore.NEVER_COMPACTED : meta.compacted();
+    dependencies.hold().opened(compacted);
+    dependencies.archive().compacted(compacted);
     long finished = store.compactionProgress().finished();
     if (meta != null && meta.compacted() > finished) {
       // The process ended during this compaction; the hash from before it is lost.
@@ -221,7 +240,11 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
         next,
         last);
     Check.that(pendingInstall == null, "checkpoint %s of a store that is to be replaced", next);
+    if (next.compacted() > last.compacted()) {
+      dependencies.archive().compacting(write.memtable(), last, next);
+    }
     long diskBytes = space.whenRoom(() -> store.writeCheckpoint(write.memtable(), next));
+    dependencies.archive().compacted(next.compacted());
     dependencies.onMemtableWritten().accept(diskBytes);
     dependencies.onWritten().accept(next.appliedIndex());
     return this;
@@ -249,6 +272,10 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
   private Behavior<Command> onStep() {
     Running running = compaction;
     if (running == null || defragmenting != null) {
+      return this;
+    }
+    if (!dependencies.archive().isSettled(running.at())) {
+      scheduleStep(ARCHIVE_PAUSE);
       return this;
     }
     if (!dependencies.hold().mayRemove(running.at())) {

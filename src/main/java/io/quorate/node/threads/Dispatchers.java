@@ -26,4 +26,14 @@ public final class Dispatchers {
   public static DispatcherSelector readers() {
     return DispatcherSelector.fromConfig(READERS_PATH);
   }
+
+  /** The one thread that writes the undo history. */
+  public static DispatcherSelector undoWriter() {
+    return DispatcherSelector.fromConfig("quorate.node.undo-writer-dispatcher");
+  }
+
+  /** A bounded pool for reads of the undo history. */
+  public static DispatcherSelector undoReaders() {
+    return DispatcherSelector.fromConfig("quorate.node.undo-reader-dispatcher");
+  }
 }

@@ -4,6 +4,7 @@ import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.time.Clock;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -19,6 +20,15 @@ public final class DiskSpace {
   public interface Write<T, E extends Exception> {
     /** Writes, and returns the result. */
     T run() throws E;
+  }
+
+  /** Files beside the store that give way to everything else. Thread-safe. */
+  public interface Expendable {
+    /** Their size. */
+    long bytes();
+
+    /** Deletes some, until at most {@code bytesMax} are left. */
+    void shrinkTo(long bytesMax);
   }
 
   private static final Logger LOG = FieldLogger.of(DiskSpace.class);
@@ -40,6 +50,7 @@ public final class DiskSpace {
   private final Function<Path, Volume> volumes;
   private final Clock clock;
   private final AtomicInteger waitingWrites = new AtomicInteger();
+  private volatile Optional<Expendable> expendable = Optional.empty();
   private volatile boolean stopped;
   private volatile Volume tightest = Volume.UNKNOWN;
   private volatile boolean isShort;
@@ -73,8 +84,8 @@ public final class DiskSpace {
    * @param unwrittenBytes what the store holds only in memory; it counts as used
    */
   public void measure(long unwrittenBytes) {
+    Volume ofStore = makeRoom(unwrittenBytes).minus(unwrittenBytes);
     Volume ofLog = volumes.apply(journal);
-    Volume ofStore = volumes.apply(store).minus(unwrittenBytes);
     Volume least = ofLog.spareBytes() < ofStore.spareBytes() ? ofLog : ofStore;
     // A copy ends at half of the reserve, so something else has taken the third quarter.
     boolean isLent = isBefore(lentUntilNanos) && least.freeBytes() >= least.reserveBytes() / 4;
@@ -89,6 +100,33 @@ public final class DiskSpace {
     }
     tightest = least;
     isShort = isShortNow;
+  }
+
+  /** Names the files that are deleted before the reserve is touched. */
+  public void yieldFirst(Expendable files) {
+    expendable = Optional.of(files);
+  }
+
+  /** How large the expendable files may be: they leave a second reserve free. Blocks. */
+  public long expendableBytesMax() {
+    Volume now = storeVolume();
+    long spare = Math.min(now.spareBytes(), Long.MAX_VALUE / 2);
+    return Math.max(0, spare - now.reserveBytes() + expendableBytes());
+  }
+
+  private long expendableBytes() {
+    return expendable.map(Expendable::bytes).orElse(0L);
+  }
+
+  /** Deletes expendable files if {@code bytes} more would leave less than 1.5 reserves free. */
+  private Volume makeRoom(long bytes) {
+    Volume now = storeVolume();
+    long lacking = now.reserveBytes() / 2 + bytes - now.spareBytes();
+    if (lacking <= 0 || expendableBytes() == 0) {
+      return now;
+    }
+    expendable.ifPresent(files -> files.shrinkTo(files.bytes() - lacking));
+    return storeVolume();
   }
 
   private boolean isBefore(long deadlineNanos) {
@@ -146,14 +184,15 @@ public final class DiskSpace {
    * @throws DiskFullException if the copy does not fit
    */
   public Runnable admitCopy(long bytes) {
-    Volume before = storeVolume();
+    Volume found = storeVolume();
+    Volume before = bytes - expendableBytes() < found.freeBytes() ? makeRoom(bytes) : found;
     long leftBytes = Math.min(before.reserveBytes(), before.freeBytes()) / 2;
     if (bytes > before.freeBytes() - leftBytes) {
       long needed = bytes + Math.min(bytes, before.reserveBytes() / 2);
       throw new DiskFullException(store, needed, before.freeBytes());
     }
     return () -> {
-      Volume now = storeVolume();
+      Volume now = makeRoom(0);
       if (now.spareBytes() < now.reserveBytes()) {
         lentUntilNanos = clock.nanoTime() + LOAN_MAX.toNanos();
       }
@@ -204,6 +243,10 @@ public final class DiskSpace {
   private boolean awaitMoreSpace() {
     long ofLog = logVolume().freeBytes();
     long ofStore = storeVolume().freeBytes();
+    // A quota may not show in the free space. A separate disk of the log gains nothing.
+    if (ofStore / 2 <= ofLog) {
+      expendable.ifPresent(files -> files.shrinkTo(0));
+    }
     for (int polls = 0; polls < POLLS_MAX; polls++) {
       clock.park(POLL_INTERVAL);
       if (stopped || Thread.currentThread().isInterrupted()) {

@@ -32,6 +32,8 @@ public final class AdmissionControl implements MetricsSource {
   static final String WATCH = "/etcdserverpb.Watch/Watch";
   static final String CHILDREN = "/quoratepb.Inspect/Children";
   static final String SEARCH = "/quoratepb.Inspect/Search";
+  static final String PAST = "/quoratepb.Inspect/Past";
+  static final String DELETIONS = "/quoratepb.Inspect/Deletions";
   static final String HISTORY = "/quoratepb.Inspect/History";
   static final String REVISION_AT = "/quoratepb.Inspect/RevisionAt";
 
@@ -137,7 +139,7 @@ public final class AdmissionControl implements MetricsSource {
                 ranges,
                 flows);
         case CHILDREN, HISTORY, REVISION_AT -> counted(path, next, shortRanges);
-        case SEARCH -> counted(path, next, longRanges);
+        case SEARCH, PAST, DELETIONS -> counted(path, next, longRanges);
         case PUT, TXN ->
             new GatedMethod(path, next, writes, bytes -> bytes + WRITE_OVERHEAD_BYTES, flows);
         default -> next;

@@ -47,6 +47,7 @@ final class AccessInterceptor implements MethodTable.Interceptor {
           Map.entry("/etcdserverpb.Maintenance/Downgrade", Requirement.ROOT),
           Map.entry("/" + Backup.name + "/Proof", Requirement.ROOT),
           Map.entry("/" + Inspect.name + "/RevisionAt", Requirement.LOGIN),
+          Map.entry("/" + Inspect.name + "/Purge", Requirement.ROOT),
           Map.entry("/" + Inspect.name + "/Usage", Requirement.ROOT),
           Map.entry("/" + Inspect.name + "/Top", Requirement.ROOT));
 

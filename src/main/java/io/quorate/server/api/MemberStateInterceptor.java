@@ -104,6 +104,7 @@ final class MemberStateInterceptor implements MethodTable.Interceptor {
       throws InvalidProtocolBufferException {
     boolean served =
         path.equals(STATUS)
+            || path.equals(INSPECT + "Purge")
             || (path.equals(RANGE)
                 && RangeRequest.parseFrom(ByteBuffer.wrap(array, offset, length)).getSerializable())
             || (path.equals(ALARM)

@@ -3,6 +3,7 @@ package io.quorate.storage.lmdb;
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KvStore;
+import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.StoreMeta;
 import java.util.Map;
@@ -45,5 +46,14 @@ public final class MetaRows {
 
   static StoreImport.TableRow installedMark(long index) {
     return new StoreImport.TableRow(INSTALLED, Bytes.ofLong(index));
+  }
+
+  /** The first write from which a compaction has removed no superseded row. */
+  public static Revision firstIntact(DiskView view) {
+    CompactionProgress progress =
+        view.get(SystemTable.META, COMPACTION)
+            .map(CompactionProgress::decode)
+            .orElse(CompactionProgress.NONE);
+    return Revision.firstOf(Math.max(KvStore.FIRST_REVISION, progress.cursor().main()) + 1);
   }
 }

@@ -10,6 +10,7 @@ import io.quorate.core.mvcc.Memtable;
 import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.mvcc.RevisionTimes.TimeMark;
 import io.quorate.core.mvcc.SystemTable;
+import io.quorate.core.undo.TimeSearch;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +61,8 @@ class RevisionTimesTest {
       int choice = random.nextInt(30);
       if (choice < 12) {
         long clock = NOON + step + (random.nextInt(8) == 0 ? random.nextInt(80) - 60 : 0);
-        latest = Math.max(latest, clock);
+        clock = random.nextInt(12) == 0 ? RevisionTimes.UNKNOWN : clock;
+        latest = clock < latest && clock >= latest - 2 ? latest : clock;
         state.apply(new StateMachineCommand.SetTime(clock));
       } else if (choice < 26) {
         model.put(put(), latest);
@@ -89,20 +91,29 @@ class RevisionTimesTest {
       assertThat(timeOf(revision)).as("step %d", step).isEqualTo(model.getOrDefault(revision, 0L));
     }
     long asked = NOON + step * 9L / 10;
-    long expected = 0;
+    TimeSearch expected = new TimeSearch(asked, NOON + YEAR);
     List<TimeMark> marks = new ArrayList<>();
     for (Map.Entry<Long, Long> each : model.entrySet()) {
       long time = each.getValue();
-      expected = time != 0 && time <= asked ? each.getKey() : expected;
+      expected.add(new TimeMark(each.getKey(), time));
       if (time != (marks.isEmpty() ? 0 : marks.get(marks.size() - 1).unixSeconds())) {
         marks.add(new TimeMark(each.getKey(), time));
       }
     }
-    assertThat(state.<Long>read(view -> new RevisionTimes(view).lastAt(asked))).isEqualTo(expected);
+    TimeSearch found = new TimeSearch(asked, NOON + YEAR);
+    state.read(view -> new RevisionTimes(view).marksAround(asked)).forEach(found::add);
+    assertThat(found.revision(-1)).as("step %d", step).isEqualTo(expected.revision(-1));
     long compacted = state.state().meta().compacted();
     List<TimeMark> listed =
         state.read(view -> new RevisionTimes(view).marks(compacted - 1, view.revision(), 1000));
-    assertThat(TimeMark.decode(TimeMark.encode(listed))).isEqualTo(marks);
+    List<TimeMark> changes = new ArrayList<>();
+    for (TimeMark mark : TimeMark.decode(TimeMark.encode(listed))) {
+      if (mark.unixSeconds()
+          != (changes.isEmpty() ? 0 : changes.get(changes.size() - 1).unixSeconds())) {
+        changes.add(mark);
+      }
+    }
+    assertThat(changes).isEqualTo(marks);
   }
 
   @Test
@@ -115,15 +126,12 @@ class RevisionTimesTest {
   }
 
   @Test
-  void beginsAgainOnceOnlyATimeOfTheFarFutureIsLeft() {
+  void followsAClockThatIsCorrected() {
     long right = putAt(NOON);
-    long wrong = putAt(NOON + YEAR);
-    assertThat(timeOf(putAt(NOON + 1))).isEqualTo(NOON + YEAR);
+    putAt(NOON + YEAR);
+    assertThat(timeOf(putAt(NOON + 5))).isEqualTo(NOON + 5);
+    assertThat(timeOf(putAt(NOON + 4))).isEqualTo(NOON + 5);
     assertThat(timeOf(right)).isEqualTo(NOON);
-
-    state.apply(new StateMachineCommand.Compact(wrong));
-    assertThat(timeOf(putAt(NOON + 2))).isEqualTo(NOON + 2);
-    assertThat(timeOf(wrong)).isEqualTo(RevisionTimes.UNKNOWN);
   }
 
   @Test

@@ -77,7 +77,7 @@ class RaftActorTest {
   private static final class Surroundings implements RaftTransport, RaftOwner {
     @Override
     public long timeToLog() {
-      return 0;
+      return NO_TIMES;
     }
 
     final List<Message> sent = new CopyOnWriteArrayList<>();

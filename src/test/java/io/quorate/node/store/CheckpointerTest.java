@@ -35,6 +35,7 @@ class CheckpointerTest {
   private Checkpointer.Dependencies dependencies() {
     return new Checkpointer.Dependencies(
         new CompactionHold(() -> 0, CompactionHold.HOLD_MAX),
+        at -> true,
         hashes,
         index -> heard.add("checkpoint"),
         (bytes, step) -> heard.add("removed " + step.result().removed()),

@@ -72,6 +72,7 @@ public final class SimModel {
   private final Map<Long, SimRequest.Proposal> proposals = new HashMap<>();
   private final Map<Long, Effect> effects = new HashMap<>();
   private final Set<Alarm> alarms = new HashSet<>();
+  private final UndoModel undo = new UndoModel();
   private final ModelStates states = new ModelStates();
 
   SimModel(SimStats stats, SwarmConfig swarm) {
@@ -86,6 +87,10 @@ public final class SimModel {
 
   public static ResponseHeader header(long revision) {
     return ResponseHeader.newBuilder().setRevision(revision).build();
+  }
+
+  public UndoModel undo() {
+    return undo;
   }
 
   public EventHistory history() {
@@ -182,6 +187,7 @@ public final class SimModel {
       stats.count(SimFault.KEY_WRITTEN_TWICE);
     }
     history.add(revision(), changes);
+    changes.forEach(change -> undo.add(change.kv()));
     return new Effect(proposal, call, answers, revision(), changes);
   }
 

@@ -3,11 +3,13 @@ package io.quorate.simulator.member;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.typesafe.config.ConfigFactory;
+import io.quorate.base.Bytes;
 import io.quorate.base.EtcdException;
 import io.quorate.base.Incarnation;
 import io.quorate.core.auth.AuthInfo;
 import io.quorate.core.auth.AuthState;
 import io.quorate.core.auth.User;
+import io.quorate.core.mvcc.PageLimits;
 import io.quorate.core.mvcc.StoreView;
 import io.quorate.core.raft.LogEntry;
 import io.quorate.core.raft.RaftCore;
@@ -17,12 +19,15 @@ import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.CommandResponse;
 import io.quorate.core.statemachine.StateMachine;
 import io.quorate.core.statemachine.StateMachineCommand;
+import io.quorate.core.undo.PastRange;
+import io.quorate.core.undo.UndoView;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.node.Availability;
 import io.quorate.node.LoginListener;
 import io.quorate.node.Node;
 import io.quorate.node.NodeProbe;
 import io.quorate.node.config.NodeSettings;
+import io.quorate.node.config.UndoSettings;
 import io.quorate.node.raft.RaftStatus;
 import io.quorate.node.request.Completion;
 import io.quorate.node.request.ProposalObserver;
@@ -34,6 +39,7 @@ import io.quorate.simulator.SwarmConfig;
 import io.quorate.simulator.VirtualTime;
 import io.quorate.simulator.Workload;
 import io.quorate.simulator.World;
+import io.quorate.simulator.check.UndoModel;
 import io.quorate.storage.journal.SimJournal;
 import java.time.Duration;
 import java.util.HashSet;
@@ -54,6 +60,7 @@ public final class SimNode extends SimMachine {
   public static final int PRIORITY_MAX = 2;
 
   private static final long CLUSTER = 77;
+  private static final long START_UNIX_MILLIS = 1_800_000_000_000L;
 
   /** Few rows in a step, so that crashes interrupt compactions. */
   private static final NodeSettings.CompactionPace PACE =
@@ -85,6 +92,7 @@ public final class SimNode extends SimMachine {
   private CompletableFuture<Void> ready;
   private long checkedCommit;
   private long lastProposal;
+  private long clockErrorMillis;
 
   /** Starts a member whose flags name {@code members}. */
   public SimNode(
@@ -147,6 +155,8 @@ public final class SimNode extends SimMachine {
 
   /** Starts the process from its disk; {@code forcesNew} is {@code --force-new-cluster}. */
   public void start(boolean forcesNew) {
+    // The IDs of proposals, which the model takes to be unique, begin with the time of the start.
+    clockErrorMillis = 0;
     SimProcess started =
         new SimProcess(this, world.swarm().limits(world.random()), this::unixMillis);
     process = started;
@@ -156,6 +166,13 @@ public final class SimNode extends SimMachine {
         assertDoesNotThrow(() -> Node.start(started, settings, listeners, ConfigFactory.empty()));
     disk.isDamaged &= !node.readiness().isQuarantined();
     node.failed().thenAccept(cause -> started.later(0, () -> exit(cause)));
+    node.threads()
+        .scheduleRepeatedly(
+            Duration.ofSeconds(1),
+            () -> {
+              stepClock();
+              world.time().guard(this::checkUndo);
+            });
     if (world.swarm().checksAvailability) {
       node.threads().scheduleRepeatedly(Availability.INTERVAL, node.availability()::check);
     }
@@ -174,7 +191,51 @@ public final class SimNode extends SimMachine {
 
   /** Differs between any two starts, as it does for processes that take time to start. */
   private long unixMillis() {
-    return world.time().now() / VirtualTime.MILLIS + world.time().steps();
+    return START_UNIX_MILLIS
+        + clockErrorMillis
+        + world.time().now() / VirtualTime.MILLIS
+        + world.time().steps();
+  }
+
+  /** Now and then sets the wall clock, forward or back by up to a year, or right again. */
+  private void stepClock() {
+    if (world.random().nextInt(8) == 0) {
+      clockErrorMillis = (world.random().nextInt(3) - 1L) << (10 + world.random().nextInt(26));
+      world.stats().count(SimFault.CLOCK_STEP);
+    }
+  }
+
+  /** Compares a compacted revision with the model. */
+  private void checkUndo() {
+    if (needsRepair() || node.store().compacted() <= 1) {
+      return;
+    }
+    tryRead(
+        view -> {
+          long first = node.undo().outline(view.compacted()).firstRevision();
+          long revision =
+              first + world.random().nextInt((int) Math.max(1, view.compacted() - first));
+          PageLimits limits = new PageLimits(1 + world.random().nextInt(100), 1 << 20, 1 << 20);
+          PastRange range = new PastRange(UndoModel.ALL, Bytes.EMPTY, revision, true, limits);
+          PastRange.Page stored = range.begin(view);
+          boolean isCompacted = revision < view.compacted();
+          return node.undo()
+              .read(
+                  view.compacted(),
+                  undo -> {
+                    if (isCompacted && revision >= undo.firstRevision()) {
+                      world
+                          .time()
+                          .guard(() -> checkUndo(range, range.complete(stored, undo), undo));
+                    }
+                    return true;
+                  });
+        });
+  }
+
+  private void checkUndo(PastRange range, PastRange.Page page, UndoView undo) {
+    boolean isExact = world.invariants().model().undo().check(range, page, undo);
+    world.stats().count(isExact ? SimFault.EXACT_UNDO : SimFault.INEXACT_UNDO);
   }
 
   private NodeSettings settings(boolean forcesNew) {
@@ -186,7 +247,13 @@ public final class SimNode extends SimMachine {
         disk.exportedLog,
         disk.store,
         swarm.timing(),
-        new NodeSettings.Space(-1, dir -> disk.volume(), AutoCompaction.Policy.OFF, PACE),
+        new NodeSettings.Space(
+            -1,
+            dir -> disk.volume(),
+            AutoCompaction.Policy.OFF,
+            PACE,
+            new UndoSettings(
+                Duration.ofDays(1), 1L << (15 + world.random().nextInt(8)), List.of())),
         new NodeSettings.Peers(List.of(), TlsContext.none()),
         new NodeSettings.Elections(swarm.preVote, true, priority),
         new NodeSettings.Membership(

@@ -33,6 +33,8 @@ public final class SimPekko {
                   quorate.node.group-dispatcher = ${sim}
                   quorate.node.checkpoint-dispatcher = ${sim}
                   quorate.node.reader-dispatcher = ${sim}
+                  quorate.node.undo-writer-dispatcher = ${sim}
+                  quorate.node.undo-reader-dispatcher = ${sim}
                   quorate.journal.replay-thread = ${sim}
                   pekko.actor.default-dispatcher = ${sim} { throughput = 1000 }
                   pekko.library-extensions = []

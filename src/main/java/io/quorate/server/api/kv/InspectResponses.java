@@ -4,57 +4,162 @@ import static io.quorate.node.commands.ProtoBytes.string;
 
 import io.quorate.core.mvcc.KeyHistory;
 import io.quorate.core.mvcc.KeyListing;
+import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.RevisionTimes;
+import io.quorate.core.mvcc.RevisionTimes.TimeMark;
 import io.quorate.core.mvcc.SizedPair;
 import io.quorate.core.mvcc.SpaceUsage;
+import io.quorate.core.mvcc.StoreView;
+import io.quorate.core.undo.DeletionPage;
+import io.quorate.core.undo.PastRange;
+import io.quorate.core.undo.Retired;
+import io.quorate.core.undo.TimeSearch;
+import io.quorate.core.undo.UndoView;
 import io.quorate.node.space.UsageScanner;
+import io.quorate.node.undo.UndoHistory;
 import io.quorate.proto.etcd.ResponseHeader;
 import io.quorate.proto.own.Child;
 import io.quorate.proto.own.ChildrenResponse;
+import io.quorate.proto.own.Deletion;
+import io.quorate.proto.own.DeletionsResponse;
+import io.quorate.proto.own.Gap;
 import io.quorate.proto.own.HistoryResponse;
 import io.quorate.proto.own.KeyChange;
 import io.quorate.proto.own.KeySummary;
+import io.quorate.proto.own.PastResponse;
 import io.quorate.proto.own.PrefixUsage;
+import io.quorate.proto.own.Reach;
+import io.quorate.proto.own.RevisionAtRequest;
+import io.quorate.proto.own.RevisionAtResponse;
 import io.quorate.proto.own.SearchResponse;
 import io.quorate.proto.own.UsageResponse;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** The responses of {@link InspectService}. */
+/** The responses of {@link InspectService}. An instance outlives the view that it was made from. */
 final class InspectResponses {
-  private InspectResponses() {}
+  private final ResponseHeader header;
+  private final long compacted;
+  private final Map<Long, Long> times = new HashMap<>();
+  private final UndoHistory history;
+  private @Nullable UndoView outline;
 
-  static ChildrenResponse children(
-      ResponseHeader header, KeyListing.Page page, RevisionTimes times) {
+  /**
+   * @param revisions those that were read from {@code view}, whose times are needed
+   */
+  InspectResponses(
+      ResponseHeader header, StoreView view, Stream<Long> revisions, UndoHistory history) {
+    this.header = header;
+    this.compacted = Math.max(0, view.compacted());
+    this.history = history;
+    RevisionTimes stored = new RevisionTimes(view);
+    revisions
+        .filter(revision -> revision >= compacted)
+        .forEach(revision -> times.computeIfAbsent(revision, stored::secondsOf));
+  }
+
+  static Stream<Long> revisions(KeyListing.Page page) {
+    return page.items().stream()
+        .flatMap(item -> Stream.ofNullable(item.pair()))
+        .map(pair -> pair.kv().modRevision());
+  }
+
+  private long secondsOf(long revision) {
+    if (outline == null) {
+      outline = history.outline(compacted);
+    }
+    return times.computeIfAbsent(revision, outline::secondsOf);
+  }
+
+  ChildrenResponse children(KeyListing.Page page) {
     ChildrenResponse.Builder response = ChildrenResponse.newBuilder().setHeader(header);
     for (KeyListing.Item item : page.items()) {
       SizedPair pair = item.pair();
       Child.Builder child = Child.newBuilder();
       response.addChildren(
-          pair == null ? child.setPrefix(string(item.name())) : child.setKey(summary(pair, times)));
+          pair == null ? child.setPrefix(string(item.name())) : child.setKey(dated(pair)));
     }
     return response.setNext(string(page.next())).build();
   }
 
-  static SearchResponse search(ResponseHeader header, KeyListing.Page page, RevisionTimes times) {
+  SearchResponse search(KeyListing.Page page) {
     SearchResponse.Builder response = SearchResponse.newBuilder().setHeader(header);
-    page.items()
-        .forEach(item -> response.addKeys(summary(Objects.requireNonNull(item.pair()), times)));
+    page.items().forEach(item -> response.addKeys(dated(Objects.requireNonNull(item.pair()))));
     return response.setNext(string(page.next())).setScanned(page.scanned()).build();
   }
 
-  static HistoryResponse history(
-      ResponseHeader header, KeyHistory page, long compacted, RevisionTimes times) {
+  HistoryResponse.Builder history(KeyHistory page) {
     HistoryResponse.Builder response = HistoryResponse.newBuilder().setHeader(header);
-    for (SizedPair change : page.changes()) {
-      response.addChanges(
-          KeyChange.newBuilder()
-              .setKv(KvResponses.message(change.kv()))
-              .setDeleted(change.kv().isTombstone())
-              .setUnixSeconds(times.secondsOf(change.kv().modRevision()))
-              .setValueBytes(change.valueBytes()));
+    for (SizedPair pair : page.changes()) {
+      response.addChanges(change(pair).setUnixSeconds(secondsOf(pair.kv().modRevision())));
     }
-    return response.setNext(page.next()).setCompactRevision(Math.max(0, compacted)).build();
+    return response.setNext(page.next()).setCompactRevision(compacted);
+  }
+
+  PastResponse.Builder past(PastRange.Page page) {
+    PastResponse.Builder response = PastResponse.newBuilder().setHeader(header);
+    page.pairs().forEach(pair -> response.addPairs(change(pair)));
+    return response.setNext(string(page.next()));
+  }
+
+  private static KeyChange.Builder change(SizedPair pair) {
+    return KeyChange.newBuilder()
+        .setKv(KvResponses.message(pair.kv()))
+        .setDeleted(pair.kv().isTombstone())
+        .setLost(pair.valueBytes() == Retired.LOST)
+        .setValueBytes(pair.valueBytes());
+  }
+
+  DeletionsResponse deletions(DeletionPage page) {
+    DeletionsResponse.Builder response = DeletionsResponse.newBuilder().setHeader(header);
+    for (DeletionPage.Item item : page.items()) {
+      response.addDeletions(
+          Deletion.newBuilder()
+              .setRevision(item.revision())
+              .setUnixSeconds(secondsOf(item.revision()))
+              .setPrefix(string(item.prefix()))
+              .setKeys(item.keys()));
+    }
+    return response.setNext(page.next()).build();
+  }
+
+  RevisionAtResponse revisionAt(
+      RevisionAtRequest request, long now, List<TimeMark> stored, UndoView undo) {
+    TimeSearch search = new TimeSearch(request.getUnixSeconds(), now);
+    undo.forEachMark(search::add);
+    stored.forEach(search::add);
+    RevisionAtResponse.Builder response = RevisionAtResponse.newBuilder().setHeader(header);
+    if (request.getWithUndo()) {
+      response.setReach(reach(undo, 0));
+    }
+    return response
+        .setRevision(search.revision(header.getRevision()))
+        .setInDoubt(search.isInDoubt())
+        // The tools of 0.2.0 would otherwise conclude that the store was still empty.
+        .setFirstRevision(search.isInDoubt() ? 0 : search.first().revision())
+        .setFirstUnixSeconds(search.first().unixSeconds())
+        .setCompactRevision(compacted)
+        .setNowUnixSeconds(now)
+        .build();
+  }
+
+  /** What is missing of the changes of {@code keys} above {@code revision}. */
+  static Reach.Builder reach(UndoView undo, long revision, KeyRange keys) {
+    Reach.Builder reach = reach(undo, revision);
+    undo.excludedAfter(revision, keys).forEach(prefix -> reach.addExcluded(string(prefix)));
+    return reach;
+  }
+
+  private static Reach.Builder reach(UndoView undo, long revision) {
+    Reach.Builder reach = Reach.newBuilder().setFirstRevision(undo.firstRevision());
+    undo.gapsAfter(revision)
+        .forEach(gap -> reach.addGaps(Gap.newBuilder().setFirst(gap.first()).setLast(gap.last())));
+    return reach;
   }
 
   static UsageResponse usage(ResponseHeader header, UsageScanner.Result result, int limit) {
@@ -79,8 +184,8 @@ final class InspectResponses {
         .build();
   }
 
-  private static KeySummary.Builder summary(SizedPair pair, RevisionTimes times) {
-    return summary(pair).setUnixSeconds(times.secondsOf(pair.kv().modRevision()));
+  private KeySummary.Builder dated(SizedPair pair) {
+    return summary(pair).setUnixSeconds(secondsOf(pair.kv().modRevision()));
   }
 
   private static KeySummary.Builder summary(SizedPair pair) {

@@ -4,6 +4,7 @@ import static io.quorate.node.commands.ProtoBytes.bytes;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.quorate.base.BytePattern;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.Heap;
@@ -13,8 +14,13 @@ import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.PageLimits;
 import io.quorate.core.mvcc.RevisionTimes;
+import io.quorate.core.mvcc.RevisionTimes.TimeMark;
 import io.quorate.core.mvcc.SpaceUsage;
 import io.quorate.core.mvcc.StoreView;
+import io.quorate.core.undo.DeletionPage;
+import io.quorate.core.undo.PastListing;
+import io.quorate.core.undo.PastRange;
+import io.quorate.core.undo.UndoView;
 import io.quorate.net.grpc.CallStages.Stage;
 import io.quorate.net.grpc.pekko.Call;
 import io.quorate.net.grpc.pekko.GrpcService;
@@ -25,10 +31,16 @@ import io.quorate.platform.heap.HeapClaim;
 import io.quorate.proto.etcd.ResponseHeader;
 import io.quorate.proto.own.ChildrenRequest;
 import io.quorate.proto.own.ChildrenResponse;
+import io.quorate.proto.own.DeletionsRequest;
+import io.quorate.proto.own.DeletionsResponse;
 import io.quorate.proto.own.HistoryRequest;
 import io.quorate.proto.own.HistoryResponse;
 import io.quorate.proto.own.Inspect;
 import io.quorate.proto.own.InspectHandlerFactory;
+import io.quorate.proto.own.PastRequest;
+import io.quorate.proto.own.PastResponse;
+import io.quorate.proto.own.PurgeRequest;
+import io.quorate.proto.own.PurgeResponse;
 import io.quorate.proto.own.RevisionAtRequest;
 import io.quorate.proto.own.RevisionAtResponse;
 import io.quorate.proto.own.SearchRequest;
@@ -38,13 +50,17 @@ import io.quorate.proto.own.TopResponse;
 import io.quorate.proto.own.UsageRequest;
 import io.quorate.proto.own.UsageResponse;
 import io.quorate.server.api.common.ResponseHeaderCodec;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /**
  * Quorate's own service for looking into the store. Its listings have the rights and the memory
- * budget of ranges. Usage and Top need root, which {@code AccessInterceptor} checks.
+ * budget of ranges. Usage, Top and Purge need root, which {@code AccessInterceptor} checks.
  */
 public final class InspectService implements Inspect {
   private static final int PAGE_ITEMS_DEFAULT = 1000;
@@ -57,6 +73,8 @@ public final class InspectService implements Inspect {
   private static final int USAGE_ITEMS_DEFAULT = 20;
   private static final int USAGE_DEPTH_MAX = 16;
   private static final Bytes SEPARATOR_DEFAULT = Bytes.utf8("/");
+
+  private static final BytePattern ANY = new BytePattern(Bytes.EMPTY, false);
 
   private final KvService.Shared shared;
   private final Node node;
@@ -96,11 +114,17 @@ public final class InspectService implements Inspect {
     Bytes separator = separator(request.getSeparator());
     return read(
         KeyRange.prefix(listing.prefix()),
-        view ->
-            InspectResponses.children(
-                header(view.revision()),
-                listing.children(view, separator),
-                new RevisionTimes(view)));
+        view -> {
+          KeyListing.Page page = listing.children(view, separator);
+          InspectResponses responses = responses(view, InspectResponses.revisions(page));
+          Optional<BytePattern> levels = Optional.of(new BytePattern(separator, false));
+          return listing.withDeleted() && request.getWithUndo()
+              ? withUndo(
+                  view,
+                  undo ->
+                      responses.children(PastListing.withDeleted(listing, page, ANY, levels, undo)))
+              : now(responses.children(page));
+        });
   }
 
   @Override
@@ -112,32 +136,110 @@ public final class InspectService implements Inspect {
             request.getRevision(),
             request.getWithDeleted(),
             request.getLimit());
-    Bytes part = bytes(request.getPart());
-    boolean ignoresCase = request.getIgnoreCase();
+    BytePattern part = new BytePattern(bytes(request.getPart()), request.getIgnoreCase());
     return read(
         KeyRange.prefix(listing.prefix()),
-        view ->
-            InspectResponses.search(
-                header(view.revision()),
-                listing.search(view, part, ignoresCase),
-                new RevisionTimes(view)));
+        view -> {
+          KeyListing.Page page = listing.search(view, listing.rest(), part);
+          InspectResponses responses = responses(view, InspectResponses.revisions(page));
+          return listing.withDeleted() && request.getWithUndo()
+              ? withUndo(
+                  view,
+                  undo ->
+                      responses.search(
+                          PastListing.withDeleted(listing, page, part, Optional.empty(), undo)))
+              : now(responses.search(page));
+        });
   }
 
   @Override
   public CompletionStage<HistoryResponse> history(HistoryRequest request) {
-    Bytes key = bytes(request.getKey());
-    if (key.isEmpty()) {
-      throw EtcdError.EMPTY_KEY.exception();
-    }
+    KeyRange keys = keys(request.getKey(), ByteString.EMPTY);
+    PageLimits limits = page(request.getLimit());
+    boolean withValues = !request.getKeysOnly();
+    return read(
+        keys,
+        view -> {
+          long at = revision(request.getRevision(), view);
+          long stored = request.getWithUndo() ? Math.max(at, view.compacted()) : at;
+          KeyHistory page = KeyHistory.read(view, keys.from(), stored, withValues, limits);
+          InspectResponses responses =
+              responses(view, page.changes().stream().map(change -> change.kv().modRevision()));
+          if (!request.getWithUndo() || page.next() != 0 || view.compacted() <= 0) {
+            return now(responses.history(page).build());
+          }
+          return withUndo(
+              view,
+              undo -> {
+                KeyHistory all =
+                    PastListing.history(keys.from(), at, withValues, limits, page, undo);
+                return responses
+                    .history(all)
+                    .setReach(InspectResponses.reach(undo, 0, keys))
+                    .build();
+              });
+        });
+  }
+
+  @Override
+  public CompletionStage<PastResponse> past(PastRequest request) {
+    KeyRange keys = keys(request.getKey(), request.getRangeEnd());
+    return read(
+        keys,
+        view -> {
+          long at = revision(request.getRevision(), view);
+          PastRange range =
+              new PastRange(
+                  keys,
+                  bytes(request.getPart()),
+                  at,
+                  !request.getKeysOnly(),
+                  page(request.getLimit()));
+          PastRange.Page page = range.begin(view);
+          InspectResponses responses = responses(view, Stream.empty());
+          return at >= view.compacted()
+              ? now(responses.past(page).build())
+              : withUndo(
+                  view,
+                  undo ->
+                      responses
+                          .past(range.complete(page, undo))
+                          .setReach(InspectResponses.reach(undo, at, keys))
+                          .build());
+        });
+  }
+
+  @Override
+  public CompletionStage<DeletionsResponse> deletions(DeletionsRequest request) {
+    KeyRange keys = keys(request.getKey(), request.getRangeEnd());
     PageLimits limits = page(request.getLimit());
     return read(
-        KeyRange.single(key),
-        view ->
-            InspectResponses.history(
-                header(view.revision()),
-                KeyHistory.read(view, key, request.getRevision(), !request.getKeysOnly(), limits),
-                view.compacted(),
-                new RevisionTimes(view)));
+        keys,
+        view -> {
+          long at = Math.min(revision(request.getRevision(), view), view.revision());
+          if (at > view.compacted()) {
+            DeletionPage page = DeletionPage.of(view, keys, at, limits);
+            return now(
+                responses(view, page.items().stream().map(DeletionPage.Item::revision))
+                    .deletions(page));
+          }
+          InspectResponses responses = responses(view, Stream.empty());
+          return withUndo(
+              view, undo -> responses.deletions(DeletionPage.of(undo, keys, at, limits)));
+        });
+  }
+
+  @Override
+  public CompletionStage<PurgeResponse> purge(PurgeRequest request) {
+    return read(
+        node.readAccess(call.context().holder()),
+        view -> {
+          PurgeResponse.Builder response =
+              PurgeResponse.newBuilder().setHeader(header(view.revision()));
+          return node.undo()
+              .purge(view.compacted())
+              .thenApply(size -> response.setBytes(size).build());
+        });
   }
 
   @Override
@@ -145,15 +247,14 @@ public final class InspectService implements Inspect {
     return read(
         node.readAccess(call.context().holder()),
         view -> {
-          RevisionTimes times = new RevisionTimes(view);
-          return RevisionAtResponse.newBuilder()
-              .setHeader(header(view.revision()))
-              .setRevision(times.lastAt(request.getUnixSeconds()))
-              .setFirstRevision(times.firstKnown())
-              .setFirstUnixSeconds(times.secondsOf(times.firstKnown()))
-              .setCompactRevision(Math.max(0, view.compacted()))
-              .setNowUnixSeconds(node.cluster().capabilities().unixSeconds())
-              .build();
+          long now = node.cluster().capabilities().unixSeconds();
+          List<TimeMark> marks = new RevisionTimes(view).marksAround(request.getUnixSeconds());
+          InspectResponses responses = responses(view, Stream.empty());
+          Function<UndoView, RevisionAtResponse> search =
+              undo -> responses.revisionAt(request, now, marks, undo);
+          return request.getWithUndo()
+              ? withUndo(view, search)
+              : now(search.apply(new UndoView(List.of(), view.compacted(), List.of())));
         });
   }
 
@@ -183,7 +284,8 @@ public final class InspectService implements Inspect {
   }
 
   /** Responds with a linearizable read, if the client may read all of {@code keys}. */
-  private <T extends Message> CompletionStage<T> read(KeyRange keys, Function<StoreView, T> read) {
+  private <T extends Message> CompletionStage<T> read(
+      KeyRange keys, Function<StoreView, CompletionStage<T>> read) {
     return read(
         node.readAccess(call.context().holder())
             .subjectTo(shared.authenticator().permission(call.context(), KvOp.Range.of(keys))),
@@ -191,7 +293,7 @@ public final class InspectService implements Inspect {
   }
 
   private <T extends Message> CompletionStage<T> read(
-      ReadAccess access, Function<StoreView, T> read) {
+      ReadAccess access, Function<StoreView, CompletionStage<T>> read) {
     call.context().stages().enter(Stage.READ_INDEX);
     return access
         .requests()
@@ -202,7 +304,7 @@ public final class InspectService implements Inspect {
                 throw EtcdError.CANCELED.exception();
               }
               call.context().stages().enter(Stage.READING);
-              return send(access.read(read));
+              return access.read(read).thenCompose(this::send);
             },
             access.readerPool());
   }
@@ -213,6 +315,30 @@ public final class InspectService implements Inspect {
     reservation.reserve(Heap.sizeOf(response.getSerializedSize()));
     reply.send(response, reservation);
     return reply.stage();
+  }
+
+  /** Completes a read after {@code view} is closed, so {@code rest} must not use that. */
+  private <T> CompletionStage<T> withUndo(StoreView view, Function<UndoView, T> rest) {
+    return node.undo().read(view.compacted(), rest);
+  }
+
+  private static <T> CompletionStage<T> now(T response) {
+    return CompletableFuture.completedFuture(response);
+  }
+
+  private InspectResponses responses(StoreView view, Stream<Long> revisions) {
+    return new InspectResponses(header(view.revision()), view, revisions, node.undo());
+  }
+
+  private static long revision(long requested, StoreView view) {
+    return requested > 0 ? requested : view.revision();
+  }
+
+  private static KeyRange keys(ByteString key, ByteString end) {
+    if (key.isEmpty()) {
+      throw EtcdError.EMPTY_KEY.exception();
+    }
+    return KeyRange.ofRequest(bytes(key), bytes(end));
   }
 
   private ResponseHeader header(long revision) {

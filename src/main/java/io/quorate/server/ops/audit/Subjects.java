@@ -45,7 +45,9 @@ import io.quorate.proto.etcd.UnlockRequest;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.own.ChildrenRequest;
+import io.quorate.proto.own.DeletionsRequest;
 import io.quorate.proto.own.HistoryRequest;
+import io.quorate.proto.own.PastRequest;
 import io.quorate.proto.own.SearchRequest;
 import io.quorate.proto.own.UsageRequest;
 import io.quorate.server.api.kv.TxnSize;
@@ -304,6 +306,17 @@ final class Subjects {
       case "Children" -> read(ChildrenRequest.parser(), "children", ChildrenRequest::getPrefix);
       case "Search" -> read(SearchRequest.parser(), "search", SearchRequest::getPrefix);
       case "History" -> read(HistoryRequest.parser(), "history", HistoryRequest::getKey);
+      case "Past" ->
+          operation(
+              PastRequest.parser(),
+              r ->
+                  TxnSubject.range(
+                      RangeRequest.newBuilder()
+                          .setKey(r.getKey())
+                          .setRangeEnd(r.getRangeEnd())
+                          .setRevision(r.getRevision())
+                          .build()));
+      case "Deletions" -> read(DeletionsRequest.parser(), "deletions", DeletionsRequest::getKey);
       case "Usage" -> read(UsageRequest.parser(), "usage", UsageRequest::getPrefix);
       case "RevisionAt", "Top" -> READ;
       default -> CHANGE;

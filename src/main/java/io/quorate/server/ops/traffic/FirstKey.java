@@ -50,6 +50,8 @@ record FirstKey(Bytes key, Bytes rangeEnd, boolean isWrite) {
           "/quoratepb.Inspect/Children",
           "/quoratepb.Inspect/Search",
           "/quoratepb.Inspect/History",
+          "/quoratepb.Inspect/Past",
+          "/quoratepb.Inspect/Deletions",
           "/quoratepb.Inspect/Usage" ->
           request -> single(request, false);
       default -> request -> NONE;

@@ -15,9 +15,12 @@ import io.quorate.net.grpc.TestCall;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.own.ChildrenRequest;
 import io.quorate.proto.own.ChildrenResponse;
+import io.quorate.proto.own.DeletionsRequest;
 import io.quorate.proto.own.HistoryRequest;
 import io.quorate.proto.own.HistoryResponse;
 import io.quorate.proto.own.Inspect;
+import io.quorate.proto.own.PastRequest;
+import io.quorate.proto.own.PurgeRequest;
 import io.quorate.proto.own.SearchRequest;
 import io.quorate.proto.own.SearchResponse;
 import io.quorate.proto.own.TopRequest;
@@ -40,11 +43,22 @@ import org.junit.jupiter.api.io.TempDir;
 class InspectServiceTest {
   private static final Map<String, Class<? extends Message>> REQUESTS =
       Map.of(
-          "Children", ChildrenRequest.class,
-          "Search", SearchRequest.class,
-          "History", HistoryRequest.class,
-          "Usage", UsageRequest.class,
-          "Top", TopRequest.class);
+          "Children",
+          ChildrenRequest.class,
+          "Search",
+          SearchRequest.class,
+          "History",
+          HistoryRequest.class,
+          "Past",
+          PastRequest.class,
+          "Deletions",
+          DeletionsRequest.class,
+          "Purge",
+          PurgeRequest.class,
+          "Usage",
+          UsageRequest.class,
+          "Top",
+          TopRequest.class);
   private static final String DENIED = EtcdError.PERMISSION_DENIED.text();
 
   @AutoClose private TestMember member;
@@ -211,7 +225,13 @@ class InspectServiceTest {
     }
     assertThat(refusal(app, "History", "key: '/app/Name'")).isEmpty();
     assertThat(refusal(app, "History", "key: '/ab/secret' revision: 99")).isEqualTo(DENIED);
-    for (String method : List.of("Usage", "Top")) {
+    member.call(root, "KV/Compact", GrpcMethods.request("Compact", "revision: 7"));
+    for (String method : List.of("Past", "Deletions")) {
+      assertThat(refusal(app, method, "key: '/app/' range_end: '/app0' revision: 3")).isEmpty();
+      assertThat(refusal(app, method, "key: '/app/' range_end: '/b' revision: 3"))
+          .isEqualTo(DENIED);
+    }
+    for (String method : List.of("Usage", "Top", "Purge")) {
       assertThat(refusal(root, method, "")).isEmpty();
       assertThat(refusal(all, method, "")).isEqualTo(DENIED);
       assertThat(refusal(NOBODY, method, "")).isEqualTo(EtcdError.USER_EMPTY.text());

@@ -1,0 +1,68 @@
+package io.quorate.core.undo;
+
+import io.quorate.base.Bytes;
+import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.mvcc.Revision;
+import io.quorate.core.mvcc.RevisionRow;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The versions that some compacted writes have retired, read before their rows are removed.
+ *
+ * @param entries in {@link Retired#ORDER}
+ * @param to the first write that was not read
+ */
+public record Harvest(List<Retired> entries, Revision to) {
+  /** What an entry takes of the heap besides its key and value, and what reading a row costs. */
+  private static final int ROW_BYTES = 200;
+
+  /**
+   * Reads the writes from {@code from} up to revision {@code last}. It ends early after {@code
+   * bytesMax}, and before a write that is missing or lacks its predecessor, as in an imported
+   * store.
+   */
+  public static Harvest read(
+      DiskView disk,
+      Revision from,
+      long last,
+      List<Bytes> excluded,
+      long bytesMax,
+      Thinning haste) {
+    List<Retired> entries = new ArrayList<>();
+    Revision to = from;
+    try (DiskView.RevisionCursor rows = disk.revisions(from)) {
+      for (long bytes = 0; ; ) {
+        RevisionRow row = rows.next() ? rows.row(false) : null;
+        if (to.sub() > 0 && (row == null || row.main() > to.main())) {
+          to = Revision.firstOf(to.main() + 1);
+        }
+        if (row == null || !row.revision().equals(to) || to.main() > last || bytes >= bytesMax) {
+          break;
+        }
+        if (row.kv().version() != 1 && excluded.stream().noneMatch(row.key()::startsWith)) {
+          Revision link = row.previous();
+          RevisionRow previous = link == null ? null : disk.at(link);
+          if (previous == null) {
+            break;
+          }
+          if (previous.kv().lease() == 0 && previous.main() < row.main()) {
+            Retired entry = haste.apply(retired(previous.kv(), row));
+            entries.add(entry);
+            bytes += row.key().size() + (long) entry.valueBytes();
+          }
+        }
+        bytes += ROW_BYTES;
+        to = to.next();
+      }
+    }
+    entries.sort(Retired.ORDER);
+    return new Harvest(entries, to);
+  }
+
+  private static Retired retired(MvccKeyValue kv, RevisionRow by) {
+    return new Retired(
+        kv.withoutValue(), kv.value().size(), by.main(), by.isTombstone(), kv::value);
+  }
+}

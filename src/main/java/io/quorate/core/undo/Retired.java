@@ -1,0 +1,61 @@
+package io.quorate.core.undo;
+
+import io.quorate.base.Bytes;
+import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.mvcc.SizedPair;
+import java.util.Comparator;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a key held from the revision {@code kv.modRevision()} up to, but not at, {@code until}. That
+ * stays true whatever else is lost. A lost entry stands for one or more versions without their
+ * values.
+ *
+ * @param kv the pair without its value
+ * @param valueBytes the size of the value, or {@link #LOST}
+ * @param wasDeleted whether revision {@code until} deleted the key
+ * @param value reads the value; valid while the source of this entry is open
+ */
+public record Retired(
+    MvccKeyValue kv, int valueBytes, long until, boolean wasDeleted, Supplier<Bytes> value) {
+  /** The size of a value that was not kept. */
+  public static final int LOST = -1;
+
+  /** The order of a segment: by key, and then newest first. */
+  public static final Comparator<Retired> ORDER =
+      Comparator.comparing(Retired::key).thenComparingLong(entry -> -entry.until());
+
+  /** The key. */
+  public Bytes key() {
+    return kv.key();
+  }
+
+  /** Whether the value was not kept. */
+  public boolean isLost() {
+    return valueBytes == LOST;
+  }
+
+  /** This entry without its value. */
+  Retired lost() {
+    return new Retired(kv, LOST, until, wasDeleted, () -> Bytes.EMPTY);
+  }
+
+  /**
+   * One entry for this and the {@code older} one, if both are lost and adjacent; otherwise null.
+   */
+  public @Nullable Retired joinedWith(Retired older) {
+    boolean isAdjacent =
+        older.until == kv.modRevision() && !older.wasDeleted && older.key().equals(key());
+    return isLost() && older.isLost() && isAdjacent
+        ? new Retired(older.kv, LOST, until, wasDeleted, value)
+        : null;
+  }
+
+  SizedPair pair(boolean withValue) {
+    Bytes held = withValue && !isLost() ? value.get() : Bytes.EMPTY;
+    return new SizedPair(
+        new MvccKeyValue(key(), kv.createRevision(), kv.modRevision(), kv.version(), held, 0),
+        valueBytes);
+  }
+}

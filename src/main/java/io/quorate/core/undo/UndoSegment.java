@@ -1,0 +1,36 @@
+package io.quorate.core.undo;
+
+import io.quorate.base.Bytes;
+import io.quorate.core.mvcc.Revision;
+import io.quorate.core.mvcc.RevisionTimes.TimeMark;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** The versions that a span of writes has retired, except those with a lease. Immutable. */
+public interface UndoSegment {
+  /**
+   * The writes from {@code from} up to, but without, {@code to}.
+   *
+   * @param times their {@linkplain TimeMark#encode encoded} marks; the first is that of {@code
+   *     from}
+   * @param excluded the prefixes that were left out
+   */
+  record Span(Revision from, Revision to, Bytes times, List<Bytes> excluded) {
+    /** This span and the one that follows it. */
+    public Span plus(Span next) {
+      List<TimeMark> marks = new ArrayList<>(TimeMark.decode(times));
+      marks.addAll(TimeMark.decode(next.times));
+      return new Span(from, next.to, TimeMark.encode(marks), excluded);
+    }
+  }
+
+  /** The writes that it covers. */
+  Span span();
+
+  /**
+   * Passes the entries from the key {@code from} on to {@code visitor}, in {@link Retired#ORDER},
+   * until it returns false.
+   */
+  void scan(Bytes from, Predicate<Retired> visitor);
+}

@@ -1,0 +1,239 @@
+package io.quorate.storage.undo;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.EtcdError;
+import io.quorate.core.mvcc.Revision;
+import io.quorate.core.undo.Retired;
+import io.quorate.core.undo.Thinning;
+import io.quorate.core.undo.UndoSegment;
+import io.quorate.platform.files.DiskSpace;
+import io.quorate.platform.files.DurableFile;
+import io.quorate.platform.files.FileTrees;
+import io.quorate.platform.log.FieldLogger;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.lmdbjava.Cursor;
+import org.slf4j.Logger;
+
+/**
+ * The files of one history. Each describes itself, so any of them may be deleted at any time, which
+ * leaves a gap. One thread adds and rewrites files; any thread reads and deletes them. Blocks.
+ */
+public final class UndoDirectory implements DiskSpace.Expendable {
+  private static final Logger LOG = FieldLogger.of(UndoDirectory.class);
+
+  /** How often a read starts again because files were rewritten or damaged. */
+  private static final int ATTEMPTS_MAX = 2 * UndoBudget.FILES_MAX;
+
+  private interface Content {
+    void writeTo(UndoFileWriter writer) throws IOException;
+  }
+
+  private final Path dir;
+  private final long cluster;
+  private final Runnable onProgress;
+  private volatile List<UndoFile> files = List.of();
+
+  /**
+   * @param onProgress runs before and after a file is written, and may throw to abandon it
+   */
+  public UndoDirectory(Path dir, long cluster, Runnable onProgress) {
+    this.dir = dir;
+    this.cluster = cluster;
+    this.onProgress = onProgress;
+  }
+
+  /**
+   * Finds the files. It deletes those of another cluster and those beyond the {@code compacted}
+   * revision of the store, which a restore has left from another history.
+   */
+  public void load(long compacted) throws IOException {
+    List<UndoFile> found = new ArrayList<>();
+    for (Path path : paths()) {
+      try {
+        UndoFile file = path.toString().endsWith(UndoFile.SUFFIX) ? UndoFile.open(path) : null;
+        if (file != null
+            && file.cluster() == cluster
+            && !Revision.firstOf(compacted + 1).isBefore(file.span().to())) {
+          found.add(file);
+          continue;
+        }
+      } catch (IOException | IllegalArgumentException e) {
+        warnUnreadable(path, e);
+      }
+      FileTrees.tryDelete(path);
+    }
+    // A crash may have left the parts of a merged file.
+    found.sort(
+        Comparator.<UndoFile, Revision>comparing(file -> file.span().from())
+            .thenComparing(file -> file.span().to(), Comparator.reverseOrder()));
+    for (UndoFile file : found) {
+      if (file.span().from().isBefore(end())) {
+        FileTrees.tryDelete(file.path());
+      } else {
+        replace(List.of(), List.of(file));
+      }
+    }
+  }
+
+  private List<Path> paths() throws IOException {
+    try (Stream<Path> all = Files.list(dir)) {
+      return all.sorted().toList();
+    } catch (NoSuchFileException none) {
+      return List.of();
+    }
+  }
+
+  /** Oldest first. */
+  public List<UndoFile> files() {
+    return files;
+  }
+
+  /** The first write after the last file. */
+  public Revision end() {
+    List<UndoFile> all = files;
+    return all.isEmpty() ? Revision.START : all.get(all.size() - 1).span().to();
+  }
+
+  /** The size of all files. Does not block. */
+  @Override
+  public long bytes() {
+    return files.stream().mapToLong(UndoFile::fileBytes).sum();
+  }
+
+  /** Runs {@code read} on the files that are intact, perhaps more than once. */
+  public <T> T read(Function<List<UndoFile>, T> read) {
+    List<UndoFile> unreadable = new ArrayList<>();
+    for (int attempt = 1; attempt < ATTEMPTS_MAX; attempt++) {
+      try {
+        return read.apply(files.stream().filter(file -> !unreadable.contains(file)).toList());
+      } catch (UndoFile.UnreadableException e) {
+        unreadable.add(e.file);
+        failed(e);
+      }
+    }
+    throw EtcdError.REQUEST_TOO_MANY_REQUESTS.exception();
+  }
+
+  void failed(UndoFile.UnreadableException e) {
+    if (files.contains(e.file)) {
+      warnUnreadable(e.file.path(), e);
+      if (e.isFinal()) {
+        delete(e.file);
+      }
+    }
+  }
+
+  private static void warnUnreadable(Path path, Exception e) {
+    LOG.atWarn()
+        .addKeyValue("path", path)
+        .addKeyValue("error", e.getMessage())
+        .log("cannot read a file of the undo history");
+  }
+
+  /** Adds a file after the others, durably. */
+  public void append(UndoSegment.Span span, List<Retired> entries, long now) throws IOException {
+    write(
+        List.of(),
+        span,
+        new UndoFile.Written(now, now),
+        writer -> {
+          for (Retired entry : entries) {
+            writer.add(entry);
+          }
+        });
+  }
+
+  /** Replaces adjacent files by one, without the values that {@code thinning} gives up. */
+  void rewrite(List<UndoFile> parts, Thinning thinning) throws IOException {
+    List<UndoFile.Cursor> cursors = new ArrayList<>();
+    try {
+      parts.forEach(part -> cursors.add(part.new Cursor(Bytes.EMPTY)));
+      write(
+          parts,
+          parts.stream().map(UndoFile::span).reduce(UndoSegment.Span::plus).orElseThrow(),
+          new UndoFile.Written(
+              parts.get(0).written().first(), parts.get(parts.size() - 1).written().last()),
+          writer -> {
+            TreeMap<Retired, UndoFile.Cursor> heads = new TreeMap<>(Retired.ORDER);
+            Consumer<UndoFile.Cursor> advance =
+                cursor ->
+                    Optional.ofNullable(cursor.next()).ifPresent(head -> heads.put(head, cursor));
+            cursors.forEach(advance);
+            for (var head = heads.pollFirstEntry(); head != null; head = heads.pollFirstEntry()) {
+              writer.add(thinning.apply(head.getKey()));
+              advance.accept(head.getValue());
+            }
+          });
+    } finally {
+      cursors.forEach(UndoFile.Cursor::close);
+    }
+  }
+
+  private void write(
+      List<UndoFile> replaced, UndoSegment.Span span, UndoFile.Written written, Content content)
+      throws IOException {
+    onProgress.run();
+    if (!Files.isDirectory(dir)) {
+      DurableFile.syncName(Files.createDirectory(dir));
+    }
+    Path path = dir.resolve(span.from() + "-" + span.to() + UndoFile.SUFFIX);
+    Path part = path.resolveSibling(path.getFileName() + DurableFile.PART);
+    try (UndoFileWriter writer = new UndoFileWriter(part)) {
+      content.writeTo(writer);
+      writer.finish(cluster, span, written);
+      onProgress.run();
+      Files.move(part, path, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      FileTrees.tryDelete(part);
+    }
+    DurableFile.syncName(path);
+    replace(replaced, List.of(UndoFile.open(path)));
+    replaced.stream()
+        .map(UndoFile::path)
+        .filter(old -> !old.equals(path))
+        .forEach(FileTrees::tryDelete);
+  }
+
+  private synchronized void replace(List<UndoFile> removed, List<UndoFile> added) {
+    files =
+        Stream.concat(files.stream().filter(file -> !removed.contains(file)), added.stream())
+            .sorted(Comparator.comparing(file -> file.span().from()))
+            .toList();
+  }
+
+  /** Deletes a file. If that fails, the next start finds it again. */
+  public void delete(UndoFile file) {
+    replace(List.of(file), List.of());
+    FileTrees.tryDelete(file.path());
+  }
+
+  /** Deletes the oldest files, until at most {@code bytesMax} are left. */
+  @Override
+  public void shrinkTo(long bytesMax) {
+    for (UndoFile file : files) {
+      if (bytes() > bytesMax) {
+        delete(file);
+      }
+    }
+  }
+
+  /** Deletes everything, durably, or fails. */
+  public void purge() throws IOException {
+    replace(files, List.of());
+    for (Path path : paths()) {
+      DurableFile.remove(path);
+    }
+  }
+}

@@ -1,0 +1,213 @@
+package io.quorate.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.base.Bytes;
+import io.quorate.core.mvcc.KeyRange;
+import io.quorate.core.mvcc.KvOp;
+import io.quorate.core.mvcc.PageLimits;
+import io.quorate.core.mvcc.SizedPair;
+import io.quorate.core.statemachine.StateMachineCommand;
+import io.quorate.core.undo.PastRange;
+import io.quorate.core.undo.Retired;
+import io.quorate.node.config.UndoSettings;
+import io.quorate.platform.files.Volume;
+import java.io.File;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** What members keep of compacted revisions, and when they give it up. */
+class UndoHistoryTest extends SimulatedCluster {
+  private static final PageLimits PAGE = new PageLimits(1_000, 1 << 20, 1 << 20);
+
+  private void delete(String prefix) {
+    KvOp deletion = new KvOp.DeleteRange(KeyRange.prefix(Bytes.utf8(prefix)), false);
+    propose(leader(), new StateMachineCommand.Write(deletion));
+  }
+
+  private void compact() {
+    propose(leader(), new StateMachineCommand.Compact(leader().revision()));
+    pass(Duration.ofSeconds(1));
+  }
+
+  /** Writes, deletes and compacts {@code key}; returns the revision at which it existed. */
+  private long retire(String key) {
+    put(leader(), key, "v");
+    long then = leader().revision();
+    delete(key);
+    compact();
+    return then;
+  }
+
+  /** The pairs and the gaps, or that the revision is out of reach. */
+  private List<String> past(long id, String prefix, long revision) {
+    Node node = nodes.get(id);
+    readIndex(node);
+    PastRange range =
+        new PastRange(KeyRange.prefix(Bytes.utf8(prefix)), Bytes.EMPTY, revision, true, PAGE);
+    PastRange.Page stored = node.store().read(range::begin);
+    return join(
+        node.undo()
+            .read(
+                node.store().compacted(),
+                view -> {
+                  if (revision < view.firstRevision()) {
+                    return List.of("compacted");
+                  }
+                  List<String> lines = new ArrayList<>();
+                  for (SizedPair pair : range.complete(stored, view).pairs()) {
+                    lines.add(
+                        pair.kv().key().utf8()
+                            + (pair.valueBytes() == Retired.LOST
+                                ? " lost"
+                                : "=" + pair.kv().value().utf8()));
+                  }
+                  view.gapsAfter(revision)
+                      .forEach(gap -> lines.add("gap " + gap.first() + "-" + gap.last()));
+                  view.excludedAfter(revision, range.keys())
+                      .forEach(it -> lines.add("excluded " + it.utf8()));
+                  return lines;
+                }));
+  }
+
+  private List<File> files() {
+    return Stream.of(store(1).resolve("undo").toFile().listFiles()).sorted().toList();
+  }
+
+  @Test
+  void survivesACrashAtAnyPointOfACompaction() {
+    bootstrap(1);
+    for (int millis = 0; millis < 40; millis += 2) {
+      put(leader(), "a", "v" + millis);
+      long then = leader().revision();
+      delete("a");
+      propose(leader(), new StateMachineCommand.Compact(then + 1));
+      pass(Duration.ofMillis(millis));
+      kill(1);
+      start(1);
+      assertThat(past(1, "", then)).containsExactly("a=v" + millis);
+    }
+    assertThat(past(1, "", 2)).containsExactly("a=v0");
+  }
+
+  @Test
+  void deletedKeysOutlastTenBudgetsOfRewrites() {
+    undo = new UndoSettings(Duration.ofDays(1), 64 << 10, List.of());
+    bootstrap(1);
+    put(leader(), "hot0", "first");
+    put(leader(), "ns/config", "rarely changed");
+    put(leader(), "ns/object", "active");
+    long then = leader().revision();
+    put(leader(), "ns/config", "changed");
+    put(leader(), "ns/object", "terminating");
+    compact();
+    delete("ns/object");
+    Random random = new Random(1);
+    for (int i = 1; i <= 1_000; i++) {
+      put(leader(), "hot" + i % 20, new BigInteger(5_600, random).toString(36));
+      if (i % 50 == 0) {
+        compact();
+        assertThat(files().stream().mapToLong(File::length).sum()).isLessThanOrEqualTo(64 << 10);
+      }
+    }
+    assertThat(past(1, "", then))
+        .containsExactly("hot0 lost", "ns/config=rarely changed", "ns/object=active");
+  }
+
+  @Test
+  void manyCompactionsLeaveFewFiles() {
+    bootstrap(1);
+    for (int i = 0; i < 110; i++) {
+      retire("k" + i);
+    }
+    assertThat(files()).hasSizeLessThan(97);
+    for (int i = 0; i < 110; i++) {
+      assertThat(past(1, "", 2 + 2 * i)).containsExactly("k" + i + "=v");
+    }
+  }
+
+  @Test
+  void damagedOrMissingFileIsAGap() throws IOException {
+    bootstrap(1);
+    Stream.of("a", "b", "c", "d").forEach(this::retire);
+    Files.delete(files().get(2).toPath());
+    try (RandomAccessFile file = new RandomAccessFile(files().get(1), "rw")) {
+      file.seek(12);
+      file.write('w');
+    }
+    assertThat(past(1, "", 4)).containsExactly("gap 4-7");
+    assertThat(past(1, "", 2)).containsExactly("a=v", "gap 4-7");
+    assertThat(past(1, "", 8)).containsExactly("d=v");
+  }
+
+  @Test
+  void compactionFinishesIfNoFileCanBeWritten() throws IOException {
+    bootstrap(1);
+    Files.createFile(store(1).resolve("undo"));
+    assertThat(past(1, "", retire("a"))).containsExactly("compacted");
+    assertThat(NodeProbe.isCompacting(leader())).isFalse();
+  }
+
+  @Test
+  void yieldsItsSpaceBeforeTheReserveIsTouched() {
+    bootstrap(1);
+    retire("a");
+    volumes.put(1L, new Volume(ROOMY.totalBytes(), ROOMY.reserveBytes() + (1 << 20)));
+    pass(Duration.ofSeconds(1));
+    assertThat(files()).isEmpty();
+    assertThat(leader().readiness().lacksSpace()).isFalse();
+  }
+
+  @Test
+  void expiresAfterTheRetentionButNotByAClockThatJumps() {
+    undo = new UndoSettings(Duration.ofSeconds(60), 1 << 20, List.of());
+    bootstrap(1);
+    pass(Duration.ofSeconds(40));
+    long then = retire("a");
+    skews.put(1L, Duration.ofDays(365));
+    pass(Duration.ofSeconds(10));
+    skews.clear();
+    pass(Duration.ofSeconds(40));
+    assertThat(past(1, "", then)).containsExactly("a=v");
+    pass(Duration.ofSeconds(20));
+    assertThat(files()).isEmpty();
+  }
+
+  @Test
+  void excludedPrefixStaysMarkedAndTurningItOffDeletesAll() {
+    undo = new UndoSettings(Duration.ofDays(1), 1 << 20, List.of(Bytes.utf8("secret/")));
+    bootstrap(1);
+    long then = retire("secret/a");
+    undo = UndoSettings.DEFAULT;
+    restart(1);
+    assertThat(past(1, "", then)).containsExactly("excluded secret/");
+    assertThat(past(1, "other", then)).isEmpty();
+    undo = new UndoSettings(Duration.ZERO, 1 << 20, List.of());
+    restart(1);
+    retire("b");
+    assertThat(files()).isEmpty();
+  }
+
+  @Test
+  void dropsFilesThatAreNewerThanARestoredStore() throws IOException {
+    bootstrap(1);
+    retire("former");
+    Path file = files().get(0).toPath();
+    byte[] content = Files.readAllBytes(file);
+    stop(1);
+    machines.get(1L).wipe();
+    Files.write(
+        Files.createDirectories(store(1).resolve("undo")).resolve(file.getFileName()), content);
+    start(1);
+    assertThat(past(1, "", retire("new"))).containsExactly("new=v");
+  }
+}

@@ -1,0 +1,50 @@
+package io.quorate.simulator.check;
+
+import io.quorate.base.Bytes;
+import io.quorate.core.mvcc.KeyRange;
+import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.mvcc.SizedPair;
+import io.quorate.core.undo.PastRange;
+import io.quorate.core.undo.Retired;
+import io.quorate.core.undo.UndoView;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Every version of every key, with which what a member says of compacted revisions must agree. */
+public final class UndoModel {
+  public static final KeyRange ALL = KeyRange.prefix(Bytes.EMPTY);
+
+  private final TreeMap<Bytes, TreeMap<Long, MvccKeyValue>> versions = new TreeMap<>();
+
+  /** Adds a put or a tombstone. */
+  public void add(MvccKeyValue kv) {
+    versions.computeIfAbsent(kv.key(), any -> new TreeMap<>()).put(kv.modRevision(), kv);
+  }
+
+  /** Checks a page of {@code range}; returns whether it claims to be exact. */
+  public boolean check(PastRange range, PastRange.Page page, UndoView undo) {
+    Map<Bytes, MvccKeyValue> expected = new TreeMap<>();
+    KeyRange keys =
+        page.next().isEmpty() ? range.keys() : new KeyRange(range.keys().from(), page.next());
+    versions.forEach(
+        (key, all) -> {
+          var then = all.floorEntry(range.revision());
+          if (keys.contains(key) && then != null && !then.getValue().isTombstone()) {
+            expected.put(key, then.getValue());
+          }
+        });
+    boolean hasAllKeys = undo.gapsAfter(range.revision()).isEmpty();
+    for (SizedPair pair : page.pairs()) {
+      MvccKeyValue then = expected.remove(pair.kv().key());
+      if (then == null || (pair.valueBytes() != Retired.LOST && !then.equals(pair.kv()))) {
+        throw new AssertionError(
+            "undo has %s at revision %d, the model %s".formatted(pair, range.revision(), then));
+      }
+    }
+    if (hasAllKeys && expected.values().stream().anyMatch(kv -> kv.lease() == 0)) {
+      throw new AssertionError(
+          "undo lacks %s at revision %d".formatted(expected.values(), range.revision()));
+    }
+    return hasAllKeys && page.pairs().stream().allMatch(pair -> pair.valueBytes() != Retired.LOST);
+  }
+}
