@@ -32,13 +32,14 @@ public final class Backup {
   private static final long REVISION_BYTES_MAX = 24L << 20;
 
   /** How far the clock of another job may be ahead without a note. */
-  private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
+  static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
 
   private final BackupFiles files;
   private final ClusterHistory cluster;
   private final BaseSaver bases;
   private final Duration baseEvery;
-  private final Clock clock;
+  private final Clock ownClock;
+  private Clock clock;
   private final Consumer<String> notes;
 
   /** A base that was added. */
@@ -61,8 +62,29 @@ public final class Backup {
     this.cluster = cluster;
     this.bases = bases;
     this.baseEvery = baseEvery;
+    this.ownClock = clock;
     this.clock = clock;
     this.notes = notes;
+  }
+
+  /**
+   * Compares this job's clock with the cluster's, before a run. Names order the parts, so a time
+   * that is behind does no harm, but one that is ahead would outlast its clock. The earlier clock
+   * therefore counts, and the parts of a run that is in the future by both get the present time.
+   * Blocks.
+   */
+  public void checkClock(Optional<Instant> clusterTime) throws IOException {
+    clock = ownClock;
+    if (clusterTime.isEmpty()) {
+      return;
+    }
+    Duration ahead = Duration.between(clusterTime.get(), ownClock.instant());
+    if (ahead.compareTo(CLOCK_SKEW_MAX) > 0) {
+      notes.accept("this clock is ahead of the cluster's, which is used instead; check the clocks");
+      clock = Clock.offset(ownClock, ahead.negated());
+    } else if (ahead.abs().compareTo(CLOCK_SKEW_MAX) <= 0) {
+      new FutureParts(files, clock.instant()).redate(notes);
+    }
   }
 
   /** Deletes the backups of the cluster that {@code kept} does not keep. Blocks. */

@@ -22,6 +22,7 @@ public final class BackupSource implements StoreSource {
   private final List<BackupPart> changes;
   private final SnapshotSource base;
   private final Consumer<String> notes;
+  private boolean compacts = true;
 
   /**
    * The store at {@code point}.
@@ -46,6 +47,12 @@ public final class BackupSource implements StoreSource {
     this.changes = changes;
     this.base = base;
     this.notes = notes;
+  }
+
+  /** Keeps the revisions that the cluster has compacted since the base. */
+  BackupSource uncompacted() {
+    compacts = false;
+    return this;
   }
 
   @Override
@@ -87,7 +94,7 @@ public final class BackupSource implements StoreSource {
       Bytes digest = snapshot.writeTo(dir, progress).concat(Bytes.ofLong(point.revision()));
       try (RestoredHistory history = new RestoredHistory(dir)) {
         ChainReplay replay = new ChainReplay(files, point, history, head);
-        BackupPart users = replay.run(changes);
+        BackupPart users = replay.run(changes, compacts);
         notes.accept(
             "users and roles are those of %s; authentication is %s"
                 .formatted(users.time(), history.auth().isEnabled() ? "enabled" : "disabled"));

@@ -55,7 +55,7 @@ final class ChainReplay {
   }
 
   /** Applies {@code changes} up to the revision of the point; returns whose users the store has. */
-  BackupPart run(List<BackupPart> changes) throws IOException {
+  BackupPart run(List<BackupPart> changes, boolean compacts) throws IOException {
     for (BackupPart part : changes) {
       try (PartReader reader = files.read(part)) {
         apply(part, reader);
@@ -69,7 +69,7 @@ final class ChainReplay {
       history.set(auth.get());
       history.renewLeases();
       // With all revisions since the base, the store could exceed a quota that the cluster kept.
-      history.compact(compacted);
+      history.compact(compacts ? compacted : KvStore.NEVER_COMPACTED);
     }
     history.checkpoint();
     if (keys.isPresent() && !keys.get().equals(Fingerprint.of(history.view(), point.revision()))) {

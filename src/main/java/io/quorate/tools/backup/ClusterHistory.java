@@ -17,6 +17,7 @@ import io.quorate.core.mvcc.MvccKeyValue;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -59,6 +60,15 @@ public final class ClusterHistory {
   /** The id of the cluster, unsigned. */
   long clusterId() throws BackupException {
     return await(clients.quick().cluster().id());
+  }
+
+  /** The time of the cluster; empty if it does not tell. */
+  public Optional<Instant> time() {
+    try {
+      return Optional.of(await(clients.quick().maintenance().time()));
+    } catch (BackupException e) {
+      return Optional.empty();
+    }
   }
 
   /** The newest revision; linearizable. */

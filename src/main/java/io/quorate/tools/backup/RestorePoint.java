@@ -1,8 +1,10 @@
 package io.quorate.tools.backup;
 
 import io.quorate.core.mvcc.RevisionTimes.TimeMark;
+import io.quorate.core.undo.TimeSearch;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -76,22 +78,31 @@ public record RestorePoint(Chain chain, long revision, BackupPart before) {
             .orElseThrow(
                 () ->
                     new BackupException("the first backup is from " + first + ", after " + moment));
+    Instant now = Collections.max(List.of(Instant.now(), end(chains)));
+    TimeSearch times = new TimeSearch(moment.getEpochSecond(), now.getEpochSecond());
     BackupPart before = chain.base();
     long revision = before.revision();
+    Reached last = new Reached(revision, false);
+    // A later part may show that a clock was wrong, so all are read.
     for (BackupPart part : chain.changes()) {
-      long reached = part.isIdle() ? revision : reached(files, part, moment);
-      if (reached == 0) {
-        warnings.accept(
-            "Warning: the time of the revisions after %d is unknown; using the backup of %s"
-                .formatted(revision, before.time()));
+      if (!part.isIdle()) {
+        Reached reached = reached(files, part, moment, times);
+        last = reached.revision() > part.after() || revision == part.after() ? reached : last;
+        revision = last.revision();
       }
-      revision = Math.max(revision, reached);
-      if (revision < part.revision()) {
-        return new RestorePoint(chain, revision, before);
-      }
-      before = part.time().isAfter(moment) ? before : part;
+      before = revision < part.revision() || part.time().isAfter(moment) ? before : part;
     }
-    if (moment.isAfter(chain.last().time())) {
+    if (times.isContradicted()) {
+      throw new BackupException(
+          "the revision of %s is unknown, since a clock was set back; give a revision instead"
+              .formatted(moment));
+    }
+    if (last.precedesUnknown()) {
+      warnings.accept(
+          "Warning: the time of the revisions after %d is unknown; using the backup of %s"
+              .formatted(revision, before.time()));
+    }
+    if (revision == chain.revision() && moment.isAfter(chain.last().time())) {
       checkComplete(chain);
     }
     return new RestorePoint(chain, revision, before);
@@ -110,23 +121,39 @@ public record RestorePoint(Chain chain, long revision, BackupPart before) {
   }
 
   /**
-   * The last revision in {@code part} at {@code moment}; 0 if the part does not know. The times of
-   * its revisions count for more than its own, which is by another clock.
+   * @param precedesUnknown whether the next revision has no time, and so may be earlier, too
    */
-  private static long reached(BackupFiles files, BackupPart part, Instant moment)
-      throws IOException {
+  private record Reached(long revision, boolean precedesUnknown) {}
+
+  /**
+   * The last revision up to the end of {@code part} that is known to precede {@code moment}. The
+   * times of its revisions count for more than its own, which is by another clock.
+   */
+  private static Reached reached(
+      BackupFiles files, BackupPart part, Instant moment, TimeSearch times) throws IOException {
     boolean isEarlier = !part.time().isAfter(moment);
     try (PartReader changes = files.read(part)) {
       List<TimeMark> marks = changes.head().map(PartHead::times).orElse(List.of());
-      for (TimeMark mark : marks) {
+      marks.forEach(times::add);
+      long known = part.after();
+      for (int i = 0; i < marks.size(); i++) {
+        TimeMark mark = marks.get(i);
         // The second of the moment counts only if the part was taken before the moment.
         Instant second = Instant.ofEpochSecond(mark.unixSeconds());
-        if (isEarlier ? !second.isBefore(moment) : second.plusSeconds(1).isAfter(moment)) {
-          boolean followsUnknown = mark.equals(marks.get(0)) && mark.revision() > part.after() + 1;
-          return followsUnknown ? 0 : mark.revision() - 1;
+        if (!times.isKnown(mark)) {
+          continue;
         }
+        if (isEarlier ? !second.isBefore(moment) : second.plusSeconds(1).isAfter(moment)) {
+          return new Reached(
+              known,
+              known < mark.revision() - 1
+                  || second.isAfter(part.time().plus(Backup.CLOCK_SKEW_MAX)));
+        }
+        known = i + 1 < marks.size() ? marks.get(i + 1).revision() - 1 : part.revision();
       }
-      return isEarlier || !marks.isEmpty() ? part.revision() : polled(changes, moment);
+      long polled = isEarlier || !marks.isEmpty() ? 0 : polled(changes, moment);
+      known = isEarlier ? part.revision() : Math.max(known, polled);
+      return new Reached(known, known < part.revision() && polled == 0);
     }
   }
 

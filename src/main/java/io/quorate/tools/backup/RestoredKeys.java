@@ -4,35 +4,53 @@ import io.quorate.base.Bytes;
 import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Range;
+import io.quorate.core.mvcc.KeyHistory;
 import io.quorate.core.mvcc.KeyRange;
-import io.quorate.core.mvcc.KvOp;
+import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.MvccKeyValue;
-import io.quorate.core.mvcc.RangeReader;
+import io.quorate.core.mvcc.PageLimits;
+import io.quorate.core.mvcc.RevisionTimes;
+import io.quorate.core.mvcc.SizedPair;
+import io.quorate.core.undo.DeletionPage;
+import io.quorate.core.undo.PastRange;
+import io.quorate.core.undo.TimeSearch;
 import io.quorate.node.datadir.SnapshotSource;
 import io.quorate.node.datadir.StoreSource;
 import io.quorate.node.store.RestoredHistory;
+import io.quorate.tools.inspect.BadPointException;
+import io.quorate.tools.inspect.Inspector;
 import io.quorate.tools.revert.KeyState;
+import io.quorate.tools.revert.Timeline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
-/** The keys of a backup, restored and verified in a scratch folder. For one thread. */
-public final class RestoredKeys implements KeyState {
+/**
+ * The revisions of a backup or a snapshot, restored and verified in a scratch folder. For one
+ * thread.
+ */
+public final class RestoredKeys implements Timeline, AutoCloseable {
   private static final long CHUNK_BYTES = 1 << 20;
+  private static final PageLimits PAGE = new PageLimits(100, CHUNK_BYTES, Long.MAX_VALUE);
 
   private final ScratchFolder scratch;
   private final RestoredHistory store;
 
-  /** Restores {@code point} in a new folder of {@code workDir}. Blocks. */
-  public RestoredKeys(BackupFiles files, RestorePoint point, Path workDir) throws IOException {
+  /**
+   * Restores a store in a new folder of {@code workDir}. Blocks.
+   *
+   * @param origin the source, given a file that it may create
+   */
+  public RestoredKeys(Function<Path, StoreSource> origin, Path workDir) throws IOException {
     scratch = new ScratchFolder(workDir);
-    SnapshotSource base = new SnapshotSource(scratch.snapshot(), false);
     StoreSource.Progress silent = (bytes, total) -> {};
-    try (StoreSource.Opened source =
-        new BackupSource(files, point, base, note -> {}).open(silent)) {
+    try (StoreSource.Opened source = origin.apply(scratch.snapshot()).open(silent)) {
       source.writeTo(Files.createDirectory(scratch.dataDir()), silent);
       store = new RestoredHistory(scratch.dataDir());
     } catch (IOException | RuntimeException e) {
@@ -41,28 +59,92 @@ public final class RestoredKeys implements KeyState {
     }
   }
 
-  @Override
-  public long revision() {
+  /** Restores {@code point}, with the revisions before it that its chain has. */
+  public RestoredKeys(BackupFiles files, RestorePoint point, Path workDir) throws IOException {
+    this(
+        file ->
+            new BackupSource(files, point, new SnapshotSource(file, false), note -> {})
+                .uncompacted(),
+        workDir);
+  }
+
+  /** The oldest revision. */
+  public long first() {
+    return Math.max(KvStore.FIRST_REVISION, store.view().compacted());
+  }
+
+  /** The newest revision. */
+  public long last() {
     return store.revision();
   }
 
+  /** The revision at the end of the second {@code time}; 0 if it is unknown. */
+  public long revisionAt(Instant time) {
+    TimeSearch search = new TimeSearch(time.getEpochSecond(), Instant.now().getEpochSecond());
+    new RevisionTimes(store.view()).marksAround(time.getEpochSecond()).forEach(search::add);
+    return search.revision(last());
+  }
+
+  /** Closing the state closes this. */
   @Override
-  public Stream<KeyValue> read(Interval keys, Range.Parts parts) {
-    KeyRange all = KeyRange.ofRequest(keys.key(), keys.end());
-    return Stream.iterate(
-            Optional.of(chunk(all.from(), all)),
-            Optional::isPresent,
-            last -> last.map(RangeReader.Chunk::nextKey).map(next -> chunk(next, all)))
-        .flatMap(chunk -> chunk.orElseThrow().kvs().stream())
+  public KeyState at(long revision) {
+    if (revision < first() || revision > last()) {
+      throw new BadPointException(
+          "the backup has the revisions from %d to %d, but not %d"
+              .formatted(first(), last(), revision));
+    }
+    return new KeyState() {
+      @Override
+      public long revision() {
+        return revision;
+      }
+
+      @Override
+      public Stream<KeyValue> read(Interval keys, Range.Parts parts) {
+        KeyRange all = KeyRange.ofRequest(keys.key(), keys.end());
+        Function<Bytes, PastRange.Page> page =
+            from ->
+                new PastRange(
+                        new KeyRange(from, all.to()),
+                        Bytes.EMPTY,
+                        revision,
+                        parts == Range.Parts.ALL,
+                        PAGE)
+                    .begin(store.view());
+        return Inspector.pages(
+                page.apply(all.from()), it -> !it.next().isEmpty(), it -> page.apply(it.next()))
+            .flatMap(it -> it.pairs().stream())
+            .map(RestoredKeys::pair);
+      }
+
+      @Override
+      public void close() {
+        RestoredKeys.this.close();
+      }
+    };
+  }
+
+  @Override
+  public Stream<KeyValue> changes(Bytes key) {
+    LongFunction<KeyHistory> page = from -> KeyHistory.read(store.view(), key, from, true, PAGE);
+    return Inspector.pages(page.apply(last()), it -> it.next() > 0, it -> page.apply(it.next()))
+        .flatMap(it -> it.changes().stream())
         .map(RestoredKeys::pair);
   }
 
-  private RangeReader.Chunk chunk(Bytes from, KeyRange all) {
-    KvOp.Range rest = KvOp.Range.of(new KeyRange(from, all.to()));
-    return RangeReader.chunk(store.view(), rest, Long.MAX_VALUE, Long.MAX_VALUE, CHUNK_BYTES);
+  @Override
+  public Optional<Long> lastDeletion(Interval keys) {
+    KeyRange range = KeyRange.ofRequest(keys.key(), keys.end());
+    LongFunction<DeletionPage> page = from -> DeletionPage.of(store.view(), range, from, PAGE);
+    return Inspector.pages(
+            page.apply(last()), it -> it.next() > first(), it -> page.apply(it.next()))
+        .flatMap(it -> it.items().stream())
+        .findFirst()
+        .map(DeletionPage.Item::revision);
   }
 
-  private static KeyValue pair(MvccKeyValue kv) {
+  private static KeyValue pair(SizedPair pair) {
+    MvccKeyValue kv = pair.kv();
     return new KeyValue(
         kv.key(), kv.value(), kv.createRevision(), kv.modRevision(), kv.version(), kv.lease());
   }

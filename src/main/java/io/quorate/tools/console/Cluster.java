@@ -2,6 +2,7 @@ package io.quorate.tools.console;
 
 import io.quorate.client.Client;
 import io.quorate.client.ClientBuilder;
+import io.quorate.client.ConnectionState;
 import io.quorate.client.wire.ChannelSettings;
 import io.quorate.client.wire.ChannelSettings.Credentials;
 import io.quorate.client.wire.ChannelSettings.Timeouts;
@@ -83,12 +84,22 @@ final class Cluster implements AutoCloseable {
 
   /** Linearizable reads. */
   KeyReader keys() {
-    return new KeyReader(any, false);
+    return new KeyReader(any, false, this::readyMembers);
+  }
+
+  /** The monitor keeps a channel to each member. */
+  private synchronized List<GrpcChannel> readyMembers() {
+    return members.values().stream()
+        .map(BlockingChannel::channel)
+        .filter(
+            channel -> channel.states().current().status() != ConnectionState.Status.UNAVAILABLE)
+        .toList();
   }
 
   /** Serializable reads from one member, which wait for it although it has no leader. */
   KeyReader keysAt(Endpoint endpoint) {
-    return new KeyReader(new BlockingChannel(at(endpoint).channel(), any.timeout(), false), true);
+    return new KeyReader(
+        new BlockingChannel(at(endpoint).channel(), any.timeout(), false), true, List::of);
   }
 
   /** Calls to one endpoint, which is one of the flags or {@link #usable}. */

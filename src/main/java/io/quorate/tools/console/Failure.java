@@ -22,6 +22,7 @@ final class Failure extends RuntimeException {
     UNKNOWN(200),
     UNSUPPORTED(200),
     COMPACTED(200),
+    BAD_POINT(200),
     NOT_FOUND(200),
     HIDDEN(200),
     NOT_EDITABLE(200),
@@ -65,7 +66,7 @@ final class Failure extends RuntimeException {
     }
     String message = String.valueOf(cause.getMessage());
     if (cause instanceof BadPointException) {
-      return new Failure(Code.FAILED, message);
+      return new Failure(Code.BAD_POINT, message);
     }
     if (cause instanceof ClientException.Refused refused) {
       return new Failure(codeOf(refused), message);

@@ -1,6 +1,7 @@
 package io.quorate.tools.console;
 
 import com.google.protobuf.ByteString;
+import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.RpcMethod.Idempotency;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.KeyValue;
@@ -13,14 +14,19 @@ import io.quorate.proto.own.SearchResponse;
 import io.quorate.tools.console.Failure.Code;
 import io.quorate.tools.inspect.Inspector;
 import io.quorate.tools.inspect.KeyScan;
+import io.quorate.tools.inspect.PastReads;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Blocking reads of keys. Thread-safe.
  *
  * @param isSerializable whether they need no leader, and may be stale
+ * @param members those whose undo history may be read
  */
-record KeyReader(BlockingChannel link, boolean isSerializable) {
+record KeyReader(
+    BlockingChannel link, boolean isSerializable, Supplier<List<GrpcChannel>> members) {
   RangeResponse call(RangeRequest request) {
     return link.call(
         isSerializable ? RpcMethods.RANGE.with(Idempotency.SERIALIZABLE) : RpcMethods.RANGE,
@@ -28,16 +34,21 @@ record KeyReader(BlockingChannel link, boolean isSerializable) {
   }
 
   ChildrenResponse children(ChildrenRequest request) {
-    return isSerializable ? KeyScan.children(this::call, request) : inspector().children(request);
+    return isSerializable
+        ? KeyScan.children(this::call, request)
+        : inspector(request.getWithDeleted()).children(request);
   }
 
   SearchResponse search(SearchRequest request) {
-    return isSerializable ? KeyScan.search(this::call, request) : inspector().search(request);
+    return isSerializable
+        ? KeyScan.search(this::call, request)
+        : inspector(request.getWithDeleted()).search(request);
   }
 
   /** Its calls are always linearizable. */
-  Inspector inspector() {
-    return new Inspector(link.channel());
+  Inspector inspector(boolean withUndo) {
+    Inspector plain = new Inspector(link.channel());
+    return withUndo ? plain.withUndo(members) : plain;
   }
 
   /** Reads a key at a revision, or for 0 now. */
@@ -50,10 +61,18 @@ record KeyReader(BlockingChannel link, boolean isSerializable) {
       }
       // A compaction keeps the version that was current, however old it is.
       RangeResponse kept = call(range(key, readable(key, revision)).build());
-      if (found(kept).filter(kv -> kv.getModRevision() <= revision).isEmpty()) {
+      if (found(kept).filter(kv -> kv.getModRevision() <= revision).isPresent()) {
+        return kept;
+      }
+      if (isSerializable) {
         throw e;
       }
-      return kept;
+      PastReads past = new PastReads(inspector(true));
+      RangeResponse retired = past.range(range(key, revision).build());
+      if (found(retired).isEmpty() && !past.doubts().isEmpty()) {
+        throw e;
+      }
+      return retired;
     }
   }
 

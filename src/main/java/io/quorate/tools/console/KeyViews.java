@@ -14,6 +14,7 @@ import io.quorate.proto.own.KeyChange;
 import io.quorate.proto.own.SearchRequest;
 import io.quorate.proto.own.SearchResponse;
 import io.quorate.tools.console.Failure.Code;
+import io.quorate.tools.inspect.PastReads;
 
 /** The tree of keys, the search, and the value and history of a key. */
 final class KeyViews {
@@ -122,7 +123,7 @@ final class KeyViews {
             .setRevision(request.integer("revision", 0))
             .setLimit(request.limit(CHANGES, ROWS_MAX))
             .setKeysOnly(true);
-    HistoryResponse page = cluster.keys().inspector().history(asked.build());
+    HistoryResponse page = cluster.keys().inspector(true).history(asked.build());
     Json json =
         new Json()
             .integer("revision", page.getHeader().getRevision())
@@ -130,12 +131,17 @@ final class KeyViews {
     if (page.getCompactRevision() > 0) {
       json.integer("compactRevision", page.getCompactRevision());
     }
+    if (page.hasReach()) {
+      json.integer("firstRevision", page.getReach().getFirstRevision())
+          .labels("warnings", PastReads.doubts(page.getReach()));
+    }
     return page.getNext() == 0 ? json : json.integer("next", page.getNext());
   }
 
   private static Json change(KeyChange change) {
     return Json.of(change.getKv(), change.getValueBytes())
         .flag("deleted", change.getDeleted())
+        .flag("lost", change.getLost())
         .time(change.getUnixSeconds());
   }
 }

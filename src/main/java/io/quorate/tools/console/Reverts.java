@@ -7,11 +7,15 @@ import io.quorate.client.ClientException;
 import io.quorate.client.Interval;
 import io.quorate.tools.console.Failure.Code;
 import io.quorate.tools.inspect.Inspector;
+import io.quorate.tools.inspect.PastReads;
+import io.quorate.tools.revert.ClusterTimeline;
 import io.quorate.tools.revert.KeyState;
-import io.quorate.tools.revert.RevertPlan;
-import io.quorate.tools.revert.RevertWriter;
+import io.quorate.tools.revert.KubernetesNamespace;
+import io.quorate.tools.revert.Revert;
+import io.quorate.tools.revert.Scope;
 import io.quorate.tools.revert.Step;
 import io.quorate.tools.revert.Tally;
+import io.quorate.tools.values.ObjectFields;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -19,7 +23,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
-/** The preview and the execution of the revert of a prefix. Thread-safe. */
+/** The preview and the execution of the revert of a prefix, a key or a namespace. Thread-safe. */
 final class Reverts {
   private static final int KEYS_OF_A_KIND_MAX = 50;
 
@@ -33,32 +37,47 @@ final class Reverts {
     this.monitor = monitor;
   }
 
-  /** Takes a revision or a time as {@code point}, and the {@code zone} of the browser. */
+  /** How far back the history reaches. */
+  static Json reach(Cluster cluster, Request request) {
+    return new Json().labels("lines", PastReads.describeReach(cluster.keys().inspector(true)));
+  }
+
+  /** Takes a revision, a time or nothing as {@code point}, and the {@code zone} of the browser. */
   Json preview(Cluster cluster, Request request) {
-    long revision = revision(cluster.keys().inspector(), request);
-    return withClient(
+    return withTimeline(
         cluster,
-        client -> {
-          long present =
+        timeline -> {
+          Scope scope = scope(timeline, request);
+          long revision =
+              request.has("point") ? revision(timeline, request) : scope.requireMoment(timeline);
+          KeyState present =
               request.has("since")
-                  ? request.revision("since")
-                  : KeyState.InHistory.present(client, keys(request)).revision();
+                  ? timeline.at(request.revision("since"))
+                  : timeline.present(scope.keys());
           Tally tally = new Tally();
           List<Json> steps = new ArrayList<>();
-          plan(client, request, revision, present)
-              .forEach(
-                  step -> {
-                    if (tally.add(step) <= KEYS_OF_A_KIND_MAX) {
-                      ByteString key = ByteString.copyFrom(step.key().unsafeArray());
-                      steps.add(of(step.kind()).bytes("key", key));
-                    }
-                  });
+          Revert.Preview preview =
+              new Revert(timeline, scope, timeline.at(revision), present, request.isSet("exact"))
+                  .preview(
+                      step -> {
+                        if (tally.add(step) <= KEYS_OF_A_KIND_MAX) {
+                          steps.add(
+                              of(step.kind())
+                                  .bytes("key", ByteString.copyFrom(step.key().unsafeArray())));
+                        }
+                      });
           List<Json> counts = new ArrayList<>();
           tally.counts().forEach((kind, count) -> counts.add(of(kind).integer("keys", count)));
-          return new Json()
-              .integer("revision", revision)
-              .integer("since", present)
+          Json json = new Json().labels("warnings", preview.warnings());
+          scope.namespace().ifPresent(namespace -> json.label("namespace", namespace.name()));
+          return json.integer("revision", revision)
+              .integer("since", present.revision())
               .integer("writes", tally.writes())
+              .labels(
+                  "kinds",
+                  preview.kinds().entrySet().stream()
+                      .map(kind -> kind.getValue() + " " + kind.getKey())
+                      .toList())
               .objects("counts", counts)
               .objects("steps", steps);
         });
@@ -66,23 +85,33 @@ final class Reverts {
 
   /** Writes what the preview with the same {@code revision} and {@code since} has shown. */
   Json apply(Cluster cluster, Request request) {
-    long previewed = request.revision("since");
-    return withClient(
+    return withTimeline(
         cluster,
-        client -> {
+        timeline -> {
+          KeyState past = timeline.at(request.revision("revision"));
+          KeyState previewed = timeline.at(request.revision("since"));
+          Revert revert =
+              new Revert(
+                  timeline, scope(timeline, request), past, previewed, request.isSet("exact"));
           Tally tally = new Tally();
-          RevertWriter writer = new RevertWriter(client, previewed, tally::add);
+          Revert.Result result;
           try {
-            writer.run(plan(client, request, request.revision("revision"), previewed));
+            revert.preview(step -> {});
+            result = revert.write(Revert.SETTLE, tally::add, note -> {});
           } catch (ClientException e) {
             Failure cause = Failure.of(e);
             throw new Failure(cause.code(), cause.text() + "; the revert " + summary(tally));
           }
-          Json json = new Json().text("message", "The revert " + summary(tally) + ".");
-          return writer
+          boolean isBack = result.problems().isEmpty() && result.objects() > 0;
+          Json json =
+              new Json()
+                  .text(
+                      "message", isBack ? result.success() : "The revert " + summary(tally) + ".");
+          revert
               .span()
-              .map(span -> json.integer("before", span.before()).integer("after", span.after()))
-              .orElse(json);
+              .ifPresent(
+                  span -> json.integer("before", span.before()).integer("after", span.after()));
+          return json.labels("problems", result.problems());
         });
   }
 
@@ -98,40 +127,47 @@ final class Reverts {
     return text.toString();
   }
 
-  private Json withClient(Cluster cluster, Function<Client, Json> work) {
+  private Json withTimeline(Cluster cluster, Function<ClusterTimeline, Json> work) {
     if (!turns.tryAcquire()) {
       throw new Failure(Code.FAILED, "other reverts or previews are still running");
     }
     try (Client client = cluster.client(monitor.latest().up().map(Sample.Up::endpoint).toList())) {
-      return work.apply(client);
+      return work.apply(new ClusterTimeline(client, () -> cluster.keys().inspector(true)));
     } finally {
       turns.release();
     }
   }
 
-  private static long revision(Inspector inspector, Request request) {
+  private static long revision(ClusterTimeline timeline, Request request) {
     String point = request.text("point");
     if (point.matches("[1-9][0-9]{0,17}")) {
       return request.revision("point");
     }
     try {
+      Inspector inspector = timeline.inspector();
       return inspector.revisionAt(inspector.time(point, ZoneId.of(request.text("zone"))));
     } catch (DateTimeException e) {
       throw Request.bad("zone is not a time zone");
     }
   }
 
-  private static RevertPlan plan(Client client, Request request, long past, long present) {
-    return new RevertPlan(
-        client,
-        new KeyState.InHistory(client, past),
-        new KeyState.InHistory(client, present),
-        List.of(List.of(keys(request))),
-        request.isSet("exact"));
-  }
-
-  private static Interval keys(Request request) {
-    return Interval.prefix(Bytes.wrap(request.bytes("prefix").toByteArray()));
+  /** The {@code prefix}, or one {@code key}. That of a namespace stands for all its objects. */
+  private static Scope scope(ClusterTimeline timeline, Request request) {
+    if (!request.has("key")) {
+      return Scope.of(Interval.prefix(Bytes.wrap(request.bytes("prefix").toByteArray())));
+    }
+    Bytes key = Bytes.wrap(request.key().toByteArray());
+    return KubernetesNamespace.withKey(key)
+        .filter(
+            namespace ->
+                namespace.root().equals(KubernetesNamespace.ROOT)
+                    || timeline
+                        .changes(key)
+                        .limit(2)
+                        .anyMatch(
+                            kv -> ObjectFields.of(kv.value()).text("kind").equals("Namespace")))
+        .map(Scope::of)
+        .orElse(Scope.of(Interval.of(key)));
   }
 
   private static Json of(Step.Kind kind) {

@@ -1,6 +1,8 @@
 package io.quorate.tools.inspect;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.client.ClientException;
 import io.quorate.client.wire.GrpcChannel;
@@ -10,8 +12,15 @@ import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.proto.own.ChildrenRequest;
 import io.quorate.proto.own.ChildrenResponse;
+import io.quorate.proto.own.Deletion;
+import io.quorate.proto.own.DeletionsRequest;
+import io.quorate.proto.own.DeletionsResponse;
+import io.quorate.proto.own.Gap;
 import io.quorate.proto.own.HistoryRequest;
 import io.quorate.proto.own.HistoryResponse;
+import io.quorate.proto.own.PastRequest;
+import io.quorate.proto.own.PastResponse;
+import io.quorate.proto.own.Reach;
 import io.quorate.proto.own.RevisionAtRequest;
 import io.quorate.proto.own.RevisionAtResponse;
 import io.quorate.proto.own.SearchRequest;
@@ -20,10 +29,22 @@ import io.quorate.proto.own.TopRequest;
 import io.quorate.proto.own.TopResponse;
 import io.quorate.proto.own.UsageRequest;
 import io.quorate.proto.own.UsageResponse;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The calls of {@code inspect.proto}, for Quorate and for etcd. Thread-safe. All methods block, and
@@ -34,9 +55,13 @@ import java.util.function.Supplier;
  * successor. Summaries from ranges have no value size (-1), and from etcd 3.7 no lease either.
  */
 public final class Inspector {
+  /** How long a member may take to say how far its history reaches. */
+  private static final Duration CHOICE_MAX = Duration.ofSeconds(3);
+
   private static final long CLOCK_SKEW_SECONDS_MAX = 5;
 
   private final Calls calls;
+  private final boolean withUndo;
 
   /** Inspects through {@code channel}, whose time-out applies to each request. Never closes it. */
   public Inspector(GrpcChannel channel) {
@@ -44,22 +69,124 @@ public final class Inspector {
   }
 
   Inspector(Calls calls) {
+    this(calls, false);
+  }
+
+  private Inspector(Calls calls, boolean withUndo) {
     this.calls = calls;
+    this.withUndo = withUndo;
+  }
+
+  /**
+   * An inspector that also reads the undo history, of the member where that reaches furthest
+   * without a gap.
+   *
+   * @param members channels to single members, which are needed only after a compaction
+   */
+  public Inspector withUndo(Supplier<List<GrpcChannel>> members) {
+    RevisionAtRequest.Builder request = RevisionAtRequest.newBuilder();
+    RevisionAtResponse own =
+        callOr(
+            RpcMethods.REVISION_AT,
+            request.build(),
+            etcd -> RevisionAtResponse.getDefaultInstance());
+    Map<GrpcChannel, CompletableFuture<RevisionAtResponse>> answers = new LinkedHashMap<>();
+    for (GrpcChannel member :
+        own.getCompactRevision() > 0 ? members.get() : List.<GrpcChannel>of()) {
+      answers.put(
+          member,
+          member
+              .call(RpcMethods.REVISION_AT, request.setWithUndo(true).build(), answer -> answer)
+              .exceptionally(failure -> own)
+              .completeOnTimeout(own, CHOICE_MAX.toMillis(), TimeUnit.MILLISECONDS));
+    }
+    Comparator<Reach> furthest =
+        Comparator.<Reach>comparingLong(
+                reach ->
+                    reach.getGapsList().stream()
+                        .mapToLong(Gap::getLast)
+                        .max()
+                        .orElse(reach.getFirstRevision()))
+            .thenComparingLong(Reach::getFirstRevision);
+    return new Inspector(
+        answers.entrySet().stream()
+            .filter(each -> each.getValue().join().hasReach())
+            .filter(
+                each ->
+                    each.getValue().join().getHeader().getClusterId()
+                        == own.getHeader().getClusterId())
+            .min(Comparator.comparing(each -> each.getValue().join().getReach(), furthest))
+            .map(each -> Calls.on(each.getKey()))
+            .orElse(calls),
+        true);
+  }
+
+  /** The pages of the keys at a revision that may be compacted. Each is read when it is needed. */
+  public Stream<PastResponse> past(PastRequest request) {
+    Function<ByteString, PastResponse> page =
+        from ->
+            callOr(
+                RpcMethods.PAST,
+                request.toBuilder().setKey(from).build(),
+                older -> {
+                  throw new ClientException.Compacted(
+                      EtcdError.COMPACTED.code(), EtcdError.COMPACTED.text(), 0);
+                });
+    return pages(
+        page.apply(request.getKey()),
+        last -> !last.getNext().isEmpty(),
+        last -> page.apply(last.getNext()));
+  }
+
+  /** The deletions of some keys, newest first. */
+  public Stream<Deletion> deletions(DeletionsRequest request) {
+    LongFunction<DeletionsResponse> page =
+        from ->
+            callOr(
+                RpcMethods.DELETIONS,
+                request.toBuilder().setRevision(from).build(),
+                unsupported("the list of deletions"));
+    return pages(
+            page.apply(request.getRevision()),
+            last -> last.getNext() > 0,
+            last -> page.apply(last.getNext()))
+        .flatMap(each -> each.getDeletionsList().stream());
+  }
+
+  /** The {@code first} page and its successors, each of which is read when it is needed. */
+  public static <T> Stream<T> pages(T first, Predicate<T> hasNext, UnaryOperator<T> next) {
+    return Stream.iterate(
+            Optional.of(first), Optional::isPresent, last -> last.filter(hasNext).map(next))
+        .map(Optional::orElseThrow);
+  }
+
+  /** The oldest revision that can be read, its time, and the gaps since. */
+  public RevisionAtResponse reach() {
+    return findRevision(0);
   }
 
   /** One page of one level of the key tree. */
   public ChildrenResponse children(ChildrenRequest request) {
-    return callOr(RpcMethods.CHILDREN, request, same -> KeyScan.children(this::range, same));
+    return callOr(
+        RpcMethods.CHILDREN,
+        request.toBuilder().setWithUndo(withUndo).build(),
+        same -> KeyScan.children(this::range, same));
   }
 
   /** One page of the keys that contain some bytes. */
   public SearchResponse search(SearchRequest request) {
-    return callOr(RpcMethods.SEARCH, request, same -> KeyScan.search(this::range, same));
+    return callOr(
+        RpcMethods.SEARCH,
+        request.toBuilder().setWithUndo(withUndo).build(),
+        same -> KeyScan.search(this::range, same));
   }
 
   /** One page of the changes of a key, newest first. */
   public HistoryResponse history(HistoryRequest request) {
-    return callOr(RpcMethods.HISTORY, request, same -> HistoryWalk.page(calls, same));
+    return callOr(
+        RpcMethods.HISTORY,
+        request.toBuilder().setWithUndo(withUndo).build(),
+        same -> HistoryWalk.page(calls, same));
   }
 
   /**
@@ -92,7 +219,15 @@ public final class Inspector {
       checkLaterTimes(found);
       return found.getRevision();
     }
-    if (found.getCompactRevision() == 0 && (first == 2 || found.getHeader().getRevision() == 1)) {
+    if (found.getInDoubt()) {
+      throw new BadPointException(
+          "the revision of time %s is unknown, since a clock was wrong or the history has a gap there;"
+                  .formatted(TimeText.of(unixSeconds))
+              + " give a revision instead");
+    }
+    long oldest =
+        found.hasReach() ? found.getReach().getFirstRevision() : found.getCompactRevision();
+    if (oldest <= 1 && (first == 2 || found.getHeader().getRevision() == 1)) {
       // The store was still empty.
       return 1;
     }
@@ -102,7 +237,7 @@ public final class Inspector {
               + " been upgraded; give a revision instead");
     }
     throw new BadPointException(
-        (first == found.getCompactRevision()
+        (first <= oldest + 1
                 ? "time %s is compacted: the history begins at %s (revision %d); give a later time,"
                     + " or revert with --backup"
                 : "the revision of time %s is unknown: times begin at %s (revision %d); give a"
@@ -110,7 +245,7 @@ public final class Inspector {
             .formatted(TimeText.of(unixSeconds), TimeText.of(found.getFirstUnixSeconds()), first));
   }
 
-  /** Revisions that a wrong clock has put into the future may be older than any time asked for. */
+  /** A member of 0.2.0 does not doubt times in the future, which may hide older revisions. */
   private void checkLaterTimes(RevisionAtResponse found) {
     long revision = found.getRevision();
     if (revision < found.getHeader().getRevision()
@@ -126,7 +261,7 @@ public final class Inspector {
   private RevisionAtResponse findRevision(long unixSeconds) {
     return callOr(
         RpcMethods.REVISION_AT,
-        RevisionAtRequest.newBuilder().setUnixSeconds(unixSeconds).build(),
+        RevisionAtRequest.newBuilder().setUnixSeconds(unixSeconds).setWithUndo(withUndo).build(),
         request -> {
           throw new BadPointException(
               "revisions have no time: the member is etcd or an older release of Quorate; give a"

@@ -4,16 +4,15 @@ import io.quorate.base.Bytes;
 import io.quorate.base.GoText;
 import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
-import io.quorate.client.Range;
 import io.quorate.tools.inspect.BadPointException;
-import io.quorate.tools.values.Format;
-import io.quorate.tools.values.Values;
-import java.util.ArrayList;
+import io.quorate.tools.values.ObjectFields;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -30,14 +29,13 @@ public record KubernetesNamespace(String root, String name) {
   /** The default of {@code --etcd-prefix}. */
   public static final String ROOT = "/registry/";
 
+  static final String SELF = "namespaces";
+
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
-  private static final Pattern TERMINATING = Pattern.compile("(?m)^ {2}\"?deletionTimestamp\\b");
+  private static final Pattern OWN_KEY = Pattern.compile("(.*/)namespaces/(" + NAME + ")");
   private static final int RESOURCES_MAX = 100_000;
 
-  /**
-   * Owners precede what they own, which the garbage collector would otherwise delete again. Custom
-   * resources come before these, and all others after them.
-   */
+  /** The resources whose controllers create objects, besides custom resources. */
   private static final List<String> OWNERS =
       List.of(
           "cronjobs",
@@ -48,12 +46,6 @@ public record KubernetesNamespace(String root, String name) {
           "jobs",
           "replicasets",
           "controllers");
-
-  /**
-   * These form a second stage. If the garbage collector sees an object before its owner, it checks
-   * the owner's owner, remembers that one's UID as deleted, and deletes the owner.
-   */
-  private static final List<String> LAST = List.of("pods", "endpointslices", "controllerrevisions");
 
   /** Checks the name, and completes the root. */
   public KubernetesNamespace {
@@ -68,17 +60,34 @@ public record KubernetesNamespace(String root, String name) {
     return Interval.of(root + "namespaces/" + name);
   }
 
-  /**
-   * The namespace, and its objects in either state without the events, in the stages in which to
-   * write them. Reads all keys below the root.
-   *
-   * @throws BadPointException if the namespace controller would delete them again
-   */
-  public List<List<Interval>> stages(KeyState past, KeyState present, boolean isExact) {
-    check(past, present, isExact);
+  /** The namespace whose own key is {@code key}. */
+  public static Optional<KubernetesNamespace> withKey(Bytes key) {
+    Matcher parts = OWN_KEY.matcher(key.utf8());
+    return parts.matches()
+        ? Optional.of(new KubernetesNamespace(parts.group(1), parts.group(2)))
+        : Optional.empty();
+  }
+
+  /** The name of the namespace that {@code key} belongs to, below the default root. */
+  static Optional<String> nameIn(Bytes key) {
+    if (!key.utf8().startsWith(ROOT)) {
+      return Optional.empty();
+    }
+    return withKey(key)
+        .map(KubernetesNamespace::name)
+        .or(() -> locate(ROOT, key).map(Map.Entry::getValue));
+  }
+
+  /** The keys of the objects of one resource. */
+  Interval keysOf(String resource) {
+    return resource.equals(SELF) ? key() : Interval.prefix(root + resource + "/" + name + "/");
+  }
+
+  /** {@link #SELF}, and the resources with objects in either state, except events. */
+  List<String> resources(KeyState past, KeyState present) {
     Set<String> resources = new TreeSet<>();
     for (KeyState state : List.of(past, present)) {
-      try (Stream<KeyValue> all = state.read(Interval.prefix(root), Range.Parts.KEYS)) {
+      try (Stream<KeyValue> all = state.search(Interval.prefix(root), "/" + name + "/")) {
         all.flatMap(kv -> resourceOf(kv.key()).stream())
             .forEach(
                 resource -> {
@@ -88,48 +97,53 @@ public record KubernetesNamespace(String root, String name) {
                 });
       }
     }
-    List<Interval> first = new ArrayList<>(List.of(key()));
-    List<Interval> last = new ArrayList<>();
-    resources.stream()
-        .sorted(Comparator.comparingInt(KubernetesNamespace::rank))
-        .forEach(
-            resource ->
-                (LAST.contains(resource) ? last : first)
-                    .add(Interval.prefix(root + resource + "/" + name + "/")));
-    return List.of(first, last);
+    return Stream.concat(
+            Stream.of(SELF),
+            resources.stream().sorted(Comparator.comparingInt(KubernetesNamespace::rank)))
+        .toList();
   }
 
-  private void check(KeyState past, KeyState present, boolean isExact) {
+  /**
+   * @throws BadPointException if the namespace controller would delete the earlier state again
+   */
+  void check(KeyState past, KeyState present, boolean isExact) {
     Optional<KeyValue> then = past.get(key().key());
     Optional<KeyValue> now = present.get(key().key());
+    if (then.map(kv -> kv.version() == KeyState.LOST).orElse(!past.doubts().isEmpty())) {
+      throw new BadPointException(
+          "the undo history lacks namespace %s at revision %d; revert with --backup"
+              .formatted(name, past.revision()));
+    }
     if (then.isEmpty() && (now.isEmpty() || !isExact)) {
       throw new BadPointException(
           "namespace %s did not exist below %s at revision %d; check the name and the time"
               .formatted(name, root, past.revision()));
     }
-    if (then.filter(KubernetesNamespace::isTerminating).isPresent()) {
+    if (then.filter(kv -> ObjectFields.of(kv.value()).isTerminating()).isPresent()) {
       throw new BadPointException(
-          "namespace %s was already being deleted at revision %d; give an earlier time"
+          "namespace %s was already being deleted at revision %d; give an earlier time, or none"
               .formatted(name, past.revision()));
     }
-    if (!isExact && now.filter(KubernetesNamespace::isTerminating).isPresent()) {
-      throw new BadPointException(
-          "namespace %s is still being deleted; wait until it is gone, or add --exact"
-              .formatted(name));
-    }
-  }
-
-  private static boolean isTerminating(KeyValue namespace) {
-    return TERMINATING.matcher(Values.decode(namespace.value(), Format.YAML).text()).find();
   }
 
   private Optional<String> resourceOf(Bytes key) {
+    return locate(root, key)
+        .filter(found -> found.getValue().equals(name) && !found.getKey().equals("events"))
+        .map(Map.Entry::getKey);
+  }
+
+  /** The resource and the namespace of a key below {@code root}. */
+  private static Optional<Map.Entry<String, String>> locate(String root, Bytes key) {
     List<String> parts = List.of(key.utf8().substring(root.length()).split("/", -1));
-    String first = parts.get(0);
-    int depth = first.contains(".") || first.equals("services") ? 2 : 1;
-    return parts.size() == depth + 2 && parts.get(depth).equals(name) && !first.equals("events")
-        ? Optional.of(String.join("/", parts.subList(0, depth)))
+    int depth = parts.get(0).contains(".") || parts.get(0).equals("services") ? 2 : 1;
+    return parts.size() == depth + 2
+        ? Optional.of(Map.entry(String.join("/", parts.subList(0, depth)), parts.get(depth)))
         : Optional.empty();
+  }
+
+  /** Whether a controller creates objects for those of {@code resource}. */
+  static boolean isOwner(String resource) {
+    return rank(resource) < OWNERS.size();
   }
 
   private static int rank(String resource) {

@@ -17,54 +17,35 @@ import java.util.stream.Stream;
  * The differences between two states of some keys. It keeps none of them, but reads both states
  * each time. For one thread.
  */
-public final class RevertPlan {
+final class RevertPlan {
   /** The most leases whose state is remembered. */
   private static final int LEASES_MAX = 10_000;
 
   private final Client client;
   private final KeyState past;
   private final KeyState present;
-  private final List<List<Interval>> stages;
   private final boolean isExact;
   private final Map<Long, Boolean> livingLeases = new HashMap<>();
   private boolean hasFoundKeys;
 
   /**
-   * A plan that writes nothing by itself.
-   *
-   * @param stages disjoint intervals, in the order in which they are to be written. Watchers get
-   *     time to see each stage before the next
    * @param isExact whether keys that were changed or created since are reverted, too
    */
-  public RevertPlan(
-      Client client,
-      KeyState past,
-      KeyState present,
-      List<List<Interval>> stages,
-      boolean isExact) {
+  RevertPlan(Client client, KeyState past, KeyState present, boolean isExact) {
     this.client = client;
     this.past = past;
     this.present = present;
-    this.stages = List.copyOf(stages);
     this.isExact = isExact;
   }
 
-  /** Passes a step for each key that differs to {@code steps}. Blocks. */
-  public void forEach(Consumer<Step> steps) {
-    stages.forEach(stage -> forEach(stage, steps));
-  }
-
   /** Whether {@link #forEach} has found any key in the earlier state. */
-  public boolean hasFoundKeys() {
+  boolean hasFoundKeys() {
     return hasFoundKeys;
   }
 
-  List<List<Interval>> stages() {
-    return stages;
-  }
-
-  void forEach(List<Interval> stage, Consumer<Step> steps) {
-    for (Interval interval : stage) {
+  /** Passes a step for each key that differs to {@code steps}. Blocks. */
+  void forEach(List<Interval> keys, Consumer<Step> steps) {
+    for (Interval interval : keys) {
       try (Stream<KeyValue> then = past.read(interval, Range.Parts.ALL);
           Stream<KeyValue> now = present.read(interval, Range.Parts.ALL)) {
         join(then.iterator(), now.iterator(), steps);
@@ -80,7 +61,7 @@ public final class RevertPlan {
       int order =
           then.isEmpty() ? 1 : now.isEmpty() ? -1 : then.get().key().compareTo(now.get().key());
       if (order > 0) {
-        Step.Kind kind = isExact ? Step.Kind.DELETE : Step.Kind.CREATED;
+        Step.Kind kind = kindOfCreated(now.orElseThrow());
         steps.accept(new Step(kind, now.orElseThrow().key(), Optional.empty(), now));
       } else {
         compare(then.orElseThrow(), order == 0 ? now : Optional.empty(), steps);
@@ -95,9 +76,23 @@ public final class RevertPlan {
   }
 
   private void compare(KeyValue then, Optional<KeyValue> now, Consumer<Step> steps) {
-    if (now.filter(kv -> kv.lease() == then.lease() && kv.value().equals(then.value())).isEmpty()) {
+    if (then.version() == KeyState.LOST
+        || now.filter(
+                kv ->
+                    kv.version() != KeyState.LOST
+                        && kv.lease() == then.lease()
+                        && kv.value().equals(then.value()))
+            .isEmpty()) {
       steps.accept(new Step(kindOf(then, now.isPresent()), then.key(), Optional.of(then), now));
     }
+  }
+
+  /** Never deletes a key that may have existed. */
+  private Step.Kind kindOfCreated(KeyValue now) {
+    if (!isExact || (now.lease() != 0 && past.lacksLeases())) {
+      return Step.Kind.CREATED;
+    }
+    return past.doubts().isEmpty() ? Step.Kind.DELETE : Step.Kind.LOST;
   }
 
   private Step.Kind kindOf(KeyValue then, boolean exists) {
@@ -106,6 +101,9 @@ public final class RevertPlan {
     }
     if (then.lease() != 0 && !lives(then.lease())) {
       return Step.Kind.LEASE_ENDED;
+    }
+    if (then.version() == KeyState.LOST) {
+      return Step.Kind.LOST;
     }
     return exists ? Step.Kind.OVERWRITE : Step.Kind.RESTORE;
   }

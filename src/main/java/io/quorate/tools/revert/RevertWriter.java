@@ -47,7 +47,8 @@ public final class RevertWriter {
 
   private final Client client;
   private final long previewed;
-  private final Consumer<Step> outcomes;
+  private Consumer<Step> outcomes = step -> {};
+  private boolean hasWritten;
   private final List<Step> batch = new ArrayList<>();
   private long batchBytes;
 
@@ -63,31 +64,40 @@ public final class RevertWriter {
    * A writer for one run.
    *
    * @param previewed the revision at which the plan has read the present state
-   * @param outcomes gets each step that was to write, with another kind if it has not
    */
-  public RevertWriter(Client client, long previewed, Consumer<Step> outcomes) {
+  RevertWriter(Client client, long previewed) {
     this.client = client;
     this.previewed = previewed;
-    this.outcomes = outcomes;
   }
 
-  /** Executes {@code plan}. Blocks; after a {@link ClientException} a part may be written. */
-  public void run(RevertPlan plan) {
-    for (List<Interval> stage : plan.stages()) {
-      if (span().isPresent()) {
-        Retries.pause(STAGE_PAUSE);
-      }
-      plan.forEach(stage, this::add);
-      flush();
+  /**
+   * Writes the steps that {@code steps} {@linkplain #add adds}. Blocks; after a {@link
+   * ClientException} a part may be written.
+   *
+   * @param listener gets each step that was to write, with another kind if it has not
+   */
+  void run(Runnable steps, Consumer<Step> listener) {
+    outcomes = listener;
+    hasWritten = false;
+    steps.run();
+    flush();
+  }
+
+  /** Gives watchers time to see the steps so far. */
+  void pause() {
+    flush();
+    if (hasWritten) {
+      Retries.pause(STAGE_PAUSE);
     }
+    hasWritten = false;
   }
 
   /** The revisions that this and interrupted earlier runs have written; empty if none has. */
-  public Optional<Span> span() {
+  Optional<Span> span() {
     return before == 0 ? Optional.empty() : Optional.of(new Span(before, after));
   }
 
-  private void add(Step step) {
+  void add(Step step) {
     if (step.kind().writes()) {
       long bytes =
           STEP_OVERHEAD_BYTES
@@ -117,6 +127,7 @@ public final class RevertWriter {
 
   private void flush() {
     List<Step> steps = List.copyOf(batch);
+    hasWritten |= !steps.isEmpty();
     batch.clear();
     batchBytes = 0;
     long begin = System.nanoTime();

@@ -14,11 +14,14 @@ public record Step(Kind kind, Bytes key, Optional<KeyValue> past, Optional<KeyVa
   /** What is done, or why nothing is. */
   public enum Kind {
     RESTORE("restore", "missing"),
+    REVIVE("restore", "being deleted"),
     OVERWRITE("overwrite", "changed since"),
     DELETE("delete", "created since"),
     CHANGED("keep", "changed since"),
     CREATED("keep", "created since"),
     LEASE_ENDED("skip", "lease ended"),
+    LEFT_OUT("leave", "to Kubernetes"),
+    LOST("skip", "not kept"),
     /** Found while writing, as is the next. */
     CONFLICT("skip", "written since the preview"),
     TOO_LARGE("skip", "too large for a transaction");
@@ -43,7 +46,7 @@ public record Step(Kind kind, Bytes key, Optional<KeyValue> past, Optional<KeyVa
 
     /** Whether the key is written. */
     public boolean writes() {
-      return this == RESTORE || this == OVERWRITE || this == DELETE;
+      return this == RESTORE || this == REVIVE || this == OVERWRITE || this == DELETE;
     }
   }
 

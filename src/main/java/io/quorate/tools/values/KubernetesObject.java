@@ -23,7 +23,7 @@ record KubernetesObject(String type, Map<String, Object> fields) {
   /** Messages that lie deeper are shown in Base64. Those of Kubernetes reach half of it. */
   static final int DEPTH_MAX = 32;
 
-  private static final Bytes MAGIC = Bytes.utf8("k8s\0");
+  static final Bytes MAGIC = Bytes.utf8("k8s\0");
   private static final Bytes SECRET = MAGIC.concat(Bytes.utf8("\n\f\n\2v1\22\6Secret"));
   private static final Pattern TYPE = Pattern.compile("[\\w./-]{1,320} \\w{1,64}");
   private static final Set<Object> ZEROS =

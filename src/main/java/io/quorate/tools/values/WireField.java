@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 record WireField(long number, Object value) {
   private static final int VARINT = 0;
   private static final int FIXED_64 = 1;
-  private static final int LENGTH = 2;
+  static final int LENGTH = 2;
   private static final int FIXED_32 = 5;
   private static final long NUMBER_MAX = (1 << 29) - 1;
 

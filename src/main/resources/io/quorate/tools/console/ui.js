@@ -50,6 +50,7 @@ export const Loading = ({ children = 'Loading…' }) =>
   html`<div class="empty loading" role="status">${children}</div>`;
 
 const FAILURES = {
+  bad_point: 'That state is not available',
   compacted: 'This revision has been compacted',
   denied: 'Permission denied',
   ended: 'The watch has ended',
@@ -60,7 +61,7 @@ const FAILURES = {
   unavailable: 'No member answers',
   unsupported: 'Not available on etcd',
 };
-const FINAL = ['compacted', 'not_found', 'unsupported'];
+const FINAL = ['bad_point', 'compacted', 'not_found', 'unsupported'];
 
 /** `hints` replaces the message for some codes. */
 export const Failure = ({ error, hints }) => html`

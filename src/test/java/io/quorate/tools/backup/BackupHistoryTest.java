@@ -27,6 +27,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.function.Function;
@@ -348,6 +349,7 @@ class BackupHistoryTest extends BackupFixture {
 
   @Test
   void aClockThatWentBackDoesNotHideTheNewestBackup() throws Exception {
+    backup(this::save, Clock.offset(Clock.systemUTC(), Duration.ofDays(1))).run();
     backup(this::save, Clock.offset(Clock.systemUTC(), Duration.ofDays(2))).run();
     put("a", "1");
     long revision = put("a", "2");
@@ -356,5 +358,20 @@ class BackupHistoryTest extends BackupFixture {
     assertThat(text.toString()).contains("in the future; check the clocks");
     assertThat(last().revision()).isEqualTo(revision);
     assertThat(run("backup", "list", "--target=" + backups, "--max-age=1h")).isEqualTo(1);
+  }
+
+  @Test
+  void recoversAfterOneRunWithAClockThatIsAhead() throws Exception {
+    Backup ahead = backup(this::save, Clock.offset(Clock.systemUTC(), Duration.ofDays(365)));
+    ahead.run();
+    put("a", "1");
+    backUp();
+    assertThat(text.toString()).contains("by a wrong clock");
+    long revision = put("a", "2");
+    ahead.checkClock(Optional.of(Instant.now()));
+    ahead.run();
+    assertThat(last().revision()).isEqualTo(revision);
+    assertThat(run("backup", "list", "--target=" + backups, "--max-age=1h")).isZero();
+    assertThat(run("backup", "verify", "--target=" + backups, "--work-dir=" + temp)).isZero();
   }
 }

@@ -144,7 +144,9 @@ class RevertTest {
     put("b/1=new", "b/2=new", "b/5=new");
     client.delete("b/3");
 
-    assertThat(ok(command).out()).contains("Wrote 2 of 6 keys.", "written since the preview  b/3");
+    CtlRun partial = CtlRun.of(endpoint, command.split(" ", -1));
+    assertThat(partial.exit()).isOne();
+    assertThat(partial.out()).contains("Wrote 2 of 6 keys.", "written since the preview  b/3");
     assertThat(pairs("b/")).containsExactly("b/1=new", "b/2=new", "b/4=old", "b/5=new");
   }
 
@@ -219,6 +221,7 @@ class RevertTest {
     long deletion = delete("f/");
     utl("backup --endpoints=" + endpoint + " --target=" + backups + flags);
     client.compact(deletion, true);
+    ok("undo purge");
 
     assertThat(refusal(command)).hasLineCount(1).contains("is compacted", "--backup");
     assertThat(refusal(command + flags)).contains("is only for --backup");
@@ -255,9 +258,9 @@ class RevertTest {
             "/k/deployments/shop/web",
             "/k/services/specs/shop/web",
             "/k/replicasets/shop/web-1",
+            "/k/pods/shop/web-1-a",
             "/k/secrets/shop/s",
-            "/k/services/endpoints/shop/web",
-            "/k/pods/shop/web-1-a");
+            "/k/services/endpoints/shop/web");
     inside.forEach(key -> put(key + "={}"));
     long then =
         put(
@@ -268,9 +271,9 @@ class RevertTest {
             "/k/clusterroles/shop=",
             "/k/example.com/shop/clusterwide=",
             "/k/example.com/parcels/shop=");
-    String command = "revert /k --namespace=shop --rev=";
+    String command = "revert /k --namespace=shop --settle=0s --rev=";
     long terminating = put("/k/namespaces/shop={\"metadata\":{\"deletionTimestamp\":\"x\"}}");
-    assertThat(refusal(command + then)).contains("is still being deleted");
+    assertThat(ok(command + then).out()).contains("is still being deleted");
     long gone = delete("/k/");
     assertThat(refusal(command + terminating)).contains("was already being deleted");
     assertThat(refusal(command + gone)).contains("did not exist");
@@ -281,7 +284,10 @@ class RevertTest {
         .isEqualTo(inside);
     assertThat(read("/k/"))
         .hasSameSizeAs(inside)
-        .allMatch(kv -> kv.modRevision() == gone + (kv.keyText().contains("/pods/") ? 2 : 1));
+        .allMatch(
+            kv ->
+                kv.modRevision()
+                    == gone + (kv.keyText().matches(".*/(pods|namespaces)/.*") ? 2 : 1));
   }
 
   @Test
@@ -303,5 +309,64 @@ class RevertTest {
         .endsWith(" --yes -- '-g it'\\''s'");
     assertThat(CtlRun.of(endpoint, "revert", "g\n", "--prefix", "--rev=" + then).out())
         .contains("  g\\n/1\n", "revert $'\\x67\\x0a' --prefix");
+  }
+
+  @Test
+  void findsTheLatestDeletionBeyondACompaction() {
+    put("h/old=1");
+    client.delete("h/old");
+    long then = put("h/1=first", "h/1=second", "h/2=v", "h/sub/3=v");
+    String time = " --time=" + endSecond();
+    delete("h/");
+    long lease = Stages.get(client.async().leases().grant(Duration.ofHours(1)));
+    client.put(Put.of("h/lock", "").withLease(lease));
+    Stages.get(client.async().leases().revoke(lease));
+    String before = ok("revert h/ --prefix").proposed();
+    assertThat(before).contains("--rev=" + then);
+    client.compact(put("other=1"), true);
+
+    assertThat(refusal("get h/1 --rev=" + then)).contains("has been compacted");
+    assertThat(ok("get h/ --prefix --order=DESCEND --limit=2" + time).out())
+        .isEqualTo("h/sub/3\nv\nh/2\nv\n");
+    assertThat(ok("ls h/" + time).out()).isEqualTo("h/1\nh/2\nh/sub/\n");
+    assertThat(ok("history h/1").out())
+        .containsSubsequence("(deleted)", "second", "first")
+        .doesNotContain("unknown");
+    assertThat(ok("ls h/ --deleted").out()).hasLineCount(4).doesNotContain("unknown");
+    assertThat(ok("undo list h/s").out()).containsPattern(then + " +1 +h/sub/3");
+    assertThat(ok("revert h/ --prefix").proposed()).contains("--rev=" + then);
+    assertThat(refusal("revert h/never")).contains("no deletion");
+    ok(before);
+    assertThat(pairs("h/")).containsExactly("h/1=second", "h/2=v", "h/sub/3=v");
+  }
+
+  @Test
+  void readsTheHistoryInABaseAndInSnapshots() throws IOException {
+    long then = put("i/1=v");
+    Instant time = endSecond();
+    ok("snapshot save " + temp.resolve("before.db"));
+    utl("export " + temp.resolve("before.db") + " " + temp.resolve("etcd.db"));
+    long deletion = delete("i/");
+    ok("snapshot save " + temp.resolve("after.db"));
+    utl(
+        "backup --endpoints=%s --work-dir=%s --target=%s"
+            .formatted(endpoint, temp, Files.createDirectory(temp.resolve("base"))));
+    client.compact(deletion, true);
+    ok("undo purge");
+    for (String source :
+        List.of(
+            "before.db",
+            "etcd.db",
+            "after.db",
+            "after.db --time=" + time,
+            "base",
+            "base --time=" + time,
+            "base --rev=" + then)) {
+      ok(
+          ok("revert i/ --prefix --work-dir=%s --backup=%s/%s".formatted(temp, temp, source))
+              .proposed());
+      assertThat(pairs("i/")).as(source).containsExactly("i/1=v");
+      delete("i/");
+    }
   }
 }

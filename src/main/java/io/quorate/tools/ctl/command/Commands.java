@@ -5,6 +5,7 @@ import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.CommandLine;
 import io.quorate.tools.ctl.session.GlobalFlags;
 import io.quorate.tools.ctl.undo.RevertCommand;
+import io.quorate.tools.ctl.undo.UndoCommands;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -40,7 +41,7 @@ public final class Commands {
           "help");
 
   private static final List<String> ADDED =
-      List.of("ls", "history", "revert", "usage", "top", "doctor");
+      List.of("ls", "history", "revert", "undo", "usage", "top", "doctor");
 
   private Commands() {}
 
@@ -85,6 +86,7 @@ public final class Commands {
       case "snapshot" -> SnapshotCommand.command();
       case "top" -> TopCommand.command();
       case "txn" -> TxnCommand.command();
+      case "undo" -> UndoCommands.command();
       case "usage" -> UsageCommand.command().withKeys();
       case "user" -> UserCommands.command();
       case "version" -> InfoCommands.version();

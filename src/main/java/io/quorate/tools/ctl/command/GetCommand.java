@@ -19,8 +19,10 @@ import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.RevisionFlags;
 import io.quorate.tools.ctl.session.Session;
+import io.quorate.tools.inspect.PastReads;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** {@code get}. */
 final class GetCommand {
@@ -59,11 +61,12 @@ final class GetCommand {
     boolean isValueOnly = flags.isSet("print-value-only");
     KeyValueText text = text(session, isValueOnly);
     Connection connection = session.connect();
-    request = atTime(request, flags, connection);
-    RangeResponse response =
-        flags.isSet("stream")
-            ? RangeStream.read(connection, request, session.connector().timeout())
-            : connection.call(method(request), request);
+    Optional<PastReads> past = Optional.empty();
+    if (RevisionFlags.hasTime(flags)) {
+      request = request.toBuilder().setRevision(RevisionFlags.past(flags, connection)).build();
+      past = pastReads(connection, request.getRevision());
+    }
+    RangeResponse response = read(session, connection, request, past);
     if (flags.isSet("count-only") && session.format() != Format.FIELDS) {
       throw CommandException.badArguments("--count-only is only for `--write-out=fields`");
     }
@@ -71,6 +74,34 @@ final class GetCommand {
       throw CommandException.badArguments("print-value-only is only for `--write-out=simple`");
     }
     session.print(report(response, text));
+    past.ifPresent(reads -> endPastReads(session, reads));
+  }
+
+  private static RangeResponse read(
+      Session session, Connection connection, RangeRequest request, Optional<PastReads> past) {
+    if (past.isPresent()) {
+      return connection.inspect(on -> past.get().range(request));
+    }
+    return session.flags().isSet("stream")
+        ? RangeStream.read(connection, request, session.connector().timeout())
+        : connection.call(method(request), request);
+  }
+
+  /** What reads {@code revision} if it is compacted. */
+  static Optional<PastReads> pastReads(Connection connection, long revision) {
+    return connection.inspectPast(
+        on ->
+            Optional.of(new PastReads(on))
+                .filter(any -> revision < on.reach().getCompactRevision()));
+  }
+
+  /** Fails if the result is not exact. */
+  static void endPastReads(Session session, PastReads reads) {
+    session.err().line("Read from the undo history, which omits keys with a lease.");
+    if (!reads.doubts().isEmpty()) {
+      throw new CommandException(
+          Exit.ERROR, "the result is incomplete: " + String.join("; ", reads.doubts()));
+    }
   }
 
   /** {@code request} at the revision of {@code --time}, if that is given. */

@@ -18,8 +18,10 @@ import io.quorate.tools.ctl.session.RevisionFlags;
 import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.ctl.text.GoJson;
 import io.quorate.tools.ctl.text.UserInput;
+import io.quorate.tools.inspect.PastReads;
 import io.quorate.tools.values.Decoded;
 import io.quorate.tools.values.Format;
+import io.quorate.tools.values.ObjectFields;
 import io.quorate.tools.values.Values;
 import java.util.List;
 
@@ -40,7 +42,7 @@ final class HistoryCommand {
   static Command command() {
     return Command.of(
         "history [options] <key>",
-        "Lists the changes of a key since the last compaction",
+        "Lists the changes of a key, newest first",
         HistoryCommand::run,
         Flag.isSet("decode", "print whole values in a readable form"),
         Flag.isSet("keys-only", "leave out the values"),
@@ -73,13 +75,13 @@ final class HistoryCommand {
         new Columns(session.out(), "REVISION", "TIME", "VERSION", "SIZE", "LEASE", "VALUE");
     Connection connection = session.connect();
     if (RevisionFlags.hasTime(flags)) {
-      request.setRevision(RevisionFlags.last(flags, connection));
+      request.setRevision(RevisionFlags.past(flags, connection));
     }
     long limit = left;
     HistoryResponse page;
     do {
       request.setLimit(Math.min(left, PAGE_ROWS_MAX));
-      page = connection.inspect(on -> on.history(request.build()));
+      page = connection.inspectPast(on -> on.history(request.build()));
       List<KeyChange> changes = page.getChangesList();
       if (isJson) {
         json.print(page.getHeader(), changes.stream().map(change -> json(change, flags)).toList());
@@ -90,12 +92,12 @@ final class HistoryCommand {
       left -= changes.size();
       request.setRevision(page.getNext());
     } while (left > 0 && page.getNext() != 0);
+    PastReads.doubts(page.getReach()).forEach(doubt -> session.err().line("Warning: " + doubt));
+    long oldest = page.hasReach() ? page.getReach().getFirstRevision() : page.getCompactRevision();
     if (isJson) {
       json.end(page.toBuilder().clearHeader().clearChanges().build());
-    } else if (page.getNext() == 0 && page.getCompactRevision() > 0) {
-      session
-          .err()
-          .line("The history before revision " + page.getCompactRevision() + " is compacted.");
+    } else if (page.getNext() == 0 && oldest > 1) {
+      session.err().line("The history before revision " + oldest + " is compacted.");
     } else if (left == limit) {
       session.err().line("The key has no history.");
     }
@@ -114,8 +116,14 @@ final class HistoryCommand {
     KeyValue pair = change.getKv();
     String revision = Long.toString(pair.getModRevision());
     String time = Cells.time(change.getUnixSeconds());
-    if (change.getDeleted()) {
-      table.add(revision, time, Cells.NONE, Cells.NONE, Cells.NONE, "(deleted)");
+    if (change.getDeleted() || change.getLost()) {
+      table.add(
+          revision,
+          time,
+          Cells.NONE,
+          Cells.NONE,
+          Cells.NONE,
+          change.getLost() ? "(not kept)" : "(deleted)");
       return;
     }
     table.add(
@@ -141,7 +149,11 @@ final class HistoryCommand {
     if (!cells.isHex() && value.startsWith(KUBERNETES)) {
       Decoded decoded = Values.decode(Bytes.wrap(value.toByteArray()));
       if (decoded.format() == Format.KUBERNETES || decoded.format() == Format.ENCRYPTED) {
-        return "(" + decoded.description() + ")";
+        return "("
+            + decoded.description()
+            + (ObjectFields.of(Bytes.wrap(value.toByteArray())).isTerminating()
+                ? ", being deleted)"
+                : ")");
       }
     }
     if (value.size() <= PREVIEW_BYTES_MAX) {

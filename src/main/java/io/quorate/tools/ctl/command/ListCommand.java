@@ -19,8 +19,12 @@ import io.quorate.tools.ctl.session.RevisionFlags;
 import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.ctl.text.GoJson;
 import io.quorate.tools.ctl.text.UserInput;
+import io.quorate.tools.ctl.undo.UndoCommands;
 import io.quorate.tools.inspect.Inspector;
+import io.quorate.tools.inspect.KeyScan;
+import io.quorate.tools.inspect.PastReads;
 import java.util.List;
+import java.util.Optional;
 
 /** {@code ls}: one level of the key tree, or the keys that contain some bytes. */
 final class ListCommand {
@@ -35,7 +39,7 @@ final class ListCommand {
         "ls [options] [prefix]",
         "Lists one level of the key tree, or searches for keys",
         ListCommand::run,
-        Flag.isSet("deleted", "list the keys of all levels that were deleted since the compaction"),
+        Flag.isSet("deleted", "list the keys of all levels that the history knows as deleted"),
         Flag.isSet("ignore-case", "let ASCII letters of --search match in either case")
             .orLetter("i"),
         Flag.number("limit", "maximum number of rows; 0 for all"),
@@ -87,11 +91,22 @@ final class ListCommand {
         new Columns(session.out(), "SIZE", "VERSION", "CREATED", "MODIFIED", "LEASE", "KEY");
     Connection connection = session.connect();
     if (RevisionFlags.hasTime(flags)) {
-      request.setRevision(RevisionFlags.last(flags, connection));
+      request.setRevision(RevisionFlags.past(flags, connection));
     }
+    Optional<PastReads> past =
+        flags.isGiven("time") && !request.getWithDeleted()
+            ? GetCommand.pastReads(connection, request.getRevision())
+            : Optional.empty();
     do {
       request.setLimit(Math.min(left, PAGE_ROWS_MAX));
-      ChildrenResponse page = connection.inspect(on -> page(on, request.build(), flags));
+      ChildrenResponse page =
+          connection.inspect(
+              on ->
+                  page(
+                      request.getWithDeleted() ? connection.withUndo() : on,
+                      past,
+                      request.build(),
+                      flags));
       if (isJson) {
         json.print(page.getHeader(), page.getChildrenList().stream().map(GoJson::of).toList());
       } else {
@@ -107,26 +122,31 @@ final class ListCommand {
     if (isJson) {
       json.end(ChildrenResponse.newBuilder().setNext(request.getFrom()).build());
     } else if (request.getWithDeleted()) {
-      session.err().line("Keys that were deleted before the last compaction are not listed.");
+      UndoCommands.printReach(session, connection);
     }
+    past.ifPresent(reads -> GetCommand.endPastReads(session, reads));
   }
 
   /** A page of children, or of a search in the same form. */
-  private static ChildrenResponse page(Inspector inspector, ChildrenRequest request, Flags flags) {
+  private static ChildrenResponse page(
+      Inspector inspector, Optional<PastReads> past, ChildrenRequest request, Flags flags) {
     if (!flags.isGiven("search") && !request.getWithDeleted()) {
-      return inspector.children(request);
+      return past.map(reads -> KeyScan.children(reads::range, request))
+          .orElseGet(() -> inspector.children(request));
     }
+    SearchRequest search =
+        SearchRequest.newBuilder()
+            .setPrefix(request.getPrefix())
+            .setPart(ByteString.copyFrom(flags.bytes("search").unsafeArray()))
+            .setIgnoreCase(flags.isSet("ignore-case"))
+            .setWithDeleted(request.getWithDeleted())
+            .setFrom(request.getFrom())
+            .setLimit(request.getLimit())
+            .setRevision(request.getRevision())
+            .build();
     SearchResponse found =
-        inspector.search(
-            SearchRequest.newBuilder()
-                .setPrefix(request.getPrefix())
-                .setPart(ByteString.copyFrom(flags.bytes("search").unsafeArray()))
-                .setIgnoreCase(flags.isSet("ignore-case"))
-                .setWithDeleted(request.getWithDeleted())
-                .setFrom(request.getFrom())
-                .setLimit(request.getLimit())
-                .setRevision(request.getRevision())
-                .build());
+        past.map(reads -> KeyScan.search(reads::range, search))
+            .orElseGet(() -> inspector.search(search));
     ChildrenResponse.Builder page = ChildrenResponse.newBuilder().setHeader(found.getHeader());
     found.getKeysList().stream()
         .filter(key -> key.getDeleted() == request.getWithDeleted())

@@ -12,10 +12,14 @@ import io.quorate.tools.ctl.output.Cells;
 import io.quorate.tools.ctl.output.Columns;
 import io.quorate.tools.ctl.output.Output;
 import io.quorate.tools.ctl.text.GoJson;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /** A diagnosis for people, and in JSON. */
 record DoctorText(Roster roster, Findings findings) {
+  private static final String REACH = "quorate_undo_reach_seconds";
+  private static final String RETENTION = "quorate_undo_retention_seconds";
   private static final int LINE_CHARS_MAX = 100;
   private static final int EVIDENCE_LINES_MAX = 5;
 
@@ -35,6 +39,7 @@ record DoctorText(Roster roster, Findings findings) {
       wrap("  Do:  ", finding.remedy(), to);
       to.line("  See: " + finding.fault().manual).line("");
     }
+    undo().ifPresent(to::line);
     findings.uncheckedLines().forEach(line -> wrap("NOT CHECKED ", line, to));
     long problems = findings.problems();
     String scope = findings.unchecked().isEmpty() ? "" : " in what was checked";
@@ -43,6 +48,30 @@ record DoctorText(Roster roster, Findings findings) {
             ? "No problem found" + scope + "."
             : problems + (problems == 1 ? " problem" : " problems") + " found.");
     to.flush();
+  }
+
+  /** How far back undo reaches, by the member with the longest history. */
+  private Optional<String> undo() {
+    return roster.up().stream()
+        .map(Up::last)
+        .filter(reading -> reading.value(RETENTION) >= 0)
+        .max(
+            Comparator.<Reading>comparingDouble(it -> it.value(REACH))
+                .thenComparingDouble(it -> it.value(RETENTION)))
+        .map(
+            best -> {
+              String reach =
+                  best.value("etcd_debugging_mvcc_compact_revision") > 0
+                      ? "to the last compaction"
+                      : "to the first revision";
+              return "Undo reaches back %s%s; %s."
+                  .formatted(
+                      best.value(REACH) > 0 ? span(best.value(REACH)) : reach,
+                      best.value("quorate_undo_gaps") > 0 ? ", with gaps" : "",
+                      best.value(RETENTION) > 0
+                          ? "compacted revisions are kept for " + span(best.value(RETENTION))
+                          : "the undo history is off");
+            });
   }
 
   private void printMembers(Output to) {
@@ -102,6 +131,7 @@ record DoctorText(Roster roster, Findings findings) {
 
   String json() {
     GoJson json = new GoJson().begin('{').name("problems").raw(Long.toString(findings.problems()));
+    undo().ifPresent(line -> json.name("undo").string(line));
     json.name("members").begin('[');
     for (Up member : roster.up()) {
       member(json, member.id(), member.name(), state(member.last()));

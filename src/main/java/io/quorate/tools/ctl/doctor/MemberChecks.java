@@ -30,6 +30,8 @@ record MemberChecks(Up member, Findings findings) {
   /** The budgets that stay full until clients release something. */
   private static final List<String> LONG_LIVED = List.of("watches", "leases", "users");
 
+  private static final String MAKE_ROOM =
+      "Resolve the lack of quota or disk space that is listed below, if it remains.";
   private static final String REPAIR =
       "Save a snapshot first. Then stop, verify and repair one member at a time.";
 
@@ -89,8 +91,9 @@ record MemberChecks(Up member, Findings findings) {
       findings.problem(
           Fault.QUOTA_FULL,
           "the NOSPACE alarm is raised, so puts fail",
-          thenDisarm(
-              "Resolve the lack of quota or disk space that is listed below, if it remains."));
+          member.last().isEtcd()
+              ? thenDisarm(MAKE_ROOM)
+              : MAKE_ROOM + " The alarm ends a minute later, unless an operator has raised it.");
     }
   }
 

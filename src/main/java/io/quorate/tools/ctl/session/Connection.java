@@ -8,15 +8,20 @@ import io.quorate.client.ClientException;
 import io.quorate.client.ConnectionState;
 import io.quorate.client.wire.ChannelSettings;
 import io.quorate.client.wire.ChannelSettings.Credentials;
+import io.quorate.client.wire.Endpoint;
 import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.RpcMethod;
+import io.quorate.client.wire.RpcMethods;
 import io.quorate.client.wire.TlsFiles;
+import io.quorate.proto.etcd.MemberListRequest;
+import io.quorate.proto.etcd.MemberListResponse;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import io.quorate.tools.inspect.BadPointException;
 import io.quorate.tools.inspect.Inspector;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionException;
@@ -25,6 +30,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A connection to some endpoints, for requests one after the other. Failures have the texts of
@@ -37,12 +45,16 @@ public final class Connection implements AutoCloseable {
   /** For what ends only by itself, or with the process. */
   public static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
 
+  private static final Duration UNDO_TIMEOUT_MIN = Duration.ofSeconds(30);
+
   private final ChannelSettings settings;
   private final TlsFiles tls;
   private final GrpcChannel channel;
   private final Limits limits;
   private final Log log;
   private final List<Client> clients = new ArrayList<>();
+  private final List<GrpcChannel> siblings = new ArrayList<>();
+  private @Nullable Inspector undo;
   private String token = "";
 
   /**
@@ -137,8 +149,54 @@ public final class Connection implements AutoCloseable {
    * @throws CommandException if it fails
    */
   public <T> T inspect(Function<Inspector, T> call) {
+    return inspecting(() -> call.apply(new Inspector(channel)));
+  }
+
+  /** The same with the undo history. */
+  public <T> T inspectPast(Function<Inspector, T> call) {
+    return inspecting(() -> call.apply(withUndo()));
+  }
+
+  /** An inspector with the undo history, which fails with a {@link ClientException}. */
+  public Inspector withUndo() {
+    if (undo == null) {
+      undo = new Inspector(channel).withUndo(() -> openEach(members()));
+    }
+    return undo;
+  }
+
+  /** The members of the cluster. */
+  public MemberListResponse members() {
+    return call(RpcMethods.MEMBER_LIST, MemberListRequest.getDefaultInstance());
+  }
+
+  /** A channel to each endpoint, and to each URL that a member advertises and that may be used. */
+  public List<GrpcChannel> openEach(MemberListResponse members) {
+    Connector.Target target = new Connector.Target(settings, tls, token);
+    Stream<Endpoint> advertised =
+        members.getMembersList().stream()
+            .filter(member -> members.getMembersCount() > 1)
+            .flatMap(member -> member.getClientURLsList().stream())
+            .flatMap(url -> target.usable(url).stream());
+    // A read waits while the member keeps the rows of a large compaction.
+    Duration timeout = Collections.max(List.of(limits.timeout(), UNDO_TIMEOUT_MIN));
+    ChannelSettings patient =
+        settings.withoutMemberSync().with(new ChannelSettings.Timeouts(timeout, timeout));
+    List<GrpcChannel> opened =
+        Stream.concat(settings.endpoints().stream(), advertised)
+            .distinct()
+            .map(endpoint -> channel.openSibling(patient.withEndpoints(List.of(endpoint))))
+            .toList();
+    if (!token.isEmpty()) {
+      opened.forEach(each -> each.useToken(token));
+    }
+    siblings.addAll(opened);
+    return opened;
+  }
+
+  private <T> T inspecting(Supplier<T> call) {
     try {
-      return call.apply(new Inspector(channel));
+      return call.get();
     } catch (BadPointException e) {
       throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
     } catch (ClientException.Unavailable e) {
@@ -215,6 +273,7 @@ public final class Connection implements AutoCloseable {
   @Override
   public void close() {
     clients.forEach(Client::close);
+    siblings.forEach(GrpcChannel::close);
     channel.close();
   }
 }

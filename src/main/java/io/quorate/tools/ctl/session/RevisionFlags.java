@@ -41,4 +41,10 @@ public final class RevisionFlags {
         ? connection.inspect(on -> on.revisionAt(time(flags, connection) - 1)) + 1
         : flags.number("rev");
   }
+
+  /** The revision of {@code --time}, which may be compacted but is in the undo history. */
+  public static long past(Flags flags, Connection connection) {
+    long time = time(flags, connection);
+    return connection.inspectPast(on -> on.revisionAt(time));
+  }
 }

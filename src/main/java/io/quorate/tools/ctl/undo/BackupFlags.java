@@ -7,10 +7,8 @@ import io.quorate.tools.ctl.flags.Flags;
 import io.quorate.tools.revert.KeyState;
 import io.quorate.tools.utl.backup.BackupReader;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -19,7 +17,8 @@ import java.util.function.Consumer;
  */
 final class BackupFlags {
   static final Flag TARGET =
-      Flag.text("backup", "read the earlier state from this --target of \"quorate utl backup\"");
+      Flag.text(
+          "backup", "read the earlier state from this snapshot file or --target of \"utl backup\"");
 
   static final List<Flag> OTHERS =
       List.of(
@@ -46,9 +45,9 @@ final class BackupFlags {
     return flags.isGiven(TARGET.name());
   }
 
-  /** Restores the state at {@code time}, or else at {@code --rev}. */
+  /** Restores the state at {@code point}. */
   static KeyState open(
-      Flags flags, long clusterId, Optional<Instant> time, Consumer<String> notes) {
+      Flags flags, long clusterId, BackupReader.Point point, Consumer<String> notes) {
     List<String> passed = new ArrayList<>(List.of("--target=" + flags.text(TARGET.name())));
     for (Flag flag : OTHERS) {
       if (flags.isGiven(flag.name())) {
@@ -64,7 +63,7 @@ final class BackupFlags {
       passed.add("--cluster-id=" + Long.toHexString(clusterId));
     }
     try {
-      return BackupReader.open(passed, time, flags.number("rev"), notes);
+      return BackupReader.open(passed, point, notes);
     } catch (IOException e) {
       throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
     }

@@ -22,6 +22,7 @@ record CommandText(Flags flags, List<String> arguments) {
     List<String> words = new ArrayList<>(List.of(point, "--unchanged-since=" + previewed));
     words.addAll(given(List.of(BackupFlags.TARGET)));
     words.addAll(given(BackupFlags.OTHERS));
+    words.addAll(given(List.of(RevertCommand.SETTLE)));
     words.addAll(flags.isSet("exact") ? List.of("--exact", "--yes") : List.of("--yes"));
     return of(words);
   }

@@ -1,6 +1,7 @@
 package io.quorate.tools.ctl.undo;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.EtcdError;
 import io.quorate.base.RawText;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
@@ -16,11 +17,13 @@ import io.quorate.tools.ctl.session.RevisionFlags;
 import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.inspect.BadPointException;
 import io.quorate.tools.inspect.TimeText;
+import io.quorate.tools.revert.ClusterTimeline;
+import io.quorate.tools.revert.DeletionBurst;
 import io.quorate.tools.revert.KeyState;
 import io.quorate.tools.revert.KubernetesNamespace;
-import io.quorate.tools.revert.RevertPlan;
-import io.quorate.tools.revert.RevertWriter;
-import io.quorate.tools.revert.Step;
+import io.quorate.tools.revert.Revert;
+import io.quorate.tools.revert.Scope;
+import io.quorate.tools.utl.backup.BackupReader;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
@@ -29,6 +32,10 @@ import java.util.stream.Stream;
 
 /** {@code revert}: puts keys back as they were at a time or a revision. */
 public final class RevertCommand {
+  static final Flag SETTLE =
+      Flag.duration(
+          "settle", Revert.SETTLE.toSeconds() + "s", "how long Kubernetes objects must stay");
+
   private static final List<Flag> FLAGS =
       List.of(
           Flag.isSet("diff", "show how the values differ"),
@@ -37,7 +44,9 @@ public final class RevertCommand {
           Flag.number("limit", "maximum number of keys to list of each kind; 0 for all").by("50"),
           Flag.text("namespace", "revert this Kubernetes namespace; the key is the --etcd-prefix"),
           Flag.isSet("prefix", "revert all keys with this prefix"),
-          Flag.number("rev", "revision to go back to"),
+          Flag.number(
+              "rev", "revision to go back to; by default the one before the latest deletion"),
+          SETTLE,
           RevisionFlags.TIME,
           Flag.number("unchanged-since", "write only keys that are as they were at this revision"),
           Flag.isSet("yes", "write the keys; otherwise only show what would be written"),
@@ -47,10 +56,7 @@ public final class RevertCommand {
   private final Flags flags;
   private final RevertOutput output;
   private final CommandText text;
-  private final Optional<KubernetesNamespace> namespace;
-
-  /** The keys; only its own key for a namespace. */
-  private final Interval keys;
+  private final Scope scope;
 
   private RevertCommand(Session session, List<String> arguments) {
     this.session = session;
@@ -60,19 +66,17 @@ public final class RevertCommand {
     this.text = new CommandText(flags, arguments);
     if (flags.isGiven("namespace")) {
       String root = arguments.isEmpty() ? KubernetesNamespace.ROOT : arguments.get(0);
-      this.namespace = Optional.of(new KubernetesNamespace(root, flags.text("namespace")));
-      this.keys = namespace.orElseThrow().key();
+      this.scope = Scope.of(new KubernetesNamespace(root, flags.text("namespace")));
     } else {
       Bytes key = Bytes.wrap(RawText.bytes(arguments.get(0)));
-      this.namespace = Optional.empty();
-      this.keys = flags.isSet("prefix") ? Interval.prefix(key) : Interval.of(key);
+      this.scope = Scope.of(flags.isSet("prefix") ? Interval.prefix(key) : Interval.of(key));
     }
   }
 
   /** The command. */
   public static Command command() {
     return Command.of(
-        "revert [options] (<key> | --namespace <name>) (--time <time> | --rev <revision>)",
+        "revert [options] (<key> | --namespace <name>) [--time <time> | --rev <revision>]",
         "Puts keys back as they were, after a preview",
         RevertCommand::run,
         Stream.concat(FLAGS.stream(), BackupFlags.OTHERS.stream()).toArray(Flag[]::new));
@@ -87,7 +91,7 @@ public final class RevertCommand {
       throw CommandException.badArguments(
           "`--namespace` and `--prefix` cannot be set at the same time, choose one");
     }
-    if (!RevisionFlags.hasTime(flags) && flags.number("rev") <= 0) {
+    if (!RevisionFlags.hasTime(flags) && flags.isGiven("rev") && flags.number("rev") <= 0) {
       throw CommandException.badArguments("revert command needs --time, or a positive --rev");
     }
     if (flags.number("limit") < 0 || flags.number("unchanged-since") < 0) {
@@ -106,6 +110,10 @@ public final class RevertCommand {
   }
 
   private static String describe(ClientException failure, Flags flags) {
+    if (failure instanceof ClientException.Refused refused
+        && refused.code() == EtcdError.Code.UNIMPLEMENTED) {
+      return failure.getMessage() + "; give --rev, or a snapshot with --backup";
+    }
     if (!(failure instanceof ClientException.Compacted)) {
       return Connection.text(failure);
     }
@@ -120,6 +128,7 @@ public final class RevertCommand {
     boolean isBackup = BackupFlags.areGiven(flags);
     Connection connection = session.connect();
     Client client = connection.client();
+    ClusterTimeline cluster = new ClusterTimeline(client, connection::withUndo);
     // Not the cluster's clock for backups: it may be an earlier release, or etcd.
     Optional<Instant> time =
         isBackup && flags.isGiven("time")
@@ -129,58 +138,80 @@ public final class RevertCommand {
     try (KeyState past =
         isBackup
             ? BackupFlags.open(
-                flags, BlockingClient.await(client.cluster().id()), time, output::note)
-            : new KeyState.InHistory(client, revision(connection))) {
+                flags,
+                BlockingClient.await(client.cluster().id()),
+                new BackupReader.Point(
+                    time, flags.number("rev"), copy -> scope.momentIn(copy, copy.last(), cluster)),
+                output::note)
+            : cluster.at(revision(connection, cluster))) {
       // After a restore, backups may have the same revision twice.
       String point =
           time.map(at -> "--time=" + TimeText.of(at.getEpochSecond()))
               .orElse("--rev=" + past.revision());
-      revert(client, past, point);
+      revert(cluster, past, point);
     }
   }
 
-  private long revision(Connection connection) {
+  private long revision(Connection connection, ClusterTimeline cluster) {
     if (!flags.isGiven("time")) {
-      return flags.number("rev");
+      return flags.isGiven("rev") ? flags.number("rev") : moment(cluster);
     }
     long time = RevisionFlags.time(flags, connection);
-    long revision = connection.inspect(on -> on.revisionAt(time));
+    long revision = connection.inspectPast(on -> on.revisionAt(time));
     output.note("At the end of %s, the revision was %d.".formatted(TimeText.of(time), revision));
     return revision;
   }
 
-  private void revert(Client client, KeyState past, String point) {
+  private long moment(ClusterTimeline cluster) {
+    long revision = scope.requireMoment(cluster);
+    output.note("The latest deletion began after revision %d.".formatted(revision));
+    if (!scope.keys().isSingle()) {
+      DeletionBurst.of(cluster.deletions(scope.keys()), 1).stream()
+          .filter(burst -> burst.first() <= revision)
+          .forEach(
+              burst ->
+                  output.note(
+                      "More keys were deleted just before it; --rev=%d includes all %d."
+                          .formatted(burst.first() - 1, burst.keys())));
+    }
+    return revision;
+  }
+
+  private void revert(ClusterTimeline cluster, KeyState past, String point) {
     KeyState present =
         flags.number("unchanged-since") > 0
-            ? new KeyState.InHistory(client, flags.number("unchanged-since"))
-            : KeyState.InHistory.present(client, keys);
-    boolean isExact = flags.isSet("exact");
-    List<List<Interval>> all =
-        namespace.map(it -> it.stages(past, present, isExact)).orElse(List.of(List.of(keys)));
-    RevertPlan plan = new RevertPlan(client, past, present, all, isExact);
-    plan.forEach(output::planned);
-    long writes = output.endPreview(past.revision(), present.revision());
+            ? cluster.at(flags.number("unchanged-since"))
+            : cluster.present(scope.keys());
+    Revert revert = new Revert(cluster, scope, past, present, flags.isSet("exact"));
+    Revert.Preview preview = revert.preview(output::planned);
+    long writes = output.endPreview(past.revision(), present.revision(), preview);
     String command = text.apply(point, present.revision());
-    if (!plan.hasFoundKeys()) {
+    if (!preview.hasFoundKeys() && revert.losses().isEmpty()) {
       output.note(
           "No such key existed at revision %d. Check the key%s, and give an earlier time;"
                   .formatted(past.revision(), flags.isSet("prefix") ? "" : " and --prefix")
               + " \"ls --deleted\" shows the time of a deletion.");
     }
     if (writes == 0 || !flags.isSet("yes")) {
-      output.endWithoutWrites(writes == 0 ? "" : command, plan.hasFoundKeys());
+      output.endWithoutWrites(writes == 0 ? "" : command, preview.hasFoundKeys());
+      failIfAny(flags.isSet("yes") ? revert.losses() : List.of());
       return;
     }
     output.note("If this is interrupted, continue with:\n  " + command);
-    RevertWriter writer = new RevertWriter(client, present.revision(), output::written);
+    Revert.Result result;
     try {
-      writer.run(plan);
+      result = revert.write(flags.duration("settle"), output::written, output::note);
     } finally {
-      output.endWrites(writer.span().map(text::undo).orElse(""));
+      output.endWrites(revert.span().map(text::undo).orElse(""));
     }
-    if (output.hasSkipped(Step.Kind.TOO_LARGE)) {
+    failIfAny(result.problems());
+    output.succeeded(result);
+  }
+
+  private static void failIfAny(List<String> problems) {
+    if (!problems.isEmpty()) {
       throw new CommandException(
-          Exit.ERROR, "some values fit only into a put without a guard; raise --max-request-bytes");
+          Exit.ERROR, "the revert is incomplete: " + String.join("; ", problems));
     }
   }
 }

@@ -7,6 +7,8 @@ import io.quorate.tools.cli.ProgressLine;
 import io.quorate.tools.ctl.output.Output;
 import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.ctl.text.GoJson;
+import io.quorate.tools.revert.KeyState;
+import io.quorate.tools.revert.Revert;
 import io.quorate.tools.revert.Step;
 import io.quorate.tools.revert.Tally;
 import io.quorate.tools.values.LineDiff;
@@ -53,7 +55,9 @@ final class RevertOutput {
   void planned(Step step) {
     if (planned.add(step) <= limit) {
       list(step);
-      if (session.flags().isSet("diff") && !isJson) {
+      if (session.flags().isSet("diff")
+          && !isJson
+          && step.past().filter(kv -> kv.version() == KeyState.LOST).isEmpty()) {
         diff(step);
       }
     }
@@ -63,10 +67,20 @@ final class RevertOutput {
   }
 
   /** Returns the number of keys to write. */
-  long endPreview(long past, long present) {
+  long endPreview(long past, long present, Revert.Preview preview) {
     progressLine.clear();
     if (isJson) {
       GoJson json = counts("planned", planned).name("revision").raw(Long.toString(past));
+      if (!preview.kinds().isEmpty()) {
+        json.name("kinds").begin('{');
+        preview.kinds().forEach((kind, count) -> json.name(kind).raw(Long.toString(count)));
+        json.end('}');
+      }
+      if (!preview.warnings().isEmpty()) {
+        json.name("warnings").begin('[');
+        preview.warnings().forEach(json::string);
+        json.end(']');
+      }
       out.line(json.name("unchanged_since").raw(Long.toString(present)).end('}').toString());
     } else {
       out.print(planned.counts().isEmpty() ? "" : "\n")
@@ -75,6 +89,9 @@ final class RevertOutput {
       if (planned.counts().values().stream().anyMatch(count -> count > limit)) {
         out.line("Up to %d keys of each kind are listed; --limit=0 lists all.".formatted(limit));
       }
+      out.print(preview.kinds().isEmpty() ? "" : "Objects to write:\n");
+      preview.kinds().forEach((kind, count) -> out.line("%9d  %s".formatted(count, kind)));
+      preview.warnings().forEach(warning -> out.line("Warning: " + warning));
     }
     out.flush();
     return planned.writes();
@@ -125,8 +142,10 @@ final class RevertOutput {
     }
   }
 
-  boolean hasSkipped(Step.Kind kind) {
-    return written.counts().containsKey(kind);
+  void succeeded(Revert.Result result) {
+    if (result.objects() > 0) {
+      out.line(isJson ? "{\"objects\":" + result.objects() + "}" : result.success());
+    }
   }
 
   private void list(Step step) {

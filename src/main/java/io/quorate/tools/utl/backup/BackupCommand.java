@@ -102,7 +102,7 @@ public final class BackupCommand implements Callable<Integer> {
       if (every.isPresent()) {
         repeat(backup, clients, kept, TimeSpan.parse("--every", every.get()));
       } else {
-        backUp(backup, kept);
+        backUp(backup, clients, kept);
       }
     }
   }
@@ -140,7 +140,7 @@ public final class BackupCommand implements Callable<Integer> {
   private void backUpOrReconnect(Backup backup, BackupClients clients, Retention kept)
       throws IOException {
     try {
-      backUp(backup, kept);
+      backUp(backup, clients, kept);
     } catch (BackupException e) {
       try {
         clients.reopen();
@@ -151,7 +151,8 @@ public final class BackupCommand implements Callable<Integer> {
     }
   }
 
-  private void backUp(Backup backup, Retention kept) throws IOException {
+  private void backUp(Backup backup, BackupClients clients, Retention kept) throws IOException {
+    backup.checkClock(new ClusterHistory(clients).time());
     BackupPart part = backup.run();
     if (metrics.isPresent()) {
       MetricsFile.write(metrics.get(), part);

@@ -119,6 +119,11 @@ final class TargetFlags {
         open, keyFile.isPresent() ? Optional.of(BackupKey.read(keyFile.get())) : Optional.empty());
   }
 
+  /** The target, if it is a file. */
+  Optional<Path> file() {
+    return Optional.of(Path.of(target)).filter(Files::isRegularFile);
+  }
+
   Path workDir() {
     return workDir;
   }

@@ -1,7 +1,7 @@
 import { html } from '/lib/preact.js';
 import { useGet } from '/api.js';
 import { b64, raw } from '/bytes.js';
-import { moment, size } from '/format.js';
+import { moment, sentence, size } from '/format.js';
 import { go, hrefWith } from '/route.js';
 import { Badge, Empty, Loaded, Note, Table } from '/ui.js';
 import { Difference } from '/views/value.js';
@@ -47,17 +47,17 @@ function Change({ change, newest, from, to, link }) {
         ${change.deleted ? html`<${Badge} tone="bad">deleted<//>` : `version ${change.version}`}
         ${isNewest && !change.deleted && html` <${Badge} tone="accent">current<//>`}
       </td>
-      <td class="number">${change.deleted ? '' : size(change.size)}</td>
+      <td class="number">${change.lost ? 'not kept' : !change.deleted && size(change.size)}</td>
       ${mayWrite() && html`
         <td class="actions">
-          ${newest && !isNewest && !change.deleted
+          ${newest && !isNewest && !change.deleted && !change.lost
             && html`<button onClick=${() => restore(change, newest)}>Put back</button>`}
         </td>`}
     </tr>`;
 }
 
 function Changes({ page, newest, params, link, ...secret }) {
-  const { changes, next, compactRevision } = page;
+  const { changes, next, compactRevision, firstRevision = compactRevision, warnings = [] } = page;
   const { from = changes[1]?.modRevision ?? next, to = changes[0]?.modRevision } = params;
   const columns = ['From', 'To', 'Revision', 'Time', 'Change', '>Size'];
   const turn = (before) => hrefWith({ before, from: null, to: null });
@@ -73,8 +73,8 @@ function Changes({ page, newest, params, link, ...secret }) {
         </div>`
       : html`<${Empty} title="No changes are known" />`}
     <${Note}>
-      History ends at the last compaction${Number(compactRevision) > 0
-        && `, at revision ${compactRevision}`}.
+      ${Number(firstRevision) > 1 && `The history begins at revision ${firstRevision}.`}
+      ${warnings.map((line) => ` ${sentence(line)}`)}
       ${params.before && html` <a href=${turn(null)}>Newest changes</a>`}
       ${next && html` <a href=${turn(next)}>Older changes</a>`}
     <//>

@@ -28,8 +28,8 @@ const compact = (revision) => ask({
   title: 'Compact the history?',
   text: html`
     <p>
-      This deletes for good every version that was superseded before the revision. Earlier changes
-      ${' '}and deletions can then no longer be undone from the history.
+      This removes every version that was superseded before the revision from the store. Only the
+      ${' '}undo history of Quorate keeps them, by default for a day.
     </p>
     <p>
       A backup that has not reached the revision must start again with a full copy, and cannot
@@ -74,7 +74,18 @@ const NoSpace = ({ isEtcd }) => html`
         ${' '}ends by itself a minute after there is room.${' '}
         <${Manual} at="docs/operate/runbook.md#quoratequotafull" />`}`;
 
-const Alarm = ({ alarm, isEtcd }) => html`
+/** The member of the alarm with which a migration stops writes. */
+const FENCE = '66656e6365';
+
+const Fence = () => html`
+  <${Banner} tone="warn">
+    <p>
+      <strong>A migration has fenced this cluster. </strong>Point the clients to the new one.${' '}
+      <${Manual} at="docs/operate/migration.md#live-migration" />
+    </p>
+  <//>`;
+
+const Alarm = ({ alarm, isEtcd, hasLeader }) => html`
   <${Banner} tone="bad">
     <p>
       <strong>${nameOf(alarm.member)} has raised ${alarm.type}. </strong>
@@ -83,7 +94,7 @@ const Alarm = ({ alarm, isEtcd }) => html`
         : html`Its data may differ from that of the other members.${' '}
             <${Manual} at="docs/operate/runbook.md#quoratecorruption" />`}
     </p>
-    ${mayWrite() && html`<button onClick=${() => disarm(alarm)}>Disarm</button>`}
+    ${mayWrite() && hasLeader && html`<button onClick=${() => disarm(alarm)}>Disarm</button>`}
   <//>`;
 
 function Summary({ data }) {
@@ -253,7 +264,9 @@ export function Overview() {
           <strong>The list of members may be out of date. </strong>${sentence(data.problem.message)}
         </p>
       <//>`}
-    ${data.alarms.map((alarm) => html`<${Alarm} alarm=${alarm} isEtcd=${isEtcd} />`)}
+    ${data.alarms.map((alarm) => html`
+      <${alarm.member === FENCE ? Fence : Alarm} alarm=${alarm} isEtcd=${isEtcd}
+        hasLeader=${Boolean(data.leader)} />`)}
     <${Summary} data=${data} />
     <${Members} data=${data} />
     <${Checkup} checkup=${data.checkup} />

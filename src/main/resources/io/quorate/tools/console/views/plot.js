@@ -52,7 +52,7 @@ function options({ members, format }, color) {
     ticks.map((time) => clock(time * 1000).slice(0, step < 60 ? 8 : 5));
   return {
     height: HEIGHT,
-    padding: [8, 14, 0, 0],
+    padding: [8, 28, 0, 0],
     legend: { show: false },
     cursor: { y: false, drag: { x: false }, sync: { key: 'overview' } },
     scales: {

@@ -7,7 +7,7 @@ import { go, href, hrefWith } from '/route.js';
 import { Badge, Empty, LeaseLink, Loaded, Note, Path, Reload, Table } from '/ui.js';
 import { Editor } from '/views/editor.js';
 import { Live } from '/views/live.js';
-import { Revert } from '/views/revert.js';
+import { LATEST, Revert } from '/views/revert.js';
 import { mayWriteKeys } from '/writes.js';
 
 /** A prefix with more keys is scanned, and counted again, only on request. */
@@ -66,7 +66,7 @@ function Rows({ keys, prefix, link }) {
             ? html`
               <td colspan="2" class="number nowrap">
                 <${Badge} tone="bad">deleted<//>${' '}
-                <a href=${hrefWith({ point: String(BigInt(row.modRevision) - 1n), since: null })}>
+                <a href=${hrefWith({ point: LATEST, only: raw(row.key), since: null })}>
                   Preview undo
                 </a>
               </td>`

@@ -1,11 +1,14 @@
-// Puts a prefix back as it was. The address holds the question, so a preview has a link.
+// Puts a prefix, a key or a namespace back as it was. The address holds the question, so a preview has a link.
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { useGet } from '/api.js';
 import { b64, raw, shown, typed } from '/bytes.js';
-import { count, plural } from '/format.js';
+import { count, plural, sentence } from '/format.js';
 import { go, hrefWith } from '/route.js';
-import { Badge, Empty, Loaded, Note, Table, submit } from '/ui.js';
+import { Badge, Banner, Empty, Loaded, Note, Table, submit } from '/ui.js';
 import { Bypass, ask, mayWriteKeys } from '/writes.js';
+
+/** The point that the console finds by itself. */
+export const LATEST = 'deletion';
 
 const COMPACTED = html`For an earlier state, use <code>quorate ctl revert --backup</code>.`;
 
@@ -18,10 +21,17 @@ const Counts = ({ counts }) => html`
       <li><${Action} step=${each} /> ${plural(each.keys, 'key')}: ${each.reason}</li>`)}
   </ul>`;
 
-function Plan({ plan, prefix, exact, link, onDone }) {
-  const { revision, since, counts, steps, writes } = plan;
+const Warnings = ({ lines, tone = 'warn' }) =>
+  lines.map((line) => html`<${Banner} tone=${tone}><p>${sentence(line)}</p><//>`);
+
+const scope = ({ prefix, only }) => (only ? { key: b64(only) } : { prefix: b64(prefix) });
+
+function Plan({ plan, prefix, only, exact, link, onDone }) {
+  const { revision, since, counts, steps, writes, namespace, kinds, warnings } = plan;
+  const subject = namespace ? `Namespace ${namespace}` : shown(only ?? prefix) || 'All keys';
   if (!steps.length) {
     return html`
+      <${Warnings} lines=${warnings} />
       <${Empty} title="No key differs from revision ${revision}">
         <p>To undo a deletion, go back to before its time or revision.</p>
       <//>`;
@@ -29,19 +39,25 @@ function Plan({ plan, prefix, exact, link, onDone }) {
   const apply = () => ask({
     title: `Write ${plural(writes, 'key')}?`,
     text: html`
-      <p class="mono subject">${shown(prefix) || 'All keys'}</p>
+      <p class="mono subject">${subject}</p>
       <${Counts} counts=${counts} />
       <p>They return to revision ${revision}, unless they have changed since revision ${since}.</p>
-      <${Bypass} bytes=${prefix} />`,
+      ${kinds.length > 0 && html`<p>The console then checks for ten seconds that they stay.</p>`}
+      <${Warnings} lines=${warnings} />
+      ${!namespace && html`<${Bypass} bytes=${only ?? prefix} />`}`,
     action: 'Revert',
     danger: exact,
     path: 'revert',
-    body: { prefix: b64(prefix), revision, since, exact },
+    body: { ...scope({ prefix, only }), revision, since, exact },
     onDone,
   });
   const all = counts.reduce((sum, each) => sum + Number(each.keys), 0);
   const difference = ({ key }) => link({ key: raw(key), tab: 'history', from: since, to: revision });
   return html`
+    ${only && html`
+      <p><b>${subject}</b> only. <a href=${hrefWith({ only: null })}>Preview the whole prefix</a></p>`}
+    ${kinds.length > 0 && html`<p>Objects to write: ${kinds.join(', ')}.</p>`}
+    <${Warnings} lines=${warnings} />
     <div class="bar">
       <${Counts} counts=${counts} />
       ${writes !== '0' && mayWriteKeys()
@@ -66,8 +82,9 @@ function Plan({ plan, prefix, exact, link, onDone }) {
 
 function Preview({ point, since, ...props }) {
   const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
-  const result =
-    useGet('revert-preview', { prefix: b64(props.prefix), point, zone, since, exact: props.exact });
+  const result = useGet('revert-preview', {
+    ...scope(props), point: point === LATEST ? null : point, zone, since, exact: props.exact,
+  });
   return html`
     <${Loaded} result=${result} hints=${{ compacted: COMPACTED }} waiting="Comparing…">
       ${(plan) => html`<${Plan} ...${props} plan=${plan} />`}
@@ -76,7 +93,8 @@ function Preview({ point, since, ...props }) {
 
 export function Revert({ prefix, params, link }) {
   const [done, setDone] = useState();
-  const { point = '' } = params;
+  const { point = '', only } = params;
+  const reach = useGet('reach');
   const since = /^[1-9]\d{0,17}$/.test(params.since ?? '') ? params.since : null;
   const exact = Boolean(params.exact);
   const form = useRef();
@@ -85,21 +103,22 @@ export function Revert({ prefix, params, link }) {
   useEffect(() => {
     setEdited(false);
     if (point) form.current.scrollIntoView({ block: 'center' });
-  }, [point, exact]);
+  }, [point, exact, only]);
   const preview = (fields) => {
     setEdited(false);
     go(hrefWith({
-      point: typed(fields.point.trim()) || null, exact: fields.exact ? '1' : null, since: null,
+      point: typed(fields.point.trim()) || LATEST, exact: fields.exact ? '1' : null, since: null,
     }));
   };
   const onDone = (answer) => {
-    setDone(answer);
-    go(hrefWith({ point: null, exact: null, since: null }));
+    setDone({ ...answer, only });
+    go(hrefWith({ only: null, point: null, exact: null, since: null }));
   };
   return html`
     <form class="bar revert" key=${[point, exact].join()} autocomplete="off"
         ref=${form} onInput=${() => setEdited(true)} onSubmit=${submit(preview)}>
-      <input name="point" aria-label="Time or revision" defaultValue=${shown(point)}
+      <input name="point" aria-label="Time or revision"
+        defaultValue=${point === LATEST ? '' : shown(point)}
         placeholder="10m ago, 09:30:15 or a revision" />
       <label class="check">
         <input type="checkbox" name="exact" defaultChecked=${exact} />
@@ -107,12 +126,18 @@ export function Revert({ prefix, params, link }) {
       </label>
       <button>Preview</button>
     </form>
+    <${Note}>
+      Without a time, it goes back to before the latest deletion. ${reach.data?.lines.join(' ')}
+    <//>
+    ${!point && done && html`
+      <${Warnings} tone="bad"
+        lines=${done.problems.map((problem) => `the revert is incomplete: ${problem}`)} />`}
     ${point && !isEdited && html`
       <${Preview} prefix=${prefix} point=${shown(point)} since=${since} exact=${exact} link=${link}
-        onDone=${onDone} />`}
+        only=${only} onDone=${onDone} />`}
     ${!point && done?.before && html`
       <${Note}>
-        <a href=${hrefWith({ point: done.before, since: done.after, exact: '1' })}>
+        <a href=${hrefWith({ point: done.before, since: done.after, exact: '1', only: done.only })}>
           Preview undoing the revert
         </a>
       <//>`}`;

@@ -1,0 +1,170 @@
+package io.quorate.tools.revert;
+
+import com.google.protobuf.ByteString;
+import io.quorate.base.Bytes;
+import io.quorate.client.Client;
+import io.quorate.client.ClientException;
+import io.quorate.client.Interval;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Range;
+import io.quorate.proto.own.Deletion;
+import io.quorate.proto.own.DeletionsRequest;
+import io.quorate.proto.own.HistoryRequest;
+import io.quorate.proto.own.KeyChange;
+import io.quorate.proto.own.PastRequest;
+import io.quorate.tools.inspect.Inspector;
+import io.quorate.tools.inspect.PastReads;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The revisions of a running cluster: those in its store, and then the undo history. For one
+ * thread.
+ */
+public final class ClusterTimeline implements Timeline {
+  private static final int CHANGES_PER_PAGE = 20;
+
+  private final Client client;
+  private final Supplier<Inspector> choice;
+  private @Nullable Inspector inspector;
+
+  /**
+   * @param choice an inspector {@linkplain Inspector#withUndo with undo}; called at most once
+   */
+  public ClusterTimeline(Client client, Supplier<Inspector> choice) {
+    this.client = client;
+    this.choice = choice;
+  }
+
+  Client client() {
+    return client;
+  }
+
+  /** The inspector of the undo history. */
+  public Inspector inspector() {
+    if (inspector == null) {
+      inspector = choice.get();
+    }
+    return inspector;
+  }
+
+  /** The present state, for a client that may read {@code keys}. */
+  public KeyState present(Interval keys) {
+    return at(probe(keys, 0));
+  }
+
+  private long probe(Interval keys, long revision) {
+    Range first = Range.of(keys.key()).only(Range.Parts.COUNT).at(revision);
+    return Retries.call(() -> client.blocking().range(first)).revision();
+  }
+
+  @Override
+  public KeyState at(long revision) {
+    return new State(revision);
+  }
+
+  @Override
+  public Stream<KeyValue> changes(Bytes key) {
+    HistoryRequest.Builder request =
+        HistoryRequest.newBuilder().setKey(proto(key)).setLimit(CHANGES_PER_PAGE);
+    return Inspector.pages(
+            inspector().history(request.build()),
+            page -> page.getNext() > 0,
+            page -> inspector().history(request.setRevision(page.getNext()).build()))
+        .flatMap(page -> page.getChangesList().stream())
+        .map(ClusterTimeline::pair);
+  }
+
+  @Override
+  public Optional<Long> lastDeletion(Interval keys) {
+    return deletions(keys).findFirst().map(Deletion::getRevision);
+  }
+
+  /** Newest first. */
+  public Stream<Deletion> deletions(Interval keys) {
+    return inspector()
+        .deletions(
+            DeletionsRequest.newBuilder()
+                .setKey(proto(keys.key()))
+                .setRangeEnd(proto(keys.end()))
+                .build());
+  }
+
+  private static KeyValue pair(KeyChange change) {
+    var kv = change.getKv();
+    return new KeyValue(
+        Bytes.wrap(kv.getKey().toByteArray()),
+        Bytes.wrap(kv.getValue().toByteArray()),
+        kv.getCreateRevision(),
+        kv.getModRevision(),
+        change.getLost() ? KeyState.LOST : kv.getVersion(),
+        kv.getLease());
+  }
+
+  private static ByteString proto(Bytes bytes) {
+    return ByteString.copyFrom(bytes.unsafeArray());
+  }
+
+  private final class State implements KeyState {
+    private final long revision;
+    private final Set<String> doubts = new LinkedHashSet<>();
+    private boolean isCompacted;
+
+    State(long revision) {
+      this.revision = revision;
+    }
+
+    @Override
+    public long revision() {
+      return revision;
+    }
+
+    @Override
+    public Stream<KeyValue> read(Interval keys, Range.Parts parts) {
+      return read(keys, parts, "");
+    }
+
+    @Override
+    public Stream<KeyValue> search(Interval keys, String part) {
+      return read(keys, Range.Parts.KEYS, part);
+    }
+
+    private Stream<KeyValue> read(Interval keys, Range.Parts parts, String part) {
+      try {
+        if (!isCompacted) {
+          probe(keys, revision);
+          return client.blocking().stream(Range.of(keys).at(revision).only(parts)).stream();
+        }
+      } catch (ClientException.Compacted e) {
+        isCompacted = true;
+      }
+      PastRequest.Builder request =
+          PastRequest.newBuilder().setKey(proto(keys.key())).setRangeEnd(proto(keys.end()));
+      request
+          .setRevision(revision)
+          .setKeysOnly(parts != Range.Parts.ALL)
+          .setPart(ByteString.copyFromUtf8(part));
+      return Retries.call(() -> inspector().past(request.build()))
+          .flatMap(
+              page -> {
+                doubts.addAll(PastReads.doubts(page.getReach()));
+                return page.getPairsList().stream().map(ClusterTimeline::pair);
+              });
+    }
+
+    @Override
+    public List<String> doubts() {
+      return List.copyOf(doubts);
+    }
+
+    @Override
+    public boolean lacksLeases() {
+      return isCompacted;
+    }
+  }
+}

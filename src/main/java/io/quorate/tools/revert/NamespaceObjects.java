@@ -1,0 +1,191 @@
+package io.quorate.tools.revert;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.GoText;
+import io.quorate.tools.inspect.BadPointException;
+import io.quorate.tools.values.ObjectFields;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * The objects that a namespace had, without their values, and the order in which to write them.
+ *
+ * <p>A missing namespace is written late, since the API server lets no controller create anything
+ * until it exists. Its service accounts come directly before it. An object whose owner has an owner
+ * waits until both are written: if the garbage collector sees it first, it examines the owner,
+ * remembers the owner's owner as deleted, and deletes them again.
+ */
+final class NamespaceObjects {
+  private static final int OBJECTS_MAX = 300_000;
+
+  /** Also ends cycles of owners. */
+  private static final int DEPTH_MAX = 8;
+
+  /** The usual number of owners above the objects of a resource, for those that are encrypted. */
+  private static final Map<String, Integer> USUAL_DEPTHS =
+      Map.of("replicasets", 1, "jobs", 1, "controllerrevisions", 1, "endpointslices", 1, "pods", 2);
+
+  /** What becomes of an object. What it owns shares a later one of these. */
+  enum Fate {
+    RESTORED,
+    /** Restored, but its controller may rightly delete it again, as a finished job. */
+    EXPIRING,
+    /** Its processes or addresses are gone, so its controller creates another, or it was ending. */
+    LEFT_OUT
+  }
+
+  /** The groups in which objects are written, in the order for a missing namespace. */
+  enum Group {
+    PASSIVE,
+    OWNERS,
+    ACCOUNTS,
+    NAMESPACE,
+    /** What the last two own. */
+    DEPENDENTS
+  }
+
+  /**
+   * @param depth how many owners are above the objects
+   */
+  record Stage(Group group, int depth) {
+    boolean waits() {
+      return depth > 1;
+    }
+  }
+
+  /**
+   * One object.
+   *
+   * @param uid empty if the value cannot be decoded
+   * @param owners their UIDs
+   */
+  record Item(
+      Bytes key,
+      String resource,
+      String kind,
+      String uid,
+      List<String> owners,
+      Fate own,
+      Group group) {}
+
+  private final Map<Bytes, Item> byKey = new LinkedHashMap<>();
+  private final Map<String, Item> byUid = new HashMap<>();
+  private final Set<String> selecting = new HashSet<>();
+
+  /** Adds an object. Services come before their endpoints. */
+  void add(String resource, Bytes key, ObjectFields object) {
+    if (byKey.size() == OBJECTS_MAX) {
+      throw new BadPointException(
+          "the namespace has more than %d objects; revert their prefixes".formatted(OBJECTS_MAX));
+    }
+    String name = key.utf8().substring(key.utf8().lastIndexOf('/') + 1);
+    if (resource.equals("services/specs") && object.has("spec", "selector")) {
+      selecting.add(name);
+    }
+    List<String> owners =
+        object.list("metadata", "ownerReferences").map(owner -> owner.text("uid")).toList();
+    String kind = object.has("kind") ? object.text("kind") : GoText.escape(resource, "");
+    Item item =
+        new Item(
+            key,
+            resource,
+            kind.intern(),
+            object.uid(),
+            owners,
+            fate(resource, name, object),
+            group(resource, name, object));
+    byKey.put(key, item);
+    if (!item.uid().isEmpty()) {
+      byUid.put(item.uid(), item);
+    }
+  }
+
+  private Fate fate(String resource, String name, ObjectFields object) {
+    boolean isControlled =
+        object
+            .list("metadata", "ownerReferences")
+            .anyMatch(owner -> owner.text("controller").equals("true"));
+    boolean isFinished =
+        List.of("Succeeded", "Failed").contains(object.text("status", "phase"))
+            || object
+                .list("status", "conditions")
+                .anyMatch(it -> List.of("Complete", "Failed").contains(it.text("type")));
+    boolean isRecreated =
+        switch (resource) {
+          case "pods" -> isControlled && !isFinished;
+          case "endpointslices" -> isControlled;
+          case "services/endpoints" -> selecting.contains(name);
+          default -> false;
+        };
+    if (isRecreated || object.isTerminating()) {
+      return Fate.LEFT_OUT;
+    }
+    boolean expires = isControlled || object.has("spec", "ttlSecondsAfterFinished");
+    return expires && List.of("pods", "jobs").contains(resource) ? Fate.EXPIRING : Fate.RESTORED;
+  }
+
+  private static Group group(String resource, String name, ObjectFields object) {
+    if (resource.equals("serviceaccounts")
+        || (resource.equals("configmaps") && name.equals("kube-root-ca.crt"))) {
+      return Group.ACCOUNTS;
+    }
+    // A token is deleted unless its account exists.
+    if (resource.equals(KubernetesNamespace.SELF)
+        || object.text("type").equals("kubernetes.io/service-account-token")) {
+      return Group.NAMESPACE;
+    }
+    return KubernetesNamespace.isOwner(resource) ? Group.OWNERS : Group.PASSIVE;
+  }
+
+  Collection<Item> all() {
+    return byKey.values();
+  }
+
+  Optional<Item> get(Bytes key) {
+    return Optional.ofNullable(byKey.get(key));
+  }
+
+  /** The owners of {@code item} in the namespace, then theirs, and so on. */
+  List<List<Item>> ancestors(Item item) {
+    return Stream.iterate(ownersOf(List.of(item)), level -> !level.isEmpty(), this::ownersOf)
+        .limit(DEPTH_MAX)
+        .toList();
+  }
+
+  private List<Item> ownersOf(List<Item> items) {
+    return items.stream()
+        .flatMap(item -> item.owners().stream())
+        .distinct()
+        .flatMap(uid -> Stream.ofNullable(byUid.get(uid)))
+        .toList();
+  }
+
+  Fate fate(Item item) {
+    // An object lives as long as any of its owners does.
+    return ancestors(item).stream()
+        .map(level -> Collections.min(level.stream().map(Item::own).toList()))
+        .reduce(item.own(), BinaryOperator.maxBy(Comparator.naturalOrder()));
+  }
+
+  Stage stage(Item item) {
+    List<List<Item>> above = ancestors(item);
+    int depth = item.uid().isEmpty() ? USUAL_DEPTHS.getOrDefault(item.resource(), 0) : above.size();
+    if (above.stream()
+        .flatMap(List::stream)
+        .anyMatch(owner -> owner.group().compareTo(Group.OWNERS) > 0)) {
+      return new Stage(Group.DEPENDENTS, depth);
+    }
+    return new Stage(
+        item.group() == Group.PASSIVE && depth > 0 ? Group.OWNERS : item.group(), depth);
+  }
+}
