@@ -381,6 +381,8 @@ final class Layers {
                   "core.mvcc",
                   "core.statemachine",
                   "storage.lmdb",
+                  "net.tls",
+                  "net.discovery",
                   "node.datadir",
                   "tools.cli",
                   "tools.etcdformat",

@@ -6,6 +6,7 @@ import java.math.BigInteger;
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.Date;
@@ -21,37 +22,55 @@ import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.ContentSigner;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
- * The part of {@link SelfSignedCertificate} that needs Bouncy Castle. It may run in a class loader
- * that has no other library.
+ * The part of {@link SelfSignedCertificate} and {@link CertificateAuthority} that needs Bouncy
+ * Castle. It may run in a class loader that has no other library.
  */
 final class CertificateEncoder {
   private static final int SERIAL_BITS = 127;
 
   private CertificateEncoder() {}
 
-  /** Encodes a certificate for {@code pair} and {@code hosts} in DER. */
-  static byte[] encode(KeyPair pair, List<String> hosts, Instant begin, Instant end)
+  /** Encodes a certificate for {@code key} in DER: that of a CA if it is the issuer's own key. */
+  static byte[] encode(
+      String issuer,
+      KeyPair pair,
+      String subject,
+      PublicKey key,
+      List<String> hosts,
+      Instant begin,
+      Instant end)
       throws GeneralSecurityException {
-    X500Name name = new X500Name("O=quorate");
+    boolean isCa = key.equals(pair.getPublic());
+    JcaX509ExtensionUtils ids = new JcaX509ExtensionUtils();
     BigInteger serial = new BigInteger(SERIAL_BITS, new SecureRandom()).add(BigInteger.ONE);
     X509v3CertificateBuilder certificate =
         new JcaX509v3CertificateBuilder(
-            name, serial, Date.from(begin), Date.from(end), name, pair.getPublic());
+            new X500Name(issuer),
+            serial,
+            Date.from(begin),
+            Date.from(end),
+            new X500Name(subject),
+            key);
     KeyPurposeId[] purposes = {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
     try {
       certificate
-          .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
-          // for handshakes, and for its own signature
+          .addExtension(Extension.basicConstraints, true, new BasicConstraints(isCa))
+          .addExtension(Extension.subjectKeyIdentifier, false, ids.createSubjectKeyIdentifier(key))
+          .addExtension(
+              Extension.authorityKeyIdentifier,
+              false,
+              ids.createAuthorityKeyIdentifier(pair.getPublic()))
           .addExtension(
               Extension.keyUsage,
               true,
-              new KeyUsage(KeyUsage.digitalSignature | KeyUsage.keyCertSign))
+              new KeyUsage(KeyUsage.digitalSignature | (isCa ? KeyUsage.keyCertSign : 0)))
           .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes));
       if (!hosts.isEmpty()) {
         certificate.addExtension(Extension.subjectAlternativeName, false, names(hosts));

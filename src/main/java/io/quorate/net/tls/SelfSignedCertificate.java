@@ -17,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.PublicKey;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,6 +32,7 @@ import org.slf4j.Logger;
 public final class SelfSignedCertificate {
   private static final Logger LOG = FieldLogger.of(SelfSignedCertificate.class);
 
+  private static final String NAME = "O=quorate";
   private static final Duration YEAR = Duration.ofDays(365);
 
   /**
@@ -94,17 +96,38 @@ public final class SelfSignedCertificate {
   /** Encodes a certificate for {@code pair} and {@code hosts} in DER. */
   static byte[] encode(KeyPair pair, List<String> hosts, Instant begin, Instant end)
       throws GeneralSecurityException {
+    return encode(NAME, pair, NAME, pair.getPublic(), hosts, begin, end);
+  }
+
+  /** Calls {@link CertificateEncoder#encode} in a class loader that has Bouncy Castle. */
+  static byte[] encode(
+      String issuer,
+      KeyPair pair,
+      String subject,
+      PublicKey key,
+      List<String> hosts,
+      Instant begin,
+      Instant end)
+      throws GeneralSecurityException {
     String signedJars = System.getProperty(SIGNED_JARS);
     if (signedJars == null) {
-      return CertificateEncoder.encode(pair, hosts, begin, end);
+      return CertificateEncoder.encode(issuer, pair, subject, key, hosts, begin, end);
     }
     try (URLClassLoader loader = loaderWith(Path.of(signedJars))) {
       Method encode =
           loader
               .loadClass("io.quorate.net.tls.CertificateEncoder")
-              .getDeclaredMethod("encode", KeyPair.class, List.class, Instant.class, Instant.class);
+              .getDeclaredMethod(
+                  "encode",
+                  String.class,
+                  KeyPair.class,
+                  String.class,
+                  PublicKey.class,
+                  List.class,
+                  Instant.class,
+                  Instant.class);
       encode.setAccessible(true);
-      return (byte[]) encode.invoke(null, pair, hosts, begin, end);
+      return (byte[]) encode.invoke(null, issuer, pair, subject, key, hosts, begin, end);
     } catch (InvocationTargetException e) {
       throw new GeneralSecurityException(e.getCause());
     } catch (IOException | ReflectiveOperationException | LinkageError e) {

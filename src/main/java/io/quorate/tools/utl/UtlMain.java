@@ -52,6 +52,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       ForceNewClusterCommand.class,
       DumpCommand.class,
       DefragCommand.class,
+      ChartSecretsCommand.class,
       VersionCommand.class
     })
 public final class UtlMain implements Runnable {
