@@ -25,12 +25,13 @@ clusterDomain: cluster.local
 commonLabels: {}
 commonAnnotations: {}
 
-# Lets "helm template" generate secrets, which differ each time. Not for Argo CD.
+# Lets "helm template" print generated secrets, which differ each time, instead of a job that
+# creates them. Not for Argo CD.
 renderOnce: false
 
 tls:
   # none:        no TLS, for a trial. Cannot be changed to or from once the volumes exist.
-  # generated:   Helm creates the secrets once. They are valid for ten years.
+  # generated:   the chart creates the secrets once. They are valid for ten years.
   # certManager: cert-manager creates and renews them.
   # existing:    you create them, each with tls.crt, tls.key and ca.crt.
   mode: generated
@@ -56,7 +57,8 @@ persistence:
   storageClass: ""
 
 # 0 for a quarter of persistence.size less 480 MiB, up to 8 GiB; see docs/operate/sizing.md#disk.
-# From 8.5Gi on it is at least 4 GiB, although only 16.5Gi leave room to defragment that.
+# From 8.5Gi on it is at least 4 GiB, although only 16.5Gi leave room to defragment that. So it is
+# on any volume whose earlier quota the chart cannot look up, as under Argo CD.
 quotaBackendBytes: 0
 autoCompactionMode: periodic
 autoCompactionRetention: 1h

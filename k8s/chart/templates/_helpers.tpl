@@ -70,7 +70,7 @@ annotations:
 {{- define "quorate.mebibytes" -}}
 {{- $text := kindIs "string" . | ternary . (int64 . | toString) -}}
 {{- $unit := regexFind "[A-Za-z]*$" $text -}}
-{{- $bytes := dict "" 1 "m" 0.001 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
+{{- $bytes := dict "" 1 "m" 0.001 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "P" 1e15 "E" 1e18 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 "Pi" 1125899906842624 "Ei" 1152921504606846976 -}}
 {{- $factor := get $bytes $unit | default "" | required (printf "%s is not a size such as 2Gi" $text) -}}
 {{- divf (mulf (trimSuffix $unit $text | float64) $factor) 1048576 | floor | int64 -}}
 {{- end -}}
@@ -88,28 +88,61 @@ annotations:
 
 {{/*
 In bytes: the largest that docs/operate/sizing.md allows for the volume, up to 8 GiB. An upgrade
-never lowers it by itself, which could stop all writes.
+never lowers it by itself, which could stop all writes. So it is at least the running quota, or,
+where there may be data but that quota is unknown, the 4 GiB that chart 0.1.0 gave every volume.
 */}}
 {{- define "quorate.quota" -}}
 {{- $volume := include "quorate.mebibytes" .Values.persistence.size | int64 -}}
 {{- $quota := div (sub $volume 480) 4 | max (div $volume 8) | min 8192 -}}
 {{- if ge $quota 1024 }}{{ $quota = mul (div $quota 256) 256 }}{{ end -}}
-{{- /* The earlier default stays wherever checks.yaml accepts it, since Argo CD cannot look it up. */ -}}
-{{- if ge $volume 8672 }}{{ $quota = max $quota 4096 }}{{ end -}}
-{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "quorate.name" .) -}}
+{{- $name := include "quorate.name" . -}}
+{{- /* While its volumes grow, the pods run without a StatefulSet. */ -}}
+{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | default (lookup "v1" "Pod" .Release.Namespace (print $name "-0")) -}}
 {{- $present := dig "spec" "" $running | toJson | regexFind "quota-backend-bytes=[0-9]+" | trimPrefix "quota-backend-bytes=" -}}
+{{- $mayHaveData := or (not (include "quorate.hasCluster" .)) (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" $name)) -}}
+{{- if or (ge $volume 8672) (and $mayHaveData (not $present)) }}{{ $quota = max $quota 4096 }}{{ end -}}
 {{- .Values.quotaBackendBytes | default (mul $quota 1048576 | max $present) | int64 -}}
 {{- end -}}
 
-{{/*
-Fails without a cluster, as in "helm template" and Argo CD, where lookup finds nothing, not even an
-empty list. Takes the context, and what to set.
-*/}}
-{{- define "quorate.needsCluster" -}}
-{{- $ := first . -}}
-{{- if not (or $.Values.renderOnce (lookup "v1" "ServiceAccount" $.Release.Namespace "")) -}}
-{{- fail (printf "without a cluster, each rendering would generate other secrets; set %s, or renderOnce=true if you keep the result" (last .)) -}}
+{{/* A line for each size that cannot work. Chart 0.1.0 took any, so none is refused. */}}
+{{- define "quorate.warnings" -}}
+{{- $limit := include "quorate.memoryLimit" . | int64 }}
+{{- $heap := include "quorate.heap" . }}
+{{- $heapMebibytes := mul (regexFind "^[0-9]+" $heap) (regexMatch "[gG]" $heap | ternary 1024 1) }}
+{{- if and $limit (gt (add $heapMebibytes 64) $limit) }}
+WARNING: a heap of {{ $heap }} does not fit into resources.limits.memory, {{ $limit }} MiB; provide four times the heap
+{{- end }}
+{{- /* The store takes twice the quota. The log and the reserve shrink on a small volume. */}}
+{{- $volume := include "quorate.mebibytes" .Values.persistence.size | int64 }}
+{{- $quota := div (include "quorate.quota" .) 1048576 }}
+{{- if gt (add (mul 2 $quota) (div $volume 2 | min 480)) $volume }}
+WARNING: a quota of {{ $quota }} MiB does not fit into persistence.size, {{ $volume }} MiB; provide four times the quota plus 480 MiB, or set a smaller quotaBackendBytes
+{{- end }}
 {{- end -}}
+
+{{/* Empty in "helm template" and Argo CD, where lookup finds nothing, not even an empty list. */}}
+{{- define "quorate.hasCluster" -}}
+{{- if lookup "v1" "ServiceAccount" .Release.Namespace "" }}true{{ end -}}
+{{- end -}}
+
+{{/* Empty if random secrets are left to the job in secrets.yaml. */}}
+{{- define "quorate.rendersSecrets" -}}
+{{- if or .Values.renderOnce (include "quorate.hasCluster" .) }}true{{ end -}}
+{{- end -}}
+
+{{/*
+The certificates of each CA, in JSON. There are two CAs, so that no client can connect as a member.
+The wildcard fits any number of pods.
+*/}}
+{{- define "quorate.authorities" -}}
+{{- $name := include "quorate.name" . }}
+{{- $service := printf "%s.%s.svc" $name .Release.Namespace }}
+{{- $pods := printf "*.%s-peers.%s.svc" $name .Release.Namespace }}
+{{- $domain := print "." .Values.clusterDomain }}
+{{- $client := dict "id" "client" "cn" "quorate" "usages" (list "server auth") "ips" (list "127.0.0.1") "names" (list "localhost" $name $service (print $service $domain) $pods (print $pods $domain)) }}
+{{- $user := dict "id" "user" "cn" "quorate-user" "usages" (list "client auth") "ips" list "names" list }}
+{{- $peer := dict "id" "peer" "cn" "quorate-peer" "usages" (list "server auth" "client auth") "ips" list "names" (list $pods) }}
+{{- dict "client" (list $client $user) "peer" (list $peer) | toJson -}}
 {{- end -}}
 
 {{- define "quorate.scheme" -}}
@@ -232,8 +265,8 @@ volumes:
 The metadata of a secret that is created once. Takes the context and the name.
 
 With a cluster, it is rendered only if it is missing, and as a hook, which no upgrade, rollback or
-uninstall touches. Without one, a second rendering may have new contents, which the API server has
-to refuse.
+uninstall touches. Without one, a rendering with renderOnce or of chart 0.1.0 has new contents,
+which the API server has to refuse.
 */}}
 {{- define "quorate.secretOnce" -}}
 {{- $ := first . -}}
@@ -246,7 +279,7 @@ metadata:
   annotations:
     {{- include "quorate.annotations" (list $) | nindent 4 }}
     helm.sh/resource-policy: keep
-{{- if lookup "v1" "ServiceAccount" $.Release.Namespace "" }}
+{{- if include "quorate.hasCluster" $ }}
     helm.sh/hook: pre-install,pre-upgrade
 {{- else }}
     argocd.argoproj.io/sync-options: Prune=false,Delete=false

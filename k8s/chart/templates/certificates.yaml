@@ -1,15 +1,7 @@
-{{- /* Two CAs, so that no client can connect as a member. The wildcard fits any number of pods. */ -}}
 {{- $name := include "quorate.name" . }}
-{{- $service := printf "%s.%s.svc" $name .Release.Namespace }}
-{{- $pods := printf "*.%s-peers.%s.svc" $name .Release.Namespace }}
-{{- $domain := print "." .Values.clusterDomain }}
-{{- $client := dict "id" "client" "cn" "quorate" "usages" (list "server auth") "ips" (list "127.0.0.1") "names" (list "localhost" $name $service (print $service $domain) $pods (print $pods $domain)) }}
-{{- $user := dict "id" "user" "cn" "quorate-user" "usages" (list "client auth") "ips" list "names" list }}
-{{- $peer := dict "id" "peer" "cn" "quorate-peer" "usages" (list "server auth" "client auth") "ips" list "names" (list $pods) }}
-{{- $authorities := dict "client" (list $client $user) "peer" (list $peer) }}
+{{- $authorities := include "quorate.authorities" . | fromJson }}
 
-{{- if eq .Values.tls.mode "generated" }}
-{{- include "quorate.needsCluster" (list . "tls.mode=certManager or tls.mode=existing") }}
+{{- if and (eq .Values.tls.mode "generated") (include "quorate.rendersSecrets" .) }}
 {{- $days := 3650 }}
 {{- range $authority, $certificates := $authorities }}
 {{- $found := list }}

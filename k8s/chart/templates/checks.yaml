@@ -41,20 +41,6 @@
 {{- fail "set either backup.enabled, for a bucket, or disasterRecovery.enabled, for a volume" }}
 {{- end }}
 
-{{- $limit := include "quorate.memoryLimit" . | int64 }}
-{{- $heap := include "quorate.heap" . }}
-{{- $heapMebibytes := mul (regexFind "^[0-9]+" $heap) (regexMatch "[gG]" $heap | ternary 1024 1) }}
-{{- if and $limit (gt (add $heapMebibytes 64) $limit) }}
-{{- fail (printf "a heap of %s does not fit into resources.limits.memory, %d MiB; provide four times the heap" $heap $limit) }}
-{{- end }}
-
-{{- /* The store takes twice the quota. The log and the reserve shrink on a small volume. */}}
-{{- $volume := include "quorate.mebibytes" .Values.persistence.size | int64 }}
-{{- $quota := div (include "quorate.quota" .) 1048576 }}
-{{- if gt (add (mul 2 $quota) (div $volume 2 | min 480)) $volume }}
-{{- fail (printf "a quota of %d MiB does not fit into persistence.size, %d MiB; provide four times the quota plus 480 MiB, or set a smaller quotaBackendBytes" $quota $volume) }}
-{{- end }}
-
 {{- /*
 The controller replaces pods from the last to the first. It waits for each, but not for those before
 it.

@@ -2,13 +2,12 @@
 {{- $rbac := .Values.auth.rbac }}
 {{- if $rbac.create }}
 {{- if not (or $rbac.existingSecret (lookup "v1" "Secret" .Release.Namespace (print $name "-root"))) }}
-{{- if not $rbac.rootPassword }}
-{{- include "quorate.needsCluster" (list . "auth.rbac.existingSecret") }}
-{{- end }}
+{{- if or $rbac.rootPassword (include "quorate.rendersSecrets" .) }}
 ---
 {{ include "quorate.secretOnce" (list . (print $name "-root")) }}
 data:
   password: {{ $rbac.rootPassword | default (randAlphaNum 32) | b64enc | quote }}
+{{- end }}
 {{- end }}
 {{- if .Values.replicaCount }}
 ---

@@ -12,6 +12,10 @@ metadata:
     {{- include "quorate.annotations" (list .) | nindent 4 }}
     quorate/origin: {{ include "quorate.origin" . | quote }}
     quorate/template: {{ include "quorate.member" . | sha256sum | quote }}
+    {{- /* "helm template" and Argo CD show no notes. */}}
+    {{- with include "quorate.warnings" . }}
+    quorate/warnings: {{ trim . | quote }}
+    {{- end }}
 spec:
   serviceName: {{ $name }}-peers
   replicas: {{ .Values.replicaCount }}

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testkit.ProgramRunner.Result;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
@@ -186,6 +189,56 @@ class ChartIT {
         .contains("updates to statefulset spec");
   }
 
+  @Test
+  void jobCreatesOnlyMissingSecrets() throws IOException {
+    passed(sync(PASSWORD));
+    Map<String, Object> secrets = secrets();
+    passed(sync(PASSWORD + ",image.tag=next"));
+    // As in a rollback to a chart that renders secrets.
+    assertThat(failed(apply(rendered(PASSWORD)))).contains("immutable");
+    assertThat(secrets()).hasSize(4).isEqualTo(secrets);
+
+    passed(run("kubectl", "delete", "secret/quorate-client-tls"));
+    assertThat(failed(sync(PASSWORD))).contains("only quorate-user-tls is left").hasLineCount(1);
+    assertThat(secrets()).hasSize(3);
+    passed(run("kubectl", "delete", "secret/quorate-user-tls"));
+    assertThat(passed(sync(PASSWORD)).lines())
+        .containsExactly(
+            "created the secret quorate-client-tls", "created the secret quorate-user-tls");
+  }
+
+  @Test
+  void jobKeepsSecretsThatWereRendered() throws IOException {
+    passed(apply(rendered(PASSWORD)));
+    Map<String, Object> secrets = secrets();
+    passed(sync(PASSWORD));
+    assertThat(secrets()).hasSize(4).isEqualTo(secrets);
+  }
+
+  /** Applies a rendering as Argo CD does, and runs its job with the rights of its account. */
+  private Result sync(String values) throws IOException {
+    // Without members, there is no job for the password.
+    String yaml = rendered(values + ",renderOnce=false,replicaCount=0");
+    assertThat(passed(apply(yaml))).doesNotContain("would violate");
+    Node pod = Node.only(Node.documents("chart", yaml), "Job").at("spec", "template", "spec");
+    Path home = programs.home();
+    Files.writeString(home.resolve("namespace"), namespace);
+    Files.writeString(
+        home.resolve("token"),
+        passed(run("kubectl", "create", "token", pod.at("serviceAccountName").text())));
+    URI api = URI.create(passed(run("kubectl", "config", "view", "-o=jsonpath={..server}")));
+    String files =
+        "%1$s.api-ca-path=%2$s/apiserver.crt %1$s.api-token-path=%2$s/token"
+            + " %1$s.pod-namespace-path=%2$s/namespace";
+    List<String> line = new ArrayList<>(List.of("env", "QUORATE_NO_BUILD=1"));
+    line.add("KUBERNETES_SERVICE_HOST=" + api.getHost());
+    line.add("KUBERNETES_SERVICE_PORT=" + api.getPort());
+    line.add("QUORATE_JAVA_OPTS=" + files.formatted("-Dpekko.discovery.kubernetes-api", home));
+    line.add("bin/quorate");
+    Containers.container(pod).items("args").forEach(each -> line.add(each.text()));
+    return Helm.execute(line, home);
+  }
+
   private String rendered(String flag) {
     List<Node> objects = programs.template("--namespace=" + namespace, "--skip-tests", flag);
     return new Yaml().dumpAll(objects.stream().map(Node::value).iterator());
@@ -218,23 +271,40 @@ class ChartIT {
     assertThat(get("statefulsets").get(0).text()).contains("storage=32Gi");
   }
 
+  @ParameterizedTest
+  @CsvSource({"10Gi, 4096", "8Gi, 1792", "1Gi, 136", "200Mi, 25"})
+  void newClusterGetsAQuotaThatFitsAndKeepsIt(String volume, int mebibytes) {
+    for (String command : List.of("install", "upgrade")) {
+      assertThat(passed(helm(command, "a", CHART, "--set=persistence.size=" + volume)))
+          .contains("Quota: " + mebibytes + " MiB")
+          .doesNotContain("does not fit");
+    }
+  }
+
   @Test
-  void upgradeLowersNoQuotaByItself() {
-    passed(helm("install", "a", CHART, "--set=persistence.size=8Gi,quotaBackendBytes=3221225472"));
-    passed(helm("upgrade", "a", CHART, "--set=persistence.size=8Gi"));
-    assertThat(get("statefulsets").get(0).text()).contains("quota-backend-bytes=3221225472");
+  void upgradeLowersNoQuotaByItself() throws IOException {
+    String size = "--set=persistence.size=8Gi";
+    passed(helm("install", "a", CHART, size, "--set=quotaBackendBytes=5368709120"));
+    assertThat(passed(helm("upgrade", "a", CHART, size))).contains("5120 MiB does not fit");
+    Node set = get("statefulsets").get(0);
+    assertThat(set.text()).contains("quota-backend-bytes=5368709120");
+
+    createPod(0);
+    passed(run("kubectl", "delete", "statefulset/a-quorate"));
+    assertThat(passed(helm("upgrade", "a", CHART, size))).contains("Quota: 5120 MiB");
+
+    // A volume does not tell its quota, which may be the earliest default.
+    Node claim = set.at("spec").items("volumeClaimTemplates").get(0);
+    passed(apply(new Yaml().dump(claim.value()).replace("name: data", "name: data-a-quorate-0")));
+    passed(run("kubectl", "delete", "statefulset/a-quorate", "pod/a-quorate-0"));
+    assertThat(passed(helm("upgrade", "a", CHART, size))).contains("Quota: 4096 MiB");
   }
 
   @Test
   void upgradeStopsNoSecondMember() throws IOException {
     passed(helm("install", "a", CHART));
-    Object spec = get("statefulsets").get(0).at("spec", "template", "spec").value();
     for (int i = 0; i < 3; i++) {
-      String pod =
-          new Yaml()
-              .dump(Map.of("apiVersion", "v1", "kind", "Pod", "spec", spec))
-              .replace("volumes:\n", "volumes:\n  - {name: data, emptyDir: {}}\n");
-      passed(apply(pod + "metadata: {name: a-quorate-" + i + "}"));
+      createPod(i);
       setReady(i, i > 0);
     }
     assertThat(failed(helm("upgrade", "a", CHART, "--set=image.tag=next")))
@@ -248,6 +318,15 @@ class ChartIT {
     setReady(0, true);
     setReady(2, false);
     passed(helm("upgrade", "a", CHART, "--set=image.tag=corrected"));
+  }
+
+  private void createPod(int ordinal) throws IOException {
+    Object spec = get("statefulsets").get(0).at("spec", "template", "spec").value();
+    String pod =
+        new Yaml()
+            .dump(Map.of("apiVersion", "v1", "kind", "Pod", "spec", spec))
+            .replace("volumes:\n", "volumes:\n  - {name: data, emptyDir: {}}\n");
+    passed(apply(pod + "metadata: {name: a-quorate-" + ordinal + "}"));
   }
 
   private void setReady(int ordinal, boolean isReady) {

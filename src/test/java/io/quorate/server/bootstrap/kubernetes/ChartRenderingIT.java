@@ -1,6 +1,7 @@
 package io.quorate.server.bootstrap.kubernetes;
 
 import static io.quorate.server.bootstrap.kubernetes.Helm.failed;
+import static io.quorate.server.bootstrap.kubernetes.Helm.passed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -9,12 +10,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what Helm renders without a cluster. */
@@ -135,9 +138,10 @@ class ChartRenderingIT {
   @CsvSource({
     "17Gi, 2Gi, 4096, 512m",
     "10Gi, 1Gi, 4096, 256m",
-    "8Gi, 1.5G, 1792, 357m",
-    "1Gi, 128Mi, 136, 64m",
-    "200Mi, null, 25, 512m",
+    "8Gi, 1.5G, 4096, 357m",
+    "1Gi, 128Mi, 4096, 64m",
+    "200Mi, null, 4096, 512m",
+    "24Gi, 1Pi, 5888, 2048m",
     "1Ti, 64Gi, 8192, 2048m"
   })
   void quotaAndHeapFollowVolumeAndMemory(String volume, String memory, long quota, String heap) {
@@ -147,6 +151,49 @@ class ChartRenderingIT {
         .map(Node::text)
         .contains("--quota-backend-bytes=" + (quota << 20));
     assertThat(member.at("env").item("name", "QUORATE_HEAP").at("value").text()).isEqualTo(heap);
+  }
+
+  /** "helm upgrade --reuse-values" replaces the defaults of the chart with the earlier ones. */
+  @ParameterizedTest
+  @MethodSource("defaults")
+  void valuesOfEachReleaseRenderAlikeAndKeepTheirQuota(Path defaults) throws IOException {
+    Path chart = helm.home().resolve("chart");
+    passed(
+        Helm.execute(List.of("cp", "-RL", Helm.CHART.toString(), chart.toString()), helm.home()));
+    Files.write(chart.resolve("values.yaml"), Files.readAllBytes(defaults));
+    for (String values :
+        List.of(
+            "",
+            "auth.rbac.create=true",
+            "auth.rbac.create=true,tls.mode=existing",
+            "auth.rbac.create=true,auth.rbac.rootPassword=a,tls.mode=none",
+            "tls.mode=certManager,backup.enabled=true,metrics.enabled=true",
+            "persistence.size=8Gi",
+            "persistence.size=1Gi,resources.limits.memory=512Mi")) {
+      String[] line = {"template", chart.toString(), "--kube-version=1.27.0", "--set=" + values};
+      List<Node> objects = Helm.objects(helm.run("helm", line));
+      assertThat(Helm.objects(helm.run("helm", line))).as(values).isEqualTo(objects);
+      assertThat(Node.only(objects, "StatefulSet").text())
+          .as(values)
+          .contains("--quota-backend-bytes=4294967296");
+    }
+  }
+
+  static List<Path> defaults() throws IOException {
+    try (Stream<Path> released = Files.list(Path.of("src/test/resources/chart"))) {
+      return Stream.concat(released.sorted(), Stream.of(Helm.CHART.resolve("values.yaml")))
+          .toList();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "heap=4g, a heap of 4g does not fit",
+    "persistence.size=8Gi, a quota of 4096 MiB does not fit"
+  })
+  void warnsOfSizesThatCannotWork(String values, String message) {
+    Node set = Node.only(helm.template("--set", values), "StatefulSet");
+    assertThat(set.at("metadata", "annotations", "quorate/warnings").text()).contains(message);
   }
 
   @Test
@@ -199,10 +246,6 @@ class ChartRenderingIT {
           """
           replicaCount=2 | replicaCount
           preUpgradeJob.enabled=true | preUpgradeJob
-          replicaCount=3 | set tls.mode=certManager or tls.mode=existing
-          tls.mode=none,auth.rbac.create=true | set auth.rbac.existingSecret
-          heap=4g | a heap of 4g does not fit into resources.limits.memory, 2048 MiB
-          persistence.size=8Gi,quotaBackendBytes=4294967296 | a quota of 4096 MiB does not fit
           backup.enabled=true,disasterRecovery.enabled=true | set either backup.enabled
           startFromSnapshot.enabled=true | startFromSnapshot needs existingClaim
           auth.client.secureTransport=true | client
@@ -219,7 +262,6 @@ class ChartRenderingIT {
                     "template",
                     Helm.CHART.toString(),
                     "--kube-version=1.27.0",
-                    "--set=tls.mode=" + (message.contains("tls.mode") ? "generated" : "none"),
                     "--set",
                     values)))
         .contains(message);
