@@ -30,12 +30,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CheckpointerTest {
   private final List<String> heard = new ArrayList<>();
+  private long archived;
   private final HashCache hashes = new HashCache();
 
   private Checkpointer.Dependencies dependencies() {
     return new Checkpointer.Dependencies(
         new CompactionHold(() -> 0, CompactionHold.HOLD_MAX),
-        at -> true,
+        at -> at <= archived,
         hashes,
         index -> heard.add("checkpoint"),
         (bytes, step) -> heard.add("removed " + step.result().removed()),
@@ -71,6 +72,9 @@ class CheckpointerTest {
       hashes.compactionStarted(3);
       hashes.whenCompacted().thenRun(() -> heard.add("answered"));
 
+      checkpointer.run(new Checkpointer.Compact(KvStore.NEVER_COMPACTED, 3));
+      assertThat(heard).as("before the archive has the rows").isEmpty();
+      archived = 3;
       checkpointer.run(new Checkpointer.Compact(KvStore.NEVER_COMPACTED, 3));
 
       assertThat(heard).containsExactly("removed 1", "answered");
