@@ -159,12 +159,14 @@ public final class RevisionTimes {
   private void bisect(long low, long high, long unixSeconds, List<TimeMark> marks) {
     Row first = knownRowOf(low);
     Row last = knownRowOf(high);
-    boolean isUniform =
-        first == null || last == null
-            ? first == null && last == null && firstOf(rowOf(low)) == firstOf(rowOf(high))
-            : first.since == last.since
-                && (first.unixSeconds <= unixSeconds) == (last.unixSeconds <= unixSeconds);
-    if (isUniform || high - low <= 1) {
+    boolean areUnknown =
+        first == null && last == null && firstOf(rowOf(low)) == firstOf(rowOf(high));
+    boolean areAlike =
+        first != null
+            && last != null
+            && first.since == last.since
+            && (first.unixSeconds <= unixSeconds) == (last.unixSeconds <= unixSeconds);
+    if (areUnknown || areAlike || high - low <= 1) {
       marks.add(new TimeMark(high, secondsOf(high)));
     } else {
       long middle = low + (high - low) / 2;

@@ -34,6 +34,9 @@ final class Archiver {
   /** A step adds at most this part of the budget. */
   private static final int BUDGET_PARTS = 16;
 
+  /** Each file costs two syncs, so a small budget gets small steps only for so long. */
+  private static final Duration SMALL_STEPS_MAX = Duration.ofSeconds(1);
+
   /** Files expire at most this part of the retention late. */
   private static final int RETENTION_PARTS = 24;
 
@@ -73,7 +76,9 @@ final class Archiver {
    * @return the revision up to which nothing is left to copy
    */
   long step(long last, Duration waited, long now) throws IOException {
-    long bytes = Math.min(STEP_BYTES_MAX, budget() / BUDGET_PARTS);
+    long share = budget() / BUDGET_PARTS;
+    boolean isLate = share > 0 && waited.compareTo(SMALL_STEPS_MAX) > 0;
+    long bytes = isLate ? STEP_BYTES_MAX : Math.min(STEP_BYTES_MAX, share);
     Revision from;
     Harvest harvest;
     try (DiskView view = store.openView()) {

@@ -9,8 +9,10 @@ import io.quorate.tools.console.Failure.Code;
 import io.quorate.tools.inspect.Inspector;
 import io.quorate.tools.inspect.PastReads;
 import io.quorate.tools.revert.ClusterTimeline;
+import io.quorate.tools.revert.DeletionBurst;
 import io.quorate.tools.revert.KeyState;
 import io.quorate.tools.revert.KubernetesNamespace;
+import io.quorate.tools.revert.Moment;
 import io.quorate.tools.revert.Revert;
 import io.quorate.tools.revert.Scope;
 import io.quorate.tools.revert.Step;
@@ -20,12 +22,14 @@ import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /** The preview and the execution of the revert of a prefix, a key or a namespace. Thread-safe. */
 final class Reverts {
   private static final int KEYS_OF_A_KIND_MAX = 50;
+  private static final int BURSTS_MAX = 20;
 
   /** Each reads a whole prefix twice. */
   private static final int RUNNING_MAX = 2;
@@ -42,14 +46,30 @@ final class Reverts {
     return new Json().labels("lines", PastReads.describeReach(cluster.keys().inspector(true)));
   }
 
+  /** The recent deletions under {@code prefix}, each with the scope and revision that undo it. */
+  Json deletions(Cluster cluster, Request request) {
+    return withTimeline(
+        cluster,
+        timeline -> {
+          Interval keys = scope(timeline, request).keys();
+          return new Json()
+              .objects(
+                  "deletions",
+                  timeline.recentDeletions(keys, BURSTS_MAX).stream().map(Reverts::of).toList());
+        });
+  }
+
   /** Takes a revision, a time or nothing as {@code point}, and the {@code zone} of the browser. */
   Json preview(Cluster cluster, Request request) {
     return withTimeline(
         cluster,
         timeline -> {
           Scope scope = scope(timeline, request);
-          long revision =
-              request.has("point") ? revision(timeline, request) : scope.requireMoment(timeline);
+          Moment moment =
+              request.has("point")
+                  ? new Moment(revision(timeline, request), List.of(), false)
+                  : Moment.of(scope, timeline);
+          long revision = moment.revision();
           KeyState present =
               request.has("since")
                   ? timeline.at(request.revision("since"))
@@ -68,7 +88,8 @@ final class Reverts {
                       });
           List<Json> counts = new ArrayList<>();
           tally.counts().forEach((kind, count) -> counts.add(of(kind).integer("keys", count)));
-          Json json = new Json().labels("warnings", preview.warnings());
+          Json json =
+              new Json().labels("notes", moment.notes()).labels("warnings", preview.warnings());
           scope.namespace().ifPresent(namespace -> json.label("namespace", namespace.name()));
           return json.integer("revision", revision)
               .integer("since", present.revision())
@@ -168,6 +189,18 @@ final class Reverts {
                             kv -> ObjectFields.of(kv.value()).text("kind").equals("Namespace")))
         .map(Scope::of)
         .orElse(Scope.of(Interval.of(key)));
+  }
+
+  private static Json of(DeletionBurst burst) {
+    Optional<Bytes> only = burst.keys() == 1 ? Optional.of(burst.prefix()) : burst.namespaceKey();
+    return new Json()
+        .bytes(
+            only.isPresent() ? "key" : "prefix",
+            ByteString.copyFrom(only.orElse(burst.prefix()).unsafeArray()))
+        .label("where", burst.where())
+        .integer("before", burst.first() - 1)
+        .integer("keys", burst.keys())
+        .time(burst.unixSeconds());
   }
 
   private static Json of(Step.Kind kind) {

@@ -70,6 +70,7 @@ final class Routes implements HttpHandler {
     add(Kind.LINEARIZABLE, "rights", (cluster, request) -> AccessView.own(cluster));
     add(Kind.LINEARIZABLE, "revert-preview", reverts::preview);
     add(Kind.LINEARIZABLE, "reach", Reverts::reach);
+    add(Kind.LINEARIZABLE, "deletions", reverts::deletions);
     add(Kind.WRITE, "revert", reverts::apply);
     add(Kind.WRITE, "put", KeyWrites::put);
     add(Kind.WRITE, "delete", KeyWrites::delete);

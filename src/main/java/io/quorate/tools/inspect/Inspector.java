@@ -160,6 +160,15 @@ public final class Inspector {
         .map(Optional::orElseThrow);
   }
 
+  /** Whether {@code revision} is compacted at a member that has an undo history. */
+  public boolean isInUndoOnly(long revision) {
+    try {
+      return revision < reach().getCompactRevision();
+    } catch (BadPointException etcd) {
+      return false;
+    }
+  }
+
   /** The oldest revision that can be read, its time, and the gaps since. */
   public RevisionAtResponse reach() {
     return findRevision(0);

@@ -10,14 +10,17 @@ import io.quorate.client.Range;
 import io.quorate.proto.own.Deletion;
 import io.quorate.proto.own.DeletionsRequest;
 import io.quorate.proto.own.HistoryRequest;
+import io.quorate.proto.own.HistoryResponse;
 import io.quorate.proto.own.KeyChange;
 import io.quorate.proto.own.PastRequest;
+import io.quorate.proto.own.Reach;
 import io.quorate.tools.inspect.Inspector;
 import io.quorate.tools.inspect.PastReads;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -82,14 +85,58 @@ public final class ClusterTimeline implements Timeline {
 
   @Override
   public Optional<Long> lastDeletion(Interval keys) {
-    return deletions(keys).findFirst().map(Deletion::getRevision);
+    return deletions(keys, 0).findFirst().map(Deletion::getRevision);
   }
 
-  /** Newest first. */
-  public Stream<Deletion> deletions(Interval keys) {
+  /**
+   * The newest {@code limit} bursts of deletions. That of a namespace begins with its termination.
+   */
+  public List<DeletionBurst> recentDeletions(Interval keys, long limit) {
+    return DeletionBurst.of(deletions(keys, 0), limit).stream()
+        .map(
+            burst ->
+                burst
+                    .namespaceKey()
+                    .filter(keys::contains)
+                    .map(
+                        key ->
+                            burst.beginningAfter(
+                                Moment.notTerminating(this, key, burst.first() - 1)))
+                    .orElse(burst))
+        .toList();
+  }
+
+  /** The time of {@code revision}, which has changed a key or deleted some; 0 if it is unknown. */
+  long timeOf(Interval keys, long revision) {
+    Stream<Long> times =
+        keys.isSingle()
+            ? lastChange(keys.key(), revision).getChangesList().stream()
+                .map(KeyChange::getUnixSeconds)
+            : deletions(keys, revision).map(Deletion::getUnixSeconds);
+    return times.findFirst().orElse(0L);
+  }
+
+  /** What the undo history lacks of a key that has no changes. */
+  List<String> doubts(Bytes key) {
+    return PastReads.doubts(lastChange(key, 0).getReach());
+  }
+
+  private HistoryResponse lastChange(Bytes key, long revision) {
+    return inspector()
+        .history(
+            HistoryRequest.newBuilder()
+                .setKey(proto(key))
+                .setRevision(revision)
+                .setLimit(1)
+                .build());
+  }
+
+  /** Newest first, from revision {@code last} on, or for 0 from the present. */
+  Stream<Deletion> deletions(Interval keys, long last) {
     return inspector()
         .deletions(
             DeletionsRequest.newBuilder()
+                .setRevision(last)
                 .setKey(proto(keys.key()))
                 .setRangeEnd(proto(keys.end()))
                 .build());
@@ -126,15 +173,16 @@ public final class ClusterTimeline implements Timeline {
 
     @Override
     public Stream<KeyValue> read(Interval keys, Range.Parts parts) {
-      return read(keys, parts, "");
+      return read(keys, parts, "", prefix -> true);
     }
 
     @Override
-    public Stream<KeyValue> search(Interval keys, String part) {
-      return read(keys, Range.Parts.KEYS, part);
+    public Stream<KeyValue> search(Interval keys, String part, Predicate<Bytes> matters) {
+      return read(keys, Range.Parts.KEYS, part, matters);
     }
 
-    private Stream<KeyValue> read(Interval keys, Range.Parts parts, String part) {
+    private Stream<KeyValue> read(
+        Interval keys, Range.Parts parts, String part, Predicate<Bytes> matters) {
       try {
         if (!isCompacted) {
           probe(keys, revision);
@@ -152,7 +200,11 @@ public final class ClusterTimeline implements Timeline {
       return Retries.call(() -> inspector().past(request.build()))
           .flatMap(
               page -> {
-                doubts.addAll(PastReads.doubts(page.getReach()));
+                Reach.Builder reach = page.getReach().toBuilder().clearExcluded();
+                page.getReach().getExcludedList().stream()
+                    .filter(prefix -> matters.test(Bytes.wrap(prefix.toByteArray())))
+                    .forEach(reach::addExcluded);
+                doubts.addAll(PastReads.doubts(reach.build()));
                 return page.getPairsList().stream().map(ClusterTimeline::pair);
               });
     }

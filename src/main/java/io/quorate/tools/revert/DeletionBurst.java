@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param prefix the key, or what all keys begin with
  */
 public record DeletionBurst(
-    long first, long last, long unixSeconds, long keys, Bytes prefix, Optional<String> namespace) {
+    long first, long unixSeconds, long keys, Bytes prefix, Optional<String> namespace) {
   /** Pods take 30 seconds to end by default, and their namespace waits for them. */
   private static final long NAMESPACE_PAUSE_SECONDS_MAX = 45;
 
@@ -32,7 +32,7 @@ public record DeletionBurst(
   private static final int DELETIONS_MAX = 1_000_000;
 
   /** The newest {@code limit} bursts among {@code deletions}, which are newest first. */
-  public static List<DeletionBurst> of(Stream<Deletion> deletions, long limit) {
+  static List<DeletionBurst> of(Stream<Deletion> deletions, long limit) {
     List<DeletionBurst> bursts = new ArrayList<>();
     Map<String, Integer> open = new HashMap<>();
     long oldest = 0;
@@ -57,7 +57,6 @@ public record DeletionBurst(
     Bytes prefix = Bytes.wrap(one.getPrefix().toByteArray());
     return new DeletionBurst(
         one.getRevision(),
-        one.getRevision(),
         one.getUnixSeconds(),
         one.getKeys(),
         prefix,
@@ -78,11 +77,20 @@ public record DeletionBurst(
     int common = Arrays.mismatch(prefix.unsafeArray(), earlier.prefix.unsafeArray());
     return new DeletionBurst(
         earlier.first,
-        last,
         earlier.unixSeconds,
         keys + earlier.keys,
         common < 0 ? prefix : prefix.slice(0, common),
         namespace);
+  }
+
+  /** The key of its namespace. */
+  public Optional<Bytes> namespaceKey() {
+    return namespace.map(
+        name -> Bytes.utf8(KubernetesNamespace.ROOT + KubernetesNamespace.SELF + "/" + name));
+  }
+
+  DeletionBurst beginningAfter(long revision) {
+    return new DeletionBurst(revision + 1, unixSeconds, keys, prefix, namespace);
   }
 
   /** The place, in one line. */

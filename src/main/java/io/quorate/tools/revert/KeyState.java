@@ -6,6 +6,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Range;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The keys of a store at one revision. All methods block. */
@@ -19,8 +20,12 @@ public interface KeyState extends AutoCloseable {
   /** The pairs of {@code keys}, in key order. The caller closes the stream. */
   Stream<KeyValue> read(Interval keys, Range.Parts parts);
 
-  /** Some of {@code keys}, without values: at least those that contain {@code part}. */
-  default Stream<KeyValue> search(Interval keys, String part) {
+  /**
+   * Some of {@code keys}, without values: at least those that contain {@code part}.
+   *
+   * @param matters whether an excluded prefix is a {@linkplain #doubts doubt}
+   */
+  default Stream<KeyValue> search(Interval keys, String part, Predicate<Bytes> matters) {
     return read(keys, Range.Parts.KEYS);
   }
 

@@ -49,6 +49,9 @@ final class KeysRevert implements Revert.Method {
     plan.forEach(
         List.of(keys), steps.andThen(step -> object(step).ifPresent(it -> count(it, kinds))));
     List<String> warnings = new ArrayList<>();
+    if (past.lacksLeases()) {
+      warnings.add("the undo history omits keys with a lease, so these count as absent then");
+    }
     if (terminating > 0) {
       warnings.add(
           "%d objects were already being deleted, and will be again; give an earlier time"

@@ -87,7 +87,8 @@ public record KubernetesNamespace(String root, String name) {
   List<String> resources(KeyState past, KeyState present) {
     Set<String> resources = new TreeSet<>();
     for (KeyState state : List.of(past, present)) {
-      try (Stream<KeyValue> all = state.search(Interval.prefix(root), "/" + name + "/")) {
+      try (Stream<KeyValue> all =
+          state.search(Interval.prefix(root), "/" + name + "/", this::mayHave)) {
         all.flatMap(kv -> resourceOf(kv.key()).stream())
             .forEach(
                 resource -> {
@@ -126,7 +127,15 @@ public record KubernetesNamespace(String root, String name) {
     }
   }
 
-  private Optional<String> resourceOf(Bytes key) {
+  /** Whether objects of this namespace, other than events, may have {@code prefix}. */
+  private boolean mayHave(Bytes prefix) {
+    String text = prefix.utf8();
+    return !text.startsWith(root)
+        || (!text.startsWith(root + "events")
+            && locate(root, prefix).map(found -> found.getValue().equals(name)).orElse(true));
+  }
+
+  Optional<String> resourceOf(Bytes key) {
     return locate(root, key)
         .filter(found -> found.getValue().equals(name) && !found.getKey().equals("events"))
         .map(Map.Entry::getKey);

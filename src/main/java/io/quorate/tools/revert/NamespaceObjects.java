@@ -130,7 +130,9 @@ final class NamespaceObjects {
     if (isRecreated || object.isTerminating()) {
       return Fate.LEFT_OUT;
     }
-    boolean expires = isControlled || object.has("spec", "ttlSecondsAfterFinished");
+    // Writing a job again that has finished and expired within seconds would run it again.
+    String ttl = object.text("spec", "ttlSecondsAfterFinished");
+    boolean expires = isControlled || (isFinished ? !ttl.isEmpty() : ttl.length() == 1);
     return expires && List.of("pods", "jobs").contains(resource) ? Fate.EXPIRING : Fate.RESTORED;
   }
 

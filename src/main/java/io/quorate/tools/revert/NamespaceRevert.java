@@ -14,6 +14,7 @@ import io.quorate.tools.revert.NamespaceObjects.Item;
 import io.quorate.tools.revert.NamespaceObjects.Stage;
 import io.quorate.tools.values.ObjectFields;
 import io.quorate.tools.values.PortAllocation;
+import io.quorate.tools.values.Values;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -101,11 +102,18 @@ final class NamespaceRevert implements Revert.Method {
           ? new Step(Step.Kind.DELETE, step.key(), Optional.empty(), step.present())
           : step.as(Step.Kind.LEFT_OUT);
     }
-    if (step.kind() == Step.Kind.CHANGED && present.isTerminating()) {
+    if (step.kind() == Step.Kind.CHANGED
+        && present.isTerminating()
+        && (now.isTerminating() || present.uid().equals(fields(step.past()).uid()))) {
       return step.as(
           step.past().orElseThrow().version() == KeyState.LOST ? Step.Kind.LOST : Step.Kind.REVIVE);
     }
     return step;
+  }
+
+  @Override
+  public boolean canBeUndone() {
+    return !now.isTerminating();
   }
 
   private boolean isRecreated() {
@@ -211,8 +219,14 @@ final class NamespaceRevert implements Revert.Method {
         missing = missing();
       }
       if (missing.isEmpty() || repairs == REPAIRS_MAX) {
+        Set<Bytes> expired = missingOf(mayExpire);
+        expired.stream()
+            .limit(Revert.NAMED_MAX)
+            .forEach(key -> notes.accept("Kubernetes has cleaned up " + Values.line(key)));
         return new Revert.Verdict(
-            wanted.size(), missing.size(), missing.stream().limit(Revert.NAMED_MAX).toList());
+            wanted.size() - expired.size(),
+            missing.size(),
+            missing.stream().limit(Revert.NAMED_MAX).toList());
       }
       missing = awaitQuiet();
       notes.accept(
@@ -275,8 +289,13 @@ final class NamespaceRevert implements Revert.Method {
 
   /** The wanted objects that are gone, are being deleted, or that a controller has replaced. */
   private Set<Bytes> missing() {
-    Set<Bytes> missing = new TreeSet<>(wanted);
+    Set<Bytes> missing = missingOf(wanted);
     missing.removeAll(mayExpire);
+    return missing;
+  }
+
+  private Set<Bytes> missingOf(Set<Bytes> keys) {
+    Set<Bytes> missing = new TreeSet<>(keys);
     KeyState present = present();
     for (Interval interval : intervals) {
       try (Stream<KeyValue> all = present.read(interval, Range.Parts.ALL)) {

@@ -48,6 +48,10 @@ public final class Revert {
 
   /** What depends on the scope. */
   interface Method {
+    default boolean canBeUndone() {
+      return true;
+    }
+
     Preview preview(Consumer<Step> steps);
 
     Verdict write(
@@ -122,8 +126,11 @@ public final class Revert {
     return new Result(check.objects(), problems);
   }
 
-  /** The revisions that this and interrupted earlier runs have written; empty if none has. */
+  /**
+   * The revisions that this and interrupted earlier runs have written; empty if there is nothing to
+   * undo.
+   */
   public Optional<RevertWriter.Span> span() {
-    return writer.span();
+    return writer.span().filter(any -> method.canBeUndone());
   }
 }

@@ -369,4 +369,17 @@ class RevertTest {
       delete("i/");
     }
   }
+
+  @Test
+  void takesNoMomentThatWouldUndoMoreThanWasAskedFor() {
+    put("j/config=old", "j/temporary=1");
+    client.delete("j/temporary");
+    put("j/config=good");
+    ok("snapshot save " + temp.resolve("j.db"));
+    put("j/config=bad");
+    assertThat(refusal("revert j/ --prefix --exact --yes")).contains("--yes needs --time or --rev");
+    assertThat(pairs("j/")).containsExactly("j/config=bad");
+    ok("revert j/ --prefix --exact --yes --work-dir=%s --backup=%s/j.db".formatted(temp, temp));
+    assertThat(pairs("j/")).containsExactly("j/config=good");
+  }
 }

@@ -18,6 +18,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,11 @@ class NamespaceRevertTest {
   private static final String FINALIZED = ",'spec':{'finalizers':['kubernetes']}";
 
   private final Quorate server =
-      Quorate.start(QuorateOptions.defaults().withFlags("--unsafe-no-fsync"));
+      Quorate.start(
+          QuorateOptions.defaults()
+              .withFlags(
+                  "--unsafe-no-fsync",
+                  "--undo-exclude-keys=/registry/events/,/registry/secrets/vault/"));
   private final String endpoint = server.endpoints().get(0).toString();
   private final BlockingClient client = Client.at(endpoint).open().blocking();
   private final ClusterTimeline cluster =
@@ -102,6 +107,31 @@ class NamespaceRevertTest {
     long created = read("namespaces/").get(0).modRevision();
     assertThat(read("")).hasSize(11).allMatch(kv -> kv.modRevision() <= created);
     assertThat(read("serviceaccounts/").get(0).modRevision()).isEqualTo(created);
+
+    put("secrets/shop/login", "Secret", "s", "", ",'rotated':true");
+    delete("secrets/");
+    assertThat(CtlRun.of(endpoint, "revert", "--namespace=shop", "--yes").err())
+        .contains("reverted since");
+    assertThat(read("secrets/")).isEmpty();
+  }
+
+  @Test
+  void mentionsWhatWasDeletedJustBeforeItAndWhatIsExcluded() {
+    long whole = createShop();
+    delete("secrets/");
+    put("namespaces/vault", "Namespace", "v", "", FINALIZED);
+    long active = put("secrets/vault/key", "Secret", "k", "", "");
+    put("namespaces/vault", "Namespace", "v", ENDING, FINALIZED);
+    Stream.of("secrets/vault/", "namespaces/vault").forEach(this::delete);
+    client.compact(delete(""), true);
+
+    assertThat(CtlRun.of(endpoint, "revert", "--namespace=shop").err())
+        .contains("revision " + whole + " has those");
+    assertThat(CtlRun.of(endpoint, "undo", "list").out())
+        .containsPattern(active + " +1 +/registry/namespaces/vault");
+    CtlRun partial = CtlRun.of(endpoint, "revert", "--namespace=vault", "--settle=0s", "--yes");
+    assertThat(partial.exit()).isOne();
+    assertThat(partial.err()).contains("excludes \"/registry/secrets/vault/\"");
   }
 
   @Test

@@ -90,9 +90,7 @@ final class GetCommand {
   /** What reads {@code revision} if it is compacted. */
   static Optional<PastReads> pastReads(Connection connection, long revision) {
     return connection.inspectPast(
-        on ->
-            Optional.of(new PastReads(on))
-                .filter(any -> revision < on.reach().getCompactRevision()));
+        on -> Optional.of(new PastReads(on)).filter(any -> on.isInUndoOnly(revision)));
   }
 
   /** Fails if the result is not exact. */

@@ -99,7 +99,9 @@ final class HistoryCommand {
     } else if (page.getNext() == 0 && oldest > 1) {
       session.err().line("The history before revision " + oldest + " is compacted.");
     } else if (left == limit) {
-      session.err().line("The key has no history.");
+      session
+          .err()
+          .line("The key has no history" + (page.hasReach() ? ", unless it had a lease." : "."));
     }
   }
 

@@ -94,7 +94,7 @@ final class ListCommand {
       request.setRevision(RevisionFlags.past(flags, connection));
     }
     Optional<PastReads> past =
-        flags.isGiven("time") && !request.getWithDeleted()
+        request.getRevision() > 0 && !request.getWithDeleted()
             ? GetCommand.pastReads(connection, request.getRevision())
             : Optional.empty();
     do {

@@ -18,9 +18,9 @@ import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.inspect.BadPointException;
 import io.quorate.tools.inspect.TimeText;
 import io.quorate.tools.revert.ClusterTimeline;
-import io.quorate.tools.revert.DeletionBurst;
 import io.quorate.tools.revert.KeyState;
 import io.quorate.tools.revert.KubernetesNamespace;
+import io.quorate.tools.revert.Moment;
 import io.quorate.tools.revert.Revert;
 import io.quorate.tools.revert.Scope;
 import io.quorate.tools.utl.backup.BackupReader;
@@ -57,6 +57,7 @@ public final class RevertCommand {
   private final RevertOutput output;
   private final CommandText text;
   private final Scope scope;
+  private boolean needsPreview;
 
   private RevertCommand(Session session, List<String> arguments) {
     this.session = session;
@@ -141,7 +142,9 @@ public final class RevertCommand {
                 flags,
                 BlockingClient.await(client.cluster().id()),
                 new BackupReader.Point(
-                    time, flags.number("rev"), copy -> scope.momentIn(copy, copy.last(), cluster)),
+                    time,
+                    flags.number("rev"),
+                    copy -> choose(Moment.inCopy(scope, copy, copy.last()))),
                 output::note)
             : cluster.at(revision(connection, cluster))) {
       // After a restore, backups may have the same revision twice.
@@ -154,7 +157,7 @@ public final class RevertCommand {
 
   private long revision(Connection connection, ClusterTimeline cluster) {
     if (!flags.isGiven("time")) {
-      return flags.isGiven("rev") ? flags.number("rev") : moment(cluster);
+      return flags.isGiven("rev") ? flags.number("rev") : choose(Moment.of(scope, cluster));
     }
     long time = RevisionFlags.time(flags, connection);
     long revision = connection.inspectPast(on -> on.revisionAt(time));
@@ -162,19 +165,13 @@ public final class RevertCommand {
     return revision;
   }
 
-  private long moment(ClusterTimeline cluster) {
-    long revision = scope.requireMoment(cluster);
-    output.note("The latest deletion began after revision %d.".formatted(revision));
-    if (!scope.keys().isSingle()) {
-      DeletionBurst.of(cluster.deletions(scope.keys()), 1).stream()
-          .filter(burst -> burst.first() <= revision)
-          .forEach(
-              burst ->
-                  output.note(
-                      "More keys were deleted just before it; --rev=%d includes all %d."
-                          .formatted(burst.first() - 1, burst.keys())));
-    }
-    return revision;
+  private long choose(Moment moment) {
+    moment.notes().forEach(output::note);
+    // The deletions of an exact revert are the latest ones, so a second run would undo the first.
+    needsPreview =
+        moment.isDoubtful()
+            || (flags.isSet("exact") && scope.namespace().isEmpty() && !flags.isGiven("backup"));
+    return moment.revision();
   }
 
   private void revert(ClusterTimeline cluster, KeyState past, String point) {
@@ -196,6 +193,12 @@ public final class RevertCommand {
       output.endWithoutWrites(writes == 0 ? "" : command, preview.hasFoundKeys());
       failIfAny(flags.isSet("yes") ? revert.losses() : List.of());
       return;
+    }
+    if (needsPreview) {
+      output.endWithoutWrites(command, preview.hasFoundKeys());
+      throw new CommandException(
+          Exit.ERROR,
+          "--yes needs --time or --rev here; check the preview, and run the command that it prints");
     }
     output.note("If this is interrupted, continue with:\n  " + command);
     Revert.Result result;

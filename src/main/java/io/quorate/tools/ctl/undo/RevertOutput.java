@@ -137,7 +137,7 @@ final class RevertOutput {
         count(written);
       }
     }
-    if (written.writes() > 0) {
+    if (written.writes() > 0 && !command.isEmpty()) {
       propose("undo", "To preview undoing this:", command);
     }
   }

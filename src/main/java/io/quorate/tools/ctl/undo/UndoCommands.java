@@ -65,9 +65,7 @@ public final class UndoCommands {
     Connection connection = session.connect();
     List<DeletionBurst> bursts =
         connection.inspectPast(
-            on ->
-                DeletionBurst.of(
-                    new ClusterTimeline(connection.client(), () -> on).deletions(keys), limit));
+            on -> new ClusterTimeline(connection.client(), () -> on).recentDeletions(keys, limit));
     Columns table = new Columns(session.out(), "TIME", "REVISION BEFORE", "KEYS", "WHERE");
     for (DeletionBurst burst : bursts) {
       String before = Long.toString(burst.first() - 1);

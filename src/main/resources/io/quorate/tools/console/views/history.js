@@ -73,7 +73,9 @@ function Changes({ page, newest, params, link, ...secret }) {
         </div>`
       : html`<${Empty} title="No changes are known" />`}
     <${Note}>
-      ${Number(firstRevision) > 1 && `The history begins at revision ${firstRevision}.`}
+      ${firstRevision
+        ? `History ends at revision ${firstRevision}.`
+        : 'History ends at the last compaction.'}
       ${warnings.map((line) => ` ${sentence(line)}`)}
       ${params.before && html` <a href=${turn(null)}>Newest changes</a>`}
       ${next && html` <a href=${turn(next)}>Older changes</a>`}

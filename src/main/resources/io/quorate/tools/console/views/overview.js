@@ -5,6 +5,7 @@ import { clock, count, millis, rate, sentence, size } from '/format.js';
 import { href } from '/route.js';
 import { Badge, Banner, Card, Empty, Loading, Manual, Meter, Note, Stat, Table } from '/ui.js';
 import { Plot, Swatch } from '/views/plot.js';
+import { UndoCard } from '/views/revert.js';
 import { ask, mayWrite } from '/writes.js';
 
 // With `extensive`, a plot is shown only if the members' --metrics is or is not that.
@@ -271,5 +272,6 @@ export function Overview() {
     <${Members} data=${data} />
     <${Checkup} checkup=${data.checkup} />
     <${Plots} data=${data} />
+    ${!isEtcd && data.leader && html`<${UndoCard} />`}
     <${LeaderChanges} changes=${data.leaderChanges} />`;
 }

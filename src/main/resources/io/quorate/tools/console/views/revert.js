@@ -2,9 +2,9 @@
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { useGet } from '/api.js';
 import { b64, raw, shown, typed } from '/bytes.js';
-import { count, plural, sentence } from '/format.js';
-import { go, hrefWith } from '/route.js';
-import { Badge, Banner, Empty, Loaded, Note, Table, submit } from '/ui.js';
+import { count, moment, plural, sentence } from '/format.js';
+import { go, href, hrefWith } from '/route.js';
+import { Badge, Banner, Card, Empty, Loaded, Note, Table, submit } from '/ui.js';
 import { Bypass, ask, mayWriteKeys } from '/writes.js';
 
 /** The point that the console finds by itself. */
@@ -54,9 +54,13 @@ function Plan({ plan, prefix, only, exact, link, onDone }) {
   const all = counts.reduce((sum, each) => sum + Number(each.keys), 0);
   const difference = ({ key }) => link({ key: raw(key), tab: 'history', from: since, to: revision });
   return html`
-    ${only && html`
-      <p><b>${subject}</b> only. <a href=${hrefWith({ only: null })}>Preview the whole prefix</a></p>`}
-    ${kinds.length > 0 && html`<p>Objects to write: ${kinds.join(', ')}.</p>`}
+    <${Note}>
+      ${only && html`
+        <b>${subject}</b> only.${' '}
+        <a href=${hrefWith({ only: null })}>Preview the whole prefix</a>.${' '}`}
+      ${plan.notes.join(' ')}
+      ${kinds.length > 0 && ` Objects to write: ${kinds.join(', ')}.`}
+    <//>
     <${Warnings} lines=${warnings} />
     <div class="bar">
       <${Counts} counts=${counts} />
@@ -91,6 +95,42 @@ function Preview({ point, since, ...props }) {
     <//>`;
 }
 
+function undoLink({ key, prefix, before }) {
+  const only = key && raw(key);
+  const level = only && (only.slice(0, only.lastIndexOf('/') + 1) || only);
+  return href('keys', { prefix: level ?? raw(prefix), only, point: before });
+}
+
+function Deletions() {
+  return html`
+    <${Loaded} result=${useGet('deletions')}>
+      ${({ deletions }) => (deletions.length === 0
+        ? html`<${Empty} title="The history has no deletion" />`
+        : html`
+          <${Table} columns=${['Time', '>Keys', 'Where', '>Actions']}>
+            ${deletions.map((row) => html`
+              <tr key=${row.before}>
+                <td class="nowrap">${moment(row.time)}</td>
+                <td class="number">${count(row.keys)}</td>
+                <td class="mono clip">${row.where}</td>
+                <td class="number nowrap"><a href=${undoLink(row)}>Preview undo</a></td>
+              </tr>`)}
+          <//>`)}
+    <//>`;
+}
+
+/** For the overview. The deletions may need a scan of the whole history, so they wait for a click. */
+export function UndoCard() {
+  const [open, setOpen] = useState(false);
+  const reach = useGet('reach');
+  const button = !open && html`<button onClick=${() => setOpen(true)}>Show recent deletions</button>`;
+  return html`
+    <${Card} title="Undo" aside=${button}>
+      ${open && html`<${Deletions} />`}
+      <${Note}>${reach.data?.lines.join(' ')}<//>
+    <//>`;
+}
+
 export function Revert({ prefix, params, link }) {
   const [done, setDone] = useState();
   const { point = '', only } = params;
@@ -122,7 +162,7 @@ export function Revert({ prefix, params, link }) {
         placeholder="10m ago, 09:30:15 or a revision" />
       <label class="check">
         <input type="checkbox" name="exact" defaultChecked=${exact} />
-        Also changed and created keys
+        Also overwrite changed and delete created keys
       </label>
       <button>Preview</button>
     </form>

@@ -178,7 +178,7 @@ class PageIT {
     tab.link("Hex").click();
     assertThat(tab.value()).containsText("7b 22");
     tab.link("History").click();
-    tab.shows("History ends at the last compaction");
+    tab.shows("History ends at");
     assertThat(tab.page.locator(".changes")).containsText(Pattern.compile("unknown|\\d\\d:\\d\\d"));
     tab.page.reload();
     assertThat(tab.page.locator(".diff .removed")).containsText("\"replicas\": 2");
@@ -394,6 +394,7 @@ class PageIT {
     tab.open("keys?prefix=/lost/");
     tab.find(AriaRole.CHECKBOX, "Show deleted keys").check();
     tab.link("Preview undo").click();
+    tab.link("Preview the whole prefix").click();
     tab.shows("1 key: changed since");
 
     tab.page.getByText("Revert to revision").click();
@@ -408,6 +409,24 @@ class PageIT {
     tab.press("Enter");
     tab.shows("is in the future");
     assertThat(store.count(Interval.prefix("/lost/"))).isEqualTo(1);
+  }
+
+  @Test
+  void revertsANamespaceFromTheRecentDeletions() {
+    String active = "{\"kind\":\"Namespace\",\"metadata\":{\"uid\":\"n\"}}";
+    store.put("/registry/namespaces/gone", active);
+    store.put("/registry/secrets/gone/login", "{\"kind\":\"Secret\"}");
+    store.put("/registry/namespaces/gone", active.replace("}}", ",\"deletionTimestamp\":\"x\"}}"));
+    store.delete("/registry/secrets/gone/login");
+    store.delete("/registry/namespaces/gone");
+    tab.open("overview");
+    tab.button("Show recent deletions").click();
+    tab.shows("namespace gone");
+    tab.link("Preview undo").first().click();
+    tab.shows("1 Namespace, 1 Secret");
+    tab.page.getByText("Revert to revision").click();
+    tab.confirm("Revert", "2 objects are back");
+    assertThat(valueOf("/registry/namespaces/gone")).isEqualTo(active);
   }
 
   @Test
