@@ -31,13 +31,16 @@ public final class Thinning {
     }
   }
 
+  private static final int SAMPLES = 128;
+  private static final long NOT_LOOKED_UP = -1;
+
   private final Level level;
   private final Function<Bytes, Optional<MvccKeyValue>> store;
 
-  /** The newest known version of the key at hand. */
-  private @Nullable MvccKeyValue newest;
+  /** The first version that was passed of the key at hand, and its version in the store, or 0. */
+  private @Nullable MvccKeyValue first;
 
-  private boolean isLive;
+  private long liveVersion = NOT_LOOKED_UP;
 
   /**
    * @param store the newest pair of a key
@@ -49,23 +52,49 @@ public final class Thinning {
 
   /** The next entry, with or without its value. */
   public Retired apply(Retired entry) {
-    if (level == Level.NONE) {
+    MvccKeyValue newest = pass(entry);
+    if (level == Level.NONE || entry.isLost() || entry.wasDeleted()) {
       return entry;
     }
-    MvccKeyValue kv = entry.kv();
-    MvccKeyValue known = newest;
-    if (known == null
-        || known.createRevision() != kv.createRevision()
-        || !known.key().equals(kv.key())) {
-      Optional<MvccKeyValue> live =
-          store.apply(kv.key()).filter(now -> now.createRevision() == kv.createRevision());
-      isLive = live.isPresent();
-      known = live.orElse(kv);
-      newest = known;
+    if (liveVersion == NOT_LOOKED_UP) {
+      liveVersion =
+          store
+              .apply(entry.key())
+              .filter(now -> now.createRevision() == newest.createRevision())
+              .map(MvccKeyValue::version)
+              .orElse(0L);
     }
-    long later = Math.max(1, known.version() - kv.version());
-    return entry.wasDeleted() || later < (isLive ? level.ofLiveKey : level.ofDeletedKey)
-        ? entry
-        : entry.lost();
+    long later = Math.max(1, Math.max(liveVersion, newest.version()) - entry.kv().version());
+    return later < (liveVersion > 0 ? level.ofLiveKey : level.ofDeletedKey) ? entry : entry.lost();
+  }
+
+  private MvccKeyValue pass(Retired entry) {
+    if (first == null
+        || first.createRevision() != entry.kv().createRevision()
+        || !first.key().equals(entry.key())) {
+      first = entry.kv();
+      liveVersion = NOT_LOOKED_UP;
+    }
+    return first;
+  }
+
+  /**
+   * About how many of the {@code valueBytes} of {@code segment} it would give up, from a sample.
+   */
+  public long estimateLoss(UndoSegment segment, long valueBytes) {
+    long stride = valueBytes / SAMPLES + 1;
+    long[] passed = {0};
+    long[] lost = {0};
+    segment.scan(
+        Bytes.EMPTY,
+        entry -> {
+          pass(entry);
+          long before = passed[0] / stride;
+          passed[0] += Math.max(0, entry.valueBytes());
+          long samples = passed[0] / stride - before;
+          lost[0] += samples > 0 && apply(entry).isLost() ? samples * stride : 0;
+          return true;
+        });
+    return lost[0];
   }
 }

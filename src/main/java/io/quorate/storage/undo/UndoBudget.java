@@ -7,7 +7,6 @@ import io.quorate.core.undo.UndoSegment;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
@@ -89,17 +88,8 @@ public record UndoBudget(
   }
 
   private boolean isWorthThinning(UndoFile file, Thinning.Level level) {
-    Thinning trial = new Thinning(level, store);
-    AtomicLong missing = new AtomicLong(file.valueBytes() / PARTS + 1);
-    if (file.valueBytes() > 0) {
-      file.scan(
-          Bytes.EMPTY,
-          entry ->
-              entry.isLost()
-                  || !trial.apply(entry).isLost()
-                  || missing.addAndGet(-entry.valueBytes()) > 0);
-    }
-    return missing.get() <= 0;
+    long bytes = file.valueBytes();
+    return bytes > 0 && new Thinning(level, store).estimateLoss(file, bytes) > bytes / PARTS;
   }
 
   /** Merges the neighbors whose sizes add up to at most {@code sizeMax}. */
