@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -9,14 +10,18 @@ public final class JarMain {
 
   /** Prints one line, and exits with status 2. */
   public static void main(String[] args) {
+    advise(System.err);
+    System.exit(2);
+  }
+
+  private static void advise(PrintStream err) {
     Path jar = Path.of(System.getProperty("java.class.path")).toAbsolutePath();
     Path installed = jar.resolveSibling("bin/quorate");
     Path launcher = Files.exists(installed) ? installed : jar.resolveSibling("../../bin/quorate");
     String command = Files.exists(launcher) ? launcher.normalize().toString() : "bin/quorate";
-    System.err.println(
+    err.println(
         "quorate: java -jar does not start a member; run this with the same flags: "
             + command
             + " serve");
-    System.exit(2);
   }
 }

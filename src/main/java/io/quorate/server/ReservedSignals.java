@@ -4,6 +4,7 @@ import com.kenai.jffi.Library;
 import io.quorate.base.Check;
 import io.quorate.storage.lmdb.NativeLibraries;
 import java.io.File;
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -70,6 +71,11 @@ final class ReservedSignals {
       turnQuitIntoAlarm();
       return;
     }
+    dumpThreads(System.err);
+    Runtime.getRuntime().halt(QUIT_EXIT_CODE);
+  }
+
+  private static void dumpThreads(PrintStream err) {
     StringBuilder dump = new StringBuilder("SIGQUIT: quit\n");
     Thread.getAllStackTraces()
         .forEach(
@@ -77,9 +83,8 @@ final class ReservedSignals {
               dump.append("\nthread %s [%s]:\n".formatted(thread.getName(), thread.getState()));
               Arrays.stream(frames).forEach(frame -> dump.append('\t').append(frame).append('\n'));
             });
-    System.err.print(dump);
-    System.err.flush();
-    Runtime.getRuntime().halt(QUIT_EXIT_CODE);
+    err.print(dump);
+    err.flush();
   }
 
   private boolean isAttaching(String folder) {

@@ -29,6 +29,7 @@ final class NodePackages {
           Map.entry("raft", Set.of("config", "threads", "request", "apply")),
           Map.entry("lease", Set.of("request")),
           Map.entry("watch", Set.of("store")),
+          Map.entry("undo", Set.of("config", "threads", "store")),
           Map.entry("space", Set.of("request", "store", "apply")),
           Map.entry("snapshot", Set.of("threads", "store", "raft")),
           Map.entry("members", Set.of("config", "threads", "request", "apply", "raft", "snapshot")),

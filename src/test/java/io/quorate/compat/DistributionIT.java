@@ -43,7 +43,10 @@ class DistributionIT {
     }
     List<Path> shipped;
     try (Stream<Path> files = Files.walk(LIB)) {
-      shipped = files.filter(Files::isRegularFile).toList();
+      shipped =
+          files
+              .filter(file -> Files.isRegularFile(file) && !file.startsWith(LIB.resolve("native")))
+              .toList();
     }
     assertThat(shipped).hasSizeGreaterThan(50);
     for (Path jar : shipped) {

@@ -47,8 +47,8 @@ class JUnit5IT {
   private static String librariesOf(Path jar) throws IOException {
     try (Stream<Path> files = Files.walk(jar.resolveSibling("lib"))) {
       return files
-          .filter(Files::isRegularFile)
           .map(Path::toString)
+          .filter(name -> name.endsWith(".jar"))
           .sorted()
           .collect(Collectors.joining(","));
     }

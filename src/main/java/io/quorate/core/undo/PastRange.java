@@ -23,6 +23,8 @@ import java.util.Objects;
 public record PastRange(
     KeyRange keys, Bytes part, long revision, boolean withValues, PageLimits limits) {
   /**
+   * One page.
+   *
    * @param next the key at which the next page begins; empty after the last page
    */
   public record Page(List<SizedPair> pairs, Bytes next) {}

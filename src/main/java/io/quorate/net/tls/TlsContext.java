@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import javax.crypto.ShortBufferException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
@@ -342,7 +341,7 @@ public final class TlsContext {
       return "no certificate was presented";
     }
     // A client that has no keys yet sends its alert in clear, which the JDK tries to decrypt.
-    if (failure.getCause() instanceof ShortBufferException
+    if (text.startsWith("Unexpected plaintext alert")
         || text.startsWith("Insufficient buffer remaining for AEAD")) {
       return "the peer gave up the TLS handshake; its log says why";
     }

@@ -230,7 +230,7 @@ public final class Inspector {
     }
     if (found.getInDoubt()) {
       throw new BadPointException(
-          "the revision of time %s is unknown, since a clock was wrong or the history has a gap there;"
+          "the revision of time %s is unknown, because of a wrong clock or a gap;"
                   .formatted(TimeText.of(unixSeconds))
               + " give a revision instead");
     }

@@ -11,6 +11,7 @@ import io.quorate.tools.values.ObjectFields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -62,16 +63,14 @@ public record Moment(long revision, List<String> notes, boolean isDoubtful) {
   /**
    * The end of {@code copy}, revision {@code last}, unless all of the scope was deleted by then.
    */
-  public static Moment inCopy(Scope scope, Timeline copy, long last) {
+  public static long inCopy(Scope scope, Timeline copy, long last, Consumer<String> notes) {
     try (Stream<KeyValue> atEnd = copy.at(last).read(scope.keys(), Range.Parts.ALL)) {
       boolean hasKeys = atEnd.anyMatch(kv -> !ObjectFields.of(kv.value()).isTerminating());
       Optional<Long> before =
           hasKeys && scope.keys().isSingle() ? Optional.empty() : find(scope, copy);
       String note = "The backup ends at revision %d; its latest deletion began after revision %d.";
-      return new Moment(
-          hasKeys ? last : before.orElse(last),
-          before.map(it -> note.formatted(last, it)).stream().toList(),
-          false);
+      before.ifPresent(revision -> notes.accept(note.formatted(last, revision)));
+      return hasKeys ? last : before.orElse(last);
     }
   }
 
@@ -145,7 +144,7 @@ public record Moment(long revision, List<String> notes, boolean isDoubtful) {
             .map(it -> "namespace " + it.name())
             .orElse(scope.keys().isSingle() ? "this key" : "a key with this prefix and no lease");
     return new BadPointException(
-        "the history has no deletion of %s%s; check the name, or give a time, a revision or a backup"
+        "the history has no deletion of %s%s; check the name, or give a time or a backup"
             .formatted(
                 what,
                 cluster.doubts(scope.keys().key()).stream()

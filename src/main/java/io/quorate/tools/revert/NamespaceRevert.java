@@ -143,7 +143,8 @@ final class NamespaceRevert implements Revert.Method {
           .forEach(item -> wanted.add(item.key()));
       warnings.add(
           0,
-          "the namespace is still being deleted; the revert stops that, and also restores what is deleted until then");
+          "the namespace is still being deleted; the revert stops that, and also restores what is"
+              + " deleted until then");
     } else if (isRecreated()) {
       warnings.add(
           0,

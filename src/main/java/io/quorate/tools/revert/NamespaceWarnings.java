@@ -59,7 +59,8 @@ final class NamespaceWarnings {
     if (above.size() > 1
         && above.stream().flatMap(List::stream).anyMatch(owner -> owner.resource().contains("."))) {
       warn(
-          "the garbage collector remembers deleted owners, and may delete what a custom resource owns again; if it does, restart kube-controller-manager and repeat the revert");
+          "the garbage collector remembers deleted owners, and may delete what a custom resource"
+              + " owns again; if it does, restart kube-controller-manager and repeat the revert");
     }
   }
 
@@ -122,7 +123,7 @@ final class NamespaceWarnings {
                           Bytes own = claimed.getOrDefault(address, other.key());
                           if (!own.equals(other.key())) {
                             warn(
-                                "%s of service %s now belongs to %s; recreate one of them afterwards"
+                                "%s of service %s now belongs to %s; recreate one afterwards"
                                     .formatted(address, name.apply(own), name.apply(other.key())));
                           }
                         }));

@@ -24,6 +24,8 @@ public final class Revert {
   static final int NAMED_MAX = 20;
 
   /**
+   * What a revert would do, besides its steps.
+   *
    * @param hasFoundKeys whether the earlier state has any key
    * @param kinds how many Kubernetes objects of each kind are written
    */
@@ -31,6 +33,8 @@ public final class Revert {
       boolean hasFoundKeys, SortedMap<String, Long> kinds, List<String> warnings) {}
 
   /**
+   * How a revert has ended.
+   *
    * @param objects how many Kubernetes objects were checked
    * @param problems why the earlier state is not back as previewed; empty if it is
    */

@@ -211,7 +211,9 @@ class KeyRoutesTest extends StoreFixture {
     long newest = put("k", "new");
     assertThat(api.post("compact", "revision", newest - 1).get("message").asText())
         .contains("" + (newest - 1));
-    assertThat(error(api.get("value", "key", b64("k"), "revision", gone))).isEqualTo("compacted");
+    JsonNode retired = api.get("value", "key", b64("k"), "revision", gone);
+    assertThat(error(retired)).isEqualTo(usesEtcd() ? "compacted" : "");
+    assertThat(retired.path("size").asInt()).isEqualTo(usesEtcd() ? 0 : 4);
     assertThat(api.get("value", "key", b64("k"), "revision", kept).get("size").asInt())
         .isEqualTo(5);
     assertThat(error(api.post("restore", "key", b64("k"), "modRevision", kept, "revision", kept)))

@@ -5,10 +5,13 @@ import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.flags.Flags;
 import io.quorate.tools.revert.KeyState;
+import io.quorate.tools.revert.Scope;
 import io.quorate.tools.utl.backup.BackupReader;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -45,9 +48,9 @@ final class BackupFlags {
     return flags.isGiven(TARGET.name());
   }
 
-  /** Restores the state at {@code point}. */
+  /** Restores the state at {@code time}, or else at {@code --rev}, or else at the end. */
   static KeyState open(
-      Flags flags, long clusterId, BackupReader.Point point, Consumer<String> notes) {
+      Flags flags, long clusterId, Optional<Instant> time, Scope scope, Consumer<String> notes) {
     List<String> passed = new ArrayList<>(List.of("--target=" + flags.text(TARGET.name())));
     for (Flag flag : OTHERS) {
       if (flags.isGiven(flag.name())) {
@@ -63,7 +66,7 @@ final class BackupFlags {
       passed.add("--cluster-id=" + Long.toHexString(clusterId));
     }
     try {
-      return BackupReader.open(passed, point, notes);
+      return BackupReader.open(passed, time, flags.number("rev"), scope, notes);
     } catch (IOException e) {
       throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
     }

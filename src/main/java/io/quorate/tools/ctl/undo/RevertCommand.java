@@ -23,7 +23,6 @@ import io.quorate.tools.revert.KubernetesNamespace;
 import io.quorate.tools.revert.Moment;
 import io.quorate.tools.revert.Revert;
 import io.quorate.tools.revert.Scope;
-import io.quorate.tools.utl.backup.BackupReader;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
@@ -139,13 +138,7 @@ public final class RevertCommand {
     try (KeyState past =
         isBackup
             ? BackupFlags.open(
-                flags,
-                BlockingClient.await(client.cluster().id()),
-                new BackupReader.Point(
-                    time,
-                    flags.number("rev"),
-                    copy -> choose(Moment.inCopy(scope, copy, copy.last()))),
-                output::note)
+                flags, BlockingClient.await(client.cluster().id()), time, scope, output::note)
             : cluster.at(revision(connection, cluster))) {
       // After a restore, backups may have the same revision twice.
       String point =
@@ -168,9 +161,7 @@ public final class RevertCommand {
   private long choose(Moment moment) {
     moment.notes().forEach(output::note);
     // The deletions of an exact revert are the latest ones, so a second run would undo the first.
-    needsPreview =
-        moment.isDoubtful()
-            || (flags.isSet("exact") && scope.namespace().isEmpty() && !flags.isGiven("backup"));
+    needsPreview = moment.isDoubtful() || (flags.isSet("exact") && scope.namespace().isEmpty());
     return moment.revision();
   }
 
@@ -198,7 +189,8 @@ public final class RevertCommand {
       output.endWithoutWrites(command, preview.hasFoundKeys());
       throw new CommandException(
           Exit.ERROR,
-          "--yes needs --time or --rev here; check the preview, and run the command that it prints");
+          "--yes needs --time or --rev here; check the preview, and run the command that it"
+              + " prints");
     }
     output.note("If this is interrupted, continue with:\n  " + command);
     Revert.Result result;

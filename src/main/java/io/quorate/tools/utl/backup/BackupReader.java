@@ -15,6 +15,8 @@ import io.quorate.tools.etcdformat.EtcdSnapshot;
 import io.quorate.tools.inspect.BadPointException;
 import io.quorate.tools.inspect.TimeText;
 import io.quorate.tools.revert.KeyState;
+import io.quorate.tools.revert.Moment;
+import io.quorate.tools.revert.Scope;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -36,7 +38,7 @@ public final class BackupReader {
    * Which state to read: that at the end of the second {@code time}, or else at a positive {@code
    * revision}, or else the one that {@code moment} finds in the newest backup.
    */
-  public record Point(Optional<Instant> time, long revision, ToLongFunction<RestoredKeys> moment) {
+  private record Point(Optional<Instant> time, long revision, ToLongFunction<RestoredKeys> moment) {
     /** 0 if the time is unknown. */
     private long in(RestoredKeys keys) {
       return time.map(keys::revisionAt)
@@ -47,12 +49,20 @@ public final class BackupReader {
   /**
    * Restores a state from backups, or from a snapshot file of Quorate or etcd. Blocks.
    *
+   * @param time if empty, a positive {@code revision} counts, or else the {@link Moment} of {@code
+   *     scope}
    * @param flags each as {@code --name=value}
    */
-  public static KeyState open(List<String> flags, Point point, Consumer<String> notes)
+  public static KeyState open(
+      List<String> flags,
+      Optional<Instant> time,
+      long revision,
+      Scope scope,
+      Consumer<String> notes)
       throws IOException {
     BackupReader reader =
         CommandLine.populateCommand(new BackupReader(), flags.toArray(String[]::new));
+    Point point = new Point(time, revision, copy -> Moment.inCopy(scope, copy, copy.last(), notes));
     Optional<Path> file = reader.target.file();
     if (file.isPresent()) {
       return reader.ofSnapshot(file.get(), point, notes);
