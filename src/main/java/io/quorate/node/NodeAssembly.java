@@ -157,7 +157,14 @@ final class NodeAssembly {
     readiness = new Readiness(state, corruption, diskSpace, settings.membership().readReplica());
     maintenance = new StoreMaintenance(disk, diskSpace, reader, hashes, metrics, threads, actors);
     usage = new UsageScanner(reader, threads.readerPool(), clock::nanoTime);
-    undo = new UndoHistory(settings, disk, diskSpace, threads, cluster.capabilities()::unixSeconds);
+    undo =
+        new UndoHistory(
+            settings,
+            disk,
+            diskSpace,
+            threads,
+            cluster.capabilities()::unixSeconds,
+            this::requestCount);
     noSpaceReport = new NoSpaceReport(usage);
     alarmCluster = new NoSpaceAlarmCluster(state, disk, cluster, requests, host::random);
     handler =

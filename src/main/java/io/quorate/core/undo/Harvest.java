@@ -7,6 +7,7 @@ import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * The versions that some compacted writes have retired, read before their rows are removed.
@@ -29,7 +30,7 @@ public record Harvest(List<Retired> entries, Revision to) {
       long last,
       List<Bytes> excluded,
       long bytesMax,
-      Thinning haste) {
+      UnaryOperator<Retired> haste) {
     List<Retired> entries = new ArrayList<>();
     Revision to = from;
     try (DiskView.RevisionCursor rows = disk.revisions(from)) {

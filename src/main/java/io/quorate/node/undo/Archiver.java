@@ -29,7 +29,7 @@ import java.util.Optional;
  */
 final class Archiver {
   /** What a step holds in the heap. */
-  private static final long STEP_BYTES_MAX = Math.min(4L << 20, Heap.MAX_BYTES / 64);
+  private static final long STEP_BYTES_MAX = Math.min(2L << 20, Heap.MAX_BYTES / 64);
 
   /** A step adds at most this part of the budget. */
   private static final int BUDGET_PARTS = 16;
@@ -87,7 +87,17 @@ final class Archiver {
         return last;
       }
       Thinning haste = new Thinning(level(waited), key -> newest(view, key));
-      harvest = Harvest.read(view, from, last, settings.excluded(), bytes, haste);
+      harvest =
+          Harvest.read(
+              view,
+              from,
+              last,
+              settings.excluded(),
+              bytes,
+              entry -> {
+                onProgress.run();
+                return haste.apply(entry);
+              });
     }
     if (harvest.to().equals(from)) {
       skipTo(last);

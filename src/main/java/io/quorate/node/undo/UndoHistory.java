@@ -80,18 +80,22 @@ public final class UndoHistory implements Checkpointer.Archive, MetricsSource {
   private volatile boolean isStopped;
 
   // Of the writer's thread.
+  private final Pacer pacer;
   private long lastExpirySeconds;
   private int steadyIntervals;
 
   /**
    * @param unixSeconds the time of the cluster
+   * @param requests changes with each request, to which the work yields
    */
   public UndoHistory(
       NodeSettings node,
       LmdbStore store,
       DiskSpace space,
       MemberThreads threads,
-      LongSupplier unixSeconds) {
+      LongSupplier unixSeconds,
+      LongSupplier requests) {
+    this.pacer = new Pacer(threads.clock(), requests);
     this.settings = node.space().undo();
     this.threads = threads;
     this.unixSeconds = unixSeconds;
@@ -157,6 +161,7 @@ public final class UndoHistory implements Checkpointer.Archive, MetricsSource {
     progressNanos = busySinceNanos;
     writer.execute(
         () -> {
+          pacer.beginCompaction();
           attempt(first);
           step();
         });
@@ -166,6 +171,9 @@ public final class UndoHistory implements Checkpointer.Archive, MetricsSource {
     if (isStopped) {
       throw new CancellationException();
     }
+    if (reads.availablePermits() == READS_MAX) {
+      pacer.pauseIfDue();
+    }
     progressNanos = threads.clock().nanoTime();
   }
 
@@ -174,7 +182,7 @@ public final class UndoHistory implements Checkpointer.Archive, MetricsSource {
     Duration waited;
     synchronized (this) {
       last = compacted;
-      waited = since(busySinceNanos);
+      waited = since(busySinceNanos).minus(pacer.paused());
     }
     AtomicLong done = new AtomicLong(last);
     if (settings.isOn()
@@ -192,6 +200,7 @@ public final class UndoHistory implements Checkpointer.Archive, MetricsSource {
 
   private boolean attempt(Work work) {
     try {
+      pacer.beginSlice();
       progressed();
       work.run();
       return true;

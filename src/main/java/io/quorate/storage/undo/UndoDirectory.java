@@ -46,7 +46,7 @@ public final class UndoDirectory implements DiskSpace.Expendable {
   private volatile List<UndoFile> files = List.of();
 
   /**
-   * @param onProgress runs before and after a file is written, and may throw to abandon it
+   * @param onProgress runs often while a file is written, and may pause, or throw to abandon it
    */
   public UndoDirectory(Path dir, long cluster, Runnable onProgress) {
     this.dir = dir;
@@ -150,6 +150,7 @@ public final class UndoDirectory implements DiskSpace.Expendable {
         new UndoFile.Written(now, now),
         writer -> {
           for (Retired entry : entries) {
+            onProgress.run();
             writer.add(entry);
           }
         });
@@ -172,6 +173,7 @@ public final class UndoDirectory implements DiskSpace.Expendable {
                     Optional.ofNullable(cursor.next()).ifPresent(head -> heads.put(head, cursor));
             cursors.forEach(advance);
             for (var head = heads.pollFirstEntry(); head != null; head = heads.pollFirstEntry()) {
+              onProgress.run();
               writer.add(thinning.apply(head.getKey()));
               advance.accept(head.getValue());
             }

@@ -1,4 +1,5 @@
-// Puts a prefix, a key or a namespace back as it was. The address holds the question, so a preview has a link.
+// Puts a prefix, a key or a namespace back as it was. The address holds the question, so a preview
+// has a link.
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { useGet } from '/api.js';
 import { b64, raw, shown, typed } from '/bytes.js';
@@ -119,11 +120,12 @@ function Deletions() {
     <//>`;
 }
 
-/** For the overview. The deletions may need a scan of the whole history, so they wait for a click. */
+/** For the overview. The deletions may need a long scan, so they wait for a click. */
 export function UndoCard() {
   const [open, setOpen] = useState(false);
   const reach = useGet('reach');
-  const button = !open && html`<button onClick=${() => setOpen(true)}>Show recent deletions</button>`;
+  const button = !open
+    && html`<button onClick=${() => setOpen(true)}>Show recent deletions</button>`;
   return html`
     <${Card} title="Undo" aside=${button}>
       ${open && html`<${Deletions} />`}
