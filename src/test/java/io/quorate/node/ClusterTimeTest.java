@@ -80,6 +80,10 @@ class ClusterTimeTest extends SimulatedCluster {
       } else {
         start(3);
       }
+      boolean isThirdForgotten = round % 4 == 2;
+      if (isThirdForgotten) {
+        restart(2);
+      }
       restart(1);
       moveLeader(1);
       for (int puts = 0; puts < 3; puts++) {
@@ -90,6 +94,8 @@ class ClusterTimeTest extends SimulatedCluster {
         assertThat(time == RevisionTimes.UNKNOWN ? now() : time).isBetween(now() - 2, now() + 1);
         pass(Duration.ofMillis(700));
       }
+      assertThat(leader().cluster().capabilities().agreedSeconds() == RevisionTimes.UNKNOWN)
+          .isEqualTo(isThirdForgotten);
     }
     assertThat(known).hasSize(2);
     assertThat(times(leader()).get(0)).isPositive();

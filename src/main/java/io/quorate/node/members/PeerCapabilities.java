@@ -11,6 +11,7 @@ import io.quorate.node.raft.MemberState;
 import io.quorate.node.threads.MemberThreads;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -51,10 +52,16 @@ public final class PeerCapabilities {
 
   /**
    * @param clockOffset the member's clock minus this one's monotonic clock, in milliseconds
+   * @param medianOffset the same for the median that the member knows
    */
-  private record Report(int version, long heapBytes, OptionalLong clockOffset, long askedNanos) {
+  private record Report(
+      int version,
+      long heapBytes,
+      OptionalLong clockOffset,
+      OptionalLong medianOffset,
+      long askedNanos) {
     Report outdated() {
-      return new Report(FormatVersions.DATA_DIR, heapBytes, clockOffset, askedNanos);
+      return new Report(FormatVersions.DATA_DIR, heapBytes, clockOffset, medianOffset, askedNanos);
     }
   }
 
@@ -75,6 +82,7 @@ public final class PeerCapabilities {
         .putVarLong(FormatVersions.DATA_DIR_LATEST)
         .putVarLong(Heap.MAX_BYTES)
         .putVarLong(threads.clock().unixMillis())
+        .putVarLong(medianMillis())
         .toBytes();
   }
 
@@ -112,6 +120,22 @@ public final class PeerCapabilities {
    * outvoted. It is {@link RevisionTimes#UNKNOWN} if it depends on clocks that are not known.
    */
   public long agreedSeconds() {
+    long median = medianMillis();
+    if (median != RevisionTimes.UNKNOWN) {
+      return median / 1000;
+    }
+    // Another member may remember the clock of one that has been down since this one started.
+    long now = TimeUnit.NANOSECONDS.toMillis(threads.clock().nanoTime());
+    return answers.values().stream()
+        .max(
+            Comparator.comparing((Report known) -> known.medianOffset().isPresent())
+                .thenComparingLong(Report::askedNanos))
+        .filter(known -> known.medianOffset().isPresent())
+        .map(known -> (now + known.medianOffset().getAsLong()) / 1000)
+        .orElse(RevisionTimes.UNKNOWN);
+  }
+
+  private long medianMillis() {
     long own = threads.clock().unixMillis();
     long now = TimeUnit.NANOSECONDS.toMillis(threads.clock().nanoTime());
     List<ClusterMember> members = state.members();
@@ -138,7 +162,7 @@ public final class PeerCapabilities {
     }
     long median = clocks[count - majority];
     // Estimates are off by the time that the question took, and age.
-    return Math.max(0, Math.abs(median - own) > CLOCK_SKEW_MILLIS_MAX ? median : own) / 1000;
+    return Math.max(0, Math.abs(median - own) > CLOCK_SKEW_MILLIS_MAX ? median : own);
   }
 
   /** Whether all members have answered that they read {@code version}; asks nobody. */
@@ -198,10 +222,17 @@ public final class PeerCapabilities {
               long heap = in.isAtEnd() ? UNREPORTED : in.getVarLong();
               boolean isLate = threads.clock().nanoTime() - now > CLOCK_DELAY_MAX.toNanos();
               OptionalLong offset = known == null ? OptionalLong.empty() : known.clockOffset();
+              OptionalLong median = known == null ? OptionalLong.empty() : known.medianOffset();
               if (!in.isAtEnd() && !isLate) {
-                offset = OptionalLong.of(in.getVarLong() - TimeUnit.NANOSECONDS.toMillis(now));
+                long asked = TimeUnit.NANOSECONDS.toMillis(now);
+                offset = OptionalLong.of(in.getVarLong() - asked);
+                long theirs = in.isAtEnd() ? RevisionTimes.UNKNOWN : in.getVarLong();
+                median =
+                    theirs == RevisionTimes.UNKNOWN
+                        ? OptionalLong.empty()
+                        : OptionalLong.of(theirs - asked);
               }
-              answers.put(member, new Report(version, heap, offset, now));
+              answers.put(member, new Report(version, heap, offset, median, now));
               return version;
             });
   }
