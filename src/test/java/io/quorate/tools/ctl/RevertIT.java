@@ -226,16 +226,25 @@ class RevertIT {
         if (seed % 2 == 0) {
           ctl.destroyForcibly().waitFor();
           ProgramRunner.Result again = shell(line);
-          assertThat(again.exit()).as(again.output()).isZero();
+          checkEnd(again.exit(), again.output());
         } else {
           leader.kill();
           await().atMost(COMMAND_MAX).until(() -> !ctl.isAlive());
-          assertThat(ctl.exitValue()).as(Files.readString(log)).isZero();
+          checkEnd(ctl.exitValue(), Files.readString(log));
           leader.start();
         }
       } finally {
         ctl.destroyForcibly().waitFor();
       }
+    }
+
+    /** It fails exactly if the concurrent writer has won a key. */
+    private static void checkEnd(int exit, String output) {
+      boolean hasConflict = output.contains("written since the preview");
+      assertThat(exit).as(output).isEqualTo(hasConflict ? 1 : 0);
+      assertThat(output.contains("of the preview were not written"))
+          .as(output)
+          .isEqualTo(hasConflict);
     }
 
     private List<List<Change>> revisions(WatchSignal signal) {
