@@ -14,7 +14,8 @@ public enum ReleasedData {
   F7FD05D,
   BEFF47E1,
   /** A name cannot begin with a digit. */
-  AT_30EF7B04;
+  AT_30EF7B04,
+  AT_014E9C08;
 
   private Path file(String name) {
     return Path.of(

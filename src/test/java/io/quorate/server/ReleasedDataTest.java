@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Opens data that earlier releases have written; {@code compat/freeze} made it. */
@@ -156,10 +157,11 @@ class ReleasedDataTest {
     }
   }
 
-  @Test
-  void opensUsersAndTheWritesOfAUser() throws Exception {
-    ReleasedData.BEFF47E1.unzip("users.zip", dir);
-    assertThat(identity()).startsWith("format=2\n");
+  @ParameterizedTest
+  @CsvSource({"BEFF47E1, 2", "AT_30EF7B04, 3", "AT_014E9C08, 4"})
+  void opensUsersAndTheWritesOfAUser(ReleasedData release, int format) throws Exception {
+    release.unzip("users.zip", dir);
+    assertThat(identity()).startsWith("format=" + format + "\n");
     try (TestMember member = start();
         Client nobody = client(member);
         Client app = Client.at("127.0.0.1:" + member.clients()).user("app", "secret").open()) {
@@ -170,10 +172,11 @@ class ReleasedDataTest {
     }
   }
 
-  @Test
-  void restoresABackup() throws Exception {
-    ReleasedData.BEFF47E1.unzip("chain.zip", dir);
-    Properties said = ReleasedData.BEFF47E1.said("stopped.txt");
+  @ParameterizedTest
+  @EnumSource(names = "F7FD05D", mode = EnumSource.Mode.EXCLUDE)
+  void restoresABackup(ReleasedData release) throws Exception {
+    release.unzip("chain.zip", dir);
+    Properties said = release.said("stopped.txt");
     Path restored = dir.resolve("restored");
     UtlRun.ok(
         "backup",
@@ -187,7 +190,10 @@ class ReleasedDataTest {
       awaitKeyCount(member, client);
     }
     assertThat(UtlRun.ok("backup", "verify", "--target=" + dir.resolve("chain")))
-        .endsWith("are readable, but have no fingerprints to compare with\n");
+        .endsWith(
+            release == ReleasedData.BEFF47E1
+                ? "are readable, but have no fingerprints to compare with\n"
+                : "are good\n");
   }
 
   @Test
