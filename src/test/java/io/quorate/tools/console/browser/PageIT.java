@@ -22,6 +22,7 @@ import io.quorate.proto.etcd.AlarmType;
 import io.quorate.testkit.EtcdClient;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
+import io.quorate.tools.ctl.CtlRun;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -460,7 +461,7 @@ class PageIT {
   @Test
   void doesNotProposeToCompactRecentHistory() {
     tab.button("Compact").press("Enter");
-    assertThat(tab.page.locator("dialog")).containsText(Pattern.compile("undone.*backup"));
+    assertThat(tab.page.locator("dialog")).containsText(Pattern.compile("undo history.*backup"));
     assertThat(tab.find(AriaRole.TEXTBOX, "Revision")).isEmpty();
     assertThat(tab.button("Cancel")).isFocused();
   }
@@ -609,9 +610,12 @@ class PageIT {
     assertThat(await(client.maintenance().alarms())).isEmpty();
 
     tab.open("keys?key=/maintained&revision=" + old);
+    assertThat(tab.value()).containsText("old");
+    assertThat(CtlRun.of(members.get(0).endpoint(), "undo", "purge").out()).hasLineCount(3);
+    tab.page.reload();
     tab.shows("This revision has been compacted");
     tab.link("History").click();
-    tab.shows("the last compaction, at revision " + revision);
+    tab.shows("History ends at revision " + revision);
   }
 
   @Test
