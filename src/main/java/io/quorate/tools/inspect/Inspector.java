@@ -100,6 +100,11 @@ public final class Inspector {
               .exceptionally(failure -> own)
               .completeOnTimeout(own, CHOICE_MAX.toMillis(), TimeUnit.MILLISECONDS));
     }
+    answers.values().forEach(CompletableFuture::join);
+    RevisionAtResponse after =
+        answers.isEmpty()
+            ? own
+            : callOr(RpcMethods.REVISION_AT, RevisionAtRequest.getDefaultInstance(), etcd -> own);
     Comparator<Reach> furthest =
         Comparator.<Reach>comparingLong(
                 reach ->
@@ -111,14 +116,26 @@ public final class Inspector {
     return new Inspector(
         answers.entrySet().stream()
             .filter(each -> each.getValue().join().hasReach())
-            .filter(
-                each ->
-                    each.getValue().join().getHeader().getClusterId()
-                        == own.getHeader().getClusterId())
+            .filter(each -> isOfSameCluster(own, each.getValue().join(), after))
             .min(Comparator.comparing(each -> each.getValue().join().getReach(), furthest))
             .map(each -> Calls.on(each.getKey()))
             .orElse(calls),
         true);
+  }
+
+  /**
+   * Whether {@code answer} comes from the cluster that has responded {@code before} and {@code
+   * after} it. An advertised URL such as localhost may lead to another cluster, which has the same
+   * IDs if it was started with the same flags. But the three reads are linearizable.
+   */
+  public static boolean isOfSameCluster(
+      RevisionAtResponse before, RevisionAtResponse answer, RevisionAtResponse after) {
+    long revision = answer.getHeader().getRevision();
+    return answer.getHeader().getClusterId() == before.getHeader().getClusterId()
+        && before.getHeader().getRevision() <= revision
+        && revision <= after.getHeader().getRevision()
+        && before.getCompactRevision() <= answer.getCompactRevision()
+        && answer.getCompactRevision() <= after.getCompactRevision();
   }
 
   /** The pages of the keys at a revision that may be compacted. Each is read when it is needed. */

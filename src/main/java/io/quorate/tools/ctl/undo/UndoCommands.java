@@ -6,10 +6,10 @@ import io.quorate.client.Interval;
 import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.MemberListResponse;
-import io.quorate.proto.etcd.StatusRequest;
-import io.quorate.proto.etcd.StatusResponse;
 import io.quorate.proto.own.PurgeRequest;
 import io.quorate.proto.own.PurgeResponse;
+import io.quorate.proto.own.RevisionAtRequest;
+import io.quorate.proto.own.RevisionAtResponse;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.flags.Flag;
@@ -19,6 +19,7 @@ import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.ctl.text.GoJson;
+import io.quorate.tools.inspect.Inspector;
 import io.quorate.tools.inspect.PastReads;
 import io.quorate.tools.revert.ClusterTimeline;
 import io.quorate.tools.revert.DeletionBurst;
@@ -105,16 +106,16 @@ public final class UndoCommands {
     Set<String> failures = new LinkedHashSet<>();
     for (GrpcChannel channel : connection.openEach(members)) {
       try {
-        // An advertised URL such as localhost may lead to another cluster.
-        var header =
+        RevisionAtRequest probe = RevisionAtRequest.getDefaultInstance();
+        RevisionAtResponse before = connection.call(RpcMethods.REVISION_AT, probe);
+        RevisionAtResponse answer =
             connection.await(
-                channel.call(
-                    RpcMethods.STATUS,
-                    StatusRequest.getDefaultInstance(),
-                    StatusResponse::getHeader),
+                channel.call(RpcMethods.REVISION_AT, probe, it -> it),
                 session.connector().timeout());
-        if (header.getClusterId() == members.getHeader().getClusterId()
-            && left.containsKey(header.getMemberId())) {
+        RevisionAtResponse after = connection.call(RpcMethods.REVISION_AT, probe);
+        if (!Inspector.isOfSameCluster(before, answer, after)) {
+          failures.add(": a client URL leads to another cluster");
+        } else if (left.containsKey(answer.getHeader().getMemberId())) {
           PurgeResponse done =
               connection.await(
                   channel.call(RpcMethods.PURGE, PurgeRequest.getDefaultInstance(), it -> it),
