@@ -51,7 +51,10 @@ public final class PastReads {
     return Stream.concat(doubts.stream(), more.filter(any -> lostKeys > KEYS_NAMED_MAX)).toList();
   }
 
-  /** The response of etcd before the compaction, without the values that were not kept. */
+  /**
+   * The response of etcd before the compaction, without the values that were not kept. If only keys
+   * are asked for, those of such values have nothing but their create revision.
+   */
   public RangeResponse range(RangeRequest request) {
     boolean isNamesOnly = request.getKeysOnly() || request.getCountOnly();
     PastRequest.Builder asked =
@@ -70,10 +73,10 @@ public final class PastReads {
                   .setHeader(page.getHeader())
                   .setCount(response.getCount() + page.getPairsCount());
               for (KeyChange pair : page.getPairsList()) {
-                if (pair.getLost() && !isNamesOnly) {
+                if (pair.getLost() && needsVersions(request)) {
                   noteLost(pair.getKv());
                 } else if (isWanted(pair.getKv(), request)
-                    && found.add(pair.getKv())
+                    && found.add(known(pair))
                     && found.size() - 1 == request.getLimit()
                     && request.getLimit() > 0) {
                   found.pollLast();
@@ -83,6 +86,23 @@ public final class PastReads {
             });
     found.forEach(kv -> response.addKvs(isNamesOnly ? kv.toBuilder().clearValue().build() : kv));
     return response.build();
+  }
+
+  /** Whether the result depends on more than which keys existed, and since when. */
+  private static boolean needsVersions(RangeRequest request) {
+    RangeRequest.SortTarget target = request.getSortTarget();
+    return !request.getCountOnly()
+        && (!request.getKeysOnly()
+            || request.getMinModRevision() > 0
+            || request.getMaxModRevision() > 0
+            || (target != RangeRequest.SortTarget.KEY && target != RangeRequest.SortTarget.CREATE));
+  }
+
+  /** A lost pair may stand for several versions, and describes only one of them. */
+  private static KeyValue known(KeyChange pair) {
+    return pair.getLost()
+        ? pair.getKv().toBuilder().clearModRevision().clearVersion().clearLease().build()
+        : pair.getKv();
   }
 
   private void noteLost(KeyValue kv) {

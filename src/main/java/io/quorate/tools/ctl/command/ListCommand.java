@@ -164,6 +164,9 @@ final class ListCommand {
     }
     if (!session.flags().isSet("long")) {
       session.out().line(name);
+    } else if (child.hasKey() && !key.getDeleted() && key.getVersion() == 0) {
+      String created = Long.toString(key.getCreateRevision());
+      table.add(Cells.NONE, "not kept", created, Cells.NONE, Cells.NONE, name);
     } else if (child.hasKey() && !key.getDeleted()) {
       table.add(
           Cells.size(key.getValueBytes()),

@@ -1,0 +1,68 @@
+package io.quorate.tools.ctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.client.Client;
+import io.quorate.client.Put;
+import io.quorate.client.blocking.BlockingClient;
+import io.quorate.embedded.Quorate;
+import io.quorate.embedded.QuorateOptions;
+import io.quorate.testkit.Stages;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What commands conclude from an undo history that lacks keys. Each test has its own prefix. */
+@Tag("slow")
+class IncompleteUndoTest {
+  private static Quorate server;
+  private static String endpoint;
+  private static BlockingClient client;
+
+  @BeforeAll
+  static void start() {
+    server =
+        Quorate.start(QuorateOptions.defaults().withFlags("--undo-exclude-keys=b/x/,c/x/,d/x/"));
+    endpoint = server.endpoints().get(0).toString();
+    client = Client.at(endpoint).open().blocking();
+  }
+
+  @AfterAll
+  static void stop() {
+    client.async().close();
+    server.close();
+  }
+
+  private static CtlRun run(int exit, String line) {
+    CtlRun result = CtlRun.of(endpoint, line.split(" ", -1));
+    assertThat(result.exit()).as(result.out() + result.err()).isEqualTo(exit);
+    return result;
+  }
+
+  private static void compact() {
+    client.compact(client.put("other", "").revision(), true);
+  }
+
+  @Test
+  void inventsNoVersionForAValueThatWasNotKept() {
+    long lease = Stages.get(client.async().leases().grant(Duration.ofHours(1)));
+    client.put(Put.of("a/1", "first").withLease(lease));
+    long then = client.put(Put.of("a/1", "second").withLease(lease)).revision();
+    Instant second = Instant.ofEpochSecond(Instant.now().getEpochSecond());
+    await().until(() -> Instant.now().getEpochSecond() > second.getEpochSecond());
+    client.put("a/1", "third");
+    compact();
+
+    String get = "get a/1 --keys-only --time=" + second;
+    assertThat(run(0, get + " -w json").out())
+        .contains("create_revision")
+        .doesNotContain("mod_revision", "version");
+    assertThat(run(0, "ls a/ -l --rev=" + then).out()).containsPattern("not kept .* a/1");
+    assertThat(run(1, get + " --min-mod-rev=" + then).err()).contains("\"a/1\" was not kept");
+    assertThat(run(1, get + " --sort-by=MODIFY").err()).contains("\"a/1\" was not kept");
+  }
+}
