@@ -56,7 +56,10 @@ public record Moment(long revision, List<String> notes, boolean isDoubtful) {
     if (isUndone) {
       notes.add("It has been reverted since. For a later loss, give a time or a revision.");
     }
-    // A gap may hide a later deletion.
+    // A gap or an excluded prefix may hide a later deletion. The first page names them all.
+    try (Stream<KeyValue> all = then.read(scope.keys(), Range.Parts.KEYS)) {
+      var unused = all.findFirst();
+    }
     return new Moment(revision, notes, isUndone || !then.doubts().isEmpty());
   }
 

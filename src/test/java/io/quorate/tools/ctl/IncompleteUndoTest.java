@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.client.Client;
 import io.quorate.client.Put;
+import io.quorate.client.Range;
 import io.quorate.client.blocking.BlockingClient;
 import io.quorate.embedded.Quorate;
 import io.quorate.embedded.QuorateOptions;
@@ -64,5 +65,17 @@ class IncompleteUndoTest {
     assertThat(run(0, "ls a/ -l --rev=" + then).out()).containsPattern("not kept .* a/1");
     assertThat(run(1, get + " --min-mod-rev=" + then).err()).contains("\"a/1\" was not kept");
     assertThat(run(1, get + " --sort-by=MODIFY").err()).contains("\"a/1\" was not kept");
+  }
+
+  @Test
+  void revertsNoEarlierDeletionUnseenIfAnExcludedPrefixMayHideTheLatest() {
+    client.put("b/obsolete", "v");
+    client.delete("b/obsolete");
+    client.put("b/x/1", "v");
+    client.delete("b/x/1");
+    compact();
+
+    assertThat(run(1, "revert b/ --prefix --yes").err()).contains("--yes needs --time or --rev");
+    assertThat(client.range(Range.prefix("b/")).kvs()).isEmpty();
   }
 }
