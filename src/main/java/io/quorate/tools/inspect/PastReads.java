@@ -2,6 +2,7 @@ package io.quorate.tools.inspect;
 
 import com.google.protobuf.ByteString;
 import io.quorate.base.GoText;
+import io.quorate.client.Interval;
 import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeResponse;
@@ -135,6 +136,30 @@ public final class PastReads {
         };
     return (request.getSortOrder() == RangeRequest.SortOrder.DESCEND ? order.reversed() : order)
         .thenComparing(byKey);
+  }
+
+  /** The excluded prefixes with some of {@code keys}, one line each. */
+  public static List<String> exclusions(Inspector inspector, Interval keys) {
+    RevisionAtResponse found;
+    try {
+      found = inspector.reach();
+    } catch (BadPointException etcd) {
+      return List.of();
+    }
+    if (!found.hasReach() || found.getReach().getFirstRevision() >= found.getCompactRevision()) {
+      return List.of();
+    }
+    // Only a client that may read the keys learns of their prefixes.
+    PastRequest oldest =
+        PastRequest.newBuilder()
+            .setKey(ByteString.copyFrom(keys.key().unsafeArray()))
+            .setRangeEnd(ByteString.copyFrom(keys.end().unsafeArray()))
+            .setRevision(found.getReach().getFirstRevision())
+            .setKeysOnly(true)
+            .setLimit(1)
+            .build();
+    Reach reach = inspector.past(oldest).findFirst().orElseThrow().getReach();
+    return doubts(reach.toBuilder().clearGaps().build());
   }
 
   /** How far back the history reaches, in sentences. */

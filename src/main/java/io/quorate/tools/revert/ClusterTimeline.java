@@ -116,9 +116,13 @@ public final class ClusterTimeline implements Timeline {
     return times.findFirst().orElse(0L);
   }
 
-  /** What the undo history lacks of a key that has no changes. */
-  List<String> doubts(Bytes key) {
-    return PastReads.doubts(lastChange(key, 0).getReach());
+  /** What the undo history lacks of keys that have no deletion. */
+  List<String> doubts(Interval keys) {
+    return Stream.concat(
+            PastReads.doubts(lastChange(keys.key(), 0).getReach()).stream(),
+            PastReads.exclusions(inspector(), keys).stream())
+        .distinct()
+        .toList();
   }
 
   private HistoryResponse lastChange(Bytes key, long revision) {

@@ -150,7 +150,7 @@ public record Moment(long revision, List<String> notes, boolean isDoubtful) {
         "the history has no deletion of %s%s; check the name, or give a time or a backup"
             .formatted(
                 what,
-                cluster.doubts(scope.keys().key()).stream()
+                cluster.doubts(scope.keys()).stream()
                     .map(doubt -> "; " + doubt)
                     .collect(Collectors.joining())));
   }

@@ -78,4 +78,17 @@ class IncompleteUndoTest {
     assertThat(run(1, "revert b/ --prefix --yes").err()).contains("--yes needs --time or --rev");
     assertThat(client.range(Range.prefix("b/")).kvs()).isEmpty();
   }
+
+  @Test
+  void namesTheExcludedPrefixesWhereItListsDeletions() {
+    client.put("c/x/1", "v");
+    client.delete("c/x/1");
+    compact();
+
+    for (String line :
+        new String[] {"undo list c/", "ls c/ --deleted", "ls c/ --deleted -w json"}) {
+      assertThat(run(0, line).err()).as(line).contains("excludes \"c/x/\"").doesNotContain("b/x/");
+    }
+    assertThat(run(1, "revert c/ --prefix").err()).contains("no deletion", "excludes \"c/x/\"");
+  }
 }

@@ -1,6 +1,8 @@
 package io.quorate.tools.ctl.command;
 
 import com.google.protobuf.ByteString;
+import io.quorate.base.Bytes;
+import io.quorate.client.Interval;
 import io.quorate.proto.own.Child;
 import io.quorate.proto.own.ChildrenRequest;
 import io.quorate.proto.own.ChildrenResponse;
@@ -121,8 +123,10 @@ final class ListCommand {
     } while (left > 0 && !request.getFrom().isEmpty());
     if (isJson) {
       json.end(ChildrenResponse.newBuilder().setNext(request.getFrom()).build());
-    } else if (request.getWithDeleted()) {
-      UndoCommands.printReach(session, connection);
+    }
+    if (request.getWithDeleted()) {
+      Interval keys = Interval.prefix(Bytes.wrap(request.getPrefix().toByteArray()));
+      UndoCommands.printReach(session, connection, keys);
     }
     past.ifPresent(reads -> GetCommand.endPastReads(session, reads));
   }
