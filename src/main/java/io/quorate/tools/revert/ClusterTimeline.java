@@ -164,7 +164,9 @@ public final class ClusterTimeline implements Timeline {
   private final class State implements KeyState {
     private final long revision;
     private final Set<String> doubts = new LinkedHashSet<>();
+    private final Set<Bytes> excluded = new LinkedHashSet<>();
     private boolean isCompacted;
+    private boolean hasGap;
 
     State(long revision) {
       this.revision = revision;
@@ -209,6 +211,8 @@ public final class ClusterTimeline implements Timeline {
                     .filter(prefix -> matters.test(Bytes.wrap(prefix.toByteArray())))
                     .forEach(reach::addExcluded);
                 doubts.addAll(PastReads.doubts(reach.build()));
+                hasGap |= reach.getGapsCount() > 0;
+                reach.getExcludedList().forEach(it -> excluded.add(Bytes.wrap(it.toByteArray())));
                 return page.getPairsList().stream().map(ClusterTimeline::pair);
               });
     }
@@ -216,6 +220,11 @@ public final class ClusterTimeline implements Timeline {
     @Override
     public List<String> doubts() {
       return List.copyOf(doubts);
+    }
+
+    @Override
+    public boolean mayLack(Bytes key) {
+      return hasGap || excluded.stream().anyMatch(key::startsWith);
     }
 
     @Override

@@ -34,6 +34,11 @@ public interface KeyState extends AutoCloseable {
     return List.of();
   }
 
+  /** Whether one of the {@linkplain #doubts doubts} concerns {@code key}. */
+  default boolean mayLack(Bytes key) {
+    return false;
+  }
+
   /** Whether the reads so far may have missed keys with a lease. */
   default boolean lacksLeases() {
     return false;

@@ -63,6 +63,7 @@ public final class Revert {
   }
 
   private final KeyState past;
+  private final KeyState previewed;
   private final Method method;
   private final RevertWriter writer;
   private final Tally planned = new Tally();
@@ -75,6 +76,7 @@ public final class Revert {
   public Revert(
       ClusterTimeline cluster, Scope scope, KeyState past, KeyState previewed, boolean isExact) {
     this.past = past;
+    this.previewed = previewed;
     this.method =
         scope.namespace().isPresent()
             ? new NamespaceRevert(cluster, scope.namespace().get(), past, previewed, isExact)
@@ -99,6 +101,11 @@ public final class Revert {
       losses.add(
           "the earlier state of %d keys was not kept"
               .formatted(planned.counts().get(Step.Kind.LOST)));
+      if (!previewed.doubts().isEmpty()) {
+        losses.add(
+            "revision %d is compacted, and %s; preview the revert again at the present revision"
+                .formatted(previewed.revision(), String.join(", and ", previewed.doubts())));
+      }
     }
     return losses;
   }

@@ -102,7 +102,8 @@ final class RevertPlan {
     if (then.lease() != 0 && !lives(then.lease())) {
       return Step.Kind.LEASE_ENDED;
     }
-    if (then.version() == KeyState.LOST) {
+    // A key that only seems to have been missing was deleted after the preview.
+    if (then.version() == KeyState.LOST || (!exists && present.mayLack(then.key()))) {
       return Step.Kind.LOST;
     }
     return exists ? Step.Kind.OVERWRITE : Step.Kind.RESTORE;

@@ -10,12 +10,14 @@ import io.quorate.client.blocking.BlockingClient;
 import io.quorate.embedded.Quorate;
 import io.quorate.embedded.QuorateOptions;
 import io.quorate.testkit.Stages;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What commands conclude from an undo history that lacks keys. Each test has its own prefix. */
 @Tag("slow")
@@ -90,5 +92,23 @@ class IncompleteUndoTest {
       assertThat(run(0, line).err()).as(line).contains("excludes \"c/x/\"").doesNotContain("b/x/");
     }
     assertThat(run(1, "revert c/ --prefix").err()).contains("no deletion", "excludes \"c/x/\"");
+  }
+
+  @Test
+  void leavesAKeyAloneThatMayHaveBeenDeletedSinceThePreview(@TempDir Path temp) {
+    client.put("d/lost", "v");
+    client.put("d/x/1", "v");
+    run(0, "snapshot save " + temp.resolve("d.db"));
+    client.delete("d/lost");
+    String apply =
+        run(0, "revert d/ --prefix --work-dir=%s --backup=%s/d.db".formatted(temp, temp))
+            .proposed();
+    client.delete("d/x/1");
+    compact();
+
+    assertThat(run(1, apply).err()).contains("excludes \"d/x/\"", "preview the revert again");
+    assertThat(client.range(Range.prefix("d/")).kvs())
+        .extracting(kv -> kv.keyText())
+        .containsExactly("d/lost");
   }
 }
