@@ -76,21 +76,23 @@ final class Reverts {
                   : timeline.present(scope.keys());
           Tally tally = new Tally();
           List<Json> steps = new ArrayList<>();
+          Revert revert =
+              new Revert(timeline, scope, timeline.at(revision), present, request.isSet("exact"));
           Revert.Preview preview =
-              new Revert(timeline, scope, timeline.at(revision), present, request.isSet("exact"))
-                  .preview(
-                      step -> {
-                        if (tally.add(step) <= KEYS_OF_A_KIND_MAX) {
-                          steps.add(
-                              of(step.kind())
-                                  .bytes("key", ByteString.copyFrom(step.key().unsafeArray())));
-                        }
-                      });
+              revert.preview(
+                  step -> {
+                    if (tally.add(step) <= KEYS_OF_A_KIND_MAX) {
+                      steps.add(
+                          of(step.kind())
+                              .bytes("key", ByteString.copyFrom(step.key().unsafeArray())));
+                    }
+                  });
           List<Json> counts = new ArrayList<>();
           tally.counts().forEach((kind, count) -> counts.add(of(kind).integer("keys", count)));
           Json json =
               new Json().labels("notes", moment.notes()).labels("warnings", preview.warnings());
           scope.namespace().ifPresent(namespace -> json.label("namespace", namespace.name()));
+          revert.expectation().ifPresent(writes -> json.integer("expected", writes));
           return json.integer("revision", revision)
               .integer("since", present.revision())
               .integer("writes", tally.writes())
@@ -118,6 +120,9 @@ final class Reverts {
           Revert.Result result;
           try {
             revert.preview(step -> {});
+            if (request.has("expected")) {
+              revert.expect(request.integer("expected"));
+            }
             result = revert.write(Revert.SETTLE, tally::add, note -> {});
           } catch (ClientException e) {
             Failure cause = Failure.of(e);

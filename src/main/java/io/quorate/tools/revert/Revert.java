@@ -2,11 +2,13 @@ package io.quorate.tools.revert;
 
 import io.quorate.base.Bytes;
 import io.quorate.client.ClientException;
+import io.quorate.tools.inspect.BadPointException;
 import io.quorate.tools.values.Values;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -67,11 +69,12 @@ public final class Revert {
   private final Method method;
   private final RevertWriter writer;
   private final Tally planned = new Tally();
+  private boolean hasLeases;
 
   /**
    * @param previewed the present state; a key that has changed since is not written
    * @param isExact whether keys that were changed or created since are reverted, too
-   * @throws io.quorate.tools.inspect.BadPointException if the earlier state is of no use
+   * @throws BadPointException if the earlier state is of no use
    */
   public Revert(
       ClusterTimeline cluster, Scope scope, KeyState past, KeyState previewed, boolean isExact) {
@@ -86,11 +89,42 @@ public final class Revert {
 
   /** Passes a step for each key that differs to {@code steps}, and writes nothing. */
   public Preview preview(Consumer<Step> steps) {
-    Preview found = method.preview(steps.andThen(planned::add));
+    Preview found = method.preview(steps.andThen(this::plan));
     return new Preview(
         found.hasFoundKeys(),
         found.kinds(),
         Stream.concat(losses().stream(), found.warnings().stream()).toList());
+  }
+
+  private void plan(Step step) {
+    planned.add(step);
+    hasLeases |=
+        step.kind() != Step.Kind.LEFT_OUT
+            && Stream.concat(step.past().stream(), step.present().stream())
+                .anyMatch(kv -> kv.lease() != 0);
+  }
+
+  /**
+   * The number of writes, if the same two states may give another preview later: leases end, and a
+   * compaction removes their keys without a trace. Whoever applies the preview passes it to {@link
+   * #expect}.
+   */
+  public OptionalLong expectation() {
+    return hasLeases ? OptionalLong.of(planned.writes()) : OptionalLong.empty();
+  }
+
+  /**
+   * Compares the preview with the {@link #expectation} of an earlier one.
+   *
+   * @throws BadPointException if they differ
+   */
+  public void expect(long writes) {
+    if (planned.writes() != writes) {
+      throw new BadPointException(
+          ("the preview had %d keys to write, but now has %d, because a lease has ended or its"
+                  + " keys are compacted; nothing was written; preview the revert again")
+              .formatted(writes, planned.writes()));
+    }
   }
 
   /** What the earlier state lacks, one line each. */

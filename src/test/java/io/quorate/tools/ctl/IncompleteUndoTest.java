@@ -111,4 +111,30 @@ class IncompleteUndoTest {
         .extracting(kv -> kv.keyText())
         .containsExactly("d/lost");
   }
+
+  @Test
+  void failsIfACompactionHasRemovedAPreviewedKeyWithALease() {
+    long lease = Stages.get(client.async().leases().grant(Duration.ofHours(1)));
+    client.put(Put.of("e/gone", "v").withLease(lease));
+    client.delete("e/gone");
+    String apply = run(0, "revert e/ --prefix").proposed();
+    compact();
+
+    assertThat(run(1, apply).err()).contains("had 1 keys to write, but now has 0");
+  }
+
+  @Test
+  void writesNothingIfACompactionHidesADeletionSinceThePreview() {
+    long lease = Stages.get(client.async().leases().grant(Duration.ofHours(1)));
+    client.put("f/leased", "v");
+    client.put("f/lost", "v");
+    client.delete("f/lost");
+    client.put(Put.of("f/leased", "w").withLease(lease));
+    String apply = run(0, "revert f/ --prefix").proposed();
+    client.delete("f/leased");
+    compact();
+
+    assertThat(run(1, apply).err()).contains("had 1 keys to write, but now has 2");
+    assertThat(client.range(Range.prefix("f/")).kvs()).isEmpty();
+  }
 }

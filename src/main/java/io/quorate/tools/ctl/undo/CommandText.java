@@ -9,6 +9,7 @@ import io.quorate.tools.revert.RevertWriter;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -18,8 +19,9 @@ record CommandText(Flags flags, List<String> arguments) {
   private static final Set<String> SECRETS = Set.of("password", "auth-jwt-token");
 
   /** Writes what a preview at revision {@code previewed} has shown. */
-  String apply(String point, long previewed) {
+  String apply(String point, long previewed, OptionalLong expectation) {
     List<String> words = new ArrayList<>(List.of(point, "--unchanged-since=" + previewed));
+    expectation.ifPresent(writes -> words.add("--expect-writes=" + writes));
     words.addAll(given(List.of(BackupFlags.TARGET)));
     words.addAll(given(BackupFlags.OTHERS));
     words.addAll(given(List.of(RevertCommand.SETTLE)));

@@ -40,6 +40,7 @@ public final class RevertCommand {
           Flag.isSet("diff", "show how the values differ"),
           Flag.isSet(
               "exact", "also overwrite keys that were changed, and delete those created since"),
+          Flag.number("expect-writes", "fail unless the preview has this many keys to write"),
           Flag.number("limit", "maximum number of keys to list of each kind; 0 for all").by("50"),
           Flag.text("namespace", "revert this Kubernetes namespace; the key is the --etcd-prefix"),
           Flag.isSet("prefix", "revert all keys with this prefix"),
@@ -173,7 +174,10 @@ public final class RevertCommand {
     Revert revert = new Revert(cluster, scope, past, present, flags.isSet("exact"));
     Revert.Preview preview = revert.preview(output::planned);
     long writes = output.endPreview(past.revision(), present.revision(), preview);
-    String command = text.apply(point, present.revision());
+    if (flags.isGiven("expect-writes")) {
+      revert.expect(flags.number("expect-writes"));
+    }
+    String command = text.apply(point, present.revision(), revert.expectation());
     if (!preview.hasFoundKeys() && revert.losses().isEmpty()) {
       output.note(
           "No such key existed at revision %d. Check the key%s, and give an earlier time;"

@@ -49,7 +49,7 @@ function Plan({ plan, prefix, only, exact, link, onDone }) {
     action: 'Revert',
     danger: exact,
     path: 'revert',
-    body: { ...scope({ prefix, only }), revision, since, exact },
+    body: { ...scope({ prefix, only }), revision, since, exact, expected: plan.expected },
     onDone,
   });
   const all = counts.reduce((sum, each) => sum + Number(each.keys), 0);
