@@ -1,4 +1,4 @@
-/** What all actor systems of a member share: the way they are configured. */
+/** What all actor systems of a member share: their configuration and their scheduler. */
 @NullMarked
 package io.quorate.platform.pekko;
 
