@@ -28,6 +28,7 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.JoinSeedNodes;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -53,6 +54,14 @@ final class FleetActor {
    */
   record Owner(FleetTiming timing, Consumer<FleetView> publish, Runnable restart) {}
 
+  /** What makes a report worth sending when it changes: its content, and who has to receive it. */
+  private record News(
+      boolean joined,
+      FleetMemberStatus.Raft raft,
+      FleetMemberStatus.Store store,
+      FleetMemberStatus.Health health,
+      Map<Long, HostPort> receivers) {}
+
   private final ActorContext<FleetCommand> context;
   private final FleetFacts facts;
   private final Owner owner;
@@ -67,6 +76,7 @@ final class FleetActor {
   private final Map<Long, Long> askedNanos = new TreeMap<>();
   private Map<Long, Reach> reachability = new TreeMap<>();
   private List<HostPort> seeds = List.of();
+  private @Nullable News reported;
   private long reportNumber;
   private long reportedNanos;
   private long misplacedSinceNanos;
@@ -130,6 +140,7 @@ final class FleetActor {
       if (known == null || known.incarnation() != report.incarnation()) {
         // It has started, perhaps at another port.
         askedNanos.remove(report.member());
+        reported = null;
       }
       reports.put(report.member(), report);
       heardNanos.put(report.member(), System.nanoTime());
@@ -243,12 +254,18 @@ final class FleetActor {
   }
 
   private void report(Map<Long, HostPort> others, boolean joined, long now) {
-    if (reportNumber == 0 || now - reportedNanos >= owner.timing().reportInterval().toNanos()) {
+    long age = reportNumber == 0 ? Long.MAX_VALUE : now - reportedNanos;
+    if (age < owner.timing().reportInterval().toNanos()) {
+      return;
+    }
+    FleetMemberStatus status = facts.status();
+    News news = new News(joined, status.raft(), status.store(), status.health(), others);
+    if (!news.equals(reported) || age >= owner.timing().repeatInterval().toNanos()) {
       reportedNanos = now;
       reportNumber++;
-      Report report =
-          new Report(facts.memberId(), incarnation, reportNumber, joined, facts.status());
+      Report report = new Report(facts.memberId(), incarnation, reportNumber, joined, status);
       accept(report);
+      reported = news;
       send(others, report);
     }
   }

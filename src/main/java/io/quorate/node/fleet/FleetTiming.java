@@ -10,7 +10,8 @@ import java.util.Map;
  * urgent, and because rarely executed code is never well compiled: each message costs a millisecond
  * of a core.
  *
- * @param reportInterval how often a member sends its report; in milliseconds, more than 0
+ * @param reportInterval how often a member sends its report while that changes; in milliseconds,
+ *     more than 0
  */
 record FleetTiming(Duration reportInterval) {
   static final FleetTiming DEFAULT = new FleetTiming(Duration.ofSeconds(5));
@@ -25,9 +26,14 @@ record FleetTiming(Duration reportInterval) {
     return reportInterval.dividedBy(4);
   }
 
+  /** How often a report is repeated while nothing changes. Earlier releases wait 25 s for it. */
+  Duration repeatInterval() {
+    return reportInterval.multipliedBy(3);
+  }
+
   /** How long a member counts as live after its last report. */
   Duration livenessTimeout() {
-    return reportInterval.multipliedBy(5);
+    return reportInterval.multipliedBy(7);
   }
 
   /**
@@ -49,18 +55,17 @@ record FleetTiming(Duration reportInterval) {
 
   /** The matching settings of Pekko Cluster. */
   Map<String, Object> settings() {
-    Duration gossipInterval = reportInterval.dividedBy(2);
-    Duration tick = reportInterval.dividedBy(10);
+    // Pekko gossips three times as often while a change spreads.
+    Duration gossipInterval = reportInterval.multipliedBy(2);
     return Map.ofEntries(
-        entry("pekko.scheduler.tick-duration", tick),
-        entry("pekko.cluster.scheduler.tick-duration", tick),
         entry("pekko.cluster.gossip-interval", gossipInterval),
-        entry("pekko.cluster.leader-actions-interval", gossipInterval),
+        entry("pekko.cluster.leader-actions-interval", reportInterval),
         entry("pekko.cluster.unreachable-nodes-reaper-interval", gossipInterval),
         entry("pekko.cluster.seed-node-timeout", reportInterval.multipliedBy(2)),
         entry("pekko.cluster.retry-unsuccessful-join-after", reportInterval.multipliedBy(2)),
         entry("pekko.cluster.allow-weakly-up-members", reportInterval),
-        entry("pekko.cluster.failure-detector.heartbeat-interval", reportInterval),
+        // Raft's connections notice a dead member at once.
+        entry("pekko.cluster.failure-detector.heartbeat-interval", repeatInterval()),
         // A pause of the garbage collector or of the machine is no failure.
         entry(
             "pekko.cluster.failure-detector.acceptable-heartbeat-pause",

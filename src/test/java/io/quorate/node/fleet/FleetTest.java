@@ -22,9 +22,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import javax.net.ssl.SSLSession;
@@ -69,6 +71,21 @@ class FleetTest {
                     .containsExactly(101L, 102L, 103L);
               });
     }
+  }
+
+  @Test
+  void repeatsAnUnchangedReportRarely() throws IOException {
+    bootstrap(2);
+    awaitTogether(1, 2);
+    long begin = System.nanoTime();
+    Set<Long> heard = new HashSet<>();
+    await()
+        .until(
+            () ->
+                heard.add(fleets.get(1L).view().members().get(1).heardNanos()) && heard.size() > 8);
+    // Up to three of the eight reports may still be news.
+    assertThat(Duration.ofNanos(System.nanoTime() - begin))
+        .isGreaterThan(QUICK.repeatInterval().multipliedBy(4));
   }
 
   @Test
