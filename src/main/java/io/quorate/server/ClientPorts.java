@@ -14,6 +14,7 @@ import io.quorate.net.http.ClientConnections;
 import io.quorate.net.http.ConnectionPolicy;
 import io.quorate.net.http.HttpServer;
 import io.quorate.net.sockets.ConnectionLimit;
+import io.quorate.net.tls.Handshakes;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.Availability;
@@ -130,6 +131,7 @@ final class ClientPorts {
                 new FeatureMetrics(config.metrics().features(), config.bootstrap().forceNew())));
     sources.add(new CertificateMetrics(tls, peerTls));
     sources.add(ConnectionLimit::writeTo);
+    sources.add(Handshakes.CLIENT::writeTo);
     sources.add(breaker);
     accountForHeap();
     admission.ifPresent(sources::add);

@@ -1,10 +1,14 @@
 package io.quorate.net.tls;
 
 import io.quorate.base.Heap;
+import io.quorate.platform.metrics.Counter;
+import io.quorate.platform.metrics.MetricsText;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -14,10 +18,13 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * The threads and the memory for the TLS handshakes of one kind of port. Thread-safe.
  *
- * <p>A limited number of accepted connections have a turn. The others wait in the order of their
- * arrival and hold only their first bytes, so one that leaves meanwhile has cost no work.
- * Signatures run on a thread for each core, apart from requests, and those of the oldest handshake
- * first. So a handshake that has begun ends soon, however many wait.
+ * <p>A limited number of accepted connections have a turn. The others hold only their first bytes,
+ * so one that leaves meanwhile has cost no work. Signatures run on a thread for each core, apart
+ * from requests. A handshake that has sent its first answer goes first, so it ends soon, however
+ * many wait.
+ *
+ * <p>Of the others, the newest goes first. Under overload the oldest is always about to reach its
+ * client's time-out, so in the order of arrival nearly all work would be lost.
  */
 public final class Handshakes {
   /** How long a thread without work stays. */
@@ -47,7 +54,9 @@ public final class Handshakes {
   private final long waitingBytesMax;
   private final AtomicLong sequence = new AtomicLong();
   private final Set<Handshake> running = new HashSet<>();
-  private final Set<Handshake> waiting = new LinkedHashSet<>();
+  private final NavigableSet<Handshake> waiting =
+      new TreeSet<>(Comparator.comparingLong(handshake -> handshake.arrival));
+  private final Counter abandoned = new Counter();
   private long waitingBytes;
 
   /**
@@ -93,6 +102,14 @@ public final class Handshakes {
     return waiting.size();
   }
 
+  /** Writes how many handshakes the remote side has given up. */
+  public void writeTo(MetricsText page) {
+    page.counter(
+        "quorate_tls_handshakes_abandoned_total",
+        "TLS handshakes whose client closed the connection first.",
+        abandoned.value());
+  }
+
   private record Task(long order, Runnable work) implements Runnable, Comparable<Task> {
     @Override
     public void run() {
@@ -107,7 +124,7 @@ public final class Handshakes {
 
   /** The handshake of one connection. */
   final class Handshake {
-    private final long order = sequence.incrementAndGet();
+    private final long arrival = sequence.incrementAndGet();
     private final Runnable onTurn;
     private long bytes;
 
@@ -143,9 +160,14 @@ public final class Handshakes {
       }
     }
 
-    /** Runs {@code work} on another thread, before that of later handshakes. */
-    void execute(Runnable work) {
-      threads.execute(new Task(order, work));
+    /** Runs {@code work} on another thread. */
+    void execute(boolean hasAnswered, Runnable work) {
+      threads.execute(new Task(hasAnswered ? Long.MIN_VALUE + arrival : -arrival, work));
+    }
+
+    /** The remote side has closed the connection before the end. */
+    void countAbandoned() {
+      abandoned.increment();
     }
 
     /** Gives up its turn or its place, if it has one. */
@@ -166,7 +188,7 @@ public final class Handshakes {
 
   private void grantTurn() {
     if (running.size() < turnsMax && !waiting.isEmpty()) {
-      Handshake next = waiting.iterator().next();
+      Handshake next = waiting.last();
       next.stopWaiting();
       running.add(next);
       next.onTurn.run();

@@ -65,8 +65,6 @@ public final class TlsStage
   /** The type, version and length of a record. */
   private static final int RECORD_HEAD_BYTES = 5;
 
-  private static final String LEFT = "the peer closed the connection during the TLS handshake";
-
   private static final String HANDSHAKE = "handshake";
   private static final String END = "end";
 
@@ -220,6 +218,7 @@ public final class TlsStage
     private void runAside(Work work) {
       isRunningTasks = true;
       handshake.execute(
+          hasSent,
           () -> {
             if (isAbandoned) {
               return;
@@ -453,10 +452,17 @@ public final class TlsStage
       cancel(cipherIn);
     }
 
+    private void failAsAbandoned() {
+      if (!isAbandoned) {
+        handshake.countAbandoned();
+      }
+      fail(new SSLException("the peer closed the connection during the TLS handshake"));
+    }
+
     private void completeIfDone() {
       if (isCipherInClosed && (needsInput || isClosed(plainOut))) {
         if (isHandshaking && failure == null && hasReceived) {
-          fail(new SSLException(LEFT));
+          failAsAbandoned();
         } else {
           completeStage();
         }
@@ -522,7 +528,7 @@ public final class TlsStage
       @Override
       public void onUpstreamFinish() {
         if (hasReceived) {
-          fail(new SSLException(LEFT));
+          failAsAbandoned();
         } else {
           completeStage();
         }
@@ -584,7 +590,7 @@ public final class TlsStage
         if (!isRunningTasks) {
           completeIfDone();
         } else if (!hasSent) {
-          fail(new SSLException(LEFT)); // no handshake completes without an answer
+          failAsAbandoned(); // no handshake completes without an answer
         }
       }
     }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.WaitLimit;
 import io.quorate.net.sockets.Sockets;
+import io.quorate.platform.metrics.MetricsText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,6 +14,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -128,13 +130,17 @@ class HandshakesTest {
 
   @Test
   void nothingIsSignedForAClientThatHasLeft() throws Exception {
-    Client client = connect(new Handshakes(tasks::add, NEVER, 1, Long.MAX_VALUE));
+    Handshakes handshakes = new Handshakes(tasks::add, NEVER, 1, Long.MAX_VALUE);
+    Client client = connect(handshakes);
     take(tasks).run();
     Runnable signing = take(tasks);
     client.sends().complete();
     assertFails(client, "closed the connection");
     signing.run();
     assertThat(engines.get(0).getHandshakeStatus()).isEqualTo(HandshakeStatus.NEED_TASK);
+    MetricsText page = new MetricsText();
+    handshakes.writeTo(page);
+    assertThat(page.toString()).contains("\nquorate_tls_handshakes_abandoned_total 1\n");
   }
 
   @Test
@@ -167,17 +173,32 @@ class HandshakesTest {
   }
 
   @Test
-  void oldestHandshakeRunsFirst() {
+  void answeredHandshakesRunFirstAndThenTheNewest() {
     Handshakes handshakes = new Handshakes(Handshakes.threads("test", 1), NEVER, 1, 0);
     CompletableFuture<Void> busy = new CompletableFuture<>();
     List<String> order = new CopyOnWriteArrayList<>();
-    handshakes.new Handshake(() -> {}).execute(busy::join);
-    Handshakes.Handshake older = handshakes.new Handshake(() -> {});
-    handshakes.new Handshake(() -> {}).execute(() -> order.add("newer"));
-    older.execute(() -> order.add("older"));
+    handshakes.new Handshake(() -> {}).execute(false, busy::join);
+    for (String name : List.of("old", "old answered", "new answered", "new")) {
+      handshakes.new Handshake(() -> {}).execute(name.endsWith("answered"), () -> order.add(name));
+    }
     busy.complete(null);
-    await().until(() -> order.size() == 2);
-    assertThat(order).containsExactly("older", "newer");
+    await().until(() -> order.size() == 4);
+    assertThat(order).containsExactly("old answered", "new answered", "new", "old");
+  }
+
+  @Test
+  void newestConnectionGetsTheNextTurn() {
+    Handshakes handshakes = new Handshakes(tasks::add, NEVER, 1, Long.MAX_VALUE);
+    List<String> turns = new ArrayList<>();
+    List<Handshakes.Handshake> all = new ArrayList<>();
+    for (String name : List.of("running", "old", "new")) {
+      Handshakes.Handshake handshake = handshakes.new Handshake(() -> turns.add(name));
+      assertThat(handshake.await(1, true)).isTrue();
+      all.add(handshake);
+    }
+    all.get(0).end();
+    all.get(2).end();
+    assertThat(turns).containsExactly("running", "new", "old");
   }
 
   @Test
@@ -189,13 +210,14 @@ class HandshakesTest {
       for (int i = 0; i < cores; i++) {
         Handshakes.CLIENT.new Handshake(() -> {})
             .execute(
+                false,
                 () -> {
                   running.incrementAndGet();
                   ofPeer.join();
                 });
       }
       await().until(() -> running.get() == cores);
-      Handshakes.PEER.new Handshake(() -> {}).execute(() -> ofPeer.complete(null));
+      Handshakes.PEER.new Handshake(() -> {}).execute(false, () -> ofPeer.complete(null));
       assertThat(ofPeer).succeedsWithin(WaitLimit.MAX);
     } finally {
       ofPeer.complete(null);
