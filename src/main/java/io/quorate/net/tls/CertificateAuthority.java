@@ -32,7 +32,12 @@ public final class CertificateAuthority {
 
   /** Issues a certificate for a client, and for a server with the names and addresses given. */
   public Issued issue(String commonName, List<String> hosts) throws GeneralSecurityException {
-    KeyPair subject = SelfSignedCertificate.newKeyPair();
+    return issue(commonName, hosts, SelfSignedCertificate.newKeyPair());
+  }
+
+  /** Like {@link #issue(String, List)}, for the keys {@code subject}. */
+  public Issued issue(String commonName, List<String> hosts, KeyPair subject)
+      throws GeneralSecurityException {
     String key = Pem.encode("PRIVATE KEY", subject.getPrivate().getEncoded());
     return new Issued(sign(commonName, subject, hosts), key, certificate);
   }

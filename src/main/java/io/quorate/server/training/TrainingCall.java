@@ -35,6 +35,12 @@ record TrainingCall(String path, ByteString message) {
   private static final TrainingCall KEEP_ALIVE =
       of("Lease/LeaseKeepAlive", LeaseKeepAliveRequest.newBuilder().setID(LEASE));
 
+  /** What a client sends first when it returns to a member. */
+  static final TrainingCall WATCH =
+      of(
+          "Watch/Watch",
+          WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.newBuilder().setKey(KEY)));
+
   /** Calls of each kind. */
   static final List<TrainingCall> ALL =
       List.of(
@@ -42,10 +48,7 @@ record TrainingCall(String path, ByteString message) {
           of("KV/Range", range(KEY)),
           of("KV/Txn", puts(0, 1)),
           KEEP_ALIVE,
-          of(
-              "Watch/Watch",
-              WatchRequest.newBuilder()
-                  .setCreateRequest(WatchCreateRequest.newBuilder().setKey(KEY))),
+          WATCH,
           of("Lease/LeaseGrant", LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS)),
           new TrainingCall("/etcdserverpb.Maintenance/Status", ByteString.EMPTY),
           new TrainingCall("/grpc.health.v1.Health/Check", ByteString.EMPTY),

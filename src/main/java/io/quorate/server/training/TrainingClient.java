@@ -12,6 +12,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -30,11 +31,15 @@ final class TrainingClient {
   private static final int END_STREAM = 1;
 
   private final SocketAddress address;
-  private final SocketFactory sockets;
+  private final IntFunction<SocketFactory> sockets;
   private final Duration readTimeout;
   private final Set<String> failed = new TreeSet<>();
+  private int connections;
 
-  TrainingClient(SocketAddress address, SocketFactory sockets, Duration readTimeout) {
+  /**
+   * @param sockets the factory for the connection with a number
+   */
+  TrainingClient(SocketAddress address, IntFunction<SocketFactory> sockets, Duration readTimeout) {
     this.address = address;
     this.sockets = sockets;
     this.readTimeout = readTimeout;
@@ -42,12 +47,13 @@ final class TrainingClient {
 
   /** A client without TLS. */
   static TrainingClient plain(SocketAddress address) {
-    return new TrainingClient(address, SocketFactory.getDefault(), READ_TIMEOUT);
+    return new TrainingClient(address, number -> SocketFactory.getDefault(), READ_TIMEOUT);
   }
 
-  /** A client that uses TLS. */
-  static TrainingClient secure(SocketAddress address, SSLContext tls) {
-    return new TrainingClient(address, tls.getSocketFactory(), READ_TIMEOUT);
+  /** A client that uses TLS, with the context for the number of each connection. */
+  static TrainingClient secure(SocketAddress address, IntFunction<SSLContext> tls) {
+    return new TrainingClient(
+        address, number -> tls.apply(number).getSocketFactory(), READ_TIMEOUT);
   }
 
   /** The paths of the requests that have failed or timed out so far. */
@@ -107,7 +113,8 @@ final class TrainingClient {
   }
 
   private void exchange(byte[] request, Reader reader) {
-    try (Socket socket = sockets.createSocket()) {
+    try (Socket socket = sockets.apply(connections++).createSocket()) {
+      socket.setTcpNoDelay(true);
       socket.connect(address);
       socket.setSoTimeout((int) readTimeout.toMillis());
       if (socket instanceof SSLSocket secure) {

@@ -1,7 +1,7 @@
 package io.quorate.server.training;
 
 import com.typesafe.config.ConfigFactory;
-import io.quorate.net.tls.SelfSignedCertificate;
+import io.quorate.net.tls.CertificateAuthority;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
@@ -14,7 +14,11 @@ import io.quorate.server.config.ConfigResolver;
 import io.quorate.server.config.ServerConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPairGenerator;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,15 +30,17 @@ import java.util.stream.Stream;
 
 /**
  * The cluster of a training run: three members in one process, so that the archive also contains
- * the classes for replication. Clients and peers reach the last member with TLS, and the others
- * without.
+ * the classes for replication. The last member has no TLS. The others require mutual TLS, and have
+ * RSA keys as under kubeadm.
  */
 final class TrainingCluster {
   private static final int MEMBERS = 3;
   private static final String HOST = "127.0.0.1";
+  private static final int RSA_BITS = 2048;
 
   private final Path dir;
-  private final TlsContext.KeyFiles keyFiles;
+  private final TlsContext.KeyFiles rsaFiles;
+  private final TlsContext.KeyFiles ecdsaFiles;
   private final List<Integer> peerPorts;
   private final List<Integer> fleetPorts;
   private final List<Started> started = new ArrayList<>();
@@ -46,12 +52,30 @@ final class TrainingCluster {
     try {
       List<Integer> ports = FreePorts.find(2 * MEMBERS);
       this.dir = dir;
-      this.keyFiles = SelfSignedCertificate.loadOrCreate(dir.resolve("tls"), List.of(HOST), 1);
+      CertificateAuthority authority = new CertificateAuthority("training", Duration.ofDays(1));
+      KeyPairGenerator rsa = KeyPairGenerator.getInstance("RSA");
+      rsa.initialize(RSA_BITS);
+      this.rsaFiles = write("rsa", authority.issue("rsa", List.of(HOST), rsa.generateKeyPair()));
+      this.ecdsaFiles = write("ecdsa", authority.issue("ecdsa", List.of()));
       this.peerPorts = ports.subList(0, MEMBERS);
       this.fleetPorts = ports.subList(MEMBERS, 2 * MEMBERS);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("cannot create the certificates for training", e);
     }
+  }
+
+  private TlsContext.KeyFiles write(String name, CertificateAuthority.Issued issued)
+      throws IOException {
+    Files.writeString(caFile(), issued.authority());
+    return new TlsContext.KeyFiles(
+        Files.writeString(dir.resolve(name + ".crt"), issued.certificate()),
+        Files.writeString(dir.resolve(name + ".key"), issued.key()));
+  }
+
+  private Path caFile() {
+    return dir.resolve("ca.crt");
   }
 
   /** The arguments of the first member, which the process starts itself. */
@@ -75,12 +99,12 @@ final class TrainingCluster {
         "--initial-cluster=" + cluster,
         "--fleet-port=" + fleetPorts.get(member),
         "--election-timeout=" + (member == 0 ? 1_000 : 10_000), // So the first member leads.
-        "--cert-file=" + keyFiles.certificate(),
-        "--key-file=" + keyFiles.key(),
-        "--trusted-ca-file=" + keyFiles.certificate(),
-        "--peer-cert-file=" + keyFiles.certificate(),
-        "--peer-key-file=" + keyFiles.key(),
-        "--peer-trusted-ca-file=" + keyFiles.certificate());
+        "--cert-file=" + rsaFiles.certificate(),
+        "--key-file=" + rsaFiles.key(),
+        "--trusted-ca-file=" + caFile(),
+        "--peer-cert-file=" + rsaFiles.certificate(),
+        "--peer-key-file=" + rsaFiles.key(),
+        "--peer-trusted-ca-file=" + caFile());
   }
 
   private String peerUrl(int member) {
@@ -92,7 +116,7 @@ final class TrainingCluster {
   }
 
   private static boolean isSecure(int member) {
-    return member == MEMBERS - 1;
+    return member < MEMBERS - 1;
   }
 
   /** Starts the other members with {@code starter}. */
@@ -117,25 +141,31 @@ final class TrainingCluster {
     return all(started.stream().map(each -> each.member().ready()));
   }
 
-  /** Where the members serve clients; {@code first} is the member that the process started. */
+  /**
+   * A client of each member; {@code first} is the member that the process started. The connections
+   * of a client show an RSA and an ECDSA certificate in turn.
+   */
   List<TrainingClient> clients(RunningMember first) throws IOException {
-    TlsContext tls =
-        TlsContext.open(
-            new TlsContext.Settings(
-                Optional.of(keyFiles),
-                Optional.empty(),
-                TlsContext.TrustPolicy.TRUST_ALL,
-                TlsContext.Protocol.DEFAULT));
+    List<TlsContext> identities = List.of(clientTls(rsaFiles), clientTls(ecdsaFiles));
     List<TrainingClient> clients = new ArrayList<>();
-    clients.add(TrainingClient.plain(first.clientAddresses().get(0)));
-    for (int i = 1; i < MEMBERS; i++) {
-      var address = started.get(i - 1).member().clientAddresses().get(0);
+    for (int i = 0; i < MEMBERS; i++) {
+      var address = (i == 0 ? first : started.get(i - 1).member()).clientAddresses().get(0);
       clients.add(
           isSecure(i)
-              ? TrainingClient.secure(address, tls.context(HOST))
+              ? TrainingClient.secure(
+                  address, number -> identities.get(number % identities.size()).context(HOST))
               : TrainingClient.plain(address));
     }
     return clients;
+  }
+
+  private static TlsContext clientTls(TlsContext.KeyFiles own) throws IOException {
+    return TlsContext.open(
+        new TlsContext.Settings(
+            Optional.of(own),
+            Optional.empty(),
+            TlsContext.TrustPolicy.TRUST_ALL,
+            TlsContext.Protocol.DEFAULT));
   }
 
   /** Stops the other members; completes when they have stopped. */

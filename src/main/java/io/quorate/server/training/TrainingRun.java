@@ -42,9 +42,12 @@ public final class TrainingRun {
 
   /**
    * One of so many exchanges goes to a follower, with or without TLS. C2 inlines the method that a
-   * call reaches in nine of ten cases, and that is to be the one of a leader without TLS.
+   * call reaches in nine of ten cases, and that is to be the one of a leader with TLS.
    */
   private static final int FOLLOWER_EVERY = 12;
+
+  /** The connections that only create a watch, as those of all clients do after a restart. */
+  private static final int RETURNING_CLIENTS = Runtime.version().feature() >= 25 ? 400 : 2;
 
   private final TrainingCluster cluster;
   private final CompletableFuture<Void> stop = new CompletableFuture<>();
@@ -91,6 +94,9 @@ public final class TrainingRun {
       PAGES.forEach(client::get);
       client.send(
           Collections.nCopies(ROUNDS, TrainingCall.ALL).stream().flatMap(List::stream).toList());
+    }
+    for (int i = 0; i < RETURNING_CLIENTS; i++) {
+      clients.get(0).send(List.of(TrainingCall.WATCH));
     }
     clients.get(0).send(List.of(TrainingCall.GRANT));
     for (int i = 0; i < HOT_EXCHANGES; i++) {

@@ -18,7 +18,7 @@ class TrainingClientTest {
       TrainingClient client =
           new TrainingClient(
               new InetSocketAddress(url.getHost(), url.getPort()),
-              SocketFactory.getDefault(),
+              number -> SocketFactory.getDefault(),
               WaitLimit.MAX);
       TrainingRun.PAGES.forEach(client::get);
       client.send(TrainingCall.ALL);
