@@ -200,6 +200,16 @@ class LauncherSettingsTest extends LauncherTree {
     assertThat(flagsIn("3:cpu,cpuacct:/pod", first).contains(flag)).isEqualTo(isC1Only);
   }
 
+  @ParameterizedTest
+  @CsvSource({"50000, 50000", "100000, 400", "max, 400"})
+  void belowOneCoreOnlyVeryHotMethodsReachC2(String quota, int calls) throws Exception {
+    String flag = "-XX:Tier4InvocationThreshold=";
+    assertThat(flagsIn("0::/a.slice/q.service", Map.of("a.slice/cpu.max", quota + " 100000\n")))
+        .filteredOn(each -> each.startsWith(flag))
+        .last()
+        .isEqualTo(flag + calls);
+  }
+
   /** The flags of a member with this line in its /proc/self/cgroup, and these files of cgroups. */
   private List<String> flagsIn(String membership, Map<String, String> files) throws Exception {
     makeJar();
