@@ -145,7 +145,10 @@ public record Moment(long revision, List<String> notes, boolean isDoubtful) {
         scope
             .namespace()
             .map(it -> "namespace " + it.name())
-            .orElse(scope.keys().isSingle() ? "this key" : "a key with this prefix and no lease");
+            .orElse(
+                scope.keys().isSingle()
+                    ? "this key, which is not taken as a prefix"
+                    : "a key with this prefix and no lease");
     return new BadPointException(
         "the history has no deletion of %s%s; check the name, or give a time or a backup"
             .formatted(

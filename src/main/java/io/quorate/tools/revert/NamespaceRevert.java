@@ -152,6 +152,11 @@ final class NamespaceRevert implements Revert.Method {
               + (isExact
                   ? "its new objects are replaced or deleted"
                   : "the result mixes both, unless the revert is exact"));
+    } else if (isExact && then.uid().isEmpty() && !now.uid().isEmpty()) {
+      warnings.add(
+          0,
+          "this deletes the namespace without its finalizers, and leaves behind what controllers"
+              + " have written since; use kubectl delete namespace instead");
     }
     return new Revert.Preview(plan.hasFoundKeys(), kinds, warnings);
   }

@@ -85,6 +85,17 @@ class NamespaceRevertTest {
   }
 
   @Test
+  void previewWarnsBeforeItDeletesANamespace() {
+    long before = client.put("other", "").revision();
+    createShop();
+
+    CtlRun run = CtlRun.of(endpoint, "revert", "--namespace=shop", "--rev=" + before, "--exact");
+    assertThat(run.out() + run.err())
+        .contains("use kubectl delete namespace")
+        .doesNotContain("No such key");
+  }
+
+  @Test
   void oneCommandBringsItBackAfterACompactionWithoutItsRunningPods() {
     createShop();
     IntStream.range(0, 6)

@@ -178,7 +178,7 @@ public final class RevertCommand {
       revert.expect(flags.number("expect-writes"));
     }
     String command = text.apply(point, present.revision(), revert.expectation());
-    if (!preview.hasFoundKeys() && revert.losses().isEmpty()) {
+    if (writes == 0 && !preview.hasFoundKeys() && revert.losses().isEmpty()) {
       output.note(
           "No such key existed at revision %d. Check the key%s, and give an earlier time;"
                   .formatted(past.revision(), flags.isSet("prefix") ? "" : " and --prefix")
