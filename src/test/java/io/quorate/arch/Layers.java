@@ -137,7 +137,7 @@ final class Layers {
           Map.entry("storage.journal", Set.of("base", "platform.files", "core.raft")),
           // Shared with the client, so it uses nothing but the JDK.
           Map.entry("net.x509", Set.of("base")),
-          Map.entry("net.tls", Set.of("base", "net.dns", "net.x509")),
+          Map.entry("net.tls", Set.of("base", "platform.metrics", "net.dns", "net.x509")),
           Map.entry("net.dns", Set.of("base")),
           Map.entry("net.urls", Set.of("base")),
           Map.entry("net.sockets", Set.of("base", "platform.metrics")),
