@@ -254,7 +254,7 @@ class QuotaTest {
   @Test
   void aNearlyFullDiskRaisesTheAlarmAndKeepsPutsOutOfTheLog() throws Exception {
     start(-1, new Volume(1L << 30, 1L << 20), AutoCompaction.Policy.OFF);
-    await().untilAsserted(() -> assertThat(errors()).hasSize(1));
+    await().until(this::errors, List.of("memberID:" + MEMBER + " alarm:NOSPACE")::equals);
     assertThat(node.state().summary().raised().byQuota()).hasSize(1);
     ByteString key = ByteString.copyFromUtf8("a");
     long logged = node.state().status().commit();
