@@ -115,9 +115,9 @@ class IncompleteUndoTest {
   @Test
   void failsIfACompactionHasRemovedAPreviewedKeyWithALease() {
     long lease = Stages.get(client.async().leases().grant(Duration.ofHours(1)));
-    client.put(Put.of("e/gone", "v").withLease(lease));
+    long then = client.put(Put.of("e/gone", "v").withLease(lease)).revision();
     client.delete("e/gone");
-    String apply = run(0, "revert e/ --prefix").proposed();
+    String apply = run(0, "revert e/ --prefix --rev=" + then).proposed();
     compact();
 
     assertThat(run(1, apply).err()).contains("had 1 keys to write, but now has 0");
