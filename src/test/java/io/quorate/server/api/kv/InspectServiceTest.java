@@ -142,13 +142,14 @@ class InspectServiceTest {
         changes {kv {key: '/app/Name' mod_revision: 3} deleted: true unix_seconds: 1}
         next: 2
         """);
-    etcd("KV/Compact", "revision: 6");
+    // The time of a compacted revision is in the undo history once the compaction is complete.
+    etcd("KV/Compact", "revision: 6 physical: true");
     assertIs(
         HistoryResponse.parseFrom(ask("History", "key: '/app/Name'")).toBuilder(),
         """
         changes {
           kv {key: '/app/Name' create_revision: 4 mod_revision: 5 version: 2 value: 'four' lease: 9}
-          value_bytes: 4
+          value_bytes: 4 unix_seconds: 1
         }
         compact_revision: 6
         """);
