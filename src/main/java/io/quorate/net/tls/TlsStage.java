@@ -206,7 +206,7 @@ public final class TlsStage
       setHandler(cipherOut, new CipherOutHandler());
       setHandler(cipherIn, new CipherInHandler());
       setHandler(plainOut, new PlainOutHandler());
-      startChecks();
+      cancelTimer(HANDSHAKE);
       runAside(
           () -> {
             engine = engines.get();
@@ -285,6 +285,10 @@ public final class TlsStage
       if (isRunningTasks) {
         pullInputs(); // to notice that the remote side leaves
       } else {
+        // Not before: in a storm, the timers of those that wait for a thread would delay them all.
+        if (isHandshaking && !isTimerActive(HANDSHAKE)) {
+          startChecks();
+        }
         send();
         pullInputs();
         completeIfDone();

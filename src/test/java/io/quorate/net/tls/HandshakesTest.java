@@ -129,6 +129,21 @@ class HandshakesTest {
   }
 
   @Test
+  void helloThatStallsAfterItsFirstRecordLosesItsTurn() throws Exception {
+    Handshakes handshakes = new Handshakes(tasks::add, Duration.ofMillis(100), 1, Long.MAX_VALUE);
+    int firstBytes = 10;
+    ByteString head = hello.take(3).concat(ByteString.fromArray(new byte[] {0, (byte) firstBytes}));
+    Client stalled = connect(handshakes, head.concat(hello.drop(head.size()).take(firstBytes)));
+    Runnable creation = take(tasks);
+    connect(handshakes);
+    await().until(() -> handshakes.waiting() == 1);
+
+    creation.run();
+    assertFails(stalled, "no TLS handshake within");
+    await().until(() -> handshakes.waiting() == 0);
+  }
+
+  @Test
   void nothingIsSignedForAClientThatHasLeft() throws Exception {
     Handshakes handshakes = new Handshakes(tasks::add, NEVER, 1, Long.MAX_VALUE);
     Client client = connect(handshakes);
