@@ -39,6 +39,7 @@ final class TrainingCluster {
   private static final int RSA_BITS = 2048;
 
   private final Path dir;
+  private final Path caFile;
   private final TlsContext.KeyFiles rsaFiles;
   private final TlsContext.KeyFiles ecdsaFiles;
   private final List<Integer> peerPorts;
@@ -55,8 +56,11 @@ final class TrainingCluster {
       CertificateAuthority authority = new CertificateAuthority("training", Duration.ofDays(1));
       KeyPairGenerator rsa = KeyPairGenerator.getInstance("RSA");
       rsa.initialize(RSA_BITS);
-      this.rsaFiles = write("rsa", authority.issue("rsa", List.of(HOST), rsa.generateKeyPair()));
-      this.ecdsaFiles = write("ecdsa", authority.issue("ecdsa", List.of()));
+      var server = authority.issue("rsa", List.of(HOST), rsa.generateKeyPair());
+      Path keys = Files.createTempDirectory(dir, "tls"); // accessible only to its owner
+      this.caFile = Files.writeString(keys.resolve("ca.crt"), server.authority());
+      this.rsaFiles = write(keys, "rsa", server);
+      this.ecdsaFiles = write(keys, "ecdsa", authority.issue("ecdsa", List.of()));
       this.peerPorts = ports.subList(0, MEMBERS);
       this.fleetPorts = ports.subList(MEMBERS, 2 * MEMBERS);
     } catch (IOException e) {
@@ -66,16 +70,11 @@ final class TrainingCluster {
     }
   }
 
-  private TlsContext.KeyFiles write(String name, CertificateAuthority.Issued issued)
-      throws IOException {
-    Files.writeString(caFile(), issued.authority());
+  private static TlsContext.KeyFiles write(
+      Path dir, String name, CertificateAuthority.Issued issued) throws IOException {
     return new TlsContext.KeyFiles(
         Files.writeString(dir.resolve(name + ".crt"), issued.certificate()),
         Files.writeString(dir.resolve(name + ".key"), issued.key()));
-  }
-
-  private Path caFile() {
-    return dir.resolve("ca.crt");
   }
 
   /** The arguments of the first member, which the process starts itself. */
@@ -101,10 +100,10 @@ final class TrainingCluster {
         "--election-timeout=" + (member == 0 ? 1_000 : 10_000), // So the first member leads.
         "--cert-file=" + rsaFiles.certificate(),
         "--key-file=" + rsaFiles.key(),
-        "--trusted-ca-file=" + caFile(),
+        "--trusted-ca-file=" + caFile,
         "--peer-cert-file=" + rsaFiles.certificate(),
         "--peer-key-file=" + rsaFiles.key(),
-        "--peer-trusted-ca-file=" + caFile());
+        "--peer-trusted-ca-file=" + caFile);
   }
 
   private String peerUrl(int member) {
