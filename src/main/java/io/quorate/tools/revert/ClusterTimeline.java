@@ -9,6 +9,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Range;
 import io.quorate.proto.own.Deletion;
 import io.quorate.proto.own.DeletionsRequest;
+import io.quorate.proto.own.Gap;
 import io.quorate.proto.own.HistoryRequest;
 import io.quorate.proto.own.HistoryResponse;
 import io.quorate.proto.own.KeyChange;
@@ -163,10 +164,9 @@ public final class ClusterTimeline implements Timeline {
 
   private final class State implements KeyState {
     private final long revision;
-    private final Set<String> doubts = new LinkedHashSet<>();
-    private final Set<Bytes> excluded = new LinkedHashSet<>();
+    private final Set<Gap> gaps = new LinkedHashSet<>();
+    private final Set<ByteString> excluded = new LinkedHashSet<>();
     private boolean isCompacted;
-    private boolean hasGap;
 
     State(long revision) {
       this.revision = revision;
@@ -206,25 +206,22 @@ public final class ClusterTimeline implements Timeline {
       return Retries.call(() -> inspector().past(request.build()))
           .flatMap(
               page -> {
-                Reach.Builder reach = page.getReach().toBuilder().clearExcluded();
+                gaps.addAll(page.getReach().getGapsList());
                 page.getReach().getExcludedList().stream()
                     .filter(prefix -> matters.test(Bytes.wrap(prefix.toByteArray())))
-                    .forEach(reach::addExcluded);
-                doubts.addAll(PastReads.doubts(reach.build()));
-                hasGap |= reach.getGapsCount() > 0;
-                reach.getExcludedList().forEach(it -> excluded.add(Bytes.wrap(it.toByteArray())));
+                    .forEach(excluded::add);
                 return page.getPairsList().stream().map(ClusterTimeline::pair);
               });
     }
 
     @Override
     public List<String> doubts() {
-      return List.copyOf(doubts);
+      return PastReads.doubts(Reach.newBuilder().addAllGaps(gaps).addAllExcluded(excluded).build());
     }
 
     @Override
     public boolean mayLack(Bytes key) {
-      return hasGap || excluded.stream().anyMatch(key::startsWith);
+      return !gaps.isEmpty() || excluded.stream().anyMatch(prefix -> proto(key).startsWith(prefix));
     }
 
     @Override
