@@ -201,13 +201,14 @@ class LauncherSettingsTest extends LauncherTree {
   }
 
   @ParameterizedTest
-  @CsvSource({"50000, 50000", "100000, 400", "max, 400"})
-  void belowOneCoreOnlyVeryHotMethodsReachC2(String quota, int calls) throws Exception {
+  @CsvSource({"50000, 50000, true", "100000, 400, false", "max, 400, false"})
+  void belowOneCoreOnlyVeryHotMethodsReachC2(String quota, int calls, boolean delaysTrainedMethods)
+      throws Exception {
     String flag = "-XX:Tier4InvocationThreshold=";
-    assertThat(flagsIn("0::/a.slice/q.service", Map.of("a.slice/cpu.max", quota + " 100000\n")))
-        .filteredOn(each -> each.startsWith(flag))
-        .last()
-        .isEqualTo(flag + calls);
+    List<String> flags =
+        flagsIn("0::/a.slice/q.service", Map.of("a.slice/cpu.max", quota + " 100000\n"));
+    assertThat(flags).filteredOn(each -> each.startsWith(flag)).last().isEqualTo(flag + calls);
+    assertThat(flags.contains("-XX:Tier2InvokeNotifyFreqLog=17")).isEqualTo(delaysTrainedMethods);
   }
 
   /** The flags of a member with this line in its /proc/self/cgroup, and these files of cgroups. */
