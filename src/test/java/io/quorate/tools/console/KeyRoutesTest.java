@@ -96,6 +96,24 @@ class KeyRoutesTest extends StoreFixture {
   }
 
   @Test
+  void refusesARevertWhosePreviewHasChangedWithALease() {
+    long lease = get(client.leases().grant(Duration.ofHours(1)));
+    put("/e/plain", "v");
+    long then = get(client.put(Put.of("/e/leased", "v").withLease(lease))).revision();
+    get(client.delete(Delete.of(Interval.prefix("/e/"))));
+    String prefix = b64("/e/");
+    JsonNode plan = api.get("revert-preview", "prefix", prefix, "point", then);
+    JsonNode since = plan.get("since");
+    JsonNode writes = plan.get("expected");
+    get(client.leases().revoke(lease));
+
+    JsonNode refused =
+        api.post("revert", "prefix", prefix, "revision", then, "since", since, "expected", writes);
+    assertThat(refused.at("/error/message").asText()).contains("2 keys to write, but now has 1");
+    assertThat(get(client.get("/e/plain"))).isEmpty();
+  }
+
+  @Test
   void pagesThroughTheTreeAndTheSearch() {
     List.of("/a/1", "/a/2", "/b", "/c/Deep/x", "other").forEach(key -> put(key, "v"));
     JsonNode first = api.get("tree", "prefix", b64("/"), "limit", 2);

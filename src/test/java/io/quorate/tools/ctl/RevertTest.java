@@ -100,6 +100,21 @@ class RevertTest {
   }
 
   @Test
+  void refusesAPreviewThatHasChangedWithALease() {
+    long lease = Stages.get(client.async().leases().grant(Duration.ofHours(1)));
+    put("expect/plain=v");
+    long then = client.put(Put.of("expect/leased", "v").withLease(lease)).revision();
+    long now = delete("expect/");
+    String revert = "revert expect/ --prefix --rev=" + then;
+    String apply = revert + " --unchanged-since=" + now + " --expect-writes=2 --yes";
+    assertThat(ok(revert).out()).contains(apply);
+
+    Stages.get(client.async().leases().revoke(lease));
+    assertThat(refusal(apply)).contains("2 keys to write, but now has 1");
+    assertThat(pairs("expect/")).isEmpty();
+  }
+
+  @Test
   void previewsThenRestoresOnlyMissingKeysAndCanBeUndone() {
     long then = put("a/1=old", "a/2=old", "a/3=old");
     client.delete("a/1");
