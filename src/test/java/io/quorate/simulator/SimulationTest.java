@@ -7,7 +7,9 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -91,6 +93,7 @@ class SimulationTest {
     "DISASTERS, 5, 20"
   })
   @Tag("proof")
+  @Timeout(value = 2, unit = TimeUnit.HOURS) // A full run has hundreds of seeds.
   void keepsAllInvariantsWithNewSeeds(Workload workload, int size, int usualSeeds) {
     long firstSeed = Long.getLong("sim.first", System.currentTimeMillis());
     int percent = Integer.getInteger("sim.percent", 100);

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.simulator.SimLog;
 import io.quorate.testkit.Scale;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Runs the shipped bootstrap, lifecycle and membership changes of pods in a {@link SimStatefulSet}.
@@ -28,6 +30,7 @@ class PodSimulationTest {
 
   @Test
   @Tag(Scale.TAG)
+  @Timeout(value = 2, unit = TimeUnit.HOURS) // A full run has thousands of seeds.
   void keepsAllInvariants() {
     Long only = Long.getLong("sim.seed");
     long first = only == null ? Long.getLong("sim.first", 1) : only;
