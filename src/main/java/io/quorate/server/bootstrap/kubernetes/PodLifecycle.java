@@ -30,6 +30,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -145,19 +146,51 @@ public final class PodLifecycle {
   void poll() {
     if (!state.hasLeader()) {
       findOtherCluster();
+      if (isForming()) {
+        withOrdinals(this::findExistingCluster);
+      }
     } else if (state.isLeader()) {
-      api.get()
-          .thenAccept(
-              wanted -> {
-                removeScaledDown(wanted);
-                findLargerCluster(wanted);
-              })
-          .exceptionally(
-              failure -> {
-                LOG.debug("cannot read the replica count", failure);
-                return null;
-              });
+      withOrdinals(
+          wanted -> {
+            removeScaledDown(wanted);
+            findLargerCluster(wanted);
+          });
     }
+  }
+
+  private void withOrdinals(Consumer<PodOrdinals> action) {
+    api.get()
+        .thenAccept(action)
+        .exceptionally(
+            failure -> {
+              LOG.debug("cannot read the replica count", failure);
+              return null;
+            });
+  }
+
+  /** Whether this member belongs to a new cluster in which no member has started yet. */
+  private boolean isForming() {
+    return state.isBlank() && state.members().stream().allMatch(m -> m.clientUrls().isEmpty());
+  }
+
+  /**
+   * Gives up a new cluster if a scale-up has brought back the pods of an existing one. The other
+   * initial members would try to join that, and never this one.
+   */
+  private void findExistingCluster(PodOrdinals wanted) {
+    findForeign(otherPods(wanted), Incarnation.UNKNOWN)
+        .thenAccept(
+            foreign -> {
+              if (!foreign.isEmpty() && isForming()) {
+                otherCluster.complete(MemberGoneException.otherCluster(foreign.get(0).id()));
+              }
+            });
+  }
+
+  private Stream<List<String>> otherPods(PodOrdinals wanted) {
+    return IntStream.range(wanted.first(), wanted.end())
+        .filter(ordinal -> ordinal != pods.ordinal())
+        .mapToObj(ordinal -> EtcdUrl.texts(pods.urls(ordinal)));
   }
 
   /** A member of another incarnation keeps running, so that its data can be saved. */
@@ -213,11 +246,7 @@ public final class PodLifecycle {
     if (own > wanted.replicas() / 2) {
       return;
     }
-    Stream<List<String>> others =
-        IntStream.range(wanted.first(), wanted.end())
-            .filter(ordinal -> ordinal != pods.ordinal())
-            .mapToObj(ordinal -> EtcdUrl.texts(pods.urls(ordinal)));
-    findForeign(others, state.summary().incarnation())
+    findForeign(otherPods(wanted), state.summary().incarnation())
         .thenAccept(
             foreign -> {
               if (foreign.size() > wanted.replicas() / 2) {

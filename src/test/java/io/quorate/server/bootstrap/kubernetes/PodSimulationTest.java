@@ -39,8 +39,9 @@ class PodSimulationTest {
   }
 
   /**
-   * Seeds with a foreign pod at the URLs of a learner, a silent pod beside a new cluster, and
-   * leaders that are outnumbered just before or after they lose the leadership.
+   * Seeds with a foreign pod at the URLs of a learner, a silent pod beside a new cluster, leaders
+   * that are outnumbered just before or after they lose the leadership, and an old cluster that
+   * returns beside a new one.
    */
   @Test
   void keepsAllInvariantsInRareSituations() {
@@ -48,6 +49,7 @@ class PodSimulationTest {
     run(111);
     run(108886402590168L);
     run(47889722949371L);
+    run(1798707306);
   }
 
   @Test
