@@ -66,15 +66,17 @@ public final class ClientConnections {
   /**
    * Registers a connection that was accepted.
    *
+   * @param shutDown closes the connection once its exchanges are complete; thread-safe
    * @param abort closes the connection immediately; thread-safe
    */
-  ConnectionMemory open(String remote, Runnable abort) {
+  ConnectionMemory open(String remote, Runnable shutDown, Runnable abort) {
     synchronized (hosts) {
       Host host =
           hosts.computeIfAbsent(
               hostOf(remote),
               first -> new Host(account.newHolder(), ConcurrentHashMap.newKeySet(1)));
-      ConnectionMemory connection = new ConnectionMemory(account, host.holder(), remote, abort);
+      ConnectionMemory connection =
+          new ConnectionMemory(account, host.holder(), remote, shutDown, abort);
       host.connections().add(connection);
       return connection;
     }
@@ -153,8 +155,9 @@ public final class ClientConnections {
             .map(each -> new Ranked(each.connection, each.connection.longLivedBytes()))
             .toList();
     if (!idle.isEmpty()) {
-      describe(LOG.atWarn(), close(idle, bytes))
-          .log("closed idle connections to make room for others");
+      List<Ranked> evicted = first(idle, bytes);
+      evicted.forEach(each -> each.connection.evict());
+      describe(LOG.atWarn(), evicted).log("closed idle connections to make room for others");
     }
     if (sum(idle) < bytes
         && culprits.stream().anyMatch(each -> account.isEvictable(each.holder()))) {
@@ -255,9 +258,14 @@ public final class ClientConnections {
 
   /** Closes the first connections that have {@code bytes} together, and returns them. */
   private static List<Ranked> close(List<Ranked> ranked, long bytes) {
+    List<Ranked> closed = first(ranked, bytes);
+    closed.forEach(each -> each.connection.abort());
+    return closed;
+  }
+
+  private static List<Ranked> first(List<Ranked> ranked, long bytes) {
     int count = 0;
     for (long left = bytes; left > 0 && count < ranked.size(); count++) {
-      ranked.get(count).connection.abort();
       left -= ranked.get(count).bytes;
     }
     return ranked.subList(0, count);

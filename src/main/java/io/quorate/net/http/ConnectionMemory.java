@@ -45,6 +45,7 @@ final class ConnectionMemory {
   private final HeapClaim state;
   private final HeapClaim codec;
   private final String remote;
+  private final Runnable shutDown;
   private final Runnable abort;
   private final AtomicLong receivedBytes = new AtomicLong();
   private final AtomicLong sentBytes = new AtomicLong();
@@ -62,16 +63,19 @@ final class ConnectionMemory {
   private int sweepsWithoutProgress;
   private long movedBytesAtSweep;
   private long silentSweeps;
+  private boolean isLeaving;
 
   /**
    * @param host holds the idle connections of the client's host, however many it opens
    */
-  ConnectionMemory(HeapAccount account, HeapHolder host, String remote, Runnable abort) {
+  ConnectionMemory(
+      HeapAccount account, HeapHolder host, String remote, Runnable shutDown, Runnable abort) {
     this.account = account;
     this.holder = account.newHolder();
     this.state = host.claim(HeapUse.CONNECTIONS);
     this.codec = holder.claim(HeapUse.BUFFERS);
     this.remote = remote;
+    this.shutDown = shutDown;
     this.abort = abort;
   }
 
@@ -166,10 +170,14 @@ final class ConnectionMemory {
     return state.bytes() + holder.longLivedBytes();
   }
 
-  /** For how many sweeps it has had neither a stream nor a call; 0 after only a short pause. */
+  /**
+   * For how many sweeps it has had neither a stream nor a call; 0 after only a short pause. One
+   * that was asked to leave counts as the longest idle.
+   */
   long idleSweeps() {
     boolean isUnused = holder.longLivedBytes() == 0 && holder.bytes(HeapUse.CALLS) == 0;
-    return isUnused && silentSweeps >= STALLED_SWEEPS ? silentSweeps : 0;
+    long sweeps = isLeaving ? Long.MAX_VALUE : silentSweeps;
+    return isUnused && sweeps >= STALLED_SWEEPS ? sweeps : 0;
   }
 
   /** Notes the progress since the last sweep. */
@@ -198,6 +206,15 @@ final class ConnectionMemory {
   /** What waits for the client if that is stalled, or else 0. For the thread that sweeps. */
   long stalledBytes() {
     return sweepsWithoutProgress >= STALLED_SWEEPS ? dependentBytes() : 0;
+  }
+
+  /**
+   * Asks the client to leave, so that a call that is just being sent is not lost. The second time,
+   * it closes the connection. For the thread that sweeps.
+   */
+  void evict() {
+    (isLeaving ? abort : shutDown).run();
+    isLeaving = true;
   }
 
   /** Closes the connection immediately, with whatever it holds. */

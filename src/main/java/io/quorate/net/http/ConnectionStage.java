@@ -127,7 +127,7 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
   private final class Logic extends TimerGraphStageLogic implements CodecChannel.Socket {
     private final AsyncCallback<Signal> signals = createAsyncCallback(this::onSignal);
     private final Control control = new Control(signals);
-    private final ConnectionMemory memory = clients.open(remote, control::abort);
+    private final ConnectionMemory memory = clients.open(remote, control::shutDown, control::abort);
     private final WaitingExchanges waiting = new WaitingExchanges(memory);
     private final ReadyExchanges ready = new ReadyExchanges(() -> signals.invoke(Signal.READY));
     private final CodecChannel channel;

@@ -15,10 +15,11 @@ class ClientConnectionsTest {
 
   private final HeapAccount account = new HeapAccount(128 * MIB, 0);
   private final ClientConnections clients = new ClientConnections(account);
+  private final List<String> leaving = new ArrayList<>();
   private final List<String> closed = new ArrayList<>();
 
   private ConnectionMemory connection(String name) {
-    return clients.open(name, () -> closed.add(name));
+    return clients.open(name, () -> leaving.add(name), () -> closed.add(name));
   }
 
   private ConnectionMemory withUnreadResponses(String name, int mib) {
@@ -177,14 +178,20 @@ class ClientConnectionsTest {
     connection("leaks:caller").holder().claim(HeapUse.CALLS).add(1);
     ConnectionMemory busy = connection("leaks:busy");
     clients.sweep();
-    clients.admit(connection("leaks:oldest"), ConnectionMemory.PLAIN_BYTES);
+    ConnectionMemory oldest = connection("leaks:oldest");
+    clients.admit(oldest, ConnectionMemory.PLAIN_BYTES);
     for (int i = 0; i < 5; i++) {
       busy.received(1);
       clients.sweep();
     }
     leak("leaks");
     clients.sweep();
-    assertThat(closed).containsExactly("leaks:oldest");
+    assertThat(leaving).containsExactly("leaks:oldest");
+    assertThat(closed).isEmpty();
+
+    oldest.sent(1);
+    clients.sweep();
+    assertThat(closed).as("those that ignore the request to leave").containsExactly("leaks:oldest");
   }
 
   @Test
