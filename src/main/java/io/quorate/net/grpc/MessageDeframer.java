@@ -49,7 +49,7 @@ final class MessageDeframer {
 
   /**
    * Parses the next bytes of the body and passes on every message that they complete. It stops
-   * after a compressed one that pauses the stream, since the others may inflate a thousandfold.
+   * after one that pauses the stream, since the others may take a thousand times their size.
    *
    * @return the end of what it has parsed
    * @throws EtcdException if the body is malformed or a message too large; do not use the deframer
@@ -85,7 +85,7 @@ final class MessageDeframer {
       }
       at += take;
       prefixFilled = 0;
-      if (!messages.accept(inflated(message)) && prefix[0] == 1) {
+      if (!messages.accept(inflated(message))) {
         break;
       }
     }

@@ -29,9 +29,8 @@ public interface ResponseStream {
 
   /**
    * Pauses reading the client's messages until {@link #resumeRequests} was called as often as this,
-   * since several parts of a server may have a reason. The current message, and those that arrived
-   * with it in one chunk of up to 16 KiB, are still delivered. Then HTTP/2 flow control stops the
-   * client.
+   * since several parts of a server may have a reason. The current message is still delivered. Then
+   * HTTP/2 flow control stops the client.
    */
   void pauseRequests();
 

@@ -20,6 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a port does when the heap account is short. */
 class HeapPressureTest {
@@ -107,11 +109,12 @@ class HeapPressureTest {
     }
   }
 
-  @Test
-  void aPausedStreamInflatesNoFurtherMessageOfItsFrame() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aPausedStreamGetsNoFurtherMessageOfItsFrame(boolean isCompressed) throws Exception {
     ByteArrayOutputStream frame = new ByteArrayOutputStream();
     for (int i = 0; i < 5; i++) {
-      frame.write(gzip(2_000_000));
+      frame.write(isCompressed ? gzip(2_000_000) : RawHttp2.grpc(0));
     }
     try (RawHttp2 client = new RawHttp2(server.port())) {
       client.headers(false, "/t.T/Pause", "grpc-encoding", "gzip").data(true, frame.toByteArray());
