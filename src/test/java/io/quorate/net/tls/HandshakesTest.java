@@ -188,6 +188,27 @@ class HandshakesTest {
   }
 
   @Test
+  void timeoutPausesWhileAnAnswerWaitsForAThread() throws Exception {
+    Duration timeout = Duration.ofMillis(100);
+    Handshakes handshakes = new Handshakes(tasks::add, timeout, 1, 0);
+    TlsStage stage =
+        new TlsStage(
+            TlsStage.Side.DIALLING, () -> tls.clientEngine("127.0.0.1", 1), handshakes, any -> {});
+    // The echo arrives before the first check, and only a task can find out that it is no answer.
+    CompletableFuture<Done> ended =
+        Source.<ByteString>maybe()
+            .via(BidiFlow.fromGraph(stage).join(Flow.<ByteString>create().detach()))
+            .run(SYSTEM)
+            .toCompletableFuture();
+    take(tasks).run();
+    Runnable reading = take(tasks);
+    await().during(timeout.multipliedBy(5)).until(() -> !ended.isDone());
+
+    reading.run();
+    assertThat(ended).failsWithin(WaitLimit.MAX).withThrowableThat().withMessageContaining("hello");
+  }
+
+  @Test
   void answeredHandshakesRunFirstAndThenTheNewest() {
     Handshakes handshakes = new Handshakes(Handshakes.threads("test", 1), NEVER, 1, 0);
     CompletableFuture<Void> busy = new CompletableFuture<>();
