@@ -868,7 +868,8 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>@{argLine} ${test.flags}</argLine>
+          <!-- Load tests need their idle HTTP connections, which JDK 25 would close after 30 s. -->
+          <argLine>@{argLine} ${test.flags} -Djdk.httpclient.keepalive.timeout=1200</argLine>
           <environmentVariables>
             <QUORATE_JAVA_OPTS>${test.member.flags}</QUORATE_JAVA_OPTS>
           </environmentVariables>
