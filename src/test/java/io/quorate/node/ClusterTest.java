@@ -237,6 +237,26 @@ class ClusterTest extends SimulatedCluster {
   }
 
   @Test
+  void catchesUpAfterAllKnownMembersWereReplaced() {
+    bootstrap(1);
+    publish(1);
+    grow(2, false);
+    Node learner = grow(3, true);
+    put(learner, "a", "1");
+    stop(3);
+    Node successor = grow(4, false);
+    moveLeader(4);
+    for (long id : List.of(1L, 2L)) {
+      join(successor.cluster().changes().remove(id));
+      stop(id);
+    }
+    put(successor, "b", "2");
+    Node back = start(3, List.of(), false);
+    await(back::hasLeader);
+    assertThat(keys(back)).containsExactly("a=1", "b=2");
+  }
+
+  @Test
   void findsALeaderThatJoinedWhileTheMemberWasDown() {
     bootstrap(3);
     put(leader(), "a", "1");

@@ -1,6 +1,7 @@
 package io.quorate.node.members;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.Incarnation;
 import io.quorate.core.raft.Message;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.peer.HttpFlow;
@@ -48,6 +49,9 @@ final class PeerRouter implements RaftTransport, LinkListener {
 
   /** How long a member may take to say how much of a snapshot it has. */
   private static final Duration PARTIAL_SNAPSHOT_WITHIN = Duration.ofSeconds(5);
+
+  /** Stands for all members that this one does not know, so that it asks one of them at a time. */
+  private static final long UNKNOWN_MEMBER = 0;
 
   private final NodeSettings settings;
   private final MemberState state;
@@ -131,14 +135,15 @@ final class PeerRouter implements RaftTransport, LinkListener {
     if (reachesLeader()) {
       asked.keySet().removeIf(member -> !transport.isRefusedBy(member));
     }
-    asked.forEach(
-        (member, urls) -> {
-          if (beingAsked.add(member)) {
-            askForMembers(member, urls)
-                .thenAccept(answers -> answers.forEach(this::learn))
-                .whenComplete((done, failure) -> onAsked(member, failure));
-          }
-        });
+    asked.forEach(this::learnFrom);
+  }
+
+  private void learnFrom(long member, List<String> urls) {
+    if (beingAsked.add(member)) {
+      askForMembers(member, urls)
+          .thenAccept(answers -> answers.forEach(this::learn))
+          .whenComplete((done, failure) -> onAsked(member, failure));
+    }
   }
 
   /** Prefers the connection that is open, since a new one may cost a TLS handshake. */
@@ -151,8 +156,9 @@ final class PeerRouter implements RaftTransport, LinkListener {
           .thenApply(answer -> List.of(ClusterMembers.decode(PeerRequest.unwrap(answer))))
           .exceptionally(unanswered -> List.of());
     }
+    // Without a sender, or two members that do not know each other could ask back without end.
     return new MembersClient(transport::requestUrl, POLL_EVERY)
-        .ask(urls, self)
+        .ask(urls, member == UNKNOWN_MEMBER ? Bytes.EMPTY : self)
         .thenApply(MembersClient.Answers::clusters);
   }
 
@@ -172,7 +178,9 @@ final class PeerRouter implements RaftTransport, LinkListener {
 
   /**
    * A member that cannot reach this one, or a leader, has asked it; {@code sender} is its cluster
-   * with itself.
+   * with itself. An unknown sender is asked in turn, since all known members may have been
+   * replaced. That takes the same incarnation: a member with a wiped disk must not vote in its old
+   * cluster.
    */
   void heardFrom(ClusterMembers sender) {
     if (!sender.mayBe(state.clusterId(), incarnation()) || reachesLeader()) {
@@ -183,6 +191,12 @@ final class PeerRouter implements RaftTransport, LinkListener {
       ownUrls.keySet().retainAll(replicatedPeers.keySet());
     }
     route(state.members());
+    if (incarnation() != Incarnation.UNKNOWN && sender.incarnation() == incarnation()) {
+      sender.members().stream()
+          .filter(member -> !admits(member.id()))
+          .findFirst()
+          .ifPresent(unknown -> learnFrom(UNKNOWN_MEMBER, unknown.peerUrls()));
+    }
   }
 
   private void learn(ClusterMembers answer) {
