@@ -129,7 +129,13 @@ final class SimNemesis {
       case TRANSFER -> actOnLeader(core -> core.transferLeadership(any()), SimFault.TRANSFER);
       case RESIGNATION -> actOnLeader(RaftCore::resign, SimFault.RESIGNATION);
       case EARLY_ELECTION -> campaign(node, SimFault.EARLY_ELECTION);
-      case ELECTION_STORM -> electionStorm();
+      case ELECTION_STORM -> {
+        if (cluster.swarm.workload == Workload.ELECTIONS && random.chance(500)) {
+          rivalCampaigns();
+        } else {
+          electionStorm();
+        }
+      }
       case WIPED_DISK -> {
         if (random.chance(700)) {
           wipe(node);
@@ -223,6 +229,24 @@ final class SimNemesis {
       if (random.chance(400)) {
         time.after(
             random.nextInt(crashMicros) * VirtualTime.MICROS, () -> cluster.crashBriefly(node));
+      }
+    }
+  }
+
+  /**
+   * All members lose their leader, and two campaign twice within a round trip, so that votes arrive
+   * a term late.
+   */
+  private void rivalCampaigns() {
+    cluster.nodes().forEach(node -> node.act(RaftCore::forgetLeader));
+    int roundTripMicros = cluster.swarm.delayMicros() + 2 * cluster.swarm.diskMicros();
+    for (int i = 0; i < 2; i++) {
+      SimNode rival = cluster.pick();
+      if (rival != null) {
+        campaign(rival, SimFault.ELECTION_STORM);
+        time.after(
+            random.nextInt(roundTripMicros) * VirtualTime.MICROS,
+            () -> campaign(rival, SimFault.ELECTION_STORM));
       }
     }
   }
