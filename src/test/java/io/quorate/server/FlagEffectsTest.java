@@ -259,12 +259,21 @@ class FlagEffectsTest {
 
   @Test
   void clientThatPingsTooOftenIsSentAway() throws Exception {
-    try (TestMember strict = TestMember.start(dir, "--grpc-keepalive-min-time=5s");
+    try (TestMember strict = TestMember.start(dir);
         RawHttp2 http = new RawHttp2(strict.clients())) {
-      for (int i = 0; i < 4; i++) {
-        http.ping();
-      }
+      pingTooOften(http);
       assertThat(http.awaitClose()).isEqualTo("too_many_pings");
+    }
+    try (TestMember lenient = TestMember.start(dir, "--grpc-keepalive-min-time=0");
+        RawHttp2 http = new RawHttp2(lenient.clients())) {
+      pingTooOften(http);
+      assertThat(http.headers(true, "/no/service").status()).isEqualTo("12");
+    }
+  }
+
+  private static void pingTooOften(RawHttp2 http) throws IOException {
+    for (int i = 0; i < 4; i++) {
+      http.ping();
     }
   }
 

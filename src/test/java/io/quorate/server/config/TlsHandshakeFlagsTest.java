@@ -195,7 +195,8 @@ class TlsHandshakeFlagsTest {
 
   @Test
   void versionAndCipherSuiteAreLimited() throws Exception {
-    String suite = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256";
+    // Not the suite that the member prefers by default.
+    String suite = "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256";
     TlsContext old = accepting("--tls-max-version=TLS1.2", "--cipher-suites=" + suite);
     SSLSession session = TestHandshake.serverSession(nobody(), old);
     assertThat(session.getProtocol()).isEqualTo("TLSv1.2");
