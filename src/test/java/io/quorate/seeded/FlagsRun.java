@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -25,19 +26,27 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
  */
 public final class FlagsRun {
   /**
-   * A test that takes longer has failed: it waits for what its flag would cause. Less than the
-   * default of {@code --grpc-keepalive-timeout}.
+   * A test that takes this much longer without its flag has failed: it waits for what the flag
+   * would cause. Less than the default of {@code --grpc-keepalive-timeout}.
    */
-  private static final int SECONDS_MAX = 8;
+  private static final Duration DELAY_MAX = Duration.ofSeconds(Long.getLong("seeded.seconds", 8));
 
-  private static final int SECONDS = Integer.getInteger("seeded.seconds", SECONDS_MAX);
+  /** The time limit of a test while no flag is ignored. */
+  private static final Duration REGULAR_MAX = Duration.ofMinutes(5);
 
   private static final int REASON_MAX = 200;
 
   private final Launcher launcher;
 
-  /** Why each test fails while no flag is ignored; empty if it passes. */
-  private final Map<Method, String> failures = new HashMap<>();
+  /** The result of each test while no flag is ignored. */
+  private final Map<Method, Result> regularResults = new HashMap<>();
+
+  /**
+   * One run of a test.
+   *
+   * @param failure why it failed, in one line; empty if it passed
+   */
+  private record Result(String failure, Duration duration) {}
 
   private FlagsRun(Launcher launcher) {
     this.launcher = launcher;
@@ -67,12 +76,12 @@ public final class FlagsRun {
   /** What is wrong with a row; empty if its test sees the flag. */
   private Optional<String> check(EtcdFlags.Row row, Path ignored) throws IOException {
     String name = "--" + row.flag() + ": " + row.test().getName();
-    String why = failures.computeIfAbsent(row.test(), this::failure);
-    if (!why.isEmpty()) {
-      return Optional.of(name + " fails: " + why);
+    Result regular = regularResults.computeIfAbsent(row.test(), test -> run(test, REGULAR_MAX));
+    if (!regular.failure().isEmpty()) {
+      return Optional.of(name + " fails: " + regular.failure());
     }
     Files.createFile(ignored);
-    why = failure(row.test());
+    String why = run(row.test(), regular.duration().plus(DELAY_MAX)).failure();
     Files.delete(ignored);
     if (why.isEmpty()) {
       return Optional.of(name + " passes without the flag");
@@ -81,22 +90,25 @@ public final class FlagsRun {
     return Optional.empty();
   }
 
-  /** Runs a test. Returns why it failed, in one line, or an empty text. */
-  private String failure(Method test) {
+  private Result run(Method test, Duration limit) {
+    long begin = System.nanoTime();
     SummaryGeneratingListener summary = new SummaryGeneratingListener();
     launcher.execute(
         LauncherDiscoveryRequestBuilder.request()
             .selectors(selectMethod(test.getDeclaringClass(), test))
-            .configurationParameter("junit.jupiter.execution.timeout.default", SECONDS + " s")
+            .configurationParameter(
+                "junit.jupiter.execution.timeout.default", limit.toMillis() + " ms")
             .configurationParameter(
                 "junit.jupiter.execution.timeout.thread.mode.default", "SEPARATE_THREAD")
             .configurationParameter("junit.jupiter.execution.timeout.threaddump.enabled", "false")
             .build(),
         summary);
-    return summary.getSummary().getFailures().stream()
-        .map(failure -> failure.getException().toString().strip().replaceAll("\\s+", " "))
-        .map(text -> text.substring(0, Math.min(text.length(), REASON_MAX)))
-        .findFirst()
-        .orElse("");
+    String failure =
+        summary.getSummary().getFailures().stream()
+            .map(each -> each.getException().toString().strip().replaceAll("\\s+", " "))
+            .map(text -> text.substring(0, Math.min(text.length(), REASON_MAX)))
+            .findFirst()
+            .orElse("");
+    return new Result(failure, Duration.ofNanos(System.nanoTime() - begin));
   }
 }

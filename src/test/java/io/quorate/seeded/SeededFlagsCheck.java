@@ -21,9 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
  * path ignores the flags of which there is a file.
  *
  * <p>Run it by name; the regular build does not. {@code -Dseeded} selects flags whose names contain
- * one of its texts, and {@code -Dseeded.seconds} sets the time limit of each test. An ignored flag
- * means its default, which may be the port of somebody else, so the tests run in a network of their
- * own. That takes {@code unshare} and {@code ip}.
+ * one of its texts, and {@code -Dseeded.seconds} sets how much longer a test may take without its
+ * flag. An ignored flag means its default, which may be the port of somebody else, so the tests run
+ * in a network of their own. That takes {@code unshare} and {@code ip}.
  */
 class SeededFlagsCheck {
   private static final String ALONE = "ip link set lo up && exec \"$@\"";
