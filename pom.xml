@@ -88,6 +88,8 @@
     <test.flags>"@${build.folder}/test-jvm.options" "-Dtest.skips=${test.skips}" ${test.compiler} -Djdk.http.auth.tunneling.disabledSchemes=</test.flags>
     <!-- The file in which SkipRecorder lists the skipped tests. -->
     <test.skips/>
+    <!-- Failsafe's verdict. Concurrent runs need separate files. -->
+    <test.summary>${build.folder}/failsafe-reports/failsafe-summary.xml</test.summary>
     <!-- Training the CDS archives takes a minute, which pays off only if tests start many members. -->
     <archive.skip>true</archive.skip>
     <skipTests>false</skipTests>
@@ -875,6 +877,7 @@
           </environmentVariables>
           <trimStackTrace>false</trimStackTrace>
           <forkCount>${test.process.forks}</forkCount>
+          <summaryFile>${test.summary}</summaryFile>
           <runOrder>alphabetical</runOrder>
           <groups>${test.groups}</groups>
           <excludedGroups>${test.excluded.groups}</excludedGroups>

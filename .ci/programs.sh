@@ -1,11 +1,17 @@
 # shellcheck shell=bash disable=SC2154
 # Installs the programs that tests need, mostly into target. .ci/run sources this file.
 
-install_minutes=10
+install_minutes=20
 
 # What this machine cannot provide, by the names in the reasons of skipped tests.
 missing=()
-[ "$EUID" = 0 ] || missing+=(mounts namespaces)
+permits_missing=false
+
+# Only the gate may skip the tests that this machine cannot run.
+permit_missing() {
+  permits_missing=true
+  [ "$EUID" = 0 ] || missing+=(mounts namespaces)
+}
 
 has() { command -v "$@" > /dev/null; }
 
@@ -33,6 +39,7 @@ install_with() { # installs $1 with $2..., in at most two attempts
 }
 
 cannot_install() { # the programs $@
+  $permits_missing || die "cannot install $*"
   say "cannot install $*; tests that need it are skipped"
   missing+=("$@")
 }
@@ -79,16 +86,21 @@ need_kubernetes() {
 }
 
 # The package is unpacked, so that it starts no service. Only root can fetch the package lists.
+# Since Debian 13, promtool is a separate package.
 need_prometheus() {
-  [ -z "${QUORATE_PROMETHEUS:-}" ] && ! has prometheus || return 0
+  [ -z "${QUORATE_PROMETHEUS:-}" ] && ! { has prometheus && has promtool; } || return 0
   has apt-get && { [ "$EUID" = 0 ] || apt-cache show prometheus > /dev/null 2>&1; } || return 1
   install_with prometheus sh -c 'apt-get update; mkdir target/prometheus && cd target/prometheus &&
-    apt-get download prometheus && dpkg-deb -x prometheus_*.deb .'
+    apt-get download prometheus && dpkg-deb -x prometheus_*.deb . &&
+    { [ -x usr/bin/promtool ] || { apt-get download promtool && dpkg-deb -x promtool_*.deb .; }; }'
   export QUORATE_PROMETHEUS=$PWD/target/prometheus/usr/bin/prometheus
 }
 
 need_weed() { [ -n "${QUORATE_WEED:-}" ] || has weed || from_conda seaweedfs seaweedfs=4.18; }
 need_actionlint() { has actionlint || from_conda actionlint actionlint shellcheck; }
+need_shellcheck() { has shellcheck || from_conda shellcheck shellcheck; }
+need_go() { has go; }
+need_node() { { has node && has npm; } || from_conda node nodejs; }
 need_gradle() { has gradle || from_conda gradle gradle; }
 need_bindfs() { has bindfs || from_apt bindfs; }
 need_jq() { has jq || from_apt jq; }

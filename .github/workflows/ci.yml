@@ -68,4 +68,18 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/ci-run
         with:
-          part: ${{ matrix.part }}
+          arguments: full ${{ matrix.part }}
+
+  # If a seed fails, commit the src/test/seeds.txt of this job's artifact.
+  explore:
+    name: .ci/run explore
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/ci-run
+        with:
+          arguments: explore 60

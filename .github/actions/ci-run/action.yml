@@ -2,8 +2,8 @@ name: .ci/run
 description: Installs the JDKs, Go and micromamba, and runs .ci/run.
 
 inputs:
-  part:
-    description: A part of ".ci/run full". Without one, the gate runs.
+  arguments:
+    description: The arguments of .ci/run. Without any, the gate runs.
     default: ""
 
 runs:
@@ -27,13 +27,14 @@ runs:
     # namespaces.
     - shell: bash
       env:
-        PART: ${{ inputs.part }}
-      run: sudo --preserve-env --set-home env "PATH=$PATH" .ci/run ${PART:+full "$PART"}
+        ARGUMENTS: ${{ inputs.arguments }}
+      run: sudo --preserve-env --set-home env "PATH=$PATH" .ci/run $ARGUMENTS
     - if: failure()
       uses: actions/upload-artifact@v4
       with:
-        name: reports-${{ inputs.part || 'gate' }}
+        name: reports-${{ inputs.arguments || 'gate' }}
         path: |
+          src/test/seeds.txt
           target/*.log
           target/*-reports
         retention-days: 14

@@ -2,13 +2,16 @@ package io.quorate.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.PrimitiveIterator;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,10 +19,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Simulates clusters with each workload. A failure names its seed.
+ * Simulates clusters with each workload. A failure names its seed; see also {@link Seeds}.
  *
  * <ul>
- *   <li>{@code sim.first}: the first seed of the long run; by default a new one
  *   <li>{@code sim.percent}: the length of the long run; 100 by default
  *   <li>{@code sim.only}, {@code sim.seed}: the workload and size, such as {@code API:3}, and the
  *       seed that replace those of the short run, to replay a failure
@@ -27,10 +29,13 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class SimulationTest {
 
-  /** Runs go on while too many faults have not occurred, but no longer than this. */
+  /** Runs go on while some fault has not occurred, but no longer than this. */
   private static final int RUNS_MAX = 300;
 
-  /** A shortened run may miss this share of the faults, since the rarest take dozens of runs. */
+  /** The sum of the usual numbers of new seeds. */
+  private static final double USUAL_SEEDS = 470;
+
+  /** The listed seeds may miss this share of the faults, since the rarest take dozens of runs. */
   private static final double RARE_SHARE = 0.1;
 
   /** The faults that one member alone can have; nobody else could elect, repair or replace it. */
@@ -69,10 +74,22 @@ class SimulationTest {
   @ParameterizedTest
   @MethodSource("rows")
   void keepsAllInvariants(String row) {
-    String[] parts = row.split(":");
-    SimStats stats =
-        run(Long.getLong("sim.seed", 1), Integer.parseInt(parts[1]), Workload.valueOf(parts[0]));
+    SimStats stats = run(Long.getLong("sim.seed", 1), row);
     assertThat(stats.acknowledged).as("acknowledged operations").isPositive();
+  }
+
+  @Test
+  @Tag("proof")
+  @Timeout(value = 2, unit = TimeUnit.HOURS) // The gate runs it at a low priority.
+  void keepsAllInvariantsWithListedSeeds() {
+    List<String> rows = new ArrayList<>(Seeds.subjects());
+    rows.removeAll(List.of("pods", "load"));
+    SimStats all = new SimStats();
+    rows.forEach(row -> Seeds.listed(row).forEach(seed -> all.add(run(seed, row))));
+    System.out.printf(Locale.ROOT, "%s; never %s%n", all, all.never());
+    assertThat(all.never())
+        .as("faults that never took effect")
+        .hasSizeLessThanOrEqualTo((int) (RARE_SHARE * SimFault.values().length));
   }
 
   @ParameterizedTest
@@ -95,20 +112,20 @@ class SimulationTest {
   @Tag("proof")
   @Timeout(value = 2, unit = TimeUnit.HOURS) // A full run has hundreds of seeds.
   void keepsAllInvariantsWithNewSeeds(Workload workload, int size, int usualSeeds) {
-    long firstSeed = Long.getLong("sim.first", System.currentTimeMillis());
-    int percent = Integer.getInteger("sim.percent", 100);
-    int seeds = usualSeeds * percent / 100;
-    List<SimFault> missed = new ArrayList<>(expected(size, workload));
-    int missedMax = percent < 100 ? (int) Math.round(RARE_SHARE * missed.size()) : 0;
+    int count = usualSeeds * Integer.getInteger("sim.percent", 100) / 100;
+    PrimitiveIterator.OfLong seeds = Seeds.fresh(count, usualSeeds / USUAL_SEEDS).iterator();
+    // What a limited time covers depends on the machine.
+    List<SimFault> missed = new ArrayList<>(Seeds.TIMED ? Set.of() : expected(size, workload));
     SimStats all = new SimStats();
-    for (int i = 0; i < seeds || i < RUNS_MAX && missed.size() > missedMax; i++) {
-      all.add(run(firstSeed + i, size, workload));
+    int runs = 0;
+    for (; seeds.hasNext() || runs < RUNS_MAX && !missed.isEmpty(); runs++) {
+      long seed = seeds.hasNext() ? seeds.nextLong() : Seeds.FIRST + runs;
+      all.add(Seeds.recording(workload + ":" + size + " " + seed, () -> run(seed, size, workload)));
       missed.retainAll(all.never());
     }
-    System.out.printf(Locale.ROOT, "%s, %d members: %s%n", workload, size, all);
-    assertThat(missed)
-        .as("faults that never took effect from seed %d on", firstSeed)
-        .hasSizeLessThanOrEqualTo(missedMax);
+    System.out.printf(
+        Locale.ROOT, "%s:%d, %d seeds from %d: %s%n", workload, size, runs, Seeds.FIRST, all);
+    assertThat(missed).as("faults that never took effect from seed %d on", Seeds.FIRST).isEmpty();
   }
 
   @ParameterizedTest
@@ -131,6 +148,11 @@ class SimulationTest {
       case WAITS -> EnumSet.range(SimFault.MINORITY_TROUBLE, SimFault.NO_SPACE_ALARM);
       case DISASTERS -> EnumSet.range(SimFault.FORCED_CLUSTER, SimFault.WIPED_JOINER);
     };
+  }
+
+  private static SimStats run(long seed, String row) {
+    String[] parts = row.split(":");
+    return run(seed, Integer.parseInt(parts[1]), Workload.valueOf(parts[0]));
   }
 
   private static SimStats run(long seed, int size, Workload workload) {

@@ -3,6 +3,7 @@ package io.quorate.server.load;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.quorate.testkit.Scale;
+import io.quorate.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * to five consecutive seeds share their members, so a failure may need the earlier ones, too.
  *
  * <ul>
- *   <li>{@code load.seeds}: seeds and ranges of seeds
+ *   <li>{@code load.seeds}: seeds and ranges of seeds, instead of those of {@link Seeds}
  *   <li>{@code load.only}: runs only the load with this number, to find the cause of a failure
  *   <li>{@code load.launcher}, {@code load.heap}: the launcher and the heap of the members
  *   <li>{@code load.breaker}: their heap breaker; off, since it would hide uncounted memory
@@ -33,25 +34,36 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("clusters")
 @Tag(Scale.TAG)
 class GeneratedLoadIT {
-  private static final String SEEDS = System.getProperty("load.seeds", Scale.FULL ? "1-100" : "9");
+  private static final String SEEDS = System.getProperty("load.seeds", "");
+  private static final int FULL_SEEDS = 100;
   private static final int ONLY = Integer.getInteger("load.only", -1);
 
   @TempDir Path folder;
   private @Nullable Trial trial;
   private long firstSeedOfTrial;
+  private long lastSeed;
 
   @TestFactory
   Stream<DynamicTest> membersSurviveAndServe() {
-    return Stream.of(SEEDS.split(","))
-        .map(range -> Stream.of(range.split("-")).map(Long::valueOf).toList())
-        .flatMap(ends -> LongStream.rangeClosed(ends.get(0), ends.get(ends.size() - 1)).boxed())
-        .map(seed -> ONLY < 0 ? Plan.draw(seed) : Plan.draw(seed).only(ONLY))
+    return seeds()
+        .mapToObj(seed -> ONLY < 0 ? Plan.draw(seed) : Plan.draw(seed).only(ONLY))
         .map(plan -> dynamicTest("seed " + plan.seed(), () -> run(plan)));
+  }
+
+  private static LongStream seeds() {
+    if (!SEEDS.isEmpty()) {
+      return Stream.of(SEEDS.split(",")).flatMapToLong(Seeds::range);
+    } else if (Seeds.TIMED) {
+      return Seeds.fresh(1, 1);
+    }
+    return Scale.FULL ? LongStream.rangeClosed(1, FULL_SEEDS) : Seeds.listed("load");
   }
 
   private void run(Plan plan) throws Exception {
     long begin = System.nanoTime();
-    boolean isNew = trial == null || !trial.setup.equals(plan.setup());
+    boolean isNew =
+        trial == null || !trial.setup.equals(plan.setup()) || plan.seed() != lastSeed + 1;
+    lastSeed = plan.seed();
     if (isNew) {
       stop();
       trial = new Trial(plan.setup(), Files.createTempDirectory(folder, "cluster"));
@@ -62,7 +74,8 @@ class GeneratedLoadIT {
       if (isNew) {
         trial.start();
       }
-      String summary = trial.run(plan);
+      String line = "load " + (isNew ? "" : firstSeedOfTrial + "-") + plan.seed();
+      String summary = Seeds.recording(line, () -> trial.run(plan));
       System.out.printf("  passed in %.1f s: %s%n", (System.nanoTime() - begin) / 1e9, summary);
     } catch (Exception | AssertionError e) {
       String report =

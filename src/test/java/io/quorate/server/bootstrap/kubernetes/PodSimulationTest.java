@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.simulator.SimLog;
 import io.quorate.testkit.Scale;
+import io.quorate.testkit.Seeds;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -14,10 +15,15 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Runs the shipped bootstrap, lifecycle and membership changes of pods in a {@link SimStatefulSet}.
- * {@code -Dsim.seed} replays one seed; {@code -Dsim.first} and {@code -Dsim.seeds} select a range.
+ * {@code -Dsim.seed} replays one seed; see also {@link Seeds}.
  */
 class PodSimulationTest {
-  private static final int SEEDS = Scale.of(30, 1000);
+  private static final int LISTED_SEEDS_MAX = Scale.of(30, Integer.MAX_VALUE);
+  private static final int NEW_SEEDS = 10_000;
+
+  /** Its share of the time for new seeds; {@code .ci/run explore} relies on it. */
+  private static final double TIME_SHARE = 0.1;
+
   private static final int FAULT_SECONDS = 150;
 
   /** Longer than a pod may keep running in a cluster that is outnumbered. */
@@ -33,9 +39,16 @@ class PodSimulationTest {
   @Timeout(value = 2, unit = TimeUnit.HOURS) // A full run has thousands of seeds.
   void keepsAllInvariants() {
     Long only = Long.getLong("sim.seed");
-    long first = only == null ? Long.getLong("sim.first", 1) : only;
-    int seeds = only == null ? Integer.getInteger("sim.seeds", SEEDS) : 1;
-    LongStream.range(0, seeds).forEach(i -> run(first + i));
+    LongStream seeds = only == null ? Seeds.listed("pods") : LongStream.of(only);
+    seeds.limit(LISTED_SEEDS_MAX).forEach(PodSimulationTest::run);
+  }
+
+  @Test
+  @Tag("proof")
+  @Timeout(value = 2, unit = TimeUnit.HOURS)
+  void keepsAllInvariantsWithNewSeeds() {
+    Seeds.fresh(NEW_SEEDS, TIME_SHARE)
+        .forEach(seed -> Seeds.recording("pods " + seed, () -> run(seed)));
   }
 
   /**
