@@ -79,6 +79,7 @@ final class Layers {
           "net.http",
           "net.grpc",
           "server.admission",
+          "server.rpc",
           "server.api",
           "server.login",
           "server.gateway",
@@ -160,12 +161,21 @@ final class Layers {
                   "platform.metrics",
                   "proto",
                   "server.config",
+                  "server.rpc",
                   "net.grpc")),
           Map.entry(
               "server.login", Set.of("base", "core.auth", "net.x509", "node", "server.config")),
           Map.entry(
               "server.api",
-              with(BELOW_NODE, "node", "node.commands", "proto", "net.grpc", "server.login")),
+              with(
+                  BELOW_NODE,
+                  "node",
+                  "node.commands",
+                  "proto",
+                  "net.grpc",
+                  "server.login",
+                  "server.rpc")),
+          Map.entry("server.rpc", Set.of()),
           // JSON for the services of the gRPC port.
           Map.entry("server.gateway", Set.of("base", "proto", "net.http", "net.grpc")),
           // Plain HTTP is one of the things that the gRPC port serves.
@@ -180,6 +190,7 @@ final class Layers {
                   "node",
                   "proto",
                   "server.config",
+                  "server.rpc",
                   "net.grpc")),
           Map.entry("net.discovery", Set.of("base", "platform.pekko", "net.dns", "net.tls")),
           // From flags to a running member: each of these builds on the ones before it.
@@ -198,7 +209,7 @@ final class Layers {
                   "node",
                   "node.datadir")),
           Map.entry("server.ops.log", Set.of("platform.files", "node", "server.config")),
-          Map.entry("server.ops.traffic", Set.of("base", "proto", "net.grpc")),
+          Map.entry("server.ops.traffic", Set.of("base", "proto", "net.grpc", "server.rpc")),
           Map.entry(
               "server.ops.audit",
               Set.of(
@@ -212,6 +223,7 @@ final class Layers {
                   "node",
                   "node.commands",
                   "server.api",
+                  "server.rpc",
                   "server.config",
                   "server.ops.log")),
           Map.entry(

@@ -9,6 +9,7 @@ import io.quorate.platform.metrics.Counter;
 import io.quorate.platform.metrics.MetricsSource;
 import io.quorate.platform.metrics.MetricsText;
 import io.quorate.server.config.AdmissionSettings;
+import io.quorate.server.rpc.Rpc;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -21,22 +22,9 @@ import org.slf4j.spi.LoggingEventBuilder;
  * none can use up what another one needs. A call without room waits in a {@link FairQueue}; it is
  * refused only if that is too full, or if it has waited for too long.
  *
- * <p>Everything else is exempt: it neither waits nor counts. That includes renewals of leases,
- * deletions, compactions, and whatever members and operators do. Thread-safe.
+ * <p>{@link Rpc.Cost} assigns the classes. An exempt call neither waits nor counts. Thread-safe.
  */
 public final class AdmissionControl implements MetricsSource {
-  static final String RANGE = "/etcdserverpb.KV/Range";
-  static final String RANGE_STREAM = "/etcdserverpb.KV/RangeStream";
-  static final String PUT = "/etcdserverpb.KV/Put";
-  static final String TXN = "/etcdserverpb.KV/Txn";
-  static final String WATCH = "/etcdserverpb.Watch/Watch";
-  static final String CHILDREN = "/quoratepb.Inspect/Children";
-  static final String SEARCH = "/quoratepb.Inspect/Search";
-  static final String PAST = "/quoratepb.Inspect/Past";
-  static final String DELETIONS = "/quoratepb.Inspect/Deletions";
-  static final String HISTORY = "/quoratepb.Inspect/History";
-  static final String REVISION_AT = "/quoratepb.Inspect/RevisionAt";
-
   /** How often {@link #sweep} is to be called. */
   public static final Duration SWEEP = Duration.ofMillis(500);
 
@@ -129,33 +117,36 @@ public final class AdmissionControl implements MetricsSource {
 
     @Override
     public UnaryHandler unary(String path, UnaryHandler next) {
-      return switch (path) {
-        case RANGE ->
+      Rpc rpc = Rpc.of(path);
+      return switch (rpc.cost) {
+        case EXEMPT -> next;
+        case BY_RANGE ->
             new RangeMethod(
-                counted(path, next, points),
-                counted(path, next, shortRanges),
-                counted(path, next, longRanges),
+                counted(rpc, next, points),
+                counted(rpc, next, shortRanges),
+                counted(rpc, next, longRanges),
                 longRanges,
                 ranges,
                 flows);
-        case CHILDREN, HISTORY, REVISION_AT -> counted(path, next, shortRanges);
-        case SEARCH, PAST, DELETIONS -> counted(path, next, longRanges);
-        case PUT, TXN ->
-            new GatedMethod(path, next, writes, bytes -> bytes + WRITE_OVERHEAD_BYTES, flows);
-        default -> next;
+        case SHORT_RANGE -> counted(rpc, next, shortRanges);
+        case LONG_RANGE -> counted(rpc, next, longRanges);
+        case NEW_WATCH -> counted(rpc, next, watches);
+        case WRITE ->
+            new GatedMethod(rpc, next, writes, bytes -> bytes + WRITE_OVERHEAD_BYTES, flows);
       };
     }
 
-    private GatedMethod counted(String path, UnaryHandler next, Gate gate) {
-      return new GatedMethod(path, next, gate, bytes -> 1, flows);
+    private GatedMethod counted(Rpc rpc, UnaryHandler next, Gate gate) {
+      return new GatedMethod(rpc, next, gate, bytes -> 1, flows);
     }
 
     @Override
     public StreamMethod stream(String path, StreamMethod next) {
-      return switch (path) {
-        case RANGE_STREAM -> new RangeStreamMethod(next, longRanges, flows);
-        case WATCH -> new WatchMethod(next, watches, flows);
-        default -> next;
+      return switch (Rpc.of(path).cost) {
+        case EXEMPT -> next;
+        case LONG_RANGE -> new RangeStreamMethod(next, longRanges, flows);
+        case NEW_WATCH -> new WatchMethod(next, watches, flows);
+        default -> throw new IllegalStateException(path + " has the cost of a unary method");
       };
     }
   }

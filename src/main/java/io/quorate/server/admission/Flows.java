@@ -7,6 +7,7 @@ import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.TxnRequest;
+import io.quorate.server.rpc.Rpc;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -36,15 +37,15 @@ record Flows(Function<RequestContext, String> users, List<String> exempt) {
     private static final Request UNKNOWN = new Request("", false);
   }
 
-  /** Reads a request to {@code path}. */
-  Request request(String path, byte[] array, int offset, int length) {
+  /** Reads a request to {@code rpc}. */
+  Request request(Rpc rpc, byte[] array, int offset, int length) {
     ByteBuffer bytes = ByteBuffer.wrap(array, offset, length);
     try {
-      return switch (path) {
-        case AdmissionControl.RANGE, AdmissionControl.RANGE_STREAM ->
+      return switch (rpc) {
+        case RANGE, RANGE_STREAM ->
             new Request(prefix(RangeRequest.parseFrom(bytes).getKey()), false);
-        case AdmissionControl.PUT -> put(PutRequest.parseFrom(bytes).getKey());
-        case AdmissionControl.TXN -> txn(TxnRequest.parseFrom(bytes));
+        case PUT -> put(PutRequest.parseFrom(bytes).getKey());
+        case TXN -> txn(TxnRequest.parseFrom(bytes));
         default -> Request.UNKNOWN;
       };
     } catch (InvalidProtocolBufferException e) {

@@ -5,6 +5,7 @@ import io.quorate.net.grpc.CallStages.Stage;
 import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.UnaryHandler;
 import io.quorate.net.grpc.UnaryReply;
+import io.quorate.server.rpc.Rpc;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntToLongFunction;
@@ -12,10 +13,9 @@ import java.util.function.IntToLongFunction;
 /**
  * A unary method behind a gate.
  *
- * @param path the path of the method
  * @param cost what a request of a given number of bytes costs
  */
-record GatedMethod(String path, UnaryHandler next, Gate gate, IntToLongFunction cost, Flows flows)
+record GatedMethod(Rpc rpc, UnaryHandler next, Gate gate, IntToLongFunction cost, Flows flows)
     implements UnaryHandler {
   @Override
   public void call(RequestContext context, byte[] array, int offset, int length, UnaryReply reply)
@@ -25,7 +25,7 @@ record GatedMethod(String path, UnaryHandler next, Gate gate, IntToLongFunction 
       begin(occupied, context, array, offset, length, reply);
       return;
     }
-    Flows.Request request = flows.request(path, array, offset, length);
+    Flows.Request request = flows.request(rpc, array, offset, length);
     if (request.isExempt()) {
       gate.take(occupied);
       begin(occupied, context, array, offset, length, reply);

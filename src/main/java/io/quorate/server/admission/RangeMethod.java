@@ -6,6 +6,7 @@ import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.ResponseStream;
 import io.quorate.net.grpc.UnaryHandler;
 import io.quorate.net.grpc.UnaryReply;
+import io.quorate.server.rpc.Rpc;
 import java.util.Arrays;
 
 /**
@@ -35,10 +36,7 @@ record RangeMethod(
         new ResponsePermit(
             longGate,
             context.stages(),
-            () ->
-                flows.of(
-                    context,
-                    flows.request(AdmissionControl.RANGE, request, 0, request.length).prefix()));
+            () -> flows.of(context, flows.request(Rpc.RANGE, request, 0, request.length).prefix()));
     (ranges.isLong(id) ? longRanges : shortRanges)
         .call(context, request, 0, length, new Reply(reply, id, permit));
   }

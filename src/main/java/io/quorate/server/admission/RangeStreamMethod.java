@@ -4,6 +4,7 @@ import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.ResponseStream;
 import io.quorate.net.grpc.StreamHandler;
 import io.quorate.net.grpc.StreamMethod;
+import io.quorate.server.rpc.Rpc;
 
 /**
  * The method RangeStream, whose response takes a turn for each part once it is long.
@@ -28,7 +29,7 @@ record RangeStreamMethod(StreamMethod next, Gate gate, Flows flows) implements S
 
     @Override
     public void onMessage(byte[] message) throws Exception {
-      prefix = flows.request(AdmissionControl.RANGE_STREAM, message, 0, message.length).prefix();
+      prefix = flows.request(Rpc.RANGE_STREAM, message, 0, message.length).prefix();
       handler.onMessage(message);
     }
 

@@ -17,6 +17,7 @@ import io.quorate.node.request.ReadConfirmed;
 import io.quorate.platform.heap.HeapClaim;
 import io.quorate.platform.heap.HeapUse;
 import io.quorate.server.api.common.Authenticator;
+import io.quorate.server.rpc.Rpc;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -49,33 +50,32 @@ final class CatchUpInterceptor implements MethodTable.Interceptor {
     this.state = state;
   }
 
-  private boolean mustWait(String path, RequestContext context) {
+  private boolean mustWait(Rpc rpc, RequestContext context) {
     return state.hasCaughtUp()
         ? authenticator.isAhead(context, state.summary().appliedIndex())
-        : !isServedEarly(path);
+        : !isServedEarly(rpc);
   }
 
   /** A member that has applied nothing saves no snapshot, which could be taken for a backup. */
-  private boolean isServedEarly(String path) {
-    boolean savesState =
-        path.equals(MemberStateInterceptor.SNAPSHOT)
-            && state.summary().appliedIndex() > 0
-            && !state.isBlank();
-    return path.startsWith(MemberStateInterceptor.HEALTH)
-        || (state.isLoneSurvivor() && (savesState || path.equals(MemberStateInterceptor.STATUS)));
+  private boolean isServedEarly(Rpc rpc) {
+    boolean hasState = state.summary().appliedIndex() > 0 && !state.isBlank();
+    return rpc.servedBy == Rpc.ServedBy.SURVIVOR
+        ? state.isLoneSurvivor() && (hasState || rpc != Rpc.SNAPSHOT)
+        : rpc.isServedInAnyState();
   }
 
   @Override
   public UnaryHandler unary(String path, UnaryHandler next) {
+    Rpc rpc = Rpc.of(path);
     return (context, array, offset, length, reply) -> {
-      if (!mustWait(path, context)) {
+      if (!mustWait(rpc, context)) {
         next.call(context, array, offset, length, reply);
         return;
       }
       byte[] request = Arrays.copyOfRange(array, offset, offset + length);
       context.stages().enter(Stage.READ_INDEX);
       whenApplied(
-          path,
+          rpc,
           () -> {
             context.stages().enter(Stage.PROCESSING);
             try {
@@ -90,14 +90,15 @@ final class CatchUpInterceptor implements MethodTable.Interceptor {
 
   @Override
   public StreamMethod stream(String path, StreamMethod next) {
+    Rpc rpc = Rpc.of(path);
     return (context, out) -> {
-      if (!mustWait(path, context)) {
+      if (!mustWait(rpc, context)) {
         return next.open(context, out);
       }
       out.pauseRequests();
       WaitingStream waiting = new WaitingStream(out, context.claim(HeapUse.REQUESTS));
       whenApplied(
-          path,
+          rpc,
           () -> waiting.open(next, context),
           refusal -> {
             out.close(refusal);
@@ -109,7 +110,7 @@ final class CatchUpInterceptor implements MethodTable.Interceptor {
   }
 
   /** Runs {@code then} once every write is applied here that was answered until now. */
-  private void whenApplied(String path, Runnable then, Consumer<EtcdException> otherwise) {
+  private void whenApplied(Rpc rpc, Runnable then, Consumer<EtcdException> otherwise) {
     requests.readIndex(
         new Completion<ReadConfirmed>() {
           @Override
@@ -121,7 +122,7 @@ final class CatchUpInterceptor implements MethodTable.Interceptor {
           public void failed(EtcdException error) {
             if (state.hasCaughtUp() || !error.text().equals(EtcdError.TIMEOUT.text())) {
               otherwise.accept(error);
-            } else if (isServedEarly(path)) {
+            } else if (isServedEarly(rpc)) {
               then.run();
             } else {
               otherwise.accept(

@@ -36,6 +36,7 @@ import io.quorate.server.api.kv.KvService;
 import io.quorate.server.api.watch.WatchService;
 import io.quorate.server.login.PasswordHasher;
 import io.quorate.server.login.TokenProvider;
+import io.quorate.server.rpc.Rpc;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -124,10 +125,11 @@ public final class EtcdServices {
     MethodTable.Interceptor state =
         new MemberStateInterceptor(
             node.state(), node.readiness()::isQuarantined, node.readiness()::isReadReplica);
+    MethodTable.Interceptor access = new AccessInterceptor(authenticator);
     MethodTable methods =
         table
             .intercept(leader)
-            .intercept(new AccessInterceptor(authenticator))
+            .intercept(access)
             .intercept(new CatchUpInterceptor(authenticator, node.requests(), node.state()))
             .intercept(state)
             .build();
@@ -138,10 +140,8 @@ public final class EtcdServices {
     MethodTable.Builder more = MethodTable.builder(metrics);
     LockService.of(calls).addTo(more, system);
     ElectionService.of(calls).addTo(more, system);
-    more.intercept(state);
-    // Reflection tells nothing about the store, so it needs neither a login nor a cluster.
     new Reflection(DESCRIPTIONS, system).addTo(more);
-    return methods.and(more.build());
+    return methods.and(more.intercept(access).intercept(state).build());
   }
 
   /** An interceptor for all services, to be put before any that decodes requests. */
@@ -151,7 +151,7 @@ public final class EtcdServices {
 
   /** Loads the classes of Pekko gRPC, for which the first client would otherwise wait. */
   private static void loadHandlers(LocalCalls calls) {
-    String path = "/" + Health.name + "/Check";
+    String path = Rpc.HEALTH_CHECK.path;
     calls.call(
         RequestContext.of(path, Map.of()),
         path,

@@ -8,43 +8,16 @@ import io.quorate.net.grpc.StreamMethod;
 import io.quorate.net.grpc.UnaryHandler;
 import io.quorate.node.integrity.QuarantinedException;
 import io.quorate.node.raft.MemberState;
-import io.quorate.proto.etcd.AlarmRequest;
 import io.quorate.proto.etcd.RangeRequest;
-import io.quorate.proto.own.Inspect;
-import java.nio.ByteBuffer;
-import java.util.Set;
+import io.quorate.server.rpc.Rpc;
 import java.util.function.BooleanSupplier;
 
 /**
- * An interceptor that refuses calls because of the state of this member. A learner serves almost
- * nothing, and a member that knows no leader refuses calls with the metadata entry {@code
- * hasleader: true}, both as in etcd (server/etcdserver/api/v3rpc/interceptor.go). A read replica
- * also serves what changes no replicated state, and logins. A quarantined member serves nothing but
- * health checks. Thread-safe.
+ * An interceptor that enforces {@link Rpc.ServedBy} on learners and quarantined members. As in
+ * etcd, a member that knows no leader also refuses calls with the metadata entry {@code hasleader:
+ * true}. Thread-safe.
  */
 final class MemberStateInterceptor implements MethodTable.Interceptor {
-  static final String STATUS = "/etcdserverpb.Maintenance/Status";
-  static final String HEALTH = "/grpc.health.v1.Health/";
-  static final String SNAPSHOT = "/etcdserverpb.Maintenance/Snapshot";
-  private static final String RANGE = "/etcdserverpb.KV/Range";
-  private static final String ALARM = "/etcdserverpb.Maintenance/Alarm";
-  private static final String INSPECT = "/" + Inspect.name + "/";
-
-  /** Beside health checks and {@link Inspect}. The KV service refuses a transaction that writes. */
-  private static final Set<String> OF_REPLICAS =
-      Set.of(
-          RANGE,
-          "/etcdserverpb.KV/RangeStream",
-          "/etcdserverpb.KV/Txn",
-          "/etcdserverpb.Watch/Watch",
-          "/etcdserverpb.Lease/LeaseTimeToLive",
-          "/etcdserverpb.Lease/LeaseLeases",
-          "/etcdserverpb.Auth/Authenticate",
-          "/etcdserverpb.Cluster/MemberList",
-          "/etcdserverpb.Maintenance/Hash",
-          "/etcdserverpb.Maintenance/HashKV",
-          "/etcdserverpb.Maintenance/Defragment");
-
   private final MemberState state;
   private final BooleanSupplier quarantined;
   private final BooleanSupplier replica;
@@ -61,10 +34,11 @@ final class MemberStateInterceptor implements MethodTable.Interceptor {
 
   @Override
   public UnaryHandler unary(String path, UnaryHandler next) {
+    Rpc rpc = Rpc.of(path);
     return (context, array, offset, length, reply) -> {
-      checkNotQuarantined(path);
-      if (isRestricted(path)) {
-        checkForLearner(path, array, offset, length);
+      checkNotQuarantined(rpc);
+      if (!isServed(rpc) && !isServedForRequest(rpc, array, offset, length)) {
+        throw EtcdError.NOT_SUPPORTED_FOR_LEARNER.exception();
       }
       if (!state.hasLeader() && RequireLeaderInterceptor.appliesTo(context)) {
         throw EtcdError.NO_LEADER.exception();
@@ -75,44 +49,35 @@ final class MemberStateInterceptor implements MethodTable.Interceptor {
 
   @Override
   public StreamMethod stream(String path, StreamMethod next) {
+    Rpc rpc = Rpc.of(path);
     return (context, out) -> {
-      checkNotQuarantined(path);
-      if (isRestricted(path) && !path.equals(SNAPSHOT)) {
+      checkNotQuarantined(rpc);
+      if (!isServed(rpc)) {
         throw EtcdError.NOT_SUPPORTED_FOR_LEARNER.exception();
       }
       return next.open(context, out);
     };
   }
 
-  /** Whether the rules for etcd's learners apply to the method. */
-  private boolean isRestricted(String path) {
-    return !(replica.getAsBoolean() && isOfReplicas(path)) && state.isLearner();
-  }
-
-  private static boolean isOfReplicas(String path) {
-    return OF_REPLICAS.contains(path) || path.startsWith(HEALTH) || path.startsWith(INSPECT);
+  private boolean isServed(Rpc rpc) {
+    return switch (rpc.servedBy) {
+      case VOTER -> !state.isLearner();
+      case REPLICA, UNREADY -> replica.getAsBoolean() || !state.isLearner();
+      case LEARNER, SURVIVOR, ANY -> true;
+    };
   }
 
   /** Refuses reads from a corrupt store, so that clients go to another member. */
-  private void checkNotQuarantined(String path) {
-    if (quarantined.getAsBoolean() && !path.startsWith(HEALTH)) {
+  private void checkNotQuarantined(Rpc rpc) {
+    if (quarantined.getAsBoolean() && !rpc.isServedInAnyState()) {
       throw new EtcdException(EtcdError.Code.UNAVAILABLE, QuarantinedException.REFUSAL);
     }
   }
 
-  private void checkForLearner(String path, byte[] array, int offset, int length)
+  private boolean isServedForRequest(Rpc rpc, byte[] array, int offset, int length)
       throws InvalidProtocolBufferException {
-    boolean served =
-        path.equals(STATUS)
-            || path.equals(INSPECT + "Purge")
-            || (path.equals(RANGE)
-                && RangeRequest.parseFrom(ByteBuffer.wrap(array, offset, length)).getSerializable())
-            || (path.equals(ALARM)
-                && replica.getAsBoolean()
-                && AlarmRequest.parseFrom(ByteBuffer.wrap(array, offset, length)).getAction()
-                    == AlarmRequest.AlarmAction.GET);
-    if (!served) {
-      throw EtcdError.NOT_SUPPORTED_FOR_LEARNER.exception();
-    }
+    return rpc == Rpc.RANGE
+        ? RangeRequest.parser().parseFrom(array, offset, length).getSerializable()
+        : replica.getAsBoolean() && AccessInterceptor.listsAlarms(rpc, array, offset, length);
   }
 }

@@ -17,9 +17,9 @@ import io.quorate.platform.heap.HeapUse;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.server.api.kv.KvService;
+import io.quorate.server.rpc.Rpc;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -43,17 +43,6 @@ public final class RedirectInterceptor implements MethodTable.Interceptor {
 
   /** The metadata entry that etcd's Go client adds in the interceptor that also retries. */
   private static final String GO_CLIENT_KEY = "client-api-version";
-
-  private static final String KEEP_ALIVE = "/etcdserverpb.Lease/LeaseKeepAlive";
-
-  private static final List<String> PREFIXES =
-      List.of(
-          "/etcdserverpb.KV/",
-          "/etcdserverpb.Watch/",
-          "/etcdserverpb.Lease/",
-          "/etcdserverpb.Auth/Authenticate",
-          "/v3lockpb.",
-          "/v3electionpb.");
 
   private final Supplier<State> state;
   private final MemberFacts facts;
@@ -131,7 +120,7 @@ public final class RedirectInterceptor implements MethodTable.Interceptor {
     }
     // Renewals need only the leader, and cannot wait for a withdrawal.
     boolean ends =
-        context.path().equals(KEEP_ALIVE)
+        context.path().equals(Rpc.LEASE_KEEP_ALIVE.path)
             ? now == State.ISOLATED || !facts.hasLeader()
             : now == State.WITHDRAWN;
     // Until the member has caught up, CatchUpInterceptor holds every stream.
@@ -150,7 +139,7 @@ public final class RedirectInterceptor implements MethodTable.Interceptor {
   }
 
   private static boolean isRedirected(String path) {
-    return PREFIXES.stream().anyMatch(path::startsWith);
+    return Rpc.of(path).caller == Rpc.Caller.CLIENT;
   }
 
   static boolean isGoClient(RequestContext context) {

@@ -9,8 +9,8 @@ import io.quorate.net.grpc.StreamHandler;
 import io.quorate.net.grpc.StreamMethod;
 import io.quorate.net.grpc.UnaryHandler;
 import io.quorate.node.MemberFacts;
+import io.quorate.server.rpc.Rpc;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -21,8 +21,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * resume, or else learn that there is no leader. Thread-safe.
  */
 public final class RequireLeaderInterceptor implements MethodTable.Interceptor {
-  private static final Set<String> PATHS =
-      Set.of("/etcdserverpb.Watch/Watch", "/etcdserverpb.Lease/LeaseKeepAlive");
   private static final String KEY = "hasleader";
   private static final String VALUE = "true";
   private static final int CHECKS_WITHOUT_LEADER_MAX = 3;
@@ -48,7 +46,7 @@ public final class RequireLeaderInterceptor implements MethodTable.Interceptor {
 
   @Override
   public StreamMethod stream(String path, StreamMethod method) {
-    if (!PATHS.contains(path)) {
+    if (!Rpc.of(path).isResumed()) {
       return method;
     }
     return (context, out) -> {

@@ -22,6 +22,7 @@ import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.server.config.AdmissionSettings;
+import io.quorate.server.rpc.Rpc;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -100,7 +101,7 @@ class AdmissionControlTest {
   private List<FakeReply> writeLargeValues(int count) {
     List<FakeReply> replies = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      replies.add(hold(AdmissionControl.PUT, GREEDY, put("/large/" + i, LARGE_BYTES)));
+      replies.add(hold(Rpc.PUT.path, GREEDY, put("/large/" + i, LARGE_BYTES)));
     }
     return replies;
   }
@@ -110,7 +111,7 @@ class AdmissionControlTest {
     List<FakeReply> large = writeLargeValues(20);
     int running = begun.size();
     assertThat(running).isLessThan(8);
-    hold(AdmissionControl.PUT, NEIGHBOUR, put("/small", 100));
+    hold(Rpc.PUT.path, NEIGHBOUR, put("/small", 100));
     assertThat(begun).doesNotContain(NEIGHBOUR);
     large.subList(0, 2).forEach(FakeReply::end);
     // Each of the two was next once.
@@ -154,13 +155,13 @@ class AdmissionControlTest {
     hold("/etcdserverpb.KV/DeleteRange", NEIGHBOUR, DeleteRangeRequest.getDefaultInstance());
     hold("/etcdserverpb.KV/Compact", NEIGHBOUR, DeleteRangeRequest.getDefaultInstance());
     hold("/etcdserverpb.Lease/LeaseRevoke", NEIGHBOUR, DeleteRangeRequest.getDefaultInstance());
-    hold(AdmissionControl.TXN, NEIGHBOUR, update("/a", delete));
+    hold(Rpc.TXN.path, NEIGHBOUR, update("/a", delete));
     String lease = "/registry/leases/kube-node-lease/node-1";
-    hold(AdmissionControl.TXN, NEIGHBOUR, update(lease, op(put(lease, 500))));
-    hold(AdmissionControl.PUT, NEIGHBOUR, put(lease, 500));
-    hold(AdmissionControl.TXN, NEIGHBOUR, update("compact_rev_key", op(put("compact_rev_key", 8))));
+    hold(Rpc.TXN.path, NEIGHBOUR, update(lease, op(put(lease, 500))));
+    hold(Rpc.PUT.path, NEIGHBOUR, put(lease, 500));
+    hold(Rpc.TXN.path, NEIGHBOUR, update("compact_rev_key", op(put("compact_rev_key", 8))));
     assertThat(begun).hasSize(7);
-    hold(AdmissionControl.TXN, NEIGHBOUR, update("/a", op(put("/a", 8))));
+    hold(Rpc.TXN.path, NEIGHBOUR, update("/a", op(put("/a", 8))));
     assertThat(begun).hasSize(7);
   }
 
@@ -206,9 +207,9 @@ class AdmissionControlTest {
   void listTakesTurnsWithThoseOfAGreedyClient() {
     PartialReader store = new PartialReader();
     for (int i = 0; i < 10; i++) {
-      call(AdmissionControl.RANGE, GREEDY, list("/all/"), store);
+      call(Rpc.RANGE.path, GREEDY, list("/all/"), store);
     }
-    call(AdmissionControl.RANGE, NEIGHBOUR, list("/some/"), store);
+    call(Rpc.RANGE.path, NEIGHBOUR, list("/some/"), store);
     for (int i = 0; i < 11; i++) {
       store.finishOne();
     }
@@ -231,13 +232,13 @@ class AdmissionControlTest {
           out.offer(FramedMessage.raw(new byte[ResponsePermit.FREE_BYTES + 1]));
           out.close();
         };
-    call(AdmissionControl.RANGE, GREEDY, list("/all/"), sendsMuch);
+    call(Rpc.RANGE.path, GREEDY, list("/all/"), sendsMuch);
     for (int i = 0; i < 10; i++) {
-      hold(AdmissionControl.RANGE, GREEDY, list("/all/"));
+      hold(Rpc.RANGE.path, GREEDY, list("/all/"));
     }
     assertThat(begun).hasSize(LONG_RANGES_MAX);
-    hold(AdmissionControl.RANGE, NEIGHBOUR, list("/some/"));
-    hold(AdmissionControl.RANGE, NEIGHBOUR, RangeRequest.newBuilder().setKey(key("/a")).build());
+    hold(Rpc.RANGE.path, NEIGHBOUR, list("/some/"));
+    hold(Rpc.RANGE.path, NEIGHBOUR, RangeRequest.newBuilder().setKey(key("/a")).build());
     assertThat(begun).hasSize(LONG_RANGES_MAX + 2);
   }
 
@@ -246,7 +247,7 @@ class AdmissionControlTest {
     List<ResponseStream> created = new ArrayList<>();
     StreamMethod method =
         admission.stream(
-            AdmissionControl.WATCH,
+            Rpc.WATCH.path,
             (context, out) ->
                 new StreamHandler() {
                   @Override
@@ -267,13 +268,9 @@ class AdmissionControlTest {
             .build()
             .toByteArray();
     for (int i = 0; i < 10_000; i++) {
-      method
-          .open(context(AdmissionControl.WATCH, GREEDY), new FakeParts(() -> {}))
-          .onMessage(create);
+      method.open(context(Rpc.WATCH.path, GREEDY), new FakeParts(() -> {})).onMessage(create);
     }
-    method
-        .open(context(AdmissionControl.WATCH, NEIGHBOUR), new FakeParts(() -> {}))
-        .onMessage(create);
+    method.open(context(Rpc.WATCH.path, NEIGHBOUR), new FakeParts(() -> {})).onMessage(create);
     assertThat(begun).hasSize(AdmissionControl.WATCHES_MAX);
     created.get(0).offer(FramedMessage.raw(new byte[1]));
     created.get(1).offer(FramedMessage.raw(new byte[1]));
@@ -289,12 +286,12 @@ class AdmissionControlTest {
     Gate full = new Gate(1, new FairQueue.Bounds(0, 1), Runnable::run);
     UnaryHandler method =
         new GatedMethod(
-            AdmissionControl.PUT,
+            Rpc.PUT,
             (context, array, offset, length, reply) -> {},
             full,
             bytes -> 1,
             new Flows(context -> "", List.of()));
-    RequestContext context = RequestContext.of(AdmissionControl.PUT, Map.of());
+    RequestContext context = RequestContext.of(Rpc.PUT.path, Map.of());
     FakeReply first = new FakeReply();
     method.call(context, new byte[0], 0, 0, first);
     FakeReply second = new FakeReply();
@@ -310,7 +307,7 @@ class AdmissionControlTest {
     List<FakeReply> large = writeLargeValues(20);
     int running = begun.size();
     large.subList(running, 20).forEach(FakeReply::end);
-    hold(AdmissionControl.PUT, NEIGHBOUR, put("/small", 100));
+    hold(Rpc.PUT.path, NEIGHBOUR, put("/small", 100));
     large.get(0).end();
     large.get(1).end();
     assertThat(begun.subList(running, begun.size())).containsExactly(NEIGHBOUR);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Calls that wait for a linearizable read, since the member seems to be behind. */
 class CatchUpInterceptorTest {
-  private static final String SERVICE = "test.Echo";
+  private static final String SERVICE = "etcdserverpb.KV";
 
   @TempDir static Path folder;
   private static TestMember member;
@@ -44,12 +44,12 @@ class CatchUpInterceptorTest {
             MethodTable.builder()
                 .unary(
                     SERVICE,
-                    "Unary",
+                    "Range",
                     (context, array, offset, length, reply) -> {
                       member.clients().access(context);
                       reply.ok(framed(Arrays.copyOfRange(array, offset, offset + length)));
                     })
-                .bidiStream(SERVICE, "Stream", (context, out) -> echo(out))
+                .bidiStream(SERVICE, "RangeStream", (context, out) -> echo(out))
                 .intercept(
                     new CatchUpInterceptor(member.clients(), member.node().requests(), behind()))
                 .build());
@@ -81,24 +81,24 @@ class CatchUpInterceptorTest {
   }
 
   private static TestCall call(String method, String withToken) {
-    MethodType type = method.equals("Unary") ? MethodType.UNARY : MethodType.BIDI_STREAMING;
+    MethodType type = method.equals("Range") ? MethodType.UNARY : MethodType.BIDI_STREAMING;
     return TestMember.call(server.channel(), SERVICE + "/" + method, type, withToken);
   }
 
   @Test
   void handlesAUnaryCallAfterAConfirmedRead() {
-    assertThat(call("Unary", token).read(2).send(bytes("a")).end().only()).isEqualTo(bytes("a"));
+    assertThat(call("Range", token).read(2).send(bytes("a")).end().only()).isEqualTo(bytes("a"));
   }
 
   @Test
   void refusesATokenThatNobodyGot() {
-    TestCall call = call("Unary", "nonsense." + Long.MAX_VALUE).read(2).send(bytes("a")).end();
+    TestCall call = call("Range", "nonsense." + Long.MAX_VALUE).read(2).send(bytes("a")).end();
     assertThat(call.status().getDescription()).isEqualTo(EtcdError.INVALID_AUTH_TOKEN.text());
   }
 
   @Test
   void deliversTheFirstMessagesOfAStreamInOrder() {
-    TestCall stream = call("Stream", token).read(10).send(bytes("a")).send(bytes("b"));
+    TestCall stream = call("RangeStream", token).read(10).send(bytes("a")).send(bytes("b"));
     await().until(() -> stream.messages().size() == 2);
     assertThat(stream.send(bytes("c")).end().status().isOk()).isTrue();
     assertThat(stream.messages()).containsExactly(bytes("a"), bytes("b"), bytes("c"));
@@ -106,7 +106,7 @@ class CatchUpInterceptorTest {
 
   @Test
   void endsAStreamWhoseFirstMessageIsRefused() {
-    assertThat(call("Stream", token).read(1).send(new byte[0]).status().getDescription())
+    assertThat(call("RangeStream", token).read(1).send(new byte[0]).status().getDescription())
         .isEqualTo(EtcdError.EMPTY_KEY.text());
   }
 }

@@ -8,8 +8,6 @@ import io.quorate.net.grpc.RequestContext;
 import io.quorate.node.request.EtcdExceptions;
 import io.quorate.proto.etcd.Compare;
 import io.quorate.proto.etcd.DeleteRangeRequest;
-import io.quorate.proto.etcd.KV;
-import io.quorate.proto.etcd.Lease;
 import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.LeaseGrantResponse;
 import io.quorate.proto.etcd.PutRequest;
@@ -18,9 +16,9 @@ import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.proto.etcd.TxnResponse;
-import io.quorate.proto.etcd.Watch;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchRequest;
+import io.quorate.server.rpc.Rpc;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -32,7 +30,6 @@ import java.util.concurrent.CompletionStage;
  * @param client the call of the client, whose permissions count
  */
 record ContenderCalls(LocalCalls calls, RequestContext client) {
-  private static final String KV_PATH = "/" + KV.name;
 
   /** The time to live of a lease that the server grants, in seconds. */
   private static final long LEASE_SECONDS = 60;
@@ -79,11 +76,11 @@ record ContenderCalls(LocalCalls calls, RequestContext client) {
   }
 
   CompletionStage<TxnResponse> txn(TxnRequest.Builder txn) {
-    return calls.call(client, KV_PATH + "/Txn", txn.build(), TxnResponse.parser());
+    return calls.call(client, Rpc.TXN.path, txn.build(), TxnResponse.parser());
   }
 
   CompletionStage<RangeResponse> range(RangeRequest.Builder range) {
-    return calls.call(client, KV_PATH + "/Range", range.build(), RangeResponse.parser());
+    return calls.call(client, Rpc.RANGE.path, range.build(), RangeResponse.parser());
   }
 
   /** Watches from {@code revision} on. */
@@ -93,7 +90,7 @@ record ContenderCalls(LocalCalls calls, RequestContext client) {
         WatchRequest.newBuilder()
             .setCreateRequest(watch.setStartRevision(revision).setFragment(true))
             .build();
-    return calls.open(client, "/" + Watch.name + "/Watch", request, receiver);
+    return calls.open(client, Rpc.WATCH.path, request, receiver);
   }
 
   /** The lease {@code id}, or a new one if that is 0. */
@@ -103,7 +100,7 @@ record ContenderCalls(LocalCalls calls, RequestContext client) {
         : calls
             .call(
                 client,
-                "/" + Lease.name + "/LeaseGrant",
+                Rpc.LEASE_GRANT.path,
                 LeaseGrantRequest.newBuilder().setTTL(LEASE_SECONDS).build(),
                 LeaseGrantResponse.parser())
             .thenApply(LeaseGrantResponse::getID);

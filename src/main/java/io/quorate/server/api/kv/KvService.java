@@ -33,6 +33,7 @@ import io.quorate.server.api.common.Authenticator;
 import io.quorate.server.api.common.HeapGuard;
 import io.quorate.server.api.common.QuotaGuard;
 import io.quorate.server.api.common.ResponseHeaderCodec;
+import io.quorate.server.rpc.Rpc;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -93,7 +94,7 @@ public final class KvService implements KV {
         .streamingOn(Dispatchers.READERS_PATH)
         .addTo(table, shared.node().threads().system());
     table.interceptUnary(
-        "/" + KV.name + "/Txn",
+        Rpc.TXN.path,
         next ->
             (context, array, offset, length, reply) -> {
               TxnSize.check(array, offset, length, shared.txnOpsMax());

@@ -17,6 +17,7 @@ import io.quorate.net.grpc.UnaryReply;
 import io.quorate.platform.heap.HeapClaim;
 import io.quorate.platform.heap.HeapUse;
 import io.quorate.proto.etcd.WatchResponse;
+import io.quorate.server.rpc.Rpc;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  * of locks and elections.
  */
 final class AuditedCalls implements MethodTable.Interceptor {
-  private static final String WATCH = "/etcdserverpb.Watch/Watch";
 
   /** What precedes the error in the reason of a refused watch. */
   private static final String REASON = "desc = ";
@@ -60,7 +60,7 @@ final class AuditedCalls implements MethodTable.Interceptor {
   @Override
   public StreamMethod stream(String path, StreamMethod next) {
     Subjects.Reader subjects = Subjects.reader(path, txnOpsMax);
-    return path.equals(WATCH)
+    return path.equals(Rpc.WATCH.path)
         ? (context, out) -> new Watches(context, out, subjects).serve(next, context)
         : (context, out) -> new Stream(context, out, subjects).serve(next, context);
   }

@@ -9,16 +9,18 @@ import org.jspecify.annotations.Nullable;
  * @param isRead whether it is logged only on request, or if it is refused
  */
 record Subject(boolean isRead, Details details) {
-  static final Subject READ = new Subject(true, (line, response) -> {});
-  static final Subject CHANGE = new Subject(false, (line, response) -> {});
+  static final Subject READ = new Subject(true, Details.NONE);
+  static final Subject CHANGE = new Subject(false, Details.NONE);
 
   /** Adds the fields that depend on the method. */
   interface Details {
+    Details NONE = (line, response) -> {};
+
     /** Adds them to {@code line}; {@code response} is null if there is none. */
     void addTo(AuditLine line, @Nullable EncodedMessage response);
-  }
 
-  static Subject of(Operation operation) {
-    return new Subject(!operation.isWrite(), (line, response) -> line.add(operation));
+    static Details of(Operation operation) {
+      return (line, response) -> line.add(operation);
+    }
   }
 }

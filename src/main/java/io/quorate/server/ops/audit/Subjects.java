@@ -51,6 +51,9 @@ import io.quorate.proto.own.PastRequest;
 import io.quorate.proto.own.SearchRequest;
 import io.quorate.proto.own.UsageRequest;
 import io.quorate.server.api.kv.TxnSize;
+import io.quorate.server.ops.audit.Subject.Details;
+import io.quorate.server.rpc.Rpc;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -59,9 +62,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the audit log takes from the requests of each method. It takes only the fields that are
- * named here, and a method that is not named is always logged, like a change. Requests are decoded
- * by the parsers of the services, so that no odd encoding can show the log another key than the
- * store.
+ * named here. Requests are decoded by the parsers of the services, so that no odd encoding can show
+ * the log another key than the store.
  */
 final class Subjects {
   /** Finds the subject of an encoded request. */
@@ -69,8 +71,10 @@ final class Subjects {
     Subject read(byte[] array, int offset, int length);
   }
 
-  private static final Reader READ = (array, offset, length) -> Subject.READ;
-  private static final Reader CHANGE = (array, offset, length) -> Subject.CHANGE;
+  /** Decodes the fields of a request. */
+  private interface Fields {
+    Details read(ByteBuffer request) throws InvalidProtocolBufferException;
+  }
 
   private Subjects() {}
 
@@ -78,111 +82,154 @@ final class Subjects {
    * @param txnOpsMax how many operations one list of a transaction may have
    */
   static Reader reader(String path, long txnOpsMax) {
-    int slash = path.lastIndexOf('/');
-    String method = path.substring(slash + 1);
-    return switch (path.substring(1, slash)) {
-      case "etcdserverpb.KV" -> kv(method, txnOpsMax);
-      case "etcdserverpb.Watch" -> parsed(WatchRequest.parser(), Subjects::watch);
-      case "etcdserverpb.Lease" -> lease(method);
-      case "etcdserverpb.Cluster" -> cluster(method);
-      case "etcdserverpb.Maintenance" -> maintenance(method);
-      case "etcdserverpb.Auth" -> method.startsWith("Role") ? role(method) : user(method);
-      case "v3lockpb.Lock", "v3electionpb.Election" -> contender(method);
-      case "quoratepb.Inspect" -> inspect(method);
-      case "grpc.health.v1.Health" -> READ;
-      default -> path.startsWith("/grpc.reflection.") ? READ : CHANGE;
+    Rpc rpc = Rpc.of(path);
+    Fields fields = ofKeys(rpc);
+    return (array, offset, length) -> {
+      ByteBuffer request = ByteBuffer.wrap(array, offset, length);
+      try {
+        return switch (rpc) {
+          case TXN -> {
+            TxnSize.check(array, offset, length, txnOpsMax);
+            yield TxnSubject.of(TxnRequest.parseFrom(request));
+          }
+          case ALARM -> alarm(AlarmRequest.parseFrom(request));
+          default -> new Subject(rpc.audit == Rpc.Audit.READ, fields.read(request));
+        };
+      } catch (InvalidProtocolBufferException | EtcdException refusedByTheService) {
+        return Subject.CHANGE;
+      }
     };
   }
 
-  private static Reader kv(String method, long txnOpsMax) {
-    return switch (method) {
-      case "Range", "RangeStream" -> operation(RangeRequest.parser(), TxnSubject::range);
-      case "Put" -> operation(PutRequest.parser(), Operation::put);
-      case "DeleteRange" -> parsed(DeleteRangeRequest.parser(), Subjects::delete);
-      case "Txn" -> (array, offset, length) -> txn(array, offset, length, txnOpsMax);
-      case "Compact" ->
-          change(
+  private static Fields ofKeys(Rpc rpc) {
+    return switch (rpc) {
+      case RANGE, RANGE_STREAM -> operation(RangeRequest.parser(), TxnSubject::range);
+      case PUT -> operation(PutRequest.parser(), Operation::put);
+      case DELETE_RANGE -> request -> delete(DeleteRangeRequest.parseFrom(request));
+      case WATCH -> request -> watch(WatchRequest.parseFrom(request));
+      case LOCK ->
+          operation(LockRequest.parser(), r -> Operation.write("lock", r.getName(), r.getLease()));
+      case UNLOCK ->
+          operation(UnlockRequest.parser(), r -> Operation.write("unlock", r.getKey(), 0));
+      case CAMPAIGN ->
+          operation(
+              CampaignRequest.parser(),
+              r -> Operation.write("campaign", r.getName(), r.getLease()));
+      case PROCLAIM ->
+          operation(
+              ProclaimRequest.parser(),
+              r -> Operation.write("put", r.getLeader().getKey(), r.getLeader().getLease()));
+      case RESIGN ->
+          operation(
+              ResignRequest.parser(), r -> Operation.write("resign", r.getLeader().getKey(), 0));
+      case LEADER, OBSERVE -> read(LeaderRequest.parser(), "leader", LeaderRequest::getName);
+      case CHILDREN -> read(ChildrenRequest.parser(), "children", ChildrenRequest::getPrefix);
+      case SEARCH -> read(SearchRequest.parser(), "search", SearchRequest::getPrefix);
+      case HISTORY -> read(HistoryRequest.parser(), "history", HistoryRequest::getKey);
+      case PAST ->
+          operation(
+              PastRequest.parser(), r -> Operation.read("range", r.getKey(), r.getRangeEnd()));
+      case DELETIONS -> read(DeletionsRequest.parser(), "deletions", DeletionsRequest::getKey);
+      case USAGE -> read(UsageRequest.parser(), "usage", UsageRequest::getPrefix);
+      default -> ofCluster(rpc);
+    };
+  }
+
+  private static Fields ofCluster(Rpc rpc) {
+    return switch (rpc) {
+      case COMPACT ->
+          fields(
               CompactionRequest.parser(),
-              (line, request) -> line.number("compact_revision", request.getRevision()));
-      default -> CHANGE;
-    };
-  }
-
-  private static Subject delete(DeleteRangeRequest request) {
-    return new Subject(
-        false,
-        (line, response) -> line.add(Operation.delete(request, TxnSubject.deleted(response))));
-  }
-
-  private static Subject txn(byte[] array, int offset, int length, long txnOpsMax) {
-    try {
-      TxnSize.check(array, offset, length, txnOpsMax);
-      return TxnSubject.of(TxnRequest.parser().parseFrom(array, offset, length));
-    } catch (InvalidProtocolBufferException | EtcdException refusedByTheService) {
-      return Subject.CHANGE;
-    }
-  }
-
-  /** {@link Subject#READ} itself, unless the request creates a watch. */
-  private static Subject watch(WatchRequest request) {
-    WatchCreateRequest watch = request.getCreateRequest();
-    return request.hasCreateRequest()
-        ? Subject.of(Operation.read("watch", watch.getKey(), watch.getRangeEnd()))
-        : Subject.READ;
-  }
-
-  private static Reader lease(String method) {
-    return switch (method) {
-      case "LeaseGrant" -> parsed(LeaseGrantRequest.parser(), Subjects::grant);
-      case "LeaseRevoke" ->
-          change(LeaseRevokeRequest.parser(), (line, request) -> line.id("lease", request.getID()));
-      case "LeaseKeepAlive" -> parsed(LeaseKeepAliveRequest.parser(), r -> ofLease(r.getID()));
-      case "LeaseTimeToLive" -> parsed(LeaseTimeToLiveRequest.parser(), r -> ofLease(r.getID()));
-      case "LeaseLeases" -> READ;
-      default -> CHANGE;
-    };
-  }
-
-  private static Subject ofLease(long id) {
-    return new Subject(true, (line, response) -> line.id("lease", id));
-  }
-
-  private static Subject grant(LeaseGrantRequest request) {
-    return new Subject(
-        false,
-        (line, response) ->
-            line.id(
-                    "lease",
-                    response == null
-                        ? request.getID()
-                        : response.seek(LeaseGrantResponse.ID_FIELD_NUMBER).number())
-                .number("ttl", request.getTTL()));
-  }
-
-  private static Reader cluster(String method) {
-    return switch (method) {
-      case "MemberAdd" -> parsed(MemberAddRequest.parser(), Subjects::memberAdd);
-      case "MemberRemove" ->
-          change(MemberRemoveRequest.parser(), (line, r) -> line.id("member", r.getID()));
-      case "MemberPromote" ->
-          change(MemberPromoteRequest.parser(), (line, r) -> line.id("member", r.getID()));
-      case "MemberUpdate" ->
-          change(
+              (line, r) -> line.number("compact_revision", r.getRevision()));
+      case LEASE_GRANT -> request -> grant(LeaseGrantRequest.parseFrom(request));
+      case LEASE_REVOKE -> request -> id("lease", LeaseRevokeRequest.parseFrom(request).getID());
+      case LEASE_KEEP_ALIVE ->
+          request -> id("lease", LeaseKeepAliveRequest.parseFrom(request).getID());
+      case LEASE_TTL -> request -> id("lease", LeaseTimeToLiveRequest.parseFrom(request).getID());
+      case MEMBER_ADD -> request -> memberAdd(MemberAddRequest.parseFrom(request));
+      case MEMBER_REMOVE -> request -> id("member", MemberRemoveRequest.parseFrom(request).getID());
+      case MEMBER_PROMOTE ->
+          request -> id("member", MemberPromoteRequest.parseFrom(request).getID());
+      case MEMBER_UPDATE ->
+          fields(
               MemberUpdateRequest.parser(),
               (line, r) ->
                   line.id("member", r.getID()).text("peer_urls", urls(r.getPeerURLsList())));
-      case "MemberList" -> READ;
-      default -> CHANGE;
+      case MOVE_LEADER ->
+          request -> id("member", MoveLeaderRequest.parseFrom(request).getTargetID());
+      case DOWNGRADE ->
+          fields(
+              DowngradeRequest.parser(),
+              (line, r) ->
+                  line.word("action", r.getAction().name()).text("version", r.getVersion()));
+      default -> ofAuth(rpc);
     };
   }
 
-  private static Subject memberAdd(MemberAddRequest request) {
-    return new Subject(
-        false,
-        (line, response) ->
-            line.id("member", addedMember(response))
-                .text("peer_urls", urls(request.getPeerURLsList()))
-                .flag("learner", request.getIsLearner()));
+  private static Fields ofAuth(Rpc rpc) {
+    return switch (rpc) {
+      case AUTHENTICATE -> request -> user(AuthenticateRequest.parseFrom(request).getName());
+      case USER_ADD -> request -> user(AuthUserAddRequest.parseFrom(request).getName());
+      case USER_GET -> request -> user(AuthUserGetRequest.parseFrom(request).getName());
+      case USER_DELETE -> request -> user(AuthUserDeleteRequest.parseFrom(request).getName());
+      case USER_PASSWORD ->
+          request -> user(AuthUserChangePasswordRequest.parseFrom(request).getName());
+      case USER_GRANT_ROLE ->
+          fields(
+              AuthUserGrantRoleRequest.parser(),
+              (line, r) -> line.text("name", r.getUser()).text("role", r.getRole()));
+      case USER_REVOKE_ROLE ->
+          fields(
+              AuthUserRevokeRoleRequest.parser(),
+              (line, r) -> line.text("name", r.getName()).text("role", r.getRole()));
+      case ROLE_ADD -> request -> role(AuthRoleAddRequest.parseFrom(request).getName());
+      case ROLE_GET -> request -> role(AuthRoleGetRequest.parseFrom(request).getRole());
+      case ROLE_DELETE -> request -> role(AuthRoleDeleteRequest.parseFrom(request).getRole());
+      case ROLE_GRANT ->
+          fields(
+              AuthRoleGrantPermissionRequest.parser(),
+              (line, r) ->
+                  line.text("role", r.getName())
+                      .word("permission", r.getPerm().getPermType().name())
+                      .text("key", r.getPerm().getKey())
+                      .text("range_end", r.getPerm().getRangeEnd()));
+      case ROLE_REVOKE ->
+          fields(
+              AuthRoleRevokePermissionRequest.parser(),
+              (line, r) ->
+                  line.text("role", r.getRole())
+                      .text("key", r.getKey())
+                      .text("range_end", r.getRangeEnd()));
+      default -> request -> Details.NONE;
+    };
+  }
+
+  private static Details delete(DeleteRangeRequest request) {
+    return (line, response) -> line.add(Operation.delete(request, TxnSubject.deleted(response)));
+  }
+
+  private static Details watch(WatchRequest request) {
+    WatchCreateRequest watch = request.getCreateRequest();
+    return request.hasCreateRequest()
+        ? Details.of(Operation.read("watch", watch.getKey(), watch.getRangeEnd()))
+        : Details.NONE;
+  }
+
+  private static Details grant(LeaseGrantRequest request) {
+    return (line, response) ->
+        line.id(
+                "lease",
+                response == null
+                    ? request.getID()
+                    : response.seek(LeaseGrantResponse.ID_FIELD_NUMBER).number())
+            .number("ttl", request.getTTL());
+  }
+
+  private static Details memberAdd(MemberAddRequest request) {
+    return (line, response) ->
+        line.id("member", addedMember(response))
+            .text("peer_urls", urls(request.getPeerURLsList()))
+            .flag("learner", request.getIsLearner());
   }
 
   private static long addedMember(@Nullable EncodedMessage response) {
@@ -202,21 +249,6 @@ final class Subjects {
         .collect(Collectors.joining(","));
   }
 
-  private static Reader maintenance(String method) {
-    return switch (method) {
-      case "Alarm" -> parsed(AlarmRequest.parser(), Subjects::alarm);
-      case "MoveLeader" ->
-          change(MoveLeaderRequest.parser(), (line, r) -> line.id("member", r.getTargetID()));
-      case "Downgrade" ->
-          change(
-              DowngradeRequest.parser(),
-              (line, r) ->
-                  line.word("action", r.getAction().name()).text("version", r.getVersion()));
-      case "Status" -> READ;
-      default -> CHANGE;
-    };
-  }
-
   private static Subject alarm(AlarmRequest request) {
     return new Subject(
         request.getAction() == AlarmRequest.AlarmAction.GET,
@@ -226,123 +258,30 @@ final class Subjects {
                 .id("member", request.getMemberID()));
   }
 
-  private static Reader user(String method) {
-    return switch (method) {
-      case "Authenticate" -> named(AuthenticateRequest.parser(), AuthenticateRequest::getName);
-      case "UserAdd" -> named(AuthUserAddRequest.parser(), AuthUserAddRequest::getName);
-      case "UserGet" -> named(AuthUserGetRequest.parser(), AuthUserGetRequest::getName);
-      case "UserDelete" -> named(AuthUserDeleteRequest.parser(), AuthUserDeleteRequest::getName);
-      case "UserChangePassword" ->
-          named(AuthUserChangePasswordRequest.parser(), AuthUserChangePasswordRequest::getName);
-      case "UserGrantRole" ->
-          change(
-              AuthUserGrantRoleRequest.parser(),
-              (line, r) -> line.text("name", r.getUser()).text("role", r.getRole()));
-      case "UserRevokeRole" ->
-          change(
-              AuthUserRevokeRoleRequest.parser(),
-              (line, r) -> line.text("name", r.getName()).text("role", r.getRole()));
-      case "AuthStatus" -> READ;
-      default -> CHANGE;
-    };
+  private static Details id(String field, long id) {
+    return (line, response) -> line.id(field, id);
   }
 
-  private static <T> Reader named(Parser<T> parser, Function<T, String> name) {
-    return parsed(
-        parser, name.andThen(user -> new Subject(false, (line, any) -> line.text("name", user))));
+  private static Details user(String name) {
+    return (line, response) -> line.text("name", name);
   }
 
-  private static Reader role(String method) {
-    return switch (method) {
-      case "RoleAdd" ->
-          change(AuthRoleAddRequest.parser(), (line, r) -> line.text("role", r.getName()));
-      case "RoleGet" ->
-          change(AuthRoleGetRequest.parser(), (line, r) -> line.text("role", r.getRole()));
-      case "RoleDelete" ->
-          change(AuthRoleDeleteRequest.parser(), (line, r) -> line.text("role", r.getRole()));
-      case "RoleGrantPermission" ->
-          change(
-              AuthRoleGrantPermissionRequest.parser(),
-              (line, r) ->
-                  line.text("role", r.getName())
-                      .word("permission", r.getPerm().getPermType().name())
-                      .text("key", r.getPerm().getKey())
-                      .text("range_end", r.getPerm().getRangeEnd()));
-      case "RoleRevokePermission" ->
-          change(
-              AuthRoleRevokePermissionRequest.parser(),
-              (line, r) ->
-                  line.text("role", r.getRole())
-                      .text("key", r.getKey())
-                      .text("range_end", r.getRangeEnd()));
-      default -> CHANGE;
-    };
+  private static Details role(String name) {
+    return (line, response) -> line.text("role", name);
   }
 
-  private static Reader contender(String method) {
-    return switch (method) {
-      case "Lock" ->
-          operation(LockRequest.parser(), r -> Operation.write("lock", r.getName(), r.getLease()));
-      case "Unlock" ->
-          operation(UnlockRequest.parser(), r -> Operation.write("unlock", r.getKey(), 0));
-      case "Campaign" ->
-          operation(
-              CampaignRequest.parser(),
-              r -> Operation.write("campaign", r.getName(), r.getLease()));
-      case "Proclaim" ->
-          operation(
-              ProclaimRequest.parser(),
-              r -> Operation.write("put", r.getLeader().getKey(), r.getLeader().getLease()));
-      case "Resign" ->
-          operation(
-              ResignRequest.parser(), r -> Operation.write("resign", r.getLeader().getKey(), 0));
-      case "Leader", "Observe" -> read(LeaderRequest.parser(), "leader", LeaderRequest::getName);
-      default -> CHANGE;
-    };
-  }
-
-  private static Reader inspect(String method) {
-    return switch (method) {
-      case "Children" -> read(ChildrenRequest.parser(), "children", ChildrenRequest::getPrefix);
-      case "Search" -> read(SearchRequest.parser(), "search", SearchRequest::getPrefix);
-      case "History" -> read(HistoryRequest.parser(), "history", HistoryRequest::getKey);
-      case "Past" ->
-          operation(
-              PastRequest.parser(),
-              r ->
-                  TxnSubject.range(
-                      RangeRequest.newBuilder()
-                          .setKey(r.getKey())
-                          .setRangeEnd(r.getRangeEnd())
-                          .setRevision(r.getRevision())
-                          .build()));
-      case "Deletions" -> read(DeletionsRequest.parser(), "deletions", DeletionsRequest::getKey);
-      case "Usage" -> read(UsageRequest.parser(), "usage", UsageRequest::getPrefix);
-      case "RevisionAt", "Top" -> READ;
-      default -> CHANGE;
-    };
-  }
-
-  private static <T> Reader read(Parser<T> parser, String name, Function<T, ByteString> key) {
+  private static <T> Fields read(Parser<T> parser, String name, Function<T, ByteString> key) {
     return operation(parser, request -> Operation.read(name, key.apply(request), ByteString.EMPTY));
   }
 
-  private static <T> Reader operation(Parser<T> parser, Function<T, Operation> operation) {
-    return parsed(parser, request -> Subject.of(operation.apply(request)));
+  private static <T> Fields operation(Parser<T> parser, Function<T, Operation> operation) {
+    return request -> Details.of(operation.apply(parser.parseFrom(request)));
   }
 
-  private static <T> Reader change(Parser<T> parser, BiConsumer<AuditLine, T> fields) {
-    return parsed(
-        parser, request -> new Subject(false, (line, response) -> fields.accept(line, request)));
-  }
-
-  private static <T> Reader parsed(Parser<T> parser, Function<T, Subject> subject) {
-    return (array, offset, length) -> {
-      try {
-        return subject.apply(parser.parseFrom(array, offset, length));
-      } catch (InvalidProtocolBufferException refusedByTheService) {
-        return Subject.CHANGE;
-      }
+  private static <T> Fields fields(Parser<T> parser, BiConsumer<AuditLine, T> fields) {
+    return encoded -> {
+      T request = parser.parseFrom(encoded);
+      return (line, response) -> fields.accept(line, request);
     };
   }
 }

@@ -14,6 +14,7 @@ import io.quorate.net.grpc.ResponseStream;
 import io.quorate.net.grpc.StreamHandler;
 import io.quorate.net.grpc.StreamMethod;
 import io.quorate.net.grpc.UnaryHandler;
+import io.quorate.server.rpc.Rpc;
 
 /**
  * An interceptor that makes a span of each call, within the trace that its {@code traceparent}
@@ -37,6 +38,7 @@ final class CallSpans implements MethodTable.Interceptor {
 
   @Override
   public UnaryHandler unary(String path, UnaryHandler next) {
+    Rpc rpc = Rpc.of(path);
     return (context, array, offset, length, reply) -> {
       Span call = begin(path, context);
       if (!call.isRecording()) {
@@ -44,7 +46,7 @@ final class CallSpans implements MethodTable.Interceptor {
         return;
       }
       Context parent = Context.root().with(call);
-      Span operation = Operation.of(path, array, offset, length).begin(tracer, parent);
+      Span operation = Operation.of(rpc, array, offset, length).begin(tracer, parent);
       boolean hasOperation = operation.getSpanContext().isValid();
       CallEnd end = new CallEnd(call, operation);
       try {

@@ -16,6 +16,7 @@ import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.TxnRequest;
+import io.quorate.server.rpc.Rpc;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -31,21 +32,21 @@ record Operation(String name, Attributes attributes) {
 
   private static final Operation NONE = new Operation("", Attributes.empty());
 
-  /** The operation of a request to {@code path}, which the array contains. */
-  static Operation of(String path, byte[] array, int offset, int length) {
+  /** The operation of a request to {@code rpc}, which the array contains. */
+  static Operation of(Rpc rpc, byte[] array, int offset, int length) {
     ByteBuffer request = ByteBuffer.wrap(array, offset, length);
     try {
-      return switch (path) {
-        case "/etcdserverpb.KV/Range" -> range(RangeRequest.parseFrom(request));
-        case "/etcdserverpb.KV/Put" ->
+      return switch (rpc) {
+        case RANGE -> range(RangeRequest.parseFrom(request));
+        case PUT ->
             of(
                 "put",
                 Attributes.builder().put("key", text(PutRequest.parseFrom(request).getKey())));
-        case "/etcdserverpb.KV/DeleteRange" -> delete(DeleteRangeRequest.parseFrom(request));
-        case "/etcdserverpb.KV/Txn" -> txn(TxnRequest.parseFrom(request));
-        case "/etcdserverpb.KV/Compact" -> compact(CompactionRequest.parseFrom(request));
-        case "/etcdserverpb.Lease/LeaseGrant" -> grant(LeaseGrantRequest.parseFrom(request));
-        case "/etcdserverpb.Lease/LeaseRevoke" ->
+        case DELETE_RANGE -> delete(DeleteRangeRequest.parseFrom(request));
+        case TXN -> txn(TxnRequest.parseFrom(request));
+        case COMPACT -> compact(CompactionRequest.parseFrom(request));
+        case LEASE_GRANT -> grant(LeaseGrantRequest.parseFrom(request));
+        case LEASE_REVOKE ->
             of(
                 "lease_revoke",
                 Attributes.builder().put("id", LeaseRevokeRequest.parseFrom(request).getID()));

@@ -8,6 +8,7 @@ import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.proto.etcd.WatchResponse;
+import io.quorate.server.rpc.Rpc;
 import java.util.function.Function;
 
 /**
@@ -32,29 +33,16 @@ record FirstKey(Bytes key, Bytes rangeEnd, boolean isWrite) {
 
   /** Finds the key in the requests of the method at {@code path}. */
   static Function<EncodedMessage, FirstKey> reader(String path) {
-    return switch (path) {
-      case "/etcdserverpb.KV/Range", "/etcdserverpb.KV/RangeStream" ->
-          request -> range(request, false);
-      case "/etcdserverpb.KV/DeleteRange" -> request -> range(request, true);
-      case "/etcdserverpb.KV/Txn" -> request -> txn(request, 0);
-      case "/etcdserverpb.Watch/Watch" -> request -> range(request.seek(KEY).message(), false);
-      case "/etcdserverpb.KV/Put",
-          "/v3lockpb.Lock/Lock",
-          "/v3lockpb.Lock/Unlock",
-          "/v3electionpb.Election/Campaign" ->
-          request -> single(request, true);
-      case "/v3electionpb.Election/Proclaim", "/v3electionpb.Election/Resign" ->
-          request -> single(request.seek(KEY).message(), true);
-      case "/v3electionpb.Election/Leader",
-          "/v3electionpb.Election/Observe",
-          "/quoratepb.Inspect/Children",
-          "/quoratepb.Inspect/Search",
-          "/quoratepb.Inspect/History",
-          "/quoratepb.Inspect/Past",
-          "/quoratepb.Inspect/Deletions",
-          "/quoratepb.Inspect/Usage" ->
-          request -> single(request, false);
-      default -> request -> NONE;
+    Rpc rpc = Rpc.of(path);
+    // Of the calls with keys, only writes are always audited.
+    boolean isWrite = rpc.audit == Rpc.Audit.ALWAYS;
+    return switch (rpc.keys) {
+      case NONE -> request -> NONE;
+      case KEY -> request -> single(request, isWrite);
+      case KEY_RANGE -> request -> range(request, isWrite);
+      case NESTED_KEY -> request -> single(request.seek(KEY).message(), isWrite);
+      case NESTED_RANGE -> request -> range(request.seek(KEY).message(), isWrite);
+      case OPERATIONS -> request -> txn(request, 0);
     };
   }
 

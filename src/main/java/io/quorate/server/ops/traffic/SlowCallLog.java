@@ -3,6 +3,7 @@ package io.quorate.server.ops.traffic;
 import io.quorate.base.Bytes;
 import io.quorate.platform.log.FieldLogger;
 import io.quorate.proto.own.SlowCall;
+import io.quorate.server.rpc.Rpc;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
@@ -16,8 +17,7 @@ final class SlowCallLog {
   static final int CALLS_MAX = 100;
 
   /** Their purpose is to wait for other clients, so they would displace the calls that matter. */
-  private static final Set<String> WAITING =
-      Set.of("/v3lockpb.Lock/Lock", "/v3electionpb.Election/Campaign");
+  private static final Set<String> WAITING = Set.of(Rpc.LOCK.path, Rpc.CAMPAIGN.path);
 
   private static final Logger LOG = FieldLogger.of(SlowCallLog.class);
 

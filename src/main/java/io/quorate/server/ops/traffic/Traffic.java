@@ -18,6 +18,7 @@ import io.quorate.net.grpc.UnaryHandler;
 import io.quorate.net.grpc.UnaryReply;
 import io.quorate.proto.own.SlowCall;
 import io.quorate.proto.own.TopResponse;
+import io.quorate.server.rpc.Rpc;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -32,7 +33,6 @@ public final class Traffic implements MethodTable.Interceptor {
   private static final int ROWS_DEFAULT = 10;
   private static final int ROWS_MAX = 100;
   private static final int USER_CHARS_MAX = 128;
-  private static final String WATCH = "/etcdserverpb.Watch/Watch";
 
   private final long slowNanos;
   private final Function<RequestContext, String> users;
@@ -164,7 +164,7 @@ public final class Traffic implements MethodTable.Interceptor {
       super(out);
       this.context = context;
       this.keys = keys;
-      this.isWatch = context.path().equals(WATCH);
+      this.isWatch = context.path().equals(Rpc.WATCH.path);
       this.user = user(context);
     }
 
