@@ -1,15 +1,18 @@
 package io.quorate.base;
 
 /**
- * The texts of the status UNAVAILABLE with which a member sends a client to another one. Both
+ * How a member sends clients to another one. The texts belong to the status UNAVAILABLE, and
  * promise that the call has had no effect.
  */
 public final class Redirects {
   /** The text for which etcd's Go client retries even a write. It compares the whole text. */
   public static final String FOR_GO_CLIENT = "there is no connection available";
 
-  /** The text for other clients. */
+  /** The text of a withdrawn member of release 0.3.0. Later ones close the connection. */
   public static final String WITHDRAWN = "etcdserver: member cannot serve; try another endpoint";
+
+  /** The HTTP/2 setting of a tool that needs this very member, even if it is withdrawn. */
+  public static final char DIRECT_SETTING = 0xf071;
 
   private Redirects() {}
 }

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,9 +22,9 @@ import org.slf4j.Logger;
 /**
  * Decides whether clients are better served by other members. A member is behind while a
  * linearizable read of its own is overdue, whatever the cause. It then asks its peers for the same
- * read, and sends clients away only if one of them overtakes it, or none responds. A member that is
- * steadily slow keeps its clients, since some may have no other endpoint. An idle member that has a
- * leader sends nothing. Thread-safe.
+ * read, and sends clients away only if one of them overtakes it, or too few respond. A member that
+ * is steadily slow keeps its clients, since some may have no other endpoint. An idle member that
+ * has a leader sends nothing. Thread-safe.
  */
 public final class Availability {
   /** How often {@link #check} is to be called. */
@@ -37,7 +38,7 @@ public final class Availability {
     SERVING,
     /** It is behind, and a peer serves. */
     LAGGING,
-    /** It is behind, and no peer responds. */
+    /** It is behind, and reaches no majority. */
     ISOLATED,
     /** A peer serves, and calls to this member would time out. */
     WITHDRAWN
@@ -102,16 +103,16 @@ public final class Availability {
     return state;
   }
 
-  /** Updates the state. */
-  public void check() {
+  /** Updates the state. The stage completes when any peers that were asked have been heard. */
+  public CompletionStage<?> check() {
     // Requests are sent without the lock, which their completions take.
     if (beginRead()) {
       requests.probe().whenComplete((confirmed, failure) -> onRead(failure == null));
     }
     Wait overdue = beginPoll();
-    if (overdue != null) {
-      poll().thenAccept(peers -> onPolled(overdue, peers));
-    }
+    return overdue == null
+        ? CompletableFuture.completedFuture(state)
+        : poll().thenAccept(peers -> onPolled(overdue, peers));
   }
 
   private synchronized boolean beginRead() {
@@ -173,24 +174,32 @@ public final class Availability {
   }
 
   private CompletionStage<Peers> poll() {
-    return anyAnswers(PeerRequest.MEMBERS, electionTimeout)
+    return answer(member.voters().size() / 2, PeerRequest.MEMBERS, electionTimeout)
         .thenCompose(
             isHeard ->
                 isHeard
-                    ? anyAnswers(PeerRequest.SERVING, requestTimeout)
+                    ? answer(1, PeerRequest.SERVING, requestTimeout)
                         .thenApply(serves -> serves ? Peers.SERVING : Peers.BEHIND)
                     : CompletableFuture.completedFuture(Peers.SILENT));
   }
 
-  private CompletionStage<Boolean> anyAnswers(PeerRequest request, Duration timeout) {
-    CompletableFuture<Boolean> any = new CompletableFuture<>();
+  /** Whether {@code count} other voters answer, and at least one. */
+  private CompletionStage<Boolean> answer(int count, PeerRequest request, Duration timeout) {
+    CompletableFuture<Boolean> enough = new CompletableFuture<>();
+    AtomicInteger missing = new AtomicInteger(count);
+    Runnable onAnswer =
+        () -> {
+          if (missing.decrementAndGet() <= 0) {
+            enough.complete(true);
+          }
+        };
     CompletableFuture<?>[] answers =
         otherVoters().stream()
             .map(id -> cluster.askIfReachable(id, request, Bytes.EMPTY, timeout))
-            .map(answer -> answer.thenRun(() -> any.complete(true)).toCompletableFuture())
+            .map(answer -> answer.thenRun(onAnswer).toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new);
-    var unused = CompletableFuture.allOf(answers).handle((all, failure) -> any.complete(false));
-    return any;
+    var unused = CompletableFuture.allOf(answers).handle((all, failure) -> enough.complete(false));
+    return enough;
   }
 
   private synchronized void onPolled(Wait polled, Peers peers) {
@@ -199,8 +208,10 @@ public final class Availability {
     }
     long now = clock.nanoTime();
     polled.isPolling = false;
+    // Clients that require a leader must stay connected to learn that there is none.
+    boolean lacksLeader = !member.hasLeader() && state != State.WITHDRAWN;
     // A large entry is progress, and the watches here are about to get its events.
-    if (polled.peers != peers || requests.isInLargeEntry()) {
+    if (polled.peers != peers || lacksLeader || requests.isInLargeEntry()) {
       polled.peers = peers;
       polled.peersSinceNanos = now;
     }

@@ -20,6 +20,7 @@ import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.Availability;
 import io.quorate.node.Node;
 import io.quorate.node.fleet.Fleet;
+import io.quorate.node.watch.WatchActor;
 import io.quorate.platform.heap.HeapUse;
 import io.quorate.platform.metrics.MetricsSource;
 import io.quorate.server.admission.AdmissionControl;
@@ -50,9 +51,6 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 
 /** The ports at which a member serves gRPC, HTTP and metrics, and the services behind them. */
 final class ClientPorts {
-  /** After how many checks a withdrawn member first asks its clients to reconnect. */
-  private static final int FIRST_DRAIN_CHECKS = 32;
-
   private final Node node;
   private final CallContext callContext;
   private final Fleet fleet;
@@ -62,7 +60,7 @@ final class ClientPorts {
   private final List<GrpcServer> servers = new ArrayList<>();
   private final List<GrpcServer> httpServers = new ArrayList<>();
   private final RedirectInterceptor redirects;
-  private long withdrawnChecks;
+  private boolean isWithdrawn;
 
   ClientPorts(Node node, CallContext callContext, Fleet fleet, HealthService health) {
     this.node = node;
@@ -76,20 +74,24 @@ final class ClientPorts {
             node.availability()::state, node, node.state()::hasCaughtUp, node.threads()::schedule);
   }
 
-  /**
-   * Sends away the clients that another member would serve better. A client behind a load balancer
-   * reaches one only on a new connection, and only after the balancer has noticed. So a withdrawn
-   * member drains its connections at intervals that double. For one thread at a time.
-   */
+  /** Sends away the clients that another member would serve better. */
   void checkAvailability() {
-    node.availability().check();
+    node.availability().check().thenRun(this::followAvailability);
+  }
+
+  private synchronized void followAvailability() {
     Availability.State state = node.availability().state();
-    if (state != Availability.State.SERVING) {
+    boolean withdraws = state == Availability.State.WITHDRAWN;
+    if (withdraws != isWithdrawn) {
+      isWithdrawn = withdraws;
+      if (withdraws) {
+        // A quiet watch would otherwise resume after its last event, which may be compacted.
+        node.watches().tell(new WatchActor.NotifyProgress());
+      }
+      Runnable change = () -> allServers().forEach(server -> server.setWithdrawn(withdraws));
+      node.watches().tell(new WatchActor.Fence(change));
+    } else if (state != Availability.State.SERVING) {
       allServers().forEach(server -> server.endStreams(redirects::refusalOfStream));
-    }
-    withdrawnChecks = state == Availability.State.WITHDRAWN ? withdrawnChecks + 1 : 0;
-    if (withdrawnChecks >= FIRST_DRAIN_CHECKS && Long.bitCount(withdrawnChecks) == 1) {
-      servers.forEach(GrpcServer::drain);
     }
   }
 

@@ -78,6 +78,26 @@ class AvailabilityTest extends SimulatedCluster {
   }
 
   @Test
+  void twoOfFiveThatAreCutOffTogetherAreBothIsolated() {
+    bootstrap(5);
+    putMany(1);
+    Node one = leader();
+    Node other = follower();
+    world.network().isolate(Set.of(one.memberId(), other.memberId()), members.keySet());
+    pass(Duration.ofSeconds(8));
+    assertHolds(LONG, () -> state(one) == State.ISOLATED && state(other) == State.ISOLATED);
+  }
+
+  @Test
+  void aMemberThatOnlyLacksTheLeaderStaysToSaySo() {
+    startThree();
+    Node cut = follower();
+    world.network().isolate(Set.of(cut.memberId()), Set.of(cut.memberId(), leader().memberId()));
+    await(() -> state(cut) == State.LAGGING);
+    assertHolds(LONG, () -> state(cut) == State.LAGGING);
+  }
+
+  @Test
   void nobodyWithdrawsIfAllHaveTheSameTrouble() {
     startThree();
     nodes.values().forEach(node -> disk(node).setRoom(SimDisk.Room.FULL));

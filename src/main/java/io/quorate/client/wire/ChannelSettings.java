@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param tls the settings for endpoints with TLS
  * @param credentials the user to authenticate as, if auth is used
  * @param timeouts the time-outs of calls
- * @param syncsMembers whether the endpoints follow the cluster's member list
+ * @param routing which members get the calls
  * @param ioThreads the number of I/O threads
  */
 public record ChannelSettings(
@@ -22,7 +22,7 @@ public record ChannelSettings(
     TlsSettings tls,
     Optional<Credentials> credentials,
     Timeouts timeouts,
-    boolean syncsMembers,
+    Routing routing,
     int ioThreads) {
   /** The settings for a list of endpoints. */
   public ChannelSettings(
@@ -32,47 +32,68 @@ public record ChannelSettings(
       Timeouts timeouts,
       boolean syncsMembers,
       int ioThreads) {
-    this(endpoints, Optional.empty(), tls, credentials, timeouts, syncsMembers, ioThreads);
+    this(
+        endpoints,
+        Optional.empty(),
+        tls,
+        credentials,
+        timeouts,
+        syncsMembers ? Routing.MEMBER_LIST : Routing.ENDPOINTS,
+        ioThreads);
   }
 
   /** Returns a copy with other endpoints. */
   public ChannelSettings withEndpoints(List<Endpoint> other) {
-    return new ChannelSettings(other, tls, credentials, timeouts, syncsMembers, ioThreads);
+    return new ChannelSettings(
+        other, Optional.empty(), tls, credentials, timeouts, routing, ioThreads);
+  }
+
+  /** Returns a copy for calls about the member at {@code endpoint}. */
+  public ChannelSettings directTo(Endpoint endpoint) {
+    return new ChannelSettings(
+        List.of(endpoint), Optional.empty(), tls, credentials, timeouts, Routing.DIRECT, ioThreads);
   }
 
   /** Returns a copy that finds its endpoints in DNS. */
   public ChannelSettings with(SrvQuery query) {
     return new ChannelSettings(
-        List.of(), Optional.of(query), tls, credentials, timeouts, syncsMembers, ioThreads);
+        List.of(), Optional.of(query), tls, credentials, timeouts, routing, ioThreads);
   }
 
   /** Returns a copy with other TLS settings. */
   public ChannelSettings with(TlsSettings other) {
     return new ChannelSettings(
-        endpoints, discovery, other, credentials, timeouts, syncsMembers, ioThreads);
+        endpoints, discovery, other, credentials, timeouts, routing, ioThreads);
   }
 
   /** Returns a copy that authenticates as a user. */
   public ChannelSettings with(Credentials who) {
     return new ChannelSettings(
-        endpoints, discovery, tls, Optional.of(who), timeouts, syncsMembers, ioThreads);
+        endpoints, discovery, tls, Optional.of(who), timeouts, routing, ioThreads);
   }
 
   /** Returns a copy with other time-outs. */
   public ChannelSettings with(Timeouts other) {
-    return new ChannelSettings(
-        endpoints, discovery, tls, credentials, other, syncsMembers, ioThreads);
+    return new ChannelSettings(endpoints, discovery, tls, credentials, other, routing, ioThreads);
   }
 
   /** Returns a copy that uses only the configured endpoints. */
   public ChannelSettings withoutMemberSync() {
-    return new ChannelSettings(endpoints, discovery, tls, credentials, timeouts, false, ioThreads);
+    return new ChannelSettings(
+        endpoints, discovery, tls, credentials, timeouts, Routing.ENDPOINTS, ioThreads);
   }
 
   /** Returns a copy with {@code count} I/O threads. */
   public ChannelSettings withThreads(int count) {
-    return new ChannelSettings(
-        endpoints, discovery, tls, credentials, timeouts, syncsMembers, count);
+    return new ChannelSettings(endpoints, discovery, tls, credentials, timeouts, routing, count);
+  }
+
+  /** Which members get the calls. */
+  public enum Routing {
+    MEMBER_LIST,
+    ENDPOINTS,
+    /** That of the only endpoint, even if it has withdrawn from its clients. */
+    DIRECT
   }
 
   /**

@@ -113,11 +113,12 @@ final class DialDiagnosis extends ChannelInboundHandlerAdapter {
   /** The server has said nothing, so the cause is a guess. */
   private String explainClose() {
     if (tls.isEmpty()) {
-      return "it closed the connection without an answer; if it expects TLS, use "
+      return "it closed the connection without an answer; it may be unable to serve, or if it expects TLS, use "
           + endpoint.scheme(true);
     }
     return isHandshakeDone
-        ? "it closed the connection after the TLS handshake; probably " + refusal()
+        ? "it closed the connection after the TLS handshake; either it cannot serve, or "
+            + refusal()
         : "it closed the connection during the TLS handshake; if it does not use TLS, use "
             + endpoint.scheme(false);
   }

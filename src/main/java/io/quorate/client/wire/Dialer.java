@@ -34,6 +34,7 @@ final class Dialer {
   private final IoThreads threads;
   private final ClientTls tls;
   private final Supplier<@Nullable String> token;
+  private final ChannelSettings.Routing routing;
 
   /**
    * Each thread ends with its task, so there is nothing to close. The common pool would not do: the
@@ -48,10 +49,15 @@ final class Dialer {
    *
    * @param token supplies the auth token of new calls; null if they carry none
    */
-  Dialer(IoThreads threads, ClientTls tls, Supplier<@Nullable String> token) {
+  Dialer(
+      IoThreads threads,
+      ClientTls tls,
+      Supplier<@Nullable String> token,
+      ChannelSettings.Routing routing) {
     this.threads = threads;
     this.tls = tls;
     this.token = token;
+    this.routing = routing;
   }
 
   private static Thread lookupThread(Runnable work) {
@@ -77,7 +83,7 @@ final class Dialer {
     EventLoop loop = threads.nextLoop();
     Http2ClientConnection connection =
         new Http2ClientConnection(
-            listener, new RequestHeaders(endpoint), token, loop, threads.clock());
+            listener, routing, new RequestHeaders(endpoint), token, loop, threads.clock());
     Dial dial = new Dial(endpoint, loop, connection);
     if (!endpoint.isTls() && NetUtil.isValidIpV4Address(endpoint.host())) {
       dial.prepare();

@@ -73,6 +73,7 @@ final class Http2ClientConnection {
 
   Http2ClientConnection(
       Listener listener,
+      ChannelSettings.Routing routing,
       RequestHeaders headers,
       Supplier<@Nullable String> token,
       EventLoop loop,
@@ -83,7 +84,7 @@ final class Http2ClientConnection {
     this.loop = loop;
     this.clock = clock;
     this.lastReadNanos = clock.nanoTime();
-    this.http2 = Http2ClientHandler.create(this);
+    this.http2 = Http2ClientHandler.create(this, routing);
   }
 
   /** Adds the handlers of the connection to the pipeline of {@code channel}. */

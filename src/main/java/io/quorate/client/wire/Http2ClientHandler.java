@@ -21,6 +21,7 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.StreamBufferingEncoder;
 import io.quorate.base.EtcdError.Code;
+import io.quorate.base.Redirects;
 import java.nio.charset.StandardCharsets;
 
 /** Forwards the events of Netty's HTTP/2 codec to an {@link Http2ClientConnection}. */
@@ -50,7 +51,8 @@ final class Http2ClientHandler extends Http2ConnectionHandler {
   }
 
   /** Creates the handler for {@code owner}. */
-  static Http2ConnectionHandler create(Http2ClientConnection owner) {
+  static Http2ConnectionHandler create(
+      Http2ClientConnection owner, ChannelSettings.Routing routing) {
     DefaultHttp2Connection connection = new DefaultHttp2Connection(false);
     Http2ConnectionEncoder encoder =
         new StreamBufferingEncoder(
@@ -62,6 +64,9 @@ final class Http2ClientHandler extends Http2ConnectionHandler {
             new DefaultHttp2FrameReader(new DefaultHttp2HeadersDecoder(false)));
     Http2Settings settings =
         Http2Settings.defaultSettings().pushEnabled(false).initialWindowSize(STREAM_WINDOW_BYTES);
+    if (routing == ChannelSettings.Routing.DIRECT) {
+      settings.put(Redirects.DIRECT_SETTING, Long.valueOf(1));
+    }
     Http2ClientHandler handler = new Http2ClientHandler(decoder, encoder, settings, owner);
     handler.gracefulShutdownTimeoutMillis(0);
     decoder.frameListener(new FrameListener(owner));

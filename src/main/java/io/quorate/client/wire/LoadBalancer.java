@@ -98,7 +98,7 @@ final class LoadBalancer {
     this.onStoreReplaced = onStoreReplaced;
     this.threads = threads;
     this.dialer = dialer;
-    this.syncsMembers = settings.syncsMembers();
+    this.syncsMembers = settings.routing() == ChannelSettings.Routing.MEMBER_LIST;
   }
 
   /** Starts to connect. */

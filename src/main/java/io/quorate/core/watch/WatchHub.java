@@ -193,6 +193,17 @@ public final class WatchHub {
     }
   }
 
+  /** Sends a progress notification to every synced watch, whether or not it has asked for them. */
+  public void notifyProgress() {
+    for (WatchStream stream : streams.values()) {
+      for (Watcher watcher : stream.watchers.values()) {
+        if (watcher.state == Watcher.SyncState.SYNCED) {
+          stream.sink.send(new Delivery.Progress(watcher.id, revision));
+        }
+      }
+    }
+  }
+
   /** A stream that was full is writable again. */
   public void onWritable(long streamId) {
     WatchStream stream = streams.get(streamId);

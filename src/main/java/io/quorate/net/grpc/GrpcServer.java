@@ -75,9 +75,15 @@ public final class GrpcServer {
     }
   }
 
-  /** See {@link HttpServer#drain}. */
-  public void drain() {
-    server.drain();
+  /**
+   * While it is withdrawn, the server looks to clients of its methods as if it had exited. Its
+   * {@link HttpRoutes} still answer over HTTP/1.1.
+   */
+  public void setWithdrawn(boolean isWithdrawn) {
+    shared.isWithdrawn = isWithdrawn;
+    if (isWithdrawn) {
+      server.disconnect();
+    }
   }
 
   /**

@@ -30,6 +30,7 @@ final class RequestDispatcher implements HttpHandler {
     private final PendingCalls pending;
     private final Set<StreamingServerCall> streams = ConcurrentHashMap.newKeySet();
     private volatile boolean stopping;
+    volatile boolean isWithdrawn;
 
     ServerState(GrpcLimits limits, PendingCalls pending) {
       this.limits = limits;
@@ -71,11 +72,13 @@ final class RequestDispatcher implements HttpHandler {
   }
 
   private final MethodTable methods;
+  private final HttpRoutes routes;
   private final HttpRouter router;
   private final ServerState shared;
 
   RequestDispatcher(MethodTable methods, HttpRoutes routes, ServerState shared) {
     this.methods = methods;
+    this.routes = routes;
     this.router = new HttpRouter(routes, shared.limits(), gateway(routes.gateway(), shared));
     this.shared = shared;
   }
@@ -108,6 +111,16 @@ final class RequestDispatcher implements HttpHandler {
   @Override
   public boolean acceptsWebSocket(RequestHead head) {
     return router.acceptsWebSocket(head);
+  }
+
+  @Override
+  public boolean isWithdrawn() {
+    return shared.isWithdrawn;
+  }
+
+  @Override
+  public boolean isForOperators(RequestHead head) {
+    return routes.find(head.decodedPath()) != null;
   }
 
   private static boolean isGrpc(String type) {

@@ -45,6 +45,7 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
   private enum Signal {
     READY,
     SHUT_DOWN,
+    DISCONNECT,
     ABORT
   }
 
@@ -69,6 +70,11 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
     /** Closes the connection once its exchanges are complete. */
     void shutDown() {
       signals.invoke(Signal.SHUT_DOWN);
+    }
+
+    /** See {@link HttpConnection#disconnect}. */
+    void disconnect() {
+      signals.invoke(Signal.DISCONNECT);
     }
 
     /** Closes the connection at once. */
@@ -187,6 +193,14 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
             var unused = channel.close();
           } else {
             connection.shutDown();
+          }
+        }
+        case DISCONNECT -> {
+          if (connection != null) {
+            ready.suppressWakeups();
+            ready.send();
+            channel.flush();
+            connection.disconnect();
           }
         }
         case ABORT -> {

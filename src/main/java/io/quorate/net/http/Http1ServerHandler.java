@@ -47,6 +47,7 @@ final class Http1ServerHandler extends SimpleChannelInboundHandler<HttpObject>
   private long pipelinedBytes;
   private ChannelHandlerContext ctx;
   private @Nullable Http1Exchange exchange;
+  private boolean isForOperators;
   private boolean isResponded;
 
   private boolean isLast;
@@ -144,6 +145,11 @@ final class Http1ServerHandler extends SimpleChannelInboundHandler<HttpObject>
             request.headers()::get,
             context.peer(),
             context.tls().get());
+    isForOperators = context.handler().isForOperators(head);
+    if (context.handler().isWithdrawn() && !isForOperators) {
+      disconnect();
+      return;
+    }
     if (WebSocketHandler.isAskedFor(request) && context.handler().acceptsWebSocket(head)) {
       if (!WebSocketHandler.open(ctx, request, head, context)) {
         refuse(
@@ -243,6 +249,13 @@ final class Http1ServerHandler extends SimpleChannelInboundHandler<HttpObject>
   public void shutDown() {
     isLast = true;
     closeIfOver();
+  }
+
+  @Override
+  public void disconnect() {
+    if (!isForOperators) {
+      ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    }
   }
 
   @Override

@@ -99,6 +99,7 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
   private final PingStrikes strikes;
   private ChannelHandlerContext ctx;
   private boolean lastGoAwaySent;
+  private boolean isDisconnecting;
   private boolean isNarrowed;
   private long waitedNanos;
 
@@ -265,6 +266,14 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
     }
   }
 
+  /** The round trip of {@link #shutDown} lets the client read what has been written. */
+  @Override
+  public void disconnect() {
+    isDisconnecting = true;
+    shutDown();
+    closeIfOver();
+  }
+
   private void sendGoAway(int lastStream) {
     var unused =
         goAway(
@@ -272,7 +281,7 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
   }
 
   private void closeIfOver() {
-    if (lastGoAwaySent && connection().numActiveStreams() == 0) {
+    if (lastGoAwaySent && (isDisconnecting || connection().numActiveStreams() == 0)) {
       ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     }
   }
@@ -392,6 +401,9 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
       if (method == null || path == null) {
         throw Http2Exception.streamError(
             stream.id(), Http2Error.PROTOCOL_ERROR, "a request without method or path");
+      }
+      if (isDisconnecting) {
+        throw Http2Exception.streamError(stream.id(), Http2Error.REFUSED_STREAM, "withdrawn");
       }
       Http2Exchange exchange = new Http2Exchange(Http2ServerHandler.this, ctx, stream, context);
       if (!exchange.memory().open(path.length() + StreamMemory.fieldsBytes(headers))) {

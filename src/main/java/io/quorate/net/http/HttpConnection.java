@@ -5,6 +5,9 @@ interface HttpConnection {
   /** Ends the connection once its exchanges are complete. */
   void shutDown();
 
+  /** Ends the connection after what has been written, unless it is answering an operator. */
+  void disconnect();
+
   /** The client sends nothing more. */
   void onInputClosed();
 

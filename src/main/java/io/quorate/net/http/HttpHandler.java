@@ -17,4 +17,17 @@ public interface HttpHandler {
   default boolean acceptsWebSocket(RequestHead head) {
     return false;
   }
+
+  /**
+   * Whether new connections are closed unanswered, except for HTTP/1 requests that are {@link
+   * #isForOperators} and for HTTP/2 with {@link io.quorate.base.Redirects#DIRECT_SETTING}.
+   */
+  default boolean isWithdrawn() {
+    return false;
+  }
+
+  /** Whether a request is for health checks, metrics or the like. */
+  default boolean isForOperators(RequestHead head) {
+    return false;
+  }
 }

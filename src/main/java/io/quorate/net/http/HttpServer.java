@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
@@ -122,7 +123,7 @@ public final class HttpServer {
                       session::get,
                       policy,
                       connections);
-              bytes(at, accepted.bytes(), session::set)
+              bytes(at, handler, accepted.bytes(), session::set)
                   .join(Flow.fromGraph(connection))
                   .run(materializer);
             });
@@ -130,13 +131,26 @@ public final class HttpServer {
   }
 
   private static Flow<ByteString, ByteString, NotUsed> bytes(
-      Endpoint at, Flow<ByteString, ByteString, NotUsed> socket, Consumer<SSLSession> onHandshake) {
+      Endpoint at,
+      HttpHandler handler,
+      Flow<ByteString, ByteString, NotUsed> socket,
+      Consumer<SSLSession> onHandshake) {
     if (at.tls().isEmpty()) {
       return socket;
     }
     TlsStage.Side side = at.isPlain() ? TlsStage.Side.ACCEPTING_PLAIN_TOO : TlsStage.Side.ACCEPTING;
-    TlsStage tls = new TlsStage(side, at.tls().get(), Handshakes.CLIENT, onHandshake);
+    Supplier<SSLEngine> usual = at.tls().get();
+    Supplier<SSLEngine> engine = handler.isWithdrawn() ? () -> preferHttp1(usual.get()) : usual;
+    TlsStage tls = new TlsStage(side, engine, Handshakes.CLIENT, onHandshake);
     return socket.join(BidiFlow.fromGraph(tls).reversed());
+  }
+
+  /** Probes and scrapers offer both protocols, and clients of gRPC only HTTP/2. */
+  private static SSLEngine preferHttp1(SSLEngine engine) {
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setApplicationProtocols(new String[] {"http/1.1", "h2"});
+    engine.setSSLParameters(parameters);
+    return engine;
   }
 
   /** The address that the server listens at. */
@@ -144,9 +158,9 @@ public final class HttpServer {
     return listener.address();
   }
 
-  /** Lets the open connections end with their exchanges, and still accepts new ones. */
-  public void drain() {
-    connections.open.forEach(ConnectionStage.Control::shutDown);
+  /** Closes the open connections without the responses that they wait for. */
+  public void disconnect() {
+    connections.open.forEach(ConnectionStage.Control::disconnect);
   }
 
   /**

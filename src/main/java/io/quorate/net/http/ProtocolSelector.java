@@ -10,6 +10,8 @@ import io.netty.handler.codec.http.HttpHeadersFactory;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpServerExpectContinueHandler;
 import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.quorate.base.Redirects;
 import java.util.List;
 
 /**
@@ -20,6 +22,12 @@ final class ProtocolSelector extends ByteToMessageDecoder {
   /** The beginning of the preface. No method of HTTP/1 has this name. */
   private static final byte[] PREFACE = {'P', 'R', 'I', ' '};
 
+  /** Where the first frame begins, which has the client's settings, and where those begin. */
+  private static final int FRAME_OFFSET = 24;
+
+  private static final int SETTINGS_OFFSET = FRAME_OFFSET + Http2CodecUtil.FRAME_HEADER_LENGTH;
+  private static final int SETTINGS_BYTES_MAX = 16 * Http2CodecUtil.SETTING_ENTRY_LENGTH;
+
   private final ConnectionContext context;
 
   ProtocolSelector(ConnectionContext context) {
@@ -28,6 +36,9 @@ final class ProtocolSelector extends ByteToMessageDecoder {
 
   @Override
   protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+    if (!ctx.channel().isOpen()) {
+      return; // Closing decodes the remaining input once more.
+    }
     for (int i = 0; i < PREFACE.length; i++) {
       if (i == in.readableBytes()) {
         return;
@@ -37,7 +48,30 @@ final class ProtocolSelector extends ByteToMessageDecoder {
         return;
       }
     }
-    ctx.pipeline().addLast(Http2ServerHandler.create(context)).remove(this);
+    if (!context.handler().isWithdrawn() || admitDirect(ctx, in.slice())) {
+      ctx.pipeline().addLast(Http2ServerHandler.create(context)).remove(this);
+    }
+  }
+
+  /**
+   * Waits for the client's settings, and closes the connection unless it is a direct one. Without
+   * the server's settings, a client of gRPC sends no call on it.
+   */
+  private static boolean admitDirect(ChannelHandlerContext ctx, ByteBuf in) {
+    if (in.readableBytes() < SETTINGS_OFFSET) {
+      return false;
+    }
+    int end = SETTINGS_OFFSET + Math.min(in.getUnsignedMedium(FRAME_OFFSET), SETTINGS_BYTES_MAX);
+    if (in.readableBytes() < end) {
+      return false;
+    }
+    for (int at = SETTINGS_OFFSET; at + 1 < end; at += Http2CodecUtil.SETTING_ENTRY_LENGTH) {
+      if (in.getChar(at) == Redirects.DIRECT_SETTING) {
+        return true;
+      }
+    }
+    var unused = ctx.close();
+    return false;
   }
 
   /** Counts each field as it is parsed, since a short one takes many times its length. */

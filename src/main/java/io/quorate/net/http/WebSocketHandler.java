@@ -122,6 +122,11 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter implements Htt
   }
 
   @Override
+  public void disconnect() {
+    exchange.reset();
+  }
+
+  @Override
   public void onInputClosed() {
     exchange.reset();
   }

@@ -59,6 +59,9 @@ public final class WatchActor extends AbstractBehavior<WatchActor.Command> {
   /** Requests the progress of all watches of a stream. */
   public record RequestProgress(long streamId) implements Command {}
 
+  /** Tells all watches their progress, because their streams are about to end. */
+  public record NotifyProgress() implements Command {}
+
   /** Runs {@code reached} once everything is handled that its sender has told the actor before. */
   public record Fence(Runnable reached) implements Command {}
 
@@ -160,6 +163,7 @@ public final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         .onMessage(Undelivered.class, this::onUndelivered)
         .onMessage(Compacted.class, this::onCompacted)
         .onMessage(Restored.class, this::onRestored)
+        .onMessage(NotifyProgress.class, message -> onNotifyProgress())
         .onMessage(GetStats.class, this::onGetStats)
         .build();
   }
@@ -187,6 +191,11 @@ public final class WatchActor extends AbstractBehavior<WatchActor.Command> {
 
   private Behavior<Command> onRequestProgress(RequestProgress request) {
     hub.requestProgress(request.streamId());
+    return this;
+  }
+
+  private Behavior<Command> onNotifyProgress() {
+    hub.notifyProgress();
     return this;
   }
 

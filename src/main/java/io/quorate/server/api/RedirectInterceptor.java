@@ -26,18 +26,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An interceptor that sends clients to other members, as {@link Availability} advises. It refuses a
- * call before any handler has seen it, so a retry cannot apply a write twice. For the same reason
- * it must not see the inner calls of locks and elections.
+ * An interceptor that sends etcd's Go client to other members while {@link Availability} finds this
+ * one behind. No other client is known to retry, so the others stay until the member withdraws.
  *
- * <p>A withdrawn member refuses every client. One that may serve again at any moment refuses only
- * etcd's Go client, which is known to retry. Serializable reads and the calls of operators always
- * pass. Thread-safe.
+ * <p>It refuses a call before any handler has seen it, so a retry cannot apply a write twice. For
+ * the same reason it must not see the inner calls of locks and elections. Thread-safe.
  */
 public final class RedirectInterceptor implements MethodTable.Interceptor {
   /**
-   * Delays a refusal, except that of a unary call at a withdrawn member. A client without a better
-   * endpoint then does not spin, and its 100 attempts outlast the request timeout.
+   * Delays a refusal. A client without a better endpoint then does not spin, and its 100 attempts
+   * outlast the request timeout.
    */
   static final Duration PAUSE = Duration.ofMillis(200);
 
@@ -63,17 +61,15 @@ public final class RedirectInterceptor implements MethodTable.Interceptor {
 
   @Override
   public UnaryHandler unary(String path, UnaryHandler next) {
-    if (!isRedirected(path)) {
+    Rpc rpc = Rpc.of(path);
+    if (rpc.caller != Rpc.Caller.CLIENT) {
       return next;
     }
     return (context, array, offset, length, reply) -> {
-      State now = state.get();
-      if (!refuses(now, context) || isSerializable(path, ByteBuffer.wrap(array, offset, length))) {
-        next.call(context, array, offset, length, reply);
-      } else if (now == State.WITHDRAWN) {
-        reply.fail(refusal(context));
+      if (refuses(context) && !isSerializable(rpc, ByteBuffer.wrap(array, offset, length))) {
+        afterPause(context, () -> reply.fail(refusal()));
       } else {
-        afterPause(context, () -> reply.fail(refusal(context)));
+        next.call(context, array, offset, length, reply);
       }
     };
   }
@@ -114,50 +110,38 @@ public final class RedirectInterceptor implements MethodTable.Interceptor {
 
   /** The status that ends a new or an open stream, or null if it may go on. */
   public @Nullable EtcdException refusalOfStream(RequestContext context) {
-    State now = state.get();
-    if (!refuses(now, context) || !isRedirected(context.path())) {
+    if (!refuses(context) || !Rpc.of(context.path()).isResumed()) {
       return null;
     }
-    // Renewals need only the leader, and cannot wait for a withdrawal.
-    boolean ends =
+    // Renewals need only the leader.
+    boolean cannotRenew =
         context.path().equals(Rpc.LEASE_KEEP_ALIVE.path)
-            ? now == State.ISOLATED || !facts.hasLeader()
-            : now == State.WITHDRAWN;
+            && (state.get() == State.ISOLATED || !facts.hasLeader());
     // Until the member has caught up, CatchUpInterceptor holds every stream.
-    return ends || !hasCaughtUp.getAsBoolean() ? refusal(context) : null;
+    return cannotRenew || !hasCaughtUp.getAsBoolean() ? refusal() : null;
   }
 
   /** A client that has asked to be told of a missing leader gets etcd's error instead. */
-  private boolean refuses(State now, RequestContext context) {
-    return switch (now) {
-      case SERVING -> false;
-      case LAGGING, ISOLATED ->
-          isGoClient(context)
-              && (facts.hasLeader() || !RequireLeaderInterceptor.appliesTo(context));
-      case WITHDRAWN -> true;
-    };
-  }
-
-  private static boolean isRedirected(String path) {
-    return Rpc.of(path).caller == Rpc.Caller.CLIENT;
+  private boolean refuses(RequestContext context) {
+    return state.get() != State.SERVING
+        && isGoClient(context)
+        && (facts.hasLeader() || !RequireLeaderInterceptor.appliesTo(context));
   }
 
   static boolean isGoClient(RequestContext context) {
     return context.metadata(GO_CLIENT_KEY) != null;
   }
 
-  private static boolean isSerializable(String path, ByteBuffer request)
+  private static boolean isSerializable(Rpc rpc, ByteBuffer request)
       throws InvalidProtocolBufferException {
-    return switch (path) {
-      case "/etcdserverpb.KV/Range" -> RangeRequest.parseFrom(request).getSerializable();
-      case "/etcdserverpb.KV/Txn" -> KvService.isSerializable(TxnRequest.parseFrom(request));
+    return switch (rpc) {
+      case RANGE -> RangeRequest.parseFrom(request).getSerializable();
+      case TXN -> KvService.isSerializable(TxnRequest.parseFrom(request));
       default -> false;
     };
   }
 
-  private static EtcdException refusal(RequestContext context) {
-    return new EtcdException(
-        EtcdError.Code.UNAVAILABLE,
-        isGoClient(context) ? Redirects.FOR_GO_CLIENT : Redirects.WITHDRAWN);
+  private static EtcdException refusal() {
+    return new EtcdException(EtcdError.Code.UNAVAILABLE, Redirects.FOR_GO_CLIENT);
   }
 }

@@ -108,10 +108,7 @@ final class Cluster implements AutoCloseable {
       throw new Failure(Code.UNAVAILABLE, "the connection was closed");
     }
     ChannelSettings settings =
-        target
-            .settings()
-            .withEndpoints(List.of(endpoint))
-            .with(new Timeouts(LONG_CALL_MAX, LONG_CALL_MAX));
+        target.settings().directTo(endpoint).with(new Timeouts(LONG_CALL_MAX, LONG_CALL_MAX));
     return members.computeIfAbsent(
         endpoint, same -> link(any.channel().openSibling(settings), true));
   }

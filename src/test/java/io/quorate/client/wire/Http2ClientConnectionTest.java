@@ -31,6 +31,7 @@ class Http2ClientConnectionTest {
   private final Http2ClientConnection connection =
       new Http2ClientConnection(
           new IgnoringListener(),
+          ChannelSettings.Routing.ENDPOINTS,
           new RequestHeaders(MEMBER),
           () -> null,
           channel.eventLoop(),

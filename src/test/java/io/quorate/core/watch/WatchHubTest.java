@@ -356,6 +356,19 @@ class WatchHubTest {
   }
 
   @Test
+  void aLastNotificationReachesOnlyTheWatchesThatHaveMissedNothing() {
+    open();
+    watch(key("quiet"), 0);
+    apply("a");
+    apply("a");
+    watch(key("a"), 1);
+    watch(key("a"), 9);
+    out.take();
+    hub.notifyProgress();
+    assertThat(out.take()).containsExactly("progress 0 @2");
+  }
+
+  @Test
   void onlyIdleWatchesGetProgressNotifications() {
     openAt(SMALL);
     hub.create(1, new WatchRequest(0, key("a"), 0, NOTIFY));

@@ -62,6 +62,10 @@ public final class TestServer implements AutoCloseable {
     this(methods, HttpRoutes.NONE, GrpcLimits.defaults());
   }
 
+  ActorSystem system() {
+    return system;
+  }
+
   public GrpcServer server() {
     return server;
   }

@@ -67,10 +67,8 @@ class RedirectInterceptorTest {
     "LAGGING, KV/Put, other, served",
     "ISOLATED, KV/Range, go, later: there is no connection available",
     "ISOLATED, KV/Put, go with hasleader, served",
-    "WITHDRAWN, KV/Put, go with hasleader, there is no connection available",
-    "WITHDRAWN, Lease/LeaseGrant, other, etcdserver: member cannot serve; try another endpoint",
-    "WITHDRAWN, Maintenance/Status, go, served",
-    "WITHDRAWN, Cluster/MemberList, other, served"
+    "ISOLATED, Maintenance/Status, go, served",
+    "ISOLATED, Cluster/MemberList, go, served"
   })
   void aCallIsEitherServedOrRefused(State state, String method, String client, String outcome) {
     facts.leader = false;
@@ -82,23 +80,23 @@ class RedirectInterceptorTest {
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     RangeRequest range =
         txn.addSuccessBuilder().getRequestRangeBuilder().setSerializable(true).build();
-    assertThat(call(State.WITHDRAWN, "KV/Range", "go", range)).isEqualTo("served");
-    assertThat(call(State.WITHDRAWN, "KV/Txn", "go", txn.build())).isEqualTo("served");
+    assertThat(call(State.ISOLATED, "KV/Range", "go", range)).isEqualTo("served");
+    assertThat(call(State.ISOLATED, "KV/Txn", "go", txn.build())).isEqualTo("served");
     txn.addFailureBuilder().getRequestPutBuilder();
-    assertThat(call(State.WITHDRAWN, "KV/Txn", "go", txn.build()))
-        .isEqualTo(Redirects.FOR_GO_CLIENT);
+    assertThat(call(State.ISOLATED, "KV/Txn", "go", txn.build()))
+        .isEqualTo("later: " + Redirects.FOR_GO_CLIENT);
   }
 
   @ParameterizedTest
   @CsvSource({
-    "WITHDRAWN, Watch/Watch, other, true, true",
     "LAGGING, Watch/Watch, go, true, false",
     "ISOLATED, Watch/Watch, go, false, false",
     "ISOLATED, Lease/LeaseKeepAlive, go, true, true",
-    "WITHDRAWN, Lease/LeaseKeepAlive, other, false, true",
-    "WITHDRAWN, Lease/LeaseKeepAlive, go, true, false",
+    "LAGGING, Lease/LeaseKeepAlive, go, false, true",
+    "ISOLATED, Lease/LeaseKeepAlive, other, false, false",
+    "LAGGING, Lease/LeaseKeepAlive, go, true, false",
     "SERVING, Lease/LeaseKeepAlive, go, false, false",
-    "WITHDRAWN, Maintenance/Snapshot, go, false, false"
+    "LAGGING, Maintenance/Snapshot, go, false, false"
   })
   void aStreamEndsOnlyIfItCannotWork(
       State state, String method, String client, boolean hasLeader, boolean ends) {
@@ -115,10 +113,18 @@ class RedirectInterceptorTest {
   }
 
   @Test
+  void aStreamThatTheClientWouldNotOpenAgainIsNeverRefused() {
+    hasCaughtUp = false;
+    assertThat(interceptor(State.LAGGING).refusalOfStream(context("KV/RangeStream", "go")))
+        .isNull();
+  }
+
+  @Test
   void aNewStreamIsRefusedAfterAPause() {
     RequestContext watch = context("Watch/Watch", "go");
     FakeResponseStream out = new FakeResponseStream();
-    interceptor(State.WITHDRAWN).stream(watch.path(), (context, o) -> fail("opened"))
+    hasCaughtUp = false;
+    interceptor(State.LAGGING).stream(watch.path(), (context, o) -> fail("opened"))
         .open(watch, out);
     assertThat(out.isClosed()).isFalse();
     timers.forEach(Runnable::run);

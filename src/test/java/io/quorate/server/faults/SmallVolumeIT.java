@@ -5,15 +5,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorate.base.Redirects;
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.quorate.base.WaitLimit;
+import io.quorate.net.grpc.TestCall;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.DefragmentRequest;
 import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.StatusRequest;
+import io.quorate.proto.etcd.WatchRequest;
+import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.testkit.BulkData;
 import io.quorate.testkit.EtcdClient;
 import io.quorate.testkit.GrpcCalls;
+import io.quorate.testkit.ProgramRunner;
 import io.quorate.testkit.Programs;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
@@ -152,9 +158,13 @@ class SmallVolumeIT {
   }
 
   @Test
-  void aVoterWithAFullDiskStopsNobodyAndCatchesUp() throws IOException {
+  void aVoterWithAFullDiskStopsNobodyAndCatchesUp() throws Exception {
     ServerProcess full = start(3, 100);
     await().ignoreExceptions().until(() -> GrpcCalls.range(full, "k", false).hasHeader());
+    ManagedChannel channel = EtcdClient.channel(full.endpoint());
+    TestCall watch = watchQuietKey(channel);
+    write(full, new BulkData("/before/", 1, 0, 1, 0));
+    long revision = GrpcCalls.status(full).getHeader().getRevision();
     fillTheVolume();
     full.awaitLog("nearly full");
     BulkData data = new BulkData("/a/", 50, 0, 100_000, 0);
@@ -163,14 +173,39 @@ class SmallVolumeIT {
         .ignoreExceptions()
         .untilAsserted(() -> write(servers.get(1), data));
     awaitWaits(full, 1);
-    await()
-        .untilAsserted(
-            () ->
-                assertThatThrownBy(() -> GrpcCalls.range(full, "k", false))
-                    .hasMessageContaining(Redirects.WITHDRAWN));
-    assertThat(GrpcCalls.memberId(full)).as("the status for operators").isNotZero();
+
+    assertThat(watch.status().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+    channel.shutdownNow();
+    assertThat(watch.messages()).as("its creation and its progress").hasSize(2);
+    assertThat(WatchResponse.parseFrom(watch.messages().get(1)).getHeader().getRevision())
+        .isGreaterThanOrEqualTo(revision);
+    assertThatThrownBy(() -> GrpcCalls.range(full, "k", true)).hasMessageContaining("UNAVAILABLE");
+    assertThat(ctl(full, "endpoint", "status", "-w", "fields")).contains("RaftAppliedIndex");
+    assertThat(ctl(full, "doctor", "--window=1s"))
+        .contains("quoratediskfull")
+        .doesNotContain("quoratememberdown");
+
     Files.delete(ballast);
     awaitCount(full, data, data.keys());
     assertThat(Files.readString(servers.get(1).logFile())).doesNotContain("NOSPACE");
+  }
+
+  private static TestCall watchQuietKey(ManagedChannel channel) {
+    WatchRequest.Builder request = WatchRequest.newBuilder();
+    request.getCreateRequestBuilder().setKey(ByteString.copyFromUtf8("quiet"));
+    TestCall watch = TestCall.stream(channel, "etcdserverpb.Watch/Watch");
+    watch.read(3).send(request.build().toByteArray());
+    await().until(() -> watch.messages().size() == 1);
+    return watch;
+  }
+
+  private String ctl(ServerProcess member, String... arguments) throws Exception {
+    String launcher = Path.of("bin/quorate").toAbsolutePath().toString();
+    List<String> command =
+        new ArrayList<>(
+            List.of(launcher, "ctl", "--command-timeout=1m", "--endpoints", member.endpoint()));
+    command.addAll(List.of(arguments));
+    return ProgramRunner.run(command, folder, folder.resolve("ctl.txt"), "", WaitLimit.MAX)
+        .output();
   }
 }

@@ -26,7 +26,6 @@ enum Outcome {
           QuarantinedException.REFUSAL,
           MemberState.NOT_CAUGHT_UP,
           Redirects.FOR_GO_CLIENT,
-          Redirects.WITHDRAWN,
           AuthRequests.noPassword().text(),
           "election: not leader",
           "election: no leader",

@@ -137,8 +137,7 @@ final class CheckCommands {
     if (flags.isSet("auto-defrag")) {
       for (String endpoint : session.connector().endpoints()) {
         out.line("Defragmenting " + GoText.quote(endpoint)).flush();
-        try (Connection connection =
-            session.connector().connect(List.of(endpoint), CLEANUP_WITHIN)) {
+        try (Connection connection = session.connector().connectTo(endpoint, CLEANUP_WITHIN)) {
           connection.call(RpcMethods.DEFRAGMENT, DefragmentRequest.getDefaultInstance());
         }
         out.line("Defragmented " + GoText.quote(endpoint)).flush();

@@ -140,7 +140,7 @@ final class EndpointCommands {
     long begin = System.nanoTime();
     String error = "";
     try (Connection connection =
-        session.connector().connect(List.of(endpoint), session.connector().timeout())) {
+        session.connector().connectTo(endpoint, session.connector().timeout())) {
       begin = System.nanoTime();
       RangeRequest read =
           RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("health")).build();
@@ -223,7 +223,7 @@ final class EndpointCommands {
     List<EndpointResponse<T>> answers = new ArrayList<>();
     for (String endpoint : endpoints(session)) {
       try (Connection connection =
-          session.connector().connect(List.of(endpoint), session.connector().timeout())) {
+          session.connector().connectTo(endpoint, session.connector().timeout())) {
         answers.add(new EndpointResponse<>(endpoint, question.ask(connection)));
       } catch (CommandException e) {
         failures.add(e.text());

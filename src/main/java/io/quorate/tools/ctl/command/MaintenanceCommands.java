@@ -140,7 +140,7 @@ final class MaintenanceCommands {
     for (String endpoint : EndpointCommands.endpoints(session)) {
       long begin = System.nanoTime();
       try (Connection connection =
-          session.connector().connect(List.of(endpoint), session.connector().timeout())) {
+          session.connector().connectTo(endpoint, session.connector().timeout())) {
         connection.call(RpcMethods.DEFRAGMENT, DefragmentRequest.getDefaultInstance());
         session
             .out()
@@ -185,7 +185,7 @@ final class MaintenanceCommands {
     // Only the leader itself can do it.
     for (String endpoint : session.connector().endpoints()) {
       try (Connection connection =
-          session.connector().connect(List.of(endpoint), session.connector().timeout())) {
+          session.connector().connectTo(endpoint, session.connector().timeout())) {
         StatusResponse status =
             connection.call(RpcMethods.STATUS, StatusRequest.getDefaultInstance());
         long leader = status.getLeader();

@@ -57,7 +57,7 @@ final class SnapshotCommand {
     } catch (CommandException e) {
       throw e.exit() == Exit.ERROR ? e.with(Exit.INTERRUPTED) : e;
     }
-    try (Connection connection = session.connector().connect(endpoints, limit)) {
+    try (Connection connection = session.connector().connect(limit)) {
       SnapshotSave.save(
           connection.client().maintenance().snapshot(),
           file,

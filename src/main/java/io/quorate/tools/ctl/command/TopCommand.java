@@ -81,7 +81,7 @@ final class TopCommand {
   private static TopResponse measure(
       Session session, String endpoint, TopRequest request, Duration window) {
     try (Connection connection =
-        session.connector().connect(List.of(endpoint), session.connector().timeout())) {
+        session.connector().connectTo(endpoint, session.connector().timeout())) {
       TopResponse first = connection.inspect(on -> on.top(request));
       if (first.getWindowMillis() >= window.toMillis()) {
         return first;

@@ -136,7 +136,7 @@ final class FactCollector implements AutoCloseable {
     if (lines.containsKey(endpoint) || lines.size() >= ENDPOINTS_MAX) {
       return;
     }
-    ChannelSettings settings = target.settings().withEndpoints(List.of(endpoint));
+    ChannelSettings settings = target.settings().directTo(endpoint);
     GrpcChannel channel;
     try {
       channel = GrpcChannel.open(settings);

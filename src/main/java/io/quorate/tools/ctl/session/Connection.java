@@ -180,12 +180,11 @@ public final class Connection implements AutoCloseable {
             .flatMap(url -> target.usable(url).stream());
     // A read waits while the member keeps the rows of a large compaction.
     Duration timeout = Collections.max(List.of(limits.timeout(), UNDO_TIMEOUT_MIN));
-    ChannelSettings patient =
-        settings.withoutMemberSync().with(new ChannelSettings.Timeouts(timeout, timeout));
+    ChannelSettings patient = settings.with(new ChannelSettings.Timeouts(timeout, timeout));
     List<GrpcChannel> opened =
         Stream.concat(settings.endpoints().stream(), advertised)
             .distinct()
-            .map(endpoint -> channel.openSibling(patient.withEndpoints(List.of(endpoint))))
+            .map(endpoint -> channel.openSibling(patient.directTo(endpoint)))
             .toList();
     if (!token.isEmpty()) {
       opened.forEach(each -> each.useToken(token));

@@ -77,16 +77,15 @@ public final class Connector {
 
   /** The same with another time-out of each request. */
   public Connection connect(Duration timeout) {
-    return connect(endpoints(), timeout);
+    Access access = access();
+    return connect(settings(endpoints(), access, timeout), access);
   }
 
-  /**
-   * Connects to some endpoints.
-   *
-   * @param timeout the time-out of each request
-   */
-  public Connection connect(List<String> endpoints, Duration timeout) {
-    return connect(endpoints, access(), timeout);
+  /** Connects to one member for calls about itself, even if it has withdrawn from its clients. */
+  public Connection connectTo(String endpoint, Duration timeout) {
+    Access access = access();
+    ChannelSettings settings = settings(List.of(endpoint), access, timeout);
+    return connect(settings.directTo(settings.endpoints().get(0)), access);
   }
 
   private Access access() {
@@ -157,7 +156,8 @@ public final class Connector {
     Optional<Credentials> user =
         Endpoints.credentials(
             flags.text("dest-user"), flags.text("dest-password"), prompt, "Destination Password: ");
-    return connect(List.of(endpoint), new Access(tls, isTls, user, ""), timeout());
+    Access access = new Access(tls, isTls, user, "");
+    return connect(settings(List.of(endpoint), access, timeout()), access);
   }
 
   /** How to get in: TLS, also for endpoints without a scheme, and a user or a token. */
@@ -178,8 +178,7 @@ public final class Connector {
         1);
   }
 
-  private Connection connect(List<String> endpoints, Access access, Duration timeout) {
-    ChannelSettings settings = settings(endpoints, access, timeout);
+  private Connection connect(ChannelSettings settings, Access access) {
     Connection.Limits limits =
         new Connection.Limits(
             settings.timeouts().call(),
