@@ -84,13 +84,19 @@ final class EtcdPaths {
   }
 
   /**
-   * Checks the paths before the store is opened, and creates those that are missing.
+   * Checks the paths before the store is opened, and creates those that are missing. A store that
+   * has lost its file continues with {@code db}, the other name of that file.
    *
    * @throws DataDirException if an operator has changed them; no file has changed then
    */
   synchronized void open() throws IOException, DataDirException {
+    Path storeDir = member.resolve(DataDir.STORE);
+    boolean onlyDbIsLeft =
+        Files.isRegularFile(db, LinkOption.NOFOLLOW_LINKS)
+            && !isOwn(db)
+            && LmdbStore.isLost(storeDir);
     for (Path file : files()) {
-      if (!isOwn(file)) {
+      if (!isOwn(file) && !(onlyDbIsLeft && file.equals(db))) {
         String name = "member/" + member.relativize(file);
         throw refusal(name + " is not this member's file", "move " + name + " away");
       }
@@ -98,7 +104,7 @@ final class EtcdPaths {
     if (!isWalIntact()) {
       throw refusal("member/wal was removed or replaced", "delete member/stamp");
     }
-    Optional<Path> store = storeFile();
+    Optional<Path> store = onlyDbIsLeft ? Optional.of(db) : storeFile();
     if (store.isPresent() && SnapshotFile.isSaved(store.get())) {
       throw new DataDirException(
           ("a snapshot was copied onto %s, which has overwritten the store: move member away, and"
@@ -106,8 +112,13 @@ final class EtcdPaths {
               .formatted(db));
     }
     Files.deleteIfExists(part);
-    if (store.isPresent() && !isLinkTo(store.get())) {
-      detach(store.get());
+    if (onlyDbIsLeft) {
+      LOG.warn("the file of the store is missing; continuing with member/snap/db");
+      detach(db);
+      DataDir.create(storeDir);
+      LmdbStore.relink(storeDir, db);
+    } else if (store.isPresent() && !isLinkTo(store.get()) && detach(store.get())) {
+      LOG.warn("member/snap/db was moved away; continuing with a copy of the store");
     }
     ownFile = fileKey(db);
     refresh();
@@ -152,12 +163,11 @@ final class EtcdPaths {
     }
   }
 
-  /** Continues with a copy of {@code store} if a link to it was moved away, as a backup. */
-  private static void detach(Path store) throws IOException {
+  /** Replaces {@code store} by a copy, and returns true, if a link to it was kept as a backup. */
+  private static boolean detach(Path store) throws IOException {
     if (Files.isSymbolicLink(store) || !FileSpace.hasOtherName(store)) {
-      return;
+      return false;
     }
-    LOG.warn("member/snap/db was moved away; continuing with a copy of the store");
     Path copy = store.resolveSibling(store.getFileName() + DurableFile.PART);
     try {
       Files.copy(
@@ -167,6 +177,7 @@ final class EtcdPaths {
       }
       Files.move(copy, store, StandardCopyOption.ATOMIC_MOVE);
       DurableFile.syncName(store);
+      return true;
     } finally {
       Files.deleteIfExists(copy);
     }

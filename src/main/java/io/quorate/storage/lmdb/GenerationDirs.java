@@ -94,11 +94,18 @@ final class GenerationDirs {
   }
 
   /**
-   * Creates the directory of the first generation in {@code dir}, which is empty; returns the path
-   * for its file.
+   * Creates the directory of the first generation in {@code dir}, which has no store; returns the
+   * path for its file.
    */
   static Path createFirst(Path dir) throws IOException {
-    return Files.createDirectory(dir.resolve(PREFIX + 1)).resolve(DATA);
+    return Files.createDirectories(dir.resolve(PREFIX + 1)).resolve(DATA);
+  }
+
+  /** See {@link LmdbStore#isLost}. */
+  static boolean isLost(Path dir) throws IOException {
+    return Files.notExists(dir)
+        || (others(dir, QuarantinedStore.KEPT, dir).isEmpty()
+            && others(dir, PREFIX, dir).stream().allMatch(each -> Files.notExists(dataFile(each))));
   }
 
   /** The file of {@code generation}. */

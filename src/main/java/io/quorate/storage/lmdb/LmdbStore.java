@@ -8,7 +8,9 @@ import io.quorate.core.mvcc.MemtableView;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.platform.files.DiskFullException;
+import io.quorate.platform.files.DurableFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -79,6 +81,20 @@ public final class LmdbStore implements AutoCloseable {
    */
   public static Path createFirst(Path dir) throws IOException {
     return GenerationDirs.createFirst(dir);
+  }
+
+  /** Whether {@code dir} has no file of any generation, and no store in quarantine. */
+  public static boolean isLost(Path dir) throws IOException {
+    return GenerationDirs.isLost(dir);
+  }
+
+  /** Makes a hard link to {@code file} the store in {@code dir}, which {@link #isLost}, durably. */
+  public static void relink(Path dir, Path file) throws IOException {
+    Path link = createFirst(dir);
+    // The link comes last, so that a crash leaves the store either lost or complete.
+    GenerationDirs.makeCurrent(dir, link.resolveSibling(""));
+    DurableFile.syncName(Files.createLink(link, file));
+    DurableFile.syncName(dir);
   }
 
   /** Removes the store in {@code dir}, which must not be open. */

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * repeated after a crash. The store must not be open. Blocks.
  */
 public final class QuarantinedStore {
-  private static final String KEPT = "quarantined";
+  static final String KEPT = "quarantined";
 
   /** The folder while generations move into it, or out of it. */
   private static final String MOVING = KEPT + ".part";

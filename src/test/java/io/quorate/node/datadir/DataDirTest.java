@@ -7,11 +7,15 @@ import io.quorate.base.FormatVersions;
 import io.quorate.net.peer.LogCapture;
 import io.quorate.node.datadir.MemberIdentity.InitialMember;
 import io.quorate.node.store.InitialStore;
+import io.quorate.platform.files.FileTrees;
 import io.quorate.storage.lmdb.LmdbDisk;
 import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.QuarantinedStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -357,5 +361,50 @@ class DataDirTest {
       data.linkStore(Optional.of(LmdbStore.file(data.store())));
     }
     assertThat(db).hasContent("restored");
+  }
+
+  @Test
+  void continuesWithDbWhenTheStoreIsLost() throws Exception {
+    Path db = initializeWithStore();
+    for (String lost :
+        List.of("store/gen-1/data.mdb", "store/gen-2/data.mdb", "store/gen-2", "store")) {
+      assertThat(dir.resolve("member/" + lost)).exists();
+      FileTrees.delete(dir.resolve("member/" + lost));
+      try (DataDir data = DataDir.open(dir);
+          LmdbDisk disk = new LmdbDisk(data.store())) {
+        assertThat(disk.store().meta()).as("the state without %s", lost).isNotNull();
+        assertThat(Files.isSameFile(db, LmdbStore.file(data.store()))).isTrue();
+        disk.defragment();
+      }
+    }
+  }
+
+  @Test
+  void neverWritesIntoAStoreFolderThatWasMovedAway() throws Exception {
+    initializeWithStore();
+    Path moved = LmdbStore.file(Files.move(dir.resolve("member/store"), temp.resolve("backup")));
+    DataDir.open(dir).close();
+    Path store = LmdbStore.file(dir.resolve("member/store"));
+    assertThat(store).hasSameBinaryContentAs(moved);
+    assertThat(Files.isSameFile(store, moved)).isFalse();
+  }
+
+  @Test
+  void refusesASnapshotInPlaceOfALostStore() throws Exception {
+    Path db = initializeWithStore();
+    FileTrees.delete(dir.resolve("member/store"));
+    byte[] digest = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(db));
+    Files.write(db, digest, StandardOpenOption.APPEND);
+    assertThatThrownBy(() -> DataDir.open(dir)).hasMessageContaining("a snapshot was copied");
+    assertThat(dir.resolve("member/store")).doesNotExist();
+  }
+
+  @Test
+  void aCopyOfAQuarantinedStoreDoesNotReplaceIt() throws Exception {
+    Path db = initializeWithStore();
+    Files.delete(db);
+    Files.copy(LmdbStore.file(dir.resolve("member/store")), db);
+    QuarantinedStore.keep(dir.resolve("member/store"));
+    assertThatThrownBy(() -> DataDir.open(dir)).hasMessageEndingWith("move member/snap/db away");
   }
 }
