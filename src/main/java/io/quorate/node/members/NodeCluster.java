@@ -301,10 +301,7 @@ public final class NodeCluster implements RaftTransport, MemberChanges.Cluster {
     }
   }
 
-  /**
-   * A member that cannot reach this one, or a leader, has asked it; {@code sender} is its cluster
-   * with itself.
-   */
+  /** See {@link PeerRouter#heardFrom}. */
   public void heardFrom(ClusterMembers sender) {
     PeerRouter open = router;
     if (open != null) {

@@ -135,30 +135,29 @@ final class PeerRouter implements RaftTransport, LinkListener {
     if (reachesLeader()) {
       asked.keySet().removeIf(member -> !transport.isRefusedBy(member));
     }
-    asked.forEach(this::learnFrom);
+    ClusterMembers self =
+        new ClusterMembers(state.clusterId(), incarnation(), List.of(settings.self()), List.of());
+    asked.forEach((member, urls) -> learnFrom(member, urls, self.encode()));
   }
 
-  private void learnFrom(long member, List<String> urls) {
+  private void learnFrom(long member, List<String> urls, Bytes self) {
     if (beingAsked.add(member)) {
-      askForMembers(member, urls)
+      askForMembers(member, urls, self)
           .thenAccept(answers -> answers.forEach(this::learn))
           .whenComplete((done, failure) -> onAsked(member, failure));
     }
   }
 
   /** Prefers the connection that is open, since a new one may cost a TLS handshake. */
-  private CompletionStage<List<ClusterMembers>> askForMembers(long member, List<String> urls) {
-    Bytes self =
-        new ClusterMembers(state.clusterId(), incarnation(), List.of(settings.self()), List.of())
-            .encode();
+  private CompletionStage<List<ClusterMembers>> askForMembers(
+      long member, List<String> urls, Bytes self) {
     if (isReachable(member)) {
       return ask(member, PeerRequest.MEMBERS, self, settings.requestTimeout())
           .thenApply(answer -> List.of(ClusterMembers.decode(PeerRequest.unwrap(answer))))
           .exceptionally(unanswered -> List.of());
     }
-    // Without a sender, or two members that do not know each other could ask back without end.
     return new MembersClient(transport::requestUrl, POLL_EVERY)
-        .ask(urls, member == UNKNOWN_MEMBER ? Bytes.EMPTY : self)
+        .ask(urls, self)
         .thenApply(MembersClient.Answers::clusters);
   }
 
@@ -192,10 +191,11 @@ final class PeerRouter implements RaftTransport, LinkListener {
     }
     route(state.members());
     if (incarnation() != Incarnation.UNKNOWN && sender.incarnation() == incarnation()) {
+      // Without a sender, or two members that do not know each other could ask back without end.
       sender.members().stream()
           .filter(member -> !admits(member.id()))
           .findFirst()
-          .ifPresent(unknown -> learnFrom(UNKNOWN_MEMBER, unknown.peerUrls()));
+          .ifPresent(unknown -> learnFrom(UNKNOWN_MEMBER, unknown.peerUrls(), Bytes.EMPTY));
     }
   }
 
