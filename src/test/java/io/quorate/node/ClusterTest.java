@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.EtcdError;
 import io.quorate.base.Heap;
+import io.quorate.base.Incarnation;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.CommandResponse;
 import io.quorate.net.peer.LogCapture;
 import io.quorate.node.config.MemoryLimits;
+import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.members.MemberGoneException;
+import io.quorate.storage.journal.LogFiles;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -257,6 +261,37 @@ class ClusterTest extends SimulatedCluster {
   }
 
   @Test
+  void asksNoUnknownMemberBeforeItKnowsItsIncarnation() {
+    declareVoters(2);
+    start(1);
+    start(3, List.of(declare(3, false)), false);
+    assertThat(asksBack(Incarnation.UNKNOWN)).isFalse();
+    assertThat(asksBack(101)).isFalse();
+  }
+
+  @Test
+  void asksAnUnknownMemberOnlyOfItsOwnIncarnation() {
+    bootstrap(2);
+    publish(1);
+    stop(2);
+    await(() -> !nodes.get(1L).hasLeader());
+    start(3, List.of(declare(3, false)), false);
+    long own = nodes.get(1L).state().summary().incarnation();
+    assertThat(asksBack(Incarnation.UNKNOWN)).isFalse();
+    assertThat(asksBack(own + 1)).isFalse();
+    assertThat(asksBack(own)).isTrue();
+  }
+
+  /** Whether member 1 asks member 3, which contacts it with {@code incarnation}. */
+  private boolean asksBack(long incarnation) {
+    ClusterMembers sender =
+        new ClusterMembers(CLUSTER, incarnation, List.of(members.get(3L)), List.of());
+    nodes.get(1L).cluster().heardFrom(sender);
+    pass(Duration.ofSeconds(2));
+    return machines.get(3L).urlRequests > 0;
+  }
+
+  @Test
   void findsALeaderThatJoinedWhileTheMemberWasDown() {
     bootstrap(3);
     put(leader(), "a", "1");
@@ -348,5 +383,21 @@ class ClusterTest extends SimulatedCluster {
     assertThat(Heap.MAX_BYTES).isGreaterThan(MemoryLimits.UNREPORTED_HEAP_BYTES);
     ClusterHeap heap = leader().clusterHeap();
     assertHolds(Duration.ofSeconds(10), () -> heap.smallestBytes() == Heap.MAX_BYTES);
+  }
+
+  @Test
+  void deletesOldLogSegmentsAlthoughEachRunLogsLittle() throws IOException {
+    bootstrap(2);
+    for (int run = 0; run < 2; run++) {
+      restart(2);
+      await(() -> nodes.values().stream().allMatch(Node::hasLeader));
+      for (int mib = 0; mib < 10; mib++) {
+        put(leader(), "a", "x".repeat(1 << 20));
+      }
+      pass(Duration.ofSeconds(15));
+    }
+    stop(2);
+    assertThat(LogFiles.open(machines.get(2L).disk().exportedLog).content(0).prevIndex())
+        .isGreaterThan(1);
   }
 }

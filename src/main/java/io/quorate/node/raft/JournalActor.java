@@ -15,6 +15,8 @@ import io.quorate.storage.journal.ReplayThrottle;
 import io.quorate.storage.journal.SegmentedLog;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.IntConsumer;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Props;
@@ -89,8 +91,9 @@ public final class JournalActor extends AbstractPersistentActor {
    * The log was recovered.
    *
    * @param log its content
+   * @param bytesAfter see {@link LogReader#bytesAfterSegments}
    */
-  public record Recovered(LogContent log) implements Notice {}
+  public record Recovered(LogContent log, NavigableMap<Long, Long> bytesAfter) implements Notice {}
 
   /**
    * The request with {@code ticket} and all earlier ones are durable.
@@ -229,7 +232,10 @@ public final class JournalActor extends AbstractPersistentActor {
   private void finishRecovery() {
     LogReader reader = journals.reader(journalPluginId());
     LogRecovery log = logSoFar();
-    receiver.tell(new Recovered(reader == null ? log.content() : log.content(reader)));
+    receiver.tell(
+        reader == null
+            ? new Recovered(log.content(), new TreeMap<>())
+            : new Recovered(log.content(reader), reader.bytesAfterSegments()));
     recovered = null;
     journals.endRecovery(persistenceId(), recovering);
   }

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.function.LongSupplier;
 
 /**
@@ -44,6 +45,16 @@ final class LogRetention {
   LogRetention(long bytesMin, LongSupplier spareBytes) {
     this.bytesMin = bytesMin;
     this.spareBytes = spareBytes;
+  }
+
+  /**
+   * Counts the log of earlier runs, before anything is appended.
+   *
+   * @param bytesAfter for some indexes, the size of the log after them
+   * @param checkpoint the last index that the store contains
+   */
+  void recovered(NavigableMap<Long, Long> bytesAfter, long checkpoint) {
+    bytesAfter.headMap(checkpoint, true).forEach((at, after) -> marks.add(new Mark(at, -after)));
   }
 
   /** Entries of {@code more} bytes were appended. */

@@ -33,10 +33,12 @@ final class RecoveringRaft {
   }
 
   Behavior<RaftCommand> start() {
-    return await(JournalActor.Recovered.class, recovered -> fitToStore(recovered.log()));
+    return await(JournalActor.Recovered.class, this::fitToStore);
   }
 
-  private Behavior<RaftCommand> fitToStore(LogContent log) {
+  private Behavior<RaftCommand> fitToStore(JournalActor.Recovered recovered) {
+    actor.retention.recovered(recovered.bytesAfter(), store.meta().index());
+    LogContent log = recovered.log();
     LogContent reset;
     try {
       reset = RaftRecovery.resetIfNeeded(log, store);

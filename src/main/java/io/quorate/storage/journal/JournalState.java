@@ -5,6 +5,7 @@ import io.quorate.storage.journal.EntryIndex.Location;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -135,6 +136,20 @@ final class JournalState {
       }
     }
     return 0;
+  }
+
+  /** See {@link LogReader#bytesAfterSegments}. */
+  synchronized NavigableMap<Long, Long> bytesAfterSegments(String persistenceId) {
+    NavigableMap<Long, Long> bytesAfter = new TreeMap<>();
+    long bytes = 0;
+    for (int i = segments.size() - 1; i > 0; i--) {
+      bytes += segments.get(i).end();
+      GroupState group = segments.get(i).stateOf(persistenceId).group();
+      if (group != null) {
+        bytesAfter.putIfAbsent(group.lastIndex(), bytes);
+      }
+    }
+    return bytesAfter;
   }
 
   /** Removes and returns the oldest segments whose messages are all deleted, never the last one. */

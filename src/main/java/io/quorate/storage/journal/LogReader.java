@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 
 /**
  * Reads entries of one Raft group from the segments, for followers that need entries no longer in
@@ -61,6 +62,11 @@ public final class LogReader {
       throw new CompactedException(from, firstIndex());
     }
     return collector.entries;
+  }
+
+  /** For the last index of each complete segment, the bytes of all later segments. Does no I/O. */
+  public NavigableMap<Long, Long> bytesAfterSegments() {
+    return log.state().bytesAfterSegments(LogEvent.PERSISTENCE_ID);
   }
 
   /** {@code outline} with all entries before it that can be read. Does no I/O. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.core.raft.progress.Progress;
 import io.quorate.node.config.NodeLimits;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Tests how much of the log is kept after each checkpoint. */
@@ -93,5 +95,19 @@ class LogRetentionTest {
     assertThat(write(1)).isEqualTo(10);
     spareBytes = -MIB;
     assertThat(write(1)).isEqualTo(32);
+  }
+
+  @Test
+  void keepsOnlyTheMinimumOfEarlierRuns() {
+    retention.recovered(new TreeMap<>(Map.of(10L, 90 * MIB, 80L, 20 * MIB, 90L, 10 * MIB)), 100);
+    assertThat(retention.checkpointed(100, false, List.of())).isEqualTo(80);
+    retention.appended(7 * MIB);
+    assertThat(retention.checkpointed(107, false, List.of())).isEqualTo(90);
+  }
+
+  @Test
+  void keepsRecoveredEntriesThatTheStoreLacks() {
+    retention.recovered(new TreeMap<>(Map.of(10L, 90 * MIB, 80L, 20 * MIB)), 50);
+    assertThat(retention.checkpointed(60, false, List.of())).isEqualTo(10);
   }
 }
