@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The flags of etcd, each with the test that {@code compat/flags.txt} names for it. */
+/** The flags of etcd and Quorate, each with the test that {@code compat/flags.txt} names for it. */
 public final class EtcdFlags {
   private static final Path LIST = Path.of("compat/flags.txt");
   private static final Path TESTS = Path.of("src/test/java");

@@ -15,8 +15,8 @@ import org.junit.platform.commons.annotation.Testable;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * {@code compat/flags.txt} names a test for each flag of etcd, and the manual agrees with {@link
- * Flag}. {@code SeededFlagsCheck} shows that these tests see the effects of their flags.
+ * {@code compat/flags.txt} names a test for each flag, and the manual agrees with {@link Flag}.
+ * {@code SeededFlagsCheck} shows that these tests see the effects of their flags.
  */
 class EtcdFlagsTest {
   private static final Path PAGE = Path.of("docs/reference/flags.md");
@@ -31,12 +31,14 @@ class EtcdFlagsTest {
   }
 
   @Test
-  void eachFlagOfEtcdHasOneTest() {
+  void eachFlagHasOneTest() {
+    assertThat(flags(Support.SUPPORTED, Support.WITHOUT_EFFECT)).as("flags of etcd").hasSize(113);
     assertThat(rows)
         .extracting(EtcdFlags.Row::flag)
-        .hasSize(113)
         .containsExactlyInAnyOrderElementsOf(
-            flags(Support.SUPPORTED, Support.WITHOUT_EFFECT).map(Flag::key).toList());
+            flags(Support.SUPPORTED, Support.WITHOUT_EFFECT, Support.QUORATE_ONLY)
+                .map(Flag::key)
+                .toList());
   }
 
   @Test

@@ -46,7 +46,7 @@ public final class FlagsRun {
    *
    * @param failure why it failed, in one line; empty if it passed
    */
-  private record Result(String failure, Duration duration) {}
+  private record Result(String failure, long successes, Duration duration) {}
 
   private FlagsRun(Launcher launcher) {
     this.launcher = launcher;
@@ -79,6 +79,8 @@ public final class FlagsRun {
     Result regular = regularResults.computeIfAbsent(row.test(), test -> run(test, REGULAR_MAX));
     if (!regular.failure().isEmpty()) {
       return Optional.of(name + " fails: " + regular.failure());
+    } else if (regular.successes() == 0) {
+      return Optional.of(name + " is skipped");
     }
     Files.createFile(ignored);
     String why = run(row.test(), regular.duration().plus(DELAY_MAX)).failure();
@@ -109,6 +111,9 @@ public final class FlagsRun {
             .map(text -> text.substring(0, Math.min(text.length(), REASON_MAX)))
             .findFirst()
             .orElse("");
-    return new Result(failure, Duration.ofNanos(System.nanoTime() - begin));
+    return new Result(
+        failure,
+        summary.getSummary().getTestsSucceededCount(),
+        Duration.ofNanos(System.nanoTime() - begin));
   }
 }

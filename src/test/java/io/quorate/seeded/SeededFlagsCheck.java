@@ -39,6 +39,7 @@ class SeededFlagsCheck {
             .map(EtcdFlags.Row::flag)
             .filter(flag -> wanted.stream().anyMatch(flag::contains))
             .toList();
+    assertThat(flags).as("the selected flags").isNotEmpty();
     Path ignored = Files.createDirectories(folder.resolve("ignored"));
     Path result = folder.resolve("result.txt");
     List<String> line = new ArrayList<>(List.of("unshare", "--net", "--map-root-user"));

@@ -8,6 +8,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.quorate.base.Bytes;
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
 import io.quorate.client.Delete;
@@ -23,8 +24,10 @@ import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.ServerConfig.LogFormat;
 import io.quorate.server.config.ServerConfig.LogLevel;
+import io.quorate.server.config.StatefulSetPods;
 import io.quorate.testkit.Stages;
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,6 +39,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -51,6 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class FlagEffectsTest {
   private static final int MAX_CONCURRENT_STREAMS = 3;
+  private static final int UNDO_VALUE_BYTES = 100_000;
 
   @TempDir static Path shared;
   private static int metricsPort;
@@ -385,6 +390,119 @@ class FlagEffectsTest {
     Config settings = NodeFlags.raftLogSettings(unsafe, overrides);
     assertThat(settings.getBoolean("quorate.journal.sync")).isFalse();
     assertThat(settings.getInt("x")).isEqualTo(1);
+  }
+
+  @Test
+  void deletedValueLeavesTheDiskAfterTheUndoRetention() throws Exception {
+    assertDropsADeletedValue("--undo-retention=1s");
+  }
+
+  @Test
+  void undoHistoryShrinksToItsMaximumSize() throws Exception {
+    assertDropsADeletedValue("--undo-max-bytes=" + UNDO_VALUE_BYTES / 2);
+  }
+
+  /** The undo history keeps a value by default, and drops it after a restart with {@code flag}. */
+  private void assertDropsADeletedValue(String flag) throws Exception {
+    byte[] incompressible = new byte[UNDO_VALUE_BYTES];
+    new Random(1).nextBytes(incompressible);
+    TestMember first = TestMember.start(dir);
+    try (first;
+        Client writer = client(first)) {
+      Stages.get(writer.put(Bytes.utf8("secret"), Bytes.wrap(incompressible)));
+      Stages.get(writer.delete("secret"));
+      Stages.get(writer.compact(Stages.get(writer.put("k", "v")).revision(), true));
+      await().until(() -> undoBytes() >= UNDO_VALUE_BYTES);
+    }
+    TestMember limited = first.startAgain(dir, flag);
+    try (limited) {
+      await().until(() -> undoBytes() <= UNDO_VALUE_BYTES / 2);
+    }
+  }
+
+  private long undoBytes() {
+    File[] files = dir.resolve("default.quorate/member/store/undo").toFile().listFiles();
+    return files == null ? 0 : Stream.of(files).mapToLong(File::length).sum();
+  }
+
+  @Test
+  void exemptWriteOvertakesAQueuedOne() throws Exception {
+    try (TestMember busy =
+            TestMember.start(
+                dir,
+                "--admission-control",
+                "--admission-write-bytes=1",
+                "--admission-exempt-keys=exempt/",
+                "--election-timeout=50000");
+        Client writer = client(busy)) {
+      // The second voter never starts, so no write completes.
+      Stages.get(
+          writer.cluster().add(List.of("http://127.0.0.1:" + FreePorts.find(1).get(0)), false));
+      String queued = "\nquorate_admission_queued_total{class=\"write\"} 1\n";
+      writer.put("a", "v");
+      writer.put("b", "v");
+      awaitPage(busy, "/metrics", queued, "\netcd_server_proposals_pending 1\n");
+      writer.put("exempt/c", "v");
+      awaitPage(busy, "/metrics", queued, "\netcd_server_proposals_pending 2\n");
+    }
+  }
+
+  private static void awaitPage(TestMember of, String path, String... parts) {
+    await().untilAsserted(() -> assertThat(get(of.clients(), path, "x", "")).contains(parts));
+  }
+
+  private TestMember addLearner(TestMember to, String flag) throws Exception {
+    List<Integer> ports = FreePorts.find(2);
+    try (Client admin = client(to)) {
+      Stages.get(admin.cluster().add(List.of("http://127.0.0.1:" + ports.get(1)), true));
+    }
+    return to.startAdded(ports, dir, flag);
+  }
+
+  @Test
+  void learnerIsPromotedAndLeadsWithItsHigherPriority() throws Exception {
+    try (TestMember first = TestMember.start(dir, "--auto-promote");
+        TestMember added = addLearner(first, "--leader-priority=1")) {
+      awaitPage(added, "/metrics", "\netcd_server_is_leader 1\n", "\nquorate_leader_priority 1\n");
+    }
+  }
+
+  @Test
+  void fleetUsesItsPort() throws Exception {
+    int port = FreePorts.find(1).get(0);
+    try (TestMember first = TestMember.start(dir);
+        TestMember added = addLearner(first, "--fleet-port=" + port)) {
+      awaitPage(added, "/fleet", "127.0.0.1:" + port);
+    }
+  }
+
+  /** {@code PodSimulationTest} runs the bootstrap that this selects. */
+  @Test
+  void podBootstrapsFromItsStatefulSet() throws Exception {
+    List<String> flags =
+        List.of(
+            "--stateful-set=q",
+            "--name=q-1",
+            "--initial-advertise-peer-urls=http://q-1.q.invalid:2380");
+    ServerConfig config = EmbeddedMember.config(List.of(), flags, dir);
+    assertThat(config.bootstrap().pods()).map(StatefulSetPods::name).contains("q");
+  }
+
+  @Test
+  void auditLogIsRotatedAtItsSize() throws Exception {
+    int megabyte = 1 << 20;
+    Path log = Files.writeString(dir.resolve("audit.log"), "\n".repeat(megabyte));
+    try (TestMember audited =
+            TestMember.start(
+                dir,
+                "--audit-log-path=" + log,
+                "--audit-log-rotation-config-json={\"maxsize\": 1}");
+        Client writer = client(audited)) {
+      Stages.get(writer.put("k", "v"));
+      await().ignoreExceptions().until(() -> Files.readString(log).contains("Put"));
+      assertThat(Files.size(log)).isLessThan(megabyte);
+      assertThat(dir).isDirectoryContaining(file -> file.toFile().length() == megabyte);
+    }
   }
 
   /** A member looks every five minutes whether there are too many revisions. */
