@@ -3,9 +3,7 @@ package io.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.node.Availability.State;
-import io.quorate.node.config.NodeSettings;
 import io.quorate.simulator.member.SimDisk;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -14,13 +12,6 @@ import org.junit.jupiter.api.Test;
 /** When a member sends its clients to others. */
 class AvailabilityTest extends SimulatedCluster {
   private static final Duration LONG = Duration.ofSeconds(15);
-
-  @Override
-  Node launch(NodeSettings.Cluster cluster, long id) throws IOException {
-    Node node = super.launch(cluster, id);
-    node.threads().scheduleRepeatedly(Availability.INTERVAL, node.availability()::check);
-    return node;
-  }
 
   private SimDisk disk(Node node) {
     return machines.get(node.memberId()).disk();

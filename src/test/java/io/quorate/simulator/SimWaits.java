@@ -169,7 +169,7 @@ final class SimWaits {
       time.run(VirtualTime.SECONDS);
     }
     boolean runs = trouble > 1;
-    if (runs && cluster.swarm.checksAvailability) {
+    if (runs) {
       expect(
           "a write that begins at " + node.id,
           REQUEST_SECONDS,

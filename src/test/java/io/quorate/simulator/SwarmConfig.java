@@ -59,10 +59,6 @@ public final class SwarmConfig {
   private static final int MAILBOX_MICROS = 200;
 
   public final Workload workload;
-
-  /** Whether members check their availability, whose reads could hide a missing wake-up. */
-  public final boolean checksAvailability;
-
   final int faultMillis;
   final int faultDurationMillis;
   final int lossPerMilleMax;
@@ -98,9 +94,8 @@ public final class SwarmConfig {
   private int weight;
   private boolean faultFree;
 
-  SwarmConfig(Workload workload, long seed, SeededRandom random) {
+  SwarmConfig(Workload workload, SeededRandom random) {
     this.workload = workload;
-    this.checksAvailability = workload == Workload.WAITS && seed % 2 != 0;
     // A cluster that hardly ever has a leader would execute few of the generated requests.
     boolean mild = workload == Workload.API;
     boolean elects = workload == Workload.ELECTIONS;

@@ -16,7 +16,7 @@ public record World(
     VirtualTime time = new VirtualTime();
     SeededRandom random = new SeededRandom(seed);
     SimStats stats = new SimStats();
-    SwarmConfig swarm = new SwarmConfig(workload, seed, random);
+    SwarmConfig swarm = new SwarmConfig(workload, random);
     InvariantChecker invariants = new InvariantChecker(stats, time, swarm);
     return new World(
         time, random, stats, invariants, new SimNetwork(time, random, stats, swarm), swarm);

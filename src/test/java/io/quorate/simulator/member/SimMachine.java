@@ -2,6 +2,7 @@ package io.quorate.simulator.member;
 
 import com.typesafe.config.ConfigFactory;
 import io.quorate.core.raft.RaftCore;
+import io.quorate.node.Availability;
 import io.quorate.node.Node;
 import io.quorate.node.config.NodeLimits;
 import io.quorate.node.config.NodeSettings;
@@ -45,7 +46,14 @@ public class SimMachine {
   public Node launch(NodeSettings settings, LongSupplier unixMillis) throws IOException {
     peerUrl = settings.self().peerUrls().get(0);
     process = new SimProcess(this, NodeLimits.DEFAULT, unixMillis);
-    return Node.start(process, settings, Node.Listeners.NONE, ConfigFactory.empty());
+    return startNode(settings, Node.Listeners.NONE);
+  }
+
+  /** Starts a member in the current process, with the periodic check that each server adds. */
+  final Node startNode(NodeSettings settings, Node.Listeners listeners) throws IOException {
+    Node node = Node.start(process, settings, listeners, ConfigFactory.empty());
+    node.threads().scheduleRepeatedly(Availability.INTERVAL, node.availability()::check);
+    return node;
   }
 
   /** Ends the process, and asks the member nothing, which may have failed to start. */

@@ -2,7 +2,6 @@ package io.quorate.simulator.member;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import com.typesafe.config.ConfigFactory;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdException;
 import io.quorate.base.Incarnation;
@@ -22,7 +21,6 @@ import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.core.undo.PastRange;
 import io.quorate.core.undo.UndoView;
 import io.quorate.net.tls.TlsContext;
-import io.quorate.node.Availability;
 import io.quorate.node.LoginListener;
 import io.quorate.node.Node;
 import io.quorate.node.NodeProbe;
@@ -162,8 +160,7 @@ public final class SimNode extends SimMachine {
     process = started;
     NodeSettings settings = settings(forcesNew);
     Node.Listeners listeners = new Node.Listeners(new Observer(), LoginListener.NONE);
-    node =
-        assertDoesNotThrow(() -> Node.start(started, settings, listeners, ConfigFactory.empty()));
+    node = assertDoesNotThrow(() -> startNode(settings, listeners));
     disk.isDamaged &= !node.readiness().isQuarantined();
     node.failed().thenAccept(cause -> started.later(0, () -> exit(cause)));
     node.threads()
@@ -173,9 +170,6 @@ public final class SimNode extends SimMachine {
               stepClock();
               world.time().guard(this::checkUndo);
             });
-    if (world.swarm().checksAvailability) {
-      node.threads().scheduleRepeatedly(Availability.INTERVAL, node.availability()::check);
-    }
     ready =
         new Publication(
                 node.requests(),
