@@ -13,6 +13,7 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
  * Runs one unit test, and exits as soon as it fails. It is a separate process, since a seeded bug
@@ -24,6 +25,9 @@ public final class ScriptsRun {
 
   /** The exit status if the test failed. */
   static final int FAILED = 3;
+
+  /** The exit status if the test was skipped or does not exist. */
+  private static final int NOT_RUN = 4;
 
   private static final int MESSAGE_MAX = 100;
 
@@ -43,11 +47,13 @@ public final class ScriptsRun {
             .filter(method -> method.getName().equals(test[1]))
             .map(method -> DiscoverySelectors.selectMethod(type, method))
             .toList();
+    SummaryGeneratingListener summary = new SummaryGeneratingListener();
     LauncherFactory.create()
         .execute(
             LauncherDiscoveryRequestBuilder.request().selectors(methods).build(),
-            new UntilOneFails(Path.of(args[0])));
-    System.exit(PASSED);
+            new UntilOneFails(Path.of(args[0])),
+            summary);
+    System.exit(summary.getSummary().getTestsSucceededCount() > 0 ? PASSED : NOT_RUN);
   }
 
   private record UntilOneFails(Path result) implements TestExecutionListener {

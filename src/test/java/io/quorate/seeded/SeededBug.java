@@ -133,6 +133,13 @@ public final class SeededBug {
     return fields.containsKey("found") ? Long.parseLong(field("found")) : firstSeed();
   }
 
+  /** Writes {@code seed} to its file, as the one to try first. */
+  public void recordSeed(long seed) throws IOException {
+    Path path = BUGS.resolve(file);
+    String text = Files.readString(path).replaceFirst("(?m)^found: .*\n", "");
+    Files.writeString(path, text.replaceFirst("(?m)^seeds: .*\n", "$0found: " + seed + "\n"));
+  }
+
   /** Returns the unit test that finds it, such as {@code raft.RaftLogTest#keepsItsEntries}. */
   public String test() {
     return field("test");
@@ -218,7 +225,6 @@ public final class SeededBug {
     return value;
   }
 
-  /** Returns its name, for test reports. */
   /** Creates a jar that has only the changed classes, and the real jar on its class path. */
   Path dist(Path folder) throws IOException {
     Path classes = compile(folder);

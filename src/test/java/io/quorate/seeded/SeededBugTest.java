@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +70,20 @@ class SeededBugTest {
         assertThat(bug.isFor(SeededBug.Ring.SIMULATOR)).as("a test finds %s", bug).isTrue();
       }
     }
+  }
+
+  @Test
+  void manualCountsTheBugsThatSimulationsFind() throws IOException {
+    List<SeededBug> simulated = SeededBug.foundBy(SeededBug.Ring.SIMULATOR);
+    long raft = simulated.stream().filter(bug -> bug.changed().contains("/core/raft/")).count();
+    long pods =
+        SeededBug.foundBy(SeededBug.Ring.SCRIPTS).stream()
+            .filter(bug -> bug.test().contains(".PodSimulationTest#"))
+            .count();
+    assertThat(Files.readString(Path.of("docs/internals/verification.md")))
+        .containsIgnoringWhitespaces(
+            ": %d, of which %d are in `core.raft`. `PodSimulationTest` finds %d,"
+                .formatted(simulated.size(), raft, pods));
   }
 
   @Test

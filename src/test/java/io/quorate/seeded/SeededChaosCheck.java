@@ -23,8 +23,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Measures which bugs of {@code src/test/seeded} the chaos harness finds, and how fast. Runs the
- * harness on members with the bug, seed after seed, until a guarantee is violated. Prints a line
- * for each bug. Fails only for bugs whose file says that the harness must find them.
+ * harness on members with the bug, seed after seed, until a guarantee is violated. That seed must
+ * pass without the bug. Prints a line for each bug. Fails only for bugs whose file says that the
+ * harness must find them.
  *
  * <p>Builds do not run it; select it by name. {@code -Dseeded} selects bugs, see {@link SeededBug};
  * {@code -Dseeded.runs} sets the number of seeds for each bug, {@code -Dseeded.seconds} the
@@ -49,7 +50,10 @@ class SeededChaosCheck {
   @ParameterizedTest
   @MethodSource("bugs")
   void theHarnessFinds(SeededBug bug) throws Exception {
-    Path dist = bug.dist(folder);
+    // The launcher starts the jar in this folder.
+    List<String> patched =
+        new ArrayList<>(List.of("env", "QUORATE_DIST=" + bug.dist(folder), "QUORATE_NO_BUILD=1"));
+    patched.addAll(Servers.underTest());
     List<String> ends = new ArrayList<>();
     String found = "";
     long begin = System.nanoTime();
@@ -57,10 +61,13 @@ class SeededChaosCheck {
     int runs = Servers.intProperty("seeded.runs", RUNS);
     for (int seed = 1; seed <= runs && found.isEmpty(); seed++) {
       Path out = folder.resolve("run-" + seed);
-      int status = ChaosMain.execute(arguments(bug, dist, seed, out).toArray(String[]::new));
+      int status = run(bug, patched, seed, out);
       seconds = (System.nanoTime() - begin) / 1e9;
       History history = HistoryFile.read(out.resolve("history.jsonl"));
       if (status == ChaosMain.BROKEN) {
+        assertThat(run(bug, Servers.underTest(), seed, folder.resolve("unpatched")))
+            .as("status of seed %d without %s", seed, bug)
+            .isEqualTo(ChaosMain.HELD);
         found = seed + " | " + promises(history, CheckVerdict.BROKEN);
       }
       ends.add(status == ChaosMain.INCONCLUSIVE ? status + " (" + why(history) + ")" : "" + status);
@@ -77,11 +84,7 @@ class SeededChaosCheck {
     }
   }
 
-  private static List<String> arguments(SeededBug bug, Path dist, int seed, Path out) {
-    List<String> program = new ArrayList<>();
-    // The launcher starts the jar in this folder.
-    program.addAll(List.of("env", "QUORATE_DIST=" + dist, "QUORATE_NO_BUILD=1"));
-    program.addAll(Servers.underTest());
+  private static int run(SeededBug bug, List<String> program, int seed, Path out) {
     Map<String, String> flags = new LinkedHashMap<>();
     flags.put("--program", String.join(" ", program));
     flags.put("--members", Integer.toString(bug.members()));
@@ -97,7 +100,7 @@ class SeededChaosCheck {
     }
     List<String> arguments = new ArrayList<>(List.of("run"));
     flags.forEach((flag, value) -> arguments.add(flag + "=" + value));
-    return arguments;
+    return ChaosMain.execute(arguments.toArray(String[]::new));
   }
 
   /** The guarantees with this verdict. */

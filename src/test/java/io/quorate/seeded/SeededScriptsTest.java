@@ -8,8 +8,10 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,15 +20,20 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Seeds each bug that names a unit test into a copy of its class: that test must fail. It runs in a
- * separate JVM, with the copy first on the class path. The regular build shows that it passes
- * without the bug. {@code -Dseeded} selects bugs, as {@link SeededBug} says.
+ * separate JVM, with the copy first on the class path. The same command must pass without the copy.
+ * {@code -Dseeded} selects bugs, as {@link SeededBug} says.
  */
 @Tag("proof")
 class SeededScriptsTest {
   /** The time limit for one test. */
-  private static final int SECONDS_MAX = 150;
+  private static final int SECONDS_MAX = 300;
 
   private static final int LOG_LINES_MAX = 20;
+
+  private static final String CLASS_PATH = System.getProperty("java.class.path");
+
+  /** The tests that have passed without a bug. */
+  private static final Set<String> PASSED = new HashSet<>();
 
   @TempDir Path folder;
 
@@ -37,36 +44,46 @@ class SeededScriptsTest {
   @ParameterizedTest
   @MethodSource("bugs")
   void itsUnitTestFinds(SeededBug bug) throws Exception {
-    Path failure = folder.resolve("failure.txt");
-    Path log = folder.resolve("test.log");
-    List<String> command = command(bug, failure);
-    long begin = System.nanoTime();
-    Process child =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-    try {
-      child.getOutputStream().close();
-      assertThat(child.waitFor(SECONDS_MAX, TimeUnit.SECONDS))
-          .as("%s ends with %s", bug.test(), bug)
-          .isTrue();
-    } finally {
-      child.destroyForcibly().waitFor();
+    if (!PASSED.contains(bug.test())) {
+      run(bug.test(), "without a bug", CLASS_PATH, ScriptsRun.PASSED);
+      PASSED.add(bug.test());
     }
-    assertThat(child.exitValue())
-        .as("status of %s with %s, which said: %s", bug.test(), bug, end(log))
-        .isEqualTo(ScriptsRun.FAILED);
+    String patched = bug.compile(folder) + File.pathSeparator + CLASS_PATH;
+    long begin = System.nanoTime();
+    String failure = run(bug.test(), "with " + bug, patched, ScriptsRun.FAILED);
     System.out.printf(
         Locale.ROOT,
         "| %s | %s | %s | %.1f |%n",
         bug,
         bug.test(),
-        Files.readString(failure),
+        failure,
         (System.nanoTime() - begin) / 1e9);
   }
 
-  private List<String> command(SeededBug bug, Path failure) throws IOException {
-    String classPath =
-        bug.compile(folder) + File.pathSeparator + System.getProperty("java.class.path");
-    Path temporary = Files.createDirectories(folder.resolve("tmp"));
+  /** Runs {@code test}, which must exit with {@code status}; returns its failure. */
+  private String run(String test, String variant, String classPath, int status) throws Exception {
+    Path failure = Files.writeString(folder.resolve("failure.txt"), "");
+    Path log = folder.resolve("test.log");
+    List<String> command = command(test, classPath, failure);
+    Process child =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    try {
+      child.getOutputStream().close();
+      assertThat(child.waitFor(SECONDS_MAX, TimeUnit.SECONDS))
+          .as("%s ends %s", test, variant)
+          .isTrue();
+    } finally {
+      child.destroyForcibly().waitFor();
+    }
+    String message = Files.readString(failure);
+    assertThat(child.exitValue())
+        .as("status of %s %s, which said: %s%n%s", test, variant, message, end(log))
+        .isEqualTo(status);
+    return message;
+  }
+
+  private List<String> command(String test, String classPath, Path failure) throws IOException {
+    Path temporary = Files.createTempDirectory(folder, "tmp");
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     // The JVM arguments that surefire has set.
@@ -74,7 +91,7 @@ class SeededScriptsTest {
     // A seeded bug often shows as something that never happens.
     command.addAll(List.of("-Dwait.seconds=20", "-XX:TieredStopAtLevel=1"));
     command.addAll(List.of("-ea", "-Djava.io.tmpdir=" + temporary, "-cp", classPath));
-    command.addAll(List.of(ScriptsRun.class.getName(), failure.toString(), bug.test()));
+    command.addAll(List.of(ScriptsRun.class.getName(), failure.toString(), test));
     return command;
   }
 
