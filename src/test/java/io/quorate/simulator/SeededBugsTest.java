@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -68,6 +70,7 @@ class SeededBugsTest {
 
   @ParameterizedTest
   @MethodSource("bugs")
+  @Timeout(value = 2, unit = TimeUnit.HOURS) // An outdated seed can take hundreds of runs.
   void theSimulatorFinds(SeededBug bug) throws Exception {
     Path classes = bug.compile(folder);
     long begin = System.nanoTime();
