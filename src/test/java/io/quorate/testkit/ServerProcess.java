@@ -5,11 +5,9 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.base.WaitLimit;
 import io.quorate.core.statemachine.ClusterVersion;
 import io.quorate.platform.freeports.FreePorts;
-import java.io.BufferedReader;
+import io.quorate.platform.process.ManagedProcess;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import java.io.Writer;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,10 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A server in a child process with its own data directory and free loopback ports. It can be killed
@@ -34,9 +28,6 @@ import org.jspecify.annotations.Nullable;
  * {@code server.log} beside the data directory, and exceptions contain its last lines.
  */
 public final class ServerProcess implements AutoCloseable {
-  /** The line that a server prints when it has a leader and serves clients. */
-  static final String READY = "ready to serve client requests";
-
   /** Flags for tests in which a member that stalls must not cause an election. */
   public static final List<String> STABLE_LEADER = List.of("--election-timeout=6000");
 
@@ -49,8 +40,7 @@ public final class ServerProcess implements AutoCloseable {
   private final int clientPort;
   private final int peerPort;
   private String cluster;
-  private @Nullable Process process;
-  private @Nullable Thread reader;
+  private final ManagedProcess process;
 
   private ServerProcess(String name, List<String> command, List<String> flags, Path folder) {
     this(name, command, flags, folder, freePorts());
@@ -64,6 +54,7 @@ public final class ServerProcess implements AutoCloseable {
     this.folder = folder;
     this.clientPort = ports.get(0);
     this.peerPort = ports.get(1);
+    this.process = new ManagedProcess(name, logFile(), WaitLimit.MAX);
     this.cluster = name + "=" + peerUrl();
   }
 
@@ -160,28 +151,12 @@ public final class ServerProcess implements AutoCloseable {
 
   /** Starts the server like {@link #start()}, with a time-out. */
   public Duration start(Duration within) {
-    if (process != null && process.isAlive()) {
-      throw new IllegalStateException("the server still runs as pid " + process.pid());
-    }
     long begin = System.nanoTime();
-    CompletableFuture<Void> ready = new CompletableFuture<>();
     try {
-      Process child = new ProcessBuilder(commandLine()).redirectErrorStream(true).start();
-      child.getOutputStream().close();
-      process = child;
-      reader = new Thread(() -> copyOutput(child, ready), "server-log-" + child.pid());
-      reader.setDaemon(true);
-      reader.start();
-      ready.get(within.toSeconds(), TimeUnit.SECONDS);
+      process.launch(new ProcessBuilder(commandLine()));
+      process.awaitReady(within);
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("the server exited before it was ready\n" + logTail(), e);
-    } catch (TimeoutException e) {
-      throw new IllegalStateException("not ready within " + within + "\n" + logTail(), e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
+      throw failure(e);
     }
     return Duration.ofNanos(System.nanoTime() - begin);
   }
@@ -201,74 +176,38 @@ public final class ServerProcess implements AutoCloseable {
     return line;
   }
 
-  private void copyOutput(Process child, CompletableFuture<Void> ready) {
-    try (BufferedReader in =
-            new BufferedReader(
-                new InputStreamReader(child.getInputStream(), StandardCharsets.UTF_8));
-        Writer log =
-            Files.newBufferedWriter(
-                logFile(),
-                java.nio.file.StandardOpenOption.CREATE,
-                java.nio.file.StandardOpenOption.APPEND)) {
-      for (String line = in.readLine(); line != null; line = in.readLine()) {
-        log.write(line + "\n");
-        log.flush();
-        if (line.contains(READY)) {
-          ready.complete(null);
-        }
-      }
-    } catch (IOException e) {
-      ready.completeExceptionally(e);
-    }
-    ready.completeExceptionally(new IOException("the output ended"));
-  }
-
   /** Kills the server with SIGKILL and waits for its exit. */
   public void kill() {
-    Process child = running();
-    child.destroyForcibly();
-    awaitExit(child);
+    try {
+      process.kill();
+    } catch (IOException e) {
+      throw failure(e);
+    }
   }
 
   /** Stops the server with SIGTERM; returns the time until its exit. */
   public Duration terminate() {
-    Process child = running();
-    long begin = System.nanoTime();
-    child.destroy();
-    awaitExit(child);
-    return Duration.ofNanos(System.nanoTime() - begin);
+    try {
+      return process.terminate();
+    } catch (IOException e) {
+      kill();
+      throw failure(e);
+    }
   }
 
   /** Whether the process is running. */
   public boolean isAlive() {
-    return process != null && process.isAlive();
+    return process.isAlive();
   }
 
   /** The pid of the running process. */
   public long pid() {
-    return running().pid();
+    return process.pid();
   }
 
-  private Process running() {
-    if (process == null) {
-      throw new IllegalStateException("the server was never started");
-    }
-    return process;
-  }
-
-  private void awaitExit(Process child) {
-    try {
-      if (!child.waitFor(WaitLimit.SECONDS, TimeUnit.SECONDS)) {
-        child.destroyForcibly().waitFor();
-        throw new IllegalStateException("no exit within " + WaitLimit.MAX + "\n" + logTail());
-      }
-      if (reader != null) {
-        reader.join();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
+  private IllegalStateException failure(IOException e) {
+    String what = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+    return new IllegalStateException(what + "\n" + logTail(), e);
   }
 
   public String name() {

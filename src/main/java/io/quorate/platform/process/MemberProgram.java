@@ -71,8 +71,8 @@ public record MemberProgram(List<String> command, Kind kind, String version) {
             + said.strip());
   }
 
-  /** Prepares a member with further {@code flags}, whose output is appended to {@code log}. */
-  public ProcessBuilder member(Placement at, List<String> flags, Path log) {
+  /** Prepares a member with further {@code flags}, for a {@link ManagedProcess}. */
+  public ProcessBuilder member(Placement at, List<String> flags) {
     List<String> line = new ArrayList<>(command);
     line.addAll(List.of("--name", at.name(), "--data-dir", at.dataDir().toString()));
     line.addAll(List.of("--listen-client-urls", at.clients().listen()));
@@ -82,9 +82,7 @@ public record MemberProgram(List<String> command, Kind kind, String version) {
     line.addAll(List.of("--initial-cluster", at.initialCluster()));
     line.addAll(List.of("--initial-cluster-state", at.state()));
     line.addAll(flags);
-    return new ProcessBuilder(line)
-        .redirectErrorStream(true)
-        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+    return new ProcessBuilder(line);
   }
 
   /** Returns name and version for people. */

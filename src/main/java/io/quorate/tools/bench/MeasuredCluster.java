@@ -4,7 +4,7 @@ import io.quorate.client.wire.ChannelSettings;
 import io.quorate.client.wire.Endpoint;
 import io.quorate.client.wire.TlsSettings;
 import io.quorate.platform.freeports.FreePorts;
-import io.quorate.platform.process.HostCommand;
+import io.quorate.platform.process.ManagedProcess;
 import io.quorate.platform.process.MemberProgram.Placement;
 import io.quorate.platform.process.MemberProgram.Urls;
 import java.io.IOException;
@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
@@ -32,11 +32,10 @@ final class MeasuredCluster implements AutoCloseable {
 
   private static final Duration STOP_WITHIN = Duration.ofSeconds(20);
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
-  private static final long POLL_MILLIS = 5;
   private static final long QUOTA_BYTES = 8L << 30;
   private static final String ANONYMOUS = "RssAnon:";
 
-  private final Map<Integer, Process> members = new TreeMap<>();
+  private final Map<Integer, ManagedProcess> members = new TreeMap<>();
   private final List<Endpoint> endpoints = new ArrayList<>();
   private final List<String> peerUrls = new ArrayList<>();
   private final Server server;
@@ -106,19 +105,18 @@ final class MeasuredCluster implements AutoCloseable {
         new ArrayList<>(List.of("--quota-backend-bytes=" + QUOTA_BYTES, "--log-level=error"));
     certificate.ifPresent(each -> flags.addAll(each.memberFlags()));
     flags.addAll(server.flags());
-    ProcessBuilder builder = server.program().member(at, flags, log);
-    // Flags of the user's own members, which would win over the defaults.
-    builder.environment().keySet().removeIf(name -> name.startsWith("ETCD_"));
-    members.put(member, builder.start());
+    ManagedProcess process = new ManagedProcess("a member of " + server.name(), log, STOP_WITHIN);
+    process.launch(server.program().member(at, flags));
+    members.put(member, process);
   }
 
   /** Kills a member with SIGKILL, and waits for its exit. */
-  synchronized void kill(int member) {
-    process(member).destroyForcibly().onExit().join();
+  synchronized void kill(int member) throws IOException {
+    process(member).kill();
     members.remove(member);
   }
 
-  private Process process(int member) {
+  private ManagedProcess process(int member) {
     return Objects.requireNonNull(members.get(member));
   }
 
@@ -136,15 +134,8 @@ final class MeasuredCluster implements AutoCloseable {
 
   /** Waits until a member accepts connections. */
   void awaitListening(int member, Load.Observer observer) throws IOException {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(observer.secondsMax());
-    while (!isListening(endpoints.get(member))) {
-      if (System.nanoTime() - deadline > 0) {
-        throw failure("does not listen within " + observer.secondsMax() + " s");
-      }
-      if (HostCommand.exitsWithin(process(member), POLL_MILLIS)) {
-        throw failure("exited with status " + process(member).exitValue());
-      }
-    }
+    Duration within = Duration.ofSeconds(observer.secondsMax());
+    process(member).await("listening", within, () -> isListening(endpoints.get(member)));
   }
 
   private static boolean isListening(Endpoint endpoint) {
@@ -154,12 +145,6 @@ final class MeasuredCluster implements AutoCloseable {
     } catch (IOException e) {
       return false;
     }
-  }
-
-  private IOException failure(String what) throws IOException {
-    String tail = HostCommand.tail(log).strip();
-    String output = tail.isEmpty() ? "" : "; its output ends with:\n" + tail;
-    return new IOException("a member of " + server.name() + " " + what + output);
   }
 
   /** Returns the folder with its data. */
@@ -195,16 +180,15 @@ final class MeasuredCluster implements AutoCloseable {
   /** Returns the CPU time of all members so far in seconds; NaN if the system does not tell. */
   double cpuSeconds() {
     return members.values().stream()
-        .mapToDouble(
-            each ->
-                each.info().totalCpuDuration().map(cpu -> cpu.toNanos() / 1e9).orElse(Double.NaN))
+        .map(each -> each.process().info().totalCpuDuration())
+        .mapToDouble(cpu -> cpu.map(time -> time.toNanos() / 1e9).orElse(Double.NaN))
         .sum();
   }
 
   /** Returns the anonymous memory of all members in MiB; NaN if the system does not tell. */
   double anonymousMebibytes() throws IOException {
     double kibibytes = 0;
-    for (Process member : members.values()) {
+    for (ManagedProcess member : members.values()) {
       Path status = Path.of("/proc", Long.toString(member.pid()), "status");
       if (!Files.exists(status)) {
         return Double.NaN;
@@ -222,16 +206,6 @@ final class MeasuredCluster implements AutoCloseable {
   @Override
   public synchronized void close() {
     isClosed = true;
-    members.values().forEach(Process::destroy);
-    for (Process member : members.values()) {
-      try {
-        if (!member.waitFor(STOP_WITHIN.toMillis(), TimeUnit.MILLISECONDS)) {
-          member.destroyForcibly().waitFor();
-        }
-      } catch (InterruptedException e) {
-        member.destroyForcibly();
-        Thread.currentThread().interrupt();
-      }
-    }
+    members.values().stream().map(ManagedProcess::stop).toList().forEach(CompletableFuture::join);
   }
 }

@@ -1,19 +1,18 @@
 package io.quorate.tools.ctl;
 
 import io.quorate.platform.freeports.FreePorts;
-import io.quorate.tools.cli.Exit;
+import io.quorate.platform.process.ManagedProcess;
 import io.quorate.tools.ctl.output.Output;
 import io.quorate.tools.ctl.session.Session.Standard;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The training run for the class archive of {@code quorate ctl}: the frequent commands with a
@@ -26,7 +25,7 @@ final class Training {
   /** The system property with the class path of a member, which has more jars than this one. */
   private static final String MEMBER_CLASS_PATH = "quorate.train.members";
 
-  private static final long STOP_SECONDS_MAX = 20;
+  private static final Duration STOP_WITHIN = Duration.ofSeconds(20);
 
   private static final List<List<String>> COMMANDS =
       List.of(
@@ -52,7 +51,8 @@ final class Training {
       List<Integer> ports = FreePorts.find(2);
       String client = "127.0.0.1:" + ports.get(0);
       String peer = "http://127.0.0.1:" + ports.get(1);
-      Process member = start(folder, client, peer);
+      ManagedProcess member = new ManagedProcess("the member", folder.resolve("out"), STOP_WITHIN);
+      member.launch(command(folder, client, peer));
       try {
         int exit = execute(client, List.of("get", "ready", START_WITHIN));
         for (List<String> command : COMMANDS) {
@@ -60,14 +60,10 @@ final class Training {
         }
         return Math.max(exit, execute("https://" + client, withTls(folder)));
       } finally {
-        member.destroy();
-        boolean unused = member.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS);
+        member.stop().join();
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return Exit.INTERRUPTED;
     }
   }
 
@@ -83,22 +79,19 @@ final class Training {
         "--key=" + made.resolve("key.pem"));
   }
 
-  private static Process start(Path folder, String client, String peer) throws IOException {
+  private static ProcessBuilder command(Path folder, String client, String peer) {
     return new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-cp",
-            System.getProperty(MEMBER_CLASS_PATH, System.getProperty("java.class.path")),
-            "io.quorate.server.Main",
-            "--data-dir=" + folder.resolve("member"),
-            "--auto-tls",
-            "--listen-client-urls=http://" + client + ",https://" + client,
-            "--advertise-client-urls=http://" + client,
-            "--listen-peer-urls=" + peer,
-            "--initial-advertise-peer-urls=" + peer,
-            "--initial-cluster=default=" + peer)
-        .redirectErrorStream(true)
-        .redirectOutput(Redirect.DISCARD)
-        .start();
+        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        "-cp",
+        System.getProperty(MEMBER_CLASS_PATH, System.getProperty("java.class.path")),
+        "io.quorate.server.Main",
+        "--data-dir=" + folder.resolve("member"),
+        "--auto-tls",
+        "--listen-client-urls=http://" + client + ",https://" + client,
+        "--advertise-client-urls=http://" + client,
+        "--listen-peer-urls=" + peer,
+        "--initial-advertise-peer-urls=" + peer,
+        "--initial-cluster=default=" + peer);
   }
 
   private static int execute(String client, List<String> command) {

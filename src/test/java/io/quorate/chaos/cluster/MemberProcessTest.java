@@ -74,10 +74,10 @@ class MemberProcessTest {
     member.pause();
     member.kill();
     assertThat(member.isAlive()).isFalse();
-    assertThat(member.exitStatus()).hasValue(128 + 9);
+    assertThat(member.process().exitValue()).isEqualTo(128 + 9);
     member.start();
     member.terminate();
-    assertThat(member.exitStatus()).hasValue(128 + 15);
+    assertThat(member.process().exitValue()).isEqualTo(128 + 15);
   }
 
   @Test
@@ -87,7 +87,7 @@ class MemberProcessTest {
         .isInstanceOf(IOException.class)
         .hasMessageContaining("m1 exited before it was ready")
         .hasMessageContaining("it is broken");
-    assertThat(member.exitStatus()).hasValue(3);
+    assertThat(member.process().exitValue()).isEqualTo(3);
   }
 
   @Test
