@@ -9,7 +9,6 @@ import io.quorate.client.Maintenance.Alarm;
 import io.quorate.client.Maintenance.Hash;
 import io.quorate.client.Maintenance.Status;
 import io.quorate.testkit.GrpcCalls;
-import io.quorate.testkit.OpenLoopWriter;
 import io.quorate.testkit.Product;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
@@ -18,9 +17,11 @@ import io.quorate.testkit.Stages;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,8 +38,8 @@ class MaintenanceIT {
   private static final int VALUE_BYTES = 256 * 1024;
   private static final int DIGEST_BYTES = 32;
   private static final int PAD_BYTES = 512;
-  private static final int WRITES_PER_SECOND = 2_000;
   private static final int STATUS_CALLS = 10_000;
+  private static final int WRITES_IN_FLIGHT_MAX = 16;
 
   /** Fewer values fill the quota. */
   private static final int VALUES_MAX = 4 * QUOTA_BYTES / VALUE_BYTES;
@@ -75,13 +76,18 @@ class MaintenanceIT {
   @Test
   void appliedIndexIsNeverAheadOfTheRaftIndex() {
     try (ServerProcess server = ServerProcess.start(Servers.underTest(), folder, List.of());
-        Client client = only(server, WITHIN);
-        OpenLoopWriter writer = OpenLoopWriter.start(server, WRITES_PER_SECOND)) {
+        Client client = only(server, WITHIN)) {
+      Queue<CompletionStage<?>> writes = new ArrayDeque<>();
       for (int i = 0; i < STATUS_CALLS; i++) {
+        if (writes.size() == WRITES_IN_FLIGHT_MAX) {
+          Stages.get(writes.remove());
+        }
+        writes.add(client.put("k", "v"));
         Status status = Stages.get(client.maintenance().status());
         assertThat(status.raft().appliedIndex()).isLessThanOrEqualTo(status.raft().index());
       }
-      assertThat(writer.take().sorted()).isNotEmpty();
+      writes.forEach(Stages::get);
+      assertThat(Stages.get(client.maintenance().status()).revision()).isEqualTo(1 + STATUS_CALLS);
     }
   }
 
