@@ -409,6 +409,7 @@ final class Layers {
                   "platform.freeports",
                   "platform.html",
                   "platform.process",
+                  "net.tls",
                   "proto",
                   "client",
                   "tools.cli")));

@@ -203,7 +203,7 @@ class LauncherTest extends LauncherTree {
     "ctl, tools.ctl.CtlMain, netty-b",
     "utl, tools.utl.UtlMain, a netty-b s3/c",
     "chaos, chaos.ChaosMain, a netty-b",
-    "bench, tools.bench.BenchMain, a netty-b signed/d"
+    "bench, tools.bench.BenchMain, a netty-b"
   })
   void eachCommandGetsItsJarsInOrder(String command, String main, String jars) throws Exception {
     makeJar();

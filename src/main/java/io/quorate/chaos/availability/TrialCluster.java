@@ -10,6 +10,7 @@ import io.quorate.chaos.cluster.MemberProcess;
 import io.quorate.chaos.cluster.Network;
 import io.quorate.client.wire.RpcMethod;
 import io.quorate.client.wire.RpcMethods;
+import io.quorate.net.tls.MutualTls;
 import io.quorate.net.tls.SelfSignedCertificate;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.platform.process.MemberProgram;
@@ -46,13 +47,8 @@ public final class TrialCluster implements AutoCloseable {
     TlsContext.KeyFiles files =
         SelfSignedCertificate.loadOrCreate(
             folder.toAbsolutePath().resolve("tls"), List.of("127.0.0.1"), 1);
-    List<String> flags = new ArrayList<>();
-    for (String side : List.of("--", "--peer-")) {
-      flags.add(side + "cert-file=" + files.certificate());
-      flags.add(side + "key-file=" + files.key());
-      flags.add(side + "trusted-ca-file=" + files.certificate());
-      flags.add(side + "client-cert-auth");
-    }
+    List<String> flags =
+        new MutualTls(files.certificate(), files.key(), files.certificate()).memberFlags();
     tls =
         SslContextBuilder.forClient()
             .keyManager(files.certificate().toFile(), files.key().toFile())

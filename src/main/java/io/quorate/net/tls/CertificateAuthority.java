@@ -1,8 +1,11 @@
 package io.quorate.net.tls;
 
 import io.quorate.net.x509.Pem;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -12,8 +15,18 @@ public final class CertificateAuthority {
   /** How far the clock of a host that checks a new certificate may be behind. */
   private static final Duration CLOCK_SKEW_MAX = Duration.ofHours(1);
 
+  private static final int RSA_BITS = 2048;
+
   /** A certificate, its key and the certificate of its CA, in PEM. */
-  public record Issued(String certificate, String key, String authority) {}
+  public record Issued(String certificate, String key, String authority) {
+    /** Writes the three to files in {@code dir} that only their owner can read. */
+    public MutualTls writeTo(Path dir, String name) throws IOException {
+      return new MutualTls(
+          SelfSignedCertificate.write(dir.resolve(name + ".crt"), certificate),
+          SelfSignedCertificate.write(dir.resolve(name + ".key"), key),
+          SelfSignedCertificate.write(dir.resolve(name + "-ca.crt"), authority));
+    }
+  }
 
   private final Instant now = Instant.now();
   private final String name;
@@ -35,8 +48,14 @@ public final class CertificateAuthority {
     return issue(commonName, hosts, SelfSignedCertificate.newKeyPair());
   }
 
-  /** Like {@link #issue(String, List)}, for the keys {@code subject}. */
-  public Issued issue(String commonName, List<String> hosts, KeyPair subject)
+  /** Like {@link #issue(String, List)}, with an RSA key such as kubeadm creates. */
+  public Issued issueRsa(String commonName, List<String> hosts) throws GeneralSecurityException {
+    KeyPairGenerator rsa = KeyPairGenerator.getInstance("RSA");
+    rsa.initialize(RSA_BITS);
+    return issue(commonName, hosts, rsa.generateKeyPair());
+  }
+
+  private Issued issue(String commonName, List<String> hosts, KeyPair subject)
       throws GeneralSecurityException {
     String key = Pem.encode("PRIVATE KEY", subject.getPrivate().getEncoded());
     return new Issued(sign(commonName, subject, hosts), key, certificate);

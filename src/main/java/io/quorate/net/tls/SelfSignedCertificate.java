@@ -7,9 +7,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -75,16 +73,13 @@ public final class SelfSignedCertificate {
     return new TlsContext.KeyFiles(certificate, key);
   }
 
-  private static void write(Path file, String text) throws IOException {
+  /** Replaces {@code file} by one that only its owner can read, and returns it. */
+  static Path write(Path file, String text) throws IOException {
     Path part = file.resolveSibling(file.getFileName() + ".part");
-    try {
-      Files.createFile(
-          part, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    } catch (FileAlreadyExistsException e) {
-      LOG.debug("{} is left over from an interrupted start", part);
-    }
-    Files.writeString(part, text, StandardCharsets.US_ASCII);
-    Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+    Files.deleteIfExists(part);
+    Files.createFile(
+        part, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    return Files.move(Files.writeString(part, text), file, StandardCopyOption.ATOMIC_MOVE);
   }
 
   static KeyPair newKeyPair() throws GeneralSecurityException {

@@ -2,6 +2,7 @@ package io.quorate.server.training;
 
 import com.typesafe.config.ConfigFactory;
 import io.quorate.net.tls.CertificateAuthority;
+import io.quorate.net.tls.MutualTls;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
@@ -14,10 +15,8 @@ import io.quorate.server.config.ConfigResolver;
 import io.quorate.server.config.ServerConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyPairGenerator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,12 +35,10 @@ import java.util.stream.Stream;
 final class TrainingCluster {
   private static final int MEMBERS = 3;
   private static final String HOST = "127.0.0.1";
-  private static final int RSA_BITS = 2048;
 
   private final Path dir;
-  private final Path caFile;
-  private final TlsContext.KeyFiles rsaFiles;
-  private final TlsContext.KeyFiles ecdsaFiles;
+  private final MutualTls rsaFiles;
+  private final MutualTls ecdsaFiles;
   private final List<Integer> peerPorts;
   private final List<Integer> fleetPorts;
   private final List<Started> started = new ArrayList<>();
@@ -54,13 +51,8 @@ final class TrainingCluster {
       List<Integer> ports = FreePorts.find(2 * MEMBERS);
       this.dir = dir;
       CertificateAuthority authority = new CertificateAuthority("training", Duration.ofDays(1));
-      KeyPairGenerator rsa = KeyPairGenerator.getInstance("RSA");
-      rsa.initialize(RSA_BITS);
-      var server = authority.issue("rsa", List.of(HOST), rsa.generateKeyPair());
-      Path keys = Files.createTempDirectory(dir, "tls"); // accessible only to its owner
-      this.caFile = Files.writeString(keys.resolve("ca.crt"), server.authority());
-      this.rsaFiles = write(keys, "rsa", server);
-      this.ecdsaFiles = write(keys, "ecdsa", authority.issue("ecdsa", List.of()));
+      this.rsaFiles = authority.issueRsa("rsa", List.of(HOST)).writeTo(dir, "rsa");
+      this.ecdsaFiles = authority.issue("ecdsa", List.of()).writeTo(dir, "ecdsa");
       this.peerPorts = ports.subList(0, MEMBERS);
       this.fleetPorts = ports.subList(MEMBERS, 2 * MEMBERS);
     } catch (IOException e) {
@@ -68,13 +60,6 @@ final class TrainingCluster {
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot create the certificates for training", e);
     }
-  }
-
-  private static TlsContext.KeyFiles write(
-      Path dir, String name, CertificateAuthority.Issued issued) throws IOException {
-    return new TlsContext.KeyFiles(
-        Files.writeString(dir.resolve(name + ".crt"), issued.certificate()),
-        Files.writeString(dir.resolve(name + ".key"), issued.key()));
   }
 
   /** The arguments of the first member, which the process starts itself. */
@@ -100,10 +85,10 @@ final class TrainingCluster {
         "--election-timeout=" + (member == 0 ? 1_000 : 10_000), // So the first member leads.
         "--cert-file=" + rsaFiles.certificate(),
         "--key-file=" + rsaFiles.key(),
-        "--trusted-ca-file=" + caFile,
+        "--trusted-ca-file=" + rsaFiles.authority(),
         "--peer-cert-file=" + rsaFiles.certificate(),
         "--peer-key-file=" + rsaFiles.key(),
-        "--peer-trusted-ca-file=" + caFile);
+        "--peer-trusted-ca-file=" + rsaFiles.authority());
   }
 
   private String peerUrl(int member) {
@@ -158,10 +143,10 @@ final class TrainingCluster {
     return clients;
   }
 
-  private static TlsContext clientTls(TlsContext.KeyFiles own) throws IOException {
+  private static TlsContext clientTls(MutualTls own) throws IOException {
     return TlsContext.open(
         new TlsContext.Settings(
-            Optional.of(own),
+            Optional.of(new TlsContext.KeyFiles(own.certificate(), own.key())),
             Optional.empty(),
             TlsContext.TrustPolicy.TRUST_ALL,
             TlsContext.Protocol.DEFAULT));

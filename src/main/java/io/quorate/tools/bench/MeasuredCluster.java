@@ -2,7 +2,9 @@ package io.quorate.tools.bench;
 
 import io.quorate.client.wire.ChannelSettings;
 import io.quorate.client.wire.Endpoint;
+import io.quorate.client.wire.TlsFiles;
 import io.quorate.client.wire.TlsSettings;
+import io.quorate.net.tls.MutualTls;
 import io.quorate.platform.freeports.FreePorts;
 import io.quorate.platform.process.ManagedProcess;
 import io.quorate.platform.process.MemberProgram.Placement;
@@ -42,7 +44,7 @@ final class MeasuredCluster implements AutoCloseable {
   private final int count;
   private final Path folder;
   private final Path log;
-  private final Optional<ServerCertificate> certificate;
+  private final Optional<MutualTls> certificate;
   private boolean isClosed;
 
   /**
@@ -52,7 +54,7 @@ final class MeasuredCluster implements AutoCloseable {
    * @param folder a new folder for data and log
    * @param certificate the certificate for TLS; empty without TLS
    */
-  MeasuredCluster(Server server, int count, Path folder, Optional<ServerCertificate> certificate)
+  MeasuredCluster(Server server, int count, Path folder, Optional<MutualTls> certificate)
       throws IOException {
     this.server = server;
     this.count = count;
@@ -163,11 +165,16 @@ final class MeasuredCluster implements AutoCloseable {
 
   /** Returns the settings of a client of one member. */
   ChannelSettings clientSettings(int member, Duration timeout) {
-    TlsSettings tls =
-        certificate.map(ServerCertificate::clientSettings).orElse(TlsSettings.DEFAULT);
+    TlsSettings tls = certificate.map(MeasuredCluster::tls).orElse(TlsSettings.DEFAULT);
     ChannelSettings.Timeouts timeouts = new ChannelSettings.Timeouts(timeout, timeout);
     return new ChannelSettings(
         List.of(endpoints.get(member)), tls, Optional.empty(), timeouts, false, 1);
+  }
+
+  private static TlsSettings tls(MutualTls files) {
+    var identity = Optional.of(new TlsFiles.Identity(files.certificate(), files.key()));
+    return new TlsFiles(Optional.of(files.authority()), identity, Optional.empty(), true)
+        .settings();
   }
 
   /** Returns the flags with which a tool reaches the first member. */

@@ -1,9 +1,13 @@
 package io.quorate.tools.bench;
 
+import io.quorate.net.tls.CertificateAuthority;
+import io.quorate.net.tls.MutualTls;
 import io.quorate.platform.files.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +19,7 @@ import java.util.Optional;
 final class RunningClusters implements AutoCloseable {
   private final Path folder;
   private final int members;
-  private final Optional<ServerCertificate> certificate;
+  private final Optional<MutualTls> certificate;
   private final List<MeasuredCluster> running = new ArrayList<>();
   private int started;
   private boolean isClosed;
@@ -30,10 +34,16 @@ final class RunningClusters implements AutoCloseable {
   RunningClusters(Path parent, int members, boolean isTls) throws IOException {
     this.folder = Files.createTempDirectory(parent, "data-");
     this.members = members;
-    this.certificate =
-        isTls
-            ? Optional.of(ServerCertificate.create(folder, MeasuredCluster.HOST))
-            : Optional.empty();
+    this.certificate = isTls ? Optional.of(issue(folder)) : Optional.empty();
+  }
+
+  private static MutualTls issue(Path folder) throws IOException {
+    try {
+      CertificateAuthority authority = new CertificateAuthority("bench CA", Duration.ofDays(2));
+      return authority.issueRsa("bench", List.of(MeasuredCluster.HOST)).writeTo(folder, "bench");
+    } catch (GeneralSecurityException e) {
+      throw new IOException("cannot create a certificate: " + e.getMessage(), e);
+    }
   }
 
   /** Starts a new cluster, and returns at once. */

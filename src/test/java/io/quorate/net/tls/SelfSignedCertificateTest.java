@@ -133,4 +133,14 @@ class SelfSignedCertificateTest {
     assertThat(CertificateNames.commonName(Pem.certificates(Pem.encode("CERTIFICATE", der)).get(0)))
         .isEqualTo("a, b=\"c\"+d");
   }
+
+  @Test
+  void onlyItsOwnerCanReadAnIssuedKey(@TempDir Path keys) throws Exception {
+    MutualTls files =
+        new CertificateAuthority("ca", Duration.ofDays(1))
+            .issueRsa("m", List.of())
+            .writeTo(keys, "m");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(files.key())))
+        .isEqualTo("rw-------");
+  }
 }
