@@ -454,6 +454,9 @@ final class Layers {
           "toString",
           "removeIf");
 
+  private static final Pattern DECLARATION =
+      Pattern.compile("(?m)^(?:package|import static|import) ([\\w.]+)");
+
   private final String root;
 
   Layers(String root) {
@@ -587,6 +590,22 @@ final class Layers {
     return below;
   }
 
+  private static boolean mayImport(String own, String target) {
+    return List.of("", own, LOG).contains(target)
+        || MAY_IMPORT.getOrDefault(own, Set.of()).contains(target);
+  }
+
+  /**
+   * The imports of a source file that its package must not have. Class files lack those that are
+   * unused, hidden by another type, or only needed for Javadoc and constants.
+   */
+  List<String> forbiddenImports(String source) {
+    List<String> names = DECLARATION.matcher(source).results().map(each -> each.group(1)).toList();
+    return names.stream()
+        .filter(name -> !mayImport(listedPackage(names.get(0)), listedPackage(name)))
+        .toList();
+  }
+
   private ArchRule clientUsesItsClock() {
     return noClasses()
         .that(new PackagePredicate("in the client", name -> name.startsWith("client")))
@@ -643,8 +662,7 @@ final class Layers {
       @Override
       public void check(JavaClass from, ConditionEvents events) {
         String own = listedPackage(from.getPackageName());
-        Set<String> allowed = MAY_IMPORT.get(own);
-        if (allowed == null) {
+        if (!MAY_IMPORT.containsKey(own)) {
           events.add(
               SimpleConditionEvent.violated(
                   from, from.getName() + " is in an unlisted package, add " + own + " to Layers"));
@@ -653,7 +671,7 @@ final class Layers {
         for (Dependency dependency : from.getDirectDependenciesFromSelf()) {
           String target =
               listedPackage(dependency.getTargetClass().getBaseComponentType().getPackageName());
-          if (!List.of("", own, LOG).contains(target) && !allowed.contains(target)) {
+          if (!mayImport(own, target)) {
             events.add(SimpleConditionEvent.violated(from, dependency.getDescription()));
           }
         }

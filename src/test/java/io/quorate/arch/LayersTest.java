@@ -7,9 +7,14 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.EvaluationResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,5 +108,34 @@ class LayersTest {
                 .map(name -> layers.listedPackage(REAL + "." + name)))
         .containsExactly("core.raft", "server", "net.grpc", "base");
     assertThat(layers.listedPackage("java.util")).isEmpty();
+  }
+
+  @Test
+  void sourcesImportOnlyAllowedPackages() throws IOException {
+    List<Path> sources;
+    try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
+      sources = files.filter(file -> file.toString().endsWith(".java")).toList();
+    }
+    assertThat(sources).hasSizeGreaterThan(100);
+    List<String> forbidden = new ArrayList<>();
+    for (Path file : sources) {
+      new Layers(REAL)
+          .forbiddenImports(Files.readString(file))
+          .forEach(name -> forbidden.add(file.getFileName() + " imports " + name));
+    }
+    assertThat(forbidden).isEmpty();
+  }
+
+  @Test
+  void seesImportsThatLeaveNoTraceInTheClassFile() {
+    String source =
+        """
+        package io.quorate.storage.undo;
+        import static io.quorate.server.Main.NAME;
+        import io.quorate.base.Bytes;
+        import io.quorate.chaos.history.Span;
+        """;
+    assertThat(new Layers(REAL).forbiddenImports(source))
+        .containsExactly("io.quorate.server.Main.NAME", "io.quorate.chaos.history.Span");
   }
 }
