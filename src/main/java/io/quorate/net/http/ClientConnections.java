@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,7 +31,8 @@ public final class ClientConnections {
 
   /**
    * How many connections stay open although the account has no room for them, so that health checks
-   * and operators still get in. A further one closes the oldest.
+   * and operators still get in. A further one displaces an old one, which is asked to leave. As
+   * many may be leaving, so that their calls can end; beyond that, one of them is closed.
    */
   static final int OVER_BUDGET_MAX = 32;
 
@@ -51,8 +53,12 @@ public final class ClientConnections {
   private final HeapAccount account;
   // Changed under its own lock.
   private final Map<String, Host> hosts = new ConcurrentHashMap<>();
-  private final Map<ConnectionMemory, Integer> overBudget = new LinkedHashMap<>();
   private volatile boolean isPaused;
+
+  // Guarded by overBudget.
+  private final Map<ConnectionMemory, Integer> overBudget = new LinkedHashMap<>();
+  private final Set<ConnectionMemory> displaced = new LinkedHashSet<>();
+  private long displacedBytes;
 
   // Used by the sweep.
   private long loggedRefusals;
@@ -100,17 +106,31 @@ public final class ClientConnections {
     synchronized (overBudget) {
       overBudget.put(connection, bytes);
       if (overBudget.size() > OVER_BUDGET_MAX) {
-        ConnectionMemory oldest = overBudget.keySet().iterator().next();
-        overBudget.remove(oldest);
-        oldest.abort();
+        ConnectionMemory leaving = removeOld(overBudget.keySet());
+        displaced.add(leaving);
+        displacedBytes += bytes;
+        leaving.shutDown();
+      }
+      if (displaced.size() > OVER_BUDGET_MAX) {
+        removeOld(displaced).abort();
       }
     }
+  }
+
+  /** Prefers an unused one, but spares the newer half, whose first requests may be under way. */
+  private static ConnectionMemory removeOld(Set<ConnectionMemory> oldestFirst) {
+    Stream<ConnectionMemory> older = oldestFirst.stream().limit(OVER_BUDGET_MAX / 2);
+    ConnectionMemory chosen =
+        older.filter(ConnectionMemory::isUnused).findFirst().orElse(oldestFirst.iterator().next());
+    oldestFirst.remove(chosen);
+    return chosen;
   }
 
   /** Removes a closed connection. */
   void close(ConnectionMemory connection) {
     synchronized (overBudget) {
       overBudget.remove(connection);
+      displaced.remove(connection);
     }
     synchronized (hosts) {
       hosts.computeIfPresent(
@@ -130,6 +150,9 @@ public final class ClientConnections {
     synchronized (overBudget) {
       overBudget.entrySet().removeIf(entry -> entry.getKey().admitLater(entry.getValue()));
       wantedBytes = overBudget.values().stream().mapToLong(Integer::longValue).sum();
+      // Room for all that arrived since the last sweep, or a fast leak would outrun the evictions.
+      wantedBytes += displacedBytes;
+      displacedBytes = 0;
     }
     connections().forEach(ConnectionMemory::sweep);
     logRefusals();
@@ -256,13 +279,14 @@ public final class ClientConnections {
     return ranked.stream().mapToLong(Ranked::bytes).sum();
   }
 
-  /** Closes the first connections that have {@code bytes} together, and returns them. */
+  /** Closes the {@link #first} connections, and returns them. */
   private static List<Ranked> close(List<Ranked> ranked, long bytes) {
     List<Ranked> closed = first(ranked, bytes);
     closed.forEach(each -> each.connection.abort());
     return closed;
   }
 
+  /** The first connections that have {@code bytes} together. */
   private static List<Ranked> first(List<Ranked> ranked, long bytes) {
     int count = 0;
     for (long left = bytes; left > 0 && count < ranked.size(); count++) {

@@ -175,9 +175,13 @@ final class ConnectionMemory {
    * that was asked to leave counts as the longest idle.
    */
   long idleSweeps() {
-    boolean isUnused = holder.longLivedBytes() == 0 && holder.bytes(HeapUse.CALLS) == 0;
     long sweeps = isLeaving ? Long.MAX_VALUE : silentSweeps;
-    return isUnused && sweeps >= STALLED_SWEEPS ? sweeps : 0;
+    return isUnused() && sweeps >= STALLED_SWEEPS ? sweeps : 0;
+  }
+
+  /** Whether it has neither a stream nor a call. Thread-safe. */
+  boolean isUnused() {
+    return holder.longLivedBytes() == 0 && holder.bytes(HeapUse.CALLS) == 0;
   }
 
   /** Notes the progress since the last sweep. */
@@ -215,6 +219,11 @@ final class ConnectionMemory {
   void evict() {
     (isLeaving ? abort : shutDown).run();
     isLeaving = true;
+  }
+
+  /** Closes the connection once its exchanges are complete. */
+  void shutDown() {
+    shutDown.run();
   }
 
   /** Closes the connection immediately, with whatever it holds. */

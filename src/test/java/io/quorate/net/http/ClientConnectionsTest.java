@@ -98,7 +98,8 @@ class ClientConnectionsTest {
     for (int i = 0; i < ClientConnections.OVER_BUDGET_MAX + 2; i++) {
       clients.admit(connection("late" + i), ConnectionMemory.PLAIN_BYTES);
     }
-    assertThat(closed).containsExactly("late0", "late1");
+    assertThat(leaving).containsExactly("late0", "late1");
+    assertThat(closed).isEmpty();
   }
 
   @Test
@@ -112,7 +113,7 @@ class ClientConnectionsTest {
     for (int i = 0; i <= ClientConnections.OVER_BUDGET_MAX; i++) {
       clients.admit(connection("late" + i), ConnectionMemory.PLAIN_BYTES);
     }
-    assertThat(closed).containsExactly("late0");
+    assertThat(leaving).containsExactly("late0");
   }
 
   @Test
@@ -216,5 +217,47 @@ class ClientConnectionsTest {
     assertThat(clients.closeLargestSenders()).containsExactly("new");
     clients.close(surging);
     assertThat(clients.closeLargestSenders()).containsExactly("apiserver");
+  }
+
+  private void connect(String prefix, int count, boolean hasCall) {
+    for (int i = 0; i < count; i++) {
+      ConnectionMemory connection = connection(prefix + i);
+      clients.admit(connection, ConnectionMemory.PLAIN_BYTES);
+      if (hasCall) {
+        connection.holder().claim(HeapUse.CALLS).add(1);
+      }
+    }
+  }
+
+  @Test
+  void aLeakDisplacesNoWorkingConnectionOfItsHost() {
+    leak("host");
+    connect("host:working", 10, true);
+    connect("host:leaked", 200, false);
+    assertThat(leaving).isNotEmpty().noneMatch(name -> name.contains("working"));
+    assertThat(closed)
+        .isEqualTo(leaving.subList(0, leaving.size() - ClientConnections.OVER_BUDGET_MAX));
+  }
+
+  @Test
+  void workingConnectionsOverBudgetAreBoundedAndLetAProbeIn() {
+    account.newHolder().claim(HeapUse.CONNECTIONS).add(96 * MIB);
+    connect("working", 2 * ClientConnections.OVER_BUDGET_MAX, true);
+    assertThat(closed).isEmpty();
+    connect("probe", 2, false);
+    assertThat(closed).containsExactly("working0", "working1");
+    assertThat(leaving).noneMatch(name -> name.startsWith("probe"));
+  }
+
+  @Test
+  void evictionsKeepUpWithALeak() {
+    leak("host");
+    for (int i = 0; i < 5; i++) {
+      clients.sweep();
+    }
+    connect("host:more", 200, false);
+    leaving.clear();
+    clients.sweep();
+    assertThat(leaving).hasSize(200);
   }
 }
