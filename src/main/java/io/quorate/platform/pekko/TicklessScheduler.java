@@ -148,6 +148,10 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
           executor.execute(task);
         } catch (RuntimeException e) {
           executor.reportFailure(e);
+        } catch (Error e) {
+          // The pool would hide it in a future. Pekko's handler ends the system that lost a timer.
+          Thread current = Thread.currentThread();
+          current.getUncaughtExceptionHandler().uncaughtException(current, e);
         }
       }
     }

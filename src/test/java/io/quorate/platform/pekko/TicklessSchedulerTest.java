@@ -30,6 +30,7 @@ class TicklessSchedulerTest {
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
   private final BlockingQueue<Runnable> due = new LinkedBlockingQueue<>();
   private final ExecutionContext executor = ExecutionContext.fromExecutor(due::add);
+  private final BlockingQueue<Throwable> uncaught = new LinkedBlockingQueue<>();
   private final AtomicInteger runs = new AtomicInteger();
   private final Runnable task = runs::incrementAndGet;
 
@@ -40,6 +41,7 @@ class TicklessSchedulerTest {
           NoLogging$.MODULE$,
           work -> {
             Thread thread = new Thread(work);
+            thread.setUncaughtExceptionHandler((any, error) -> uncaught.add(error));
             threads.add(thread);
             return thread;
           });
@@ -123,5 +125,19 @@ class TicklessSchedulerTest {
     assertThatIllegalStateException()
         .isThrownBy(() -> scheduler.scheduleOnce(SOON, stop, executor));
     await().until(() -> !threads.get(0).isAlive());
+  }
+
+  @Test
+  void anErrorThatLosesATimerReachesTheHandlerOfItsThread() throws InterruptedException {
+    Error error = new OutOfMemoryError("unable to create native thread");
+    scheduler.scheduleOnce(
+        SOON,
+        task,
+        ExecutionContext.fromExecutor(
+            any -> {
+              throw error;
+            }));
+    assertThat(countFired()).isZero();
+    assertThat(uncaught).containsExactly(error);
   }
 }
