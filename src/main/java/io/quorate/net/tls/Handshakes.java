@@ -24,7 +24,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * many wait.
  *
  * <p>Of the others, the newest goes first. Under overload the oldest is always about to reach its
- * client's time-out, so in the order of arrival nearly all work would be lost.
+ * client's time-out, so in the order of arrival nearly all work would be lost. A deadline ends
+ * those that are passed over, so that their clients dial again.
  */
 public final class Handshakes {
   /** How long a thread without work stays. */
@@ -39,6 +40,9 @@ public final class Handshakes {
   /** Enough for 4,000 clients that offer a post-quantum key. */
   private static final long WAITING_BYTES_MAX = Heap.scaled(8L << 20);
 
+  /** How much longer than its time-out a handshake may take, for turns and threads. */
+  private static final Duration QUEUED_MAX = Duration.ofMinutes(1);
+
   /** The handshakes with clients, with the time-out of etcd. */
   public static final Handshakes CLIENT = of("client", Duration.ofSeconds(10));
 
@@ -50,6 +54,7 @@ public final class Handshakes {
 
   private final Executor threads;
   private final Duration timeout;
+  private final Duration deadline;
   private final int turnsMax;
   private final long waitingBytesMax;
   private final AtomicLong sequence = new AtomicLong();
@@ -63,16 +68,19 @@ public final class Handshakes {
    * @param threads runs tasks that are {@link Comparable}; each handshake has at most one there
    * @param timeout how long a handshake may wait for the remote side
    */
-  Handshakes(Executor threads, Duration timeout, int turnsMax, long waitingBytesMax) {
+  Handshakes(
+      Executor threads, Duration timeout, Duration deadline, int turnsMax, long waitingBytesMax) {
     this.threads = threads;
     this.timeout = timeout;
+    this.deadline = deadline;
     this.turnsMax = turnsMax;
     this.waitingBytesMax = waitingBytesMax;
   }
 
   private static Handshakes of(String name, Duration timeout) {
     int cores = Runtime.getRuntime().availableProcessors();
-    return new Handshakes(threads(name, cores), timeout, TURNS_MAX, WAITING_BYTES_MAX);
+    return new Handshakes(
+        threads(name, cores), timeout, timeout.plus(QUEUED_MAX), TURNS_MAX, WAITING_BYTES_MAX);
   }
 
   static Executor threads(String name, int count) {
@@ -95,6 +103,11 @@ public final class Handshakes {
   /** How long a handshake may wait for the remote side. */
   Duration timeout() {
     return timeout;
+  }
+
+  /** How long a handshake may take in all. */
+  Duration deadline() {
+    return deadline;
   }
 
   /** How many connections wait for a turn. */

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A dialled connection gets its engine once it is open, an accepted one when it has sent its
  * first record and has its turn. The time-out of the handshake runs only while the stage waits for
- * the remote side.
+ * the remote side, and its deadline from the start.
  *
  * <p>Both directions end together, and with the reason. An alert is sent before a failure is
  * reported. If the socket cancels one direction, the stage waits for the failure that arrives by
@@ -65,7 +65,9 @@ public final class TlsStage
   /** The type, version and length of a record. */
   private static final int RECORD_HEAD_BYTES = 5;
 
+  private static final String OVERLOADED = "too many connections wait for a TLS handshake";
   private static final String HANDSHAKE = "handshake";
+  private static final String DEADLINE = "deadline";
   private static final String END = "end";
 
   /** One buffer per thread; connections do not keep any between two messages of their actor. */
@@ -179,6 +181,7 @@ public final class TlsStage
 
     @Override
     public void preStart() {
+      scheduleOnce(DEADLINE, handshakes.deadline());
       if (side != Side.DIALLING) {
         startChecks();
         pull(cipherIn);
@@ -234,6 +237,7 @@ public final class TlsStage
 
     /** The remote side speaks no TLS. */
     private void passThrough(ByteString first) {
+      cancelTimer(DEADLINE);
       cancelTimer(HANDSHAKE);
       setHandlers(cipherIn, plainOut, new PassThrough(this, cipherIn, plainOut));
       setHandlers(plainIn, cipherOut, new PassThrough(this, plainIn, cipherOut));
@@ -247,6 +251,8 @@ public final class TlsStage
     public void onTimer(Object key) {
       if (key.equals(HANDSHAKE)) {
         checkHandshake();
+      } else if (key.equals(DEADLINE)) {
+        fail(new SSLException(OVERLOADED));
       } else if (failure != null) {
         fail(failure);
       } else {
@@ -348,6 +354,7 @@ public final class TlsStage
     private void onHandshakeDone() {
       if (isHandshaking) {
         isHandshaking = false;
+        cancelTimer(DEADLINE);
         cancelTimer(HANDSHAKE);
         handshake.end();
         onHandshake.accept(engine.getSession());
@@ -525,7 +532,7 @@ public final class TlsStage
           }
           pull(cipherIn);
         } else {
-          fail(new SSLException("too many connections wait for a TLS handshake"));
+          fail(new SSLException(OVERLOADED));
         }
       }
 

@@ -100,7 +100,7 @@ class HandshakesTest {
 
   @Test
   void clientThatHasLeftGetsNoEngine() throws Exception {
-    Handshakes handshakes = new Handshakes(tasks::add, NEVER, 1, Long.MAX_VALUE);
+    Handshakes handshakes = new Handshakes(tasks::add, NEVER, NEVER, 1, Long.MAX_VALUE);
     Client first = connect(handshakes);
     Runnable ofFirst = take(tasks);
     Client leaving = connect(handshakes);
@@ -120,7 +120,8 @@ class HandshakesTest {
 
   @Test
   void anIncompleteHelloTakesNoTurn() {
-    Handshakes handshakes = new Handshakes(tasks::add, Duration.ofSeconds(1), 1, Long.MAX_VALUE);
+    Handshakes handshakes =
+        new Handshakes(tasks::add, Duration.ofSeconds(1), NEVER, 1, Long.MAX_VALUE);
     Client begun = connect(handshakes, hello.take(1));
     Client almost = connect(handshakes, hello.dropRight(1));
     assertFails(begun, "no TLS handshake within");
@@ -130,7 +131,8 @@ class HandshakesTest {
 
   @Test
   void helloThatStallsAfterItsFirstRecordLosesItsTurn() throws Exception {
-    Handshakes handshakes = new Handshakes(tasks::add, Duration.ofMillis(100), 1, Long.MAX_VALUE);
+    Handshakes handshakes =
+        new Handshakes(tasks::add, Duration.ofMillis(100), NEVER, 1, Long.MAX_VALUE);
     int firstBytes = 10;
     ByteString head = hello.take(3).concat(ByteString.fromArray(new byte[] {0, (byte) firstBytes}));
     Client stalled = connect(handshakes, head.concat(hello.drop(head.size()).take(firstBytes)));
@@ -145,7 +147,7 @@ class HandshakesTest {
 
   @Test
   void nothingIsSignedForAClientThatHasLeft() throws Exception {
-    Handshakes handshakes = new Handshakes(tasks::add, NEVER, 1, Long.MAX_VALUE);
+    Handshakes handshakes = new Handshakes(tasks::add, NEVER, NEVER, 1, Long.MAX_VALUE);
     Client client = connect(handshakes);
     take(tasks).run();
     Runnable signing = take(tasks);
@@ -160,7 +162,7 @@ class HandshakesTest {
 
   @Test
   void boundsTheBytesOfThoseThatWait() throws Exception {
-    Handshakes handshakes = new Handshakes(tasks::add, NEVER, 1, hello.size());
+    Handshakes handshakes = new Handshakes(tasks::add, NEVER, NEVER, 1, hello.size());
     connect(handshakes);
     take(tasks);
     Client waiting = connect(handshakes);
@@ -172,7 +174,7 @@ class HandshakesTest {
   @Test
   void onlyTheTimeOfTheClientCounts() throws Exception {
     Duration timeout = Duration.ofMillis(100);
-    Handshakes handshakes = new Handshakes(tasks::add, timeout, 1, Long.MAX_VALUE);
+    Handshakes handshakes = new Handshakes(tasks::add, timeout, NEVER, 1, Long.MAX_VALUE);
     Client slow = connect(handshakes);
     Runnable creation = take(tasks);
     Client waiting = connect(handshakes);
@@ -190,7 +192,7 @@ class HandshakesTest {
   @Test
   void timeoutPausesWhileAnAnswerWaitsForAThread() throws Exception {
     Duration timeout = Duration.ofMillis(100);
-    Handshakes handshakes = new Handshakes(tasks::add, timeout, 1, 0);
+    Handshakes handshakes = new Handshakes(tasks::add, timeout, NEVER, 1, 0);
     TlsStage stage =
         new TlsStage(
             TlsStage.Side.DIALLING, () -> tls.clientEngine("127.0.0.1", 1), handshakes, any -> {});
@@ -210,7 +212,7 @@ class HandshakesTest {
 
   @Test
   void answeredHandshakesRunFirstAndThenTheNewest() {
-    Handshakes handshakes = new Handshakes(Handshakes.threads("test", 1), NEVER, 1, 0);
+    Handshakes handshakes = new Handshakes(Handshakes.threads("test", 1), NEVER, NEVER, 1, 0);
     CompletableFuture<Void> busy = new CompletableFuture<>();
     List<String> order = new CopyOnWriteArrayList<>();
     handshakes.new Handshake(() -> {}).execute(false, busy::join);
@@ -224,7 +226,7 @@ class HandshakesTest {
 
   @Test
   void newestConnectionGetsTheNextTurn() {
-    Handshakes handshakes = new Handshakes(tasks::add, NEVER, 1, Long.MAX_VALUE);
+    Handshakes handshakes = new Handshakes(tasks::add, NEVER, NEVER, 1, Long.MAX_VALUE);
     List<String> turns = new ArrayList<>();
     List<Handshakes.Handshake> all = new ArrayList<>();
     for (String name : List.of("running", "old", "new")) {
@@ -262,7 +264,7 @@ class HandshakesTest {
 
   @Test
   void refusedDialCreatesNoEngine() throws IOException {
-    Handshakes handshakes = new Handshakes(tasks::add, NEVER, 1, 0);
+    Handshakes handshakes = new Handshakes(tasks::add, NEVER, NEVER, 1, 0);
     TlsStage stage = new TlsStage(TlsStage.Side.DIALLING, this::engine, handshakes, any -> {});
     try (Socket closedPort = new Socket()) {
       closedPort.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -278,5 +280,18 @@ class HandshakesTest {
           .withMessageContaining("connection refused");
     }
     assertThat(tasks).isEmpty();
+  }
+
+  @Test
+  void aHandshakeThatIsPassedOverEndsAtItsDeadline() {
+    // Without a turn, and then with a turn but no thread.
+    for (int turns = 0; turns <= 1; turns++) {
+      Handshakes handshakes =
+          new Handshakes(tasks::add, NEVER, Duration.ofMillis(200), turns, Long.MAX_VALUE);
+      assertFails(connect(handshakes), "too many connections wait");
+      assertThat(handshakes.waiting()).isZero();
+    }
+    tasks.forEach(Runnable::run);
+    assertThat(engines).isEmpty();
   }
 }

@@ -3,11 +3,13 @@ package io.quorate.net.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigFactory;
 import io.quorate.base.WaitLimit;
 import io.quorate.testkit.Scale;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -23,6 +25,7 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.testkit.ExplicitlyTriggeredScheduler;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import scala.concurrent.duration.FiniteDuration;
 
 /** Connects two stages by a flow that splits the data at random places. */
 @Tag(Scale.TAG)
@@ -252,5 +256,45 @@ class TlsStageTest {
         .withThrowableOfType(ExecutionException.class)
         .withMessageContaining("closed the connection during the TLS handshake");
     assertThat(receivedByServer(Source.empty())).succeedsWithin(WaitLimit.MAX);
+  }
+
+  @Test
+  void anEstablishedConnectionOutlivesTheDeadlineOfItsHandshake() throws Exception {
+    echoesAnHourLater(true);
+    echoesAnHourLater(false);
+  }
+
+  private void echoesAnHourLater(boolean isTls) throws Exception {
+    ActorSystem manual =
+        ActorSystem.create(
+            "manual",
+            ConfigFactory.parseMap(
+                Map.of(
+                    "pekko.scheduler.implementation",
+                    ExplicitlyTriggeredScheduler.class.getName())));
+    try {
+      TlsStage either =
+          new TlsStage(
+              TlsStage.Side.ACCEPTING_PLAIN_TOO,
+              tlsContext::serverEngine,
+              Handshakes.CLIENT,
+              session -> {});
+      Flow<ByteString, ByteString, NotUsed> echo =
+          Flow.of(ByteString.class).join(BidiFlow.fromGraph(either));
+      var ends =
+          Source.<ByteString>queue(1)
+              .via(isTls ? stage(dialling()).join(echo) : echo)
+              .toMat(Sink.queue(), Keep.both())
+              .run(manual);
+      ByteString said = ByteString.fromString("GET ");
+      for (int i = 0; i < 2; i++) {
+        var unused = ends.first().offer(said);
+        assertThat(get(ends.second().pull().thenApply(next -> next.orElseThrow()))).isEqualTo(said);
+        ((ExplicitlyTriggeredScheduler) manual.scheduler())
+            .timePasses(new FiniteDuration(1, TimeUnit.HOURS));
+      }
+    } finally {
+      manual.terminate();
+    }
   }
 }
