@@ -3,8 +3,6 @@ package io.quorate.net.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.quorate.base.WaitLimit;
 import io.quorate.net.tls.TestAuthority;
 import java.net.InetSocketAddress;
@@ -32,23 +30,11 @@ class StatefulSetApiTest {
   @BeforeEach
   void open() throws Exception {
     kubernetes = new StubKubernetes(folder);
-    for (String variable : kubernetes.variables()) {
-      String[] parts = variable.split("=");
-      env.put(parts[0], parts[1]);
-    }
+    env.putAll(kubernetes.environment());
   }
 
   private StatefulSetApi api() {
-    Map<String, String> properties = new HashMap<>();
-    for (String property : kubernetes.properties()) {
-      String[] parts = property.substring("-D".length()).split("=");
-      properties.put(parts[0], parts[1]);
-    }
-    Config all =
-        ConfigFactory.parseMap(properties)
-            .withFallback(DiscoverySettings.load().config())
-            .resolve();
-    return new StatefulSetApi(DiscoverySettings.of(all), env, "q", WaitLimit.MAX);
+    return new StatefulSetApi(kubernetes.settings(), env, "q", WaitLimit.MAX);
   }
 
   private void answers(String json) {

@@ -1,8 +1,10 @@
 package io.quorate.net.discovery;
 
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import com.typesafe.config.ConfigFactory;
 import io.quorate.net.tls.TestAuthority;
 import io.quorate.net.tls.TlsContext;
 import java.io.IOException;
@@ -26,6 +28,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
@@ -61,6 +64,30 @@ public final class StubKubernetes implements AutoCloseable {
   /** Sets the response for {@code path}, which includes the query. Null is a refusal. */
   public void answers(String path, Supplier<String> json) {
     answers.put(path, json);
+  }
+
+  /** Passes all requests below {@code path} to {@code handler}. */
+  void handles(String path, HttpHandler handler) {
+    server.createContext(path, handler);
+  }
+
+  /** The settings with the {@link #properties}. */
+  DiscoverySettings settings() {
+    Map<String, String> all =
+        pairs(properties().stream().map(each -> each.substring("-D".length())).toList());
+    return DiscoverySettings.of(
+        ConfigFactory.parseMap(all).withFallback(DiscoverySettings.load().config()).resolve());
+  }
+
+  /** The {@link #variables}, by name. */
+  Map<String, String> environment() {
+    return pairs(variables());
+  }
+
+  private static Map<String, String> pairs(List<String> assignments) {
+    return assignments.stream()
+        .map(each -> each.split("=", 2))
+        .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1]));
   }
 
   /** The number of successful requests. */
@@ -99,7 +126,7 @@ public final class StubKubernetes implements AutoCloseable {
     }
   }
 
-  private static void send(HttpExchange call, int status, String json) throws IOException {
+  static void send(HttpExchange call, int status, String json) throws IOException {
     byte[] body = json.getBytes(StandardCharsets.UTF_8);
     call.getResponseHeaders().set("Content-Type", "application/json");
     call.sendResponseHeaders(status, body.length);
