@@ -141,7 +141,9 @@ class HostSettingsIT {
             Agent.class.getProtectionDomain().getCodeSource().getLocation().toString());
     Path jar = folder.resolve("agent.jar");
     new JarOutputStream(Files.newOutputStream(jar), manifest).close();
-    String flags = "-XX:+UseParallelGC -Xms512m -Xmx2g -XX:MaxPermSize=1g";
+    String flags =
+        "-XX:+UseParallelGC -Xms512m -Xmx2g -XX:MaxPermSize=1g -XX:+AggressiveHeap"
+            + " -Djava.security.manager=allow -XX:+AutoCreateSharedArchive";
     Path mark = folder.resolve("mark");
     ServerProcess member =
         member("env", "JAVA_TOOL_OPTIONS=%s -javaagent:%s=%s".formatted(flags, jar, mark));

@@ -52,11 +52,13 @@ class LauncherSettingsTest extends LauncherTree {
     Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "21").toString());
     String conf = "-Dquorate.conf=" + home.toRealPath() + "/conf";
     assertThat(flags(env, "serve"))
+        .filteredOn(flag -> !flag.startsWith("-XX:Tier4"))
         .containsExactly("-Dboth=a b *", "-Dsince=21", "-Xmx2g", "-XX:+UseZGC", conf);
     assertThat(flags(env, "utl")).containsExactly("-Dutl", conf, "-cp");
     Map<String, String> overriding =
         Map.of("QUORATE_JAVA", temp + "/jdk", "QUORATE_HEAP", "256m", "QUORATE_GC", "G1GC");
     assertThat(flags(overriding, "serve"))
+        .filteredOn(flag -> !flag.startsWith("-XX:Tier4"))
         .containsExactly("-Dboth=a b *", "-Dsince=21", "-Xmx256m", "-XX:+UseG1GC", conf);
   }
 
@@ -209,6 +211,39 @@ class LauncherSettingsTest extends LauncherTree {
         flagsIn("0::/a.slice/q.service", Map.of("a.slice/cpu.max", quota + " 100000\n"));
     assertThat(flags).filteredOn(each -> each.startsWith(flag)).last().isEqualTo(flag + calls);
     assertThat(flags.contains("-XX:Tier2InvokeNotifyFreqLog=17")).isEqualTo(delaysTrainedMethods);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"50000", "max"})
+  void thresholdsInTheOptionsFileWin(String quota) throws Exception {
+    String flag = "-XX:Tier4InvocationThreshold=";
+    Files.writeString(home.resolve("conf/jvm.options"), "[serve]\n" + flag + "7\n");
+    assertThat(flagsIn("0::/a.slice/q.service", Map.of("a.slice/cpu.max", quota + " 100000\n")))
+        .filteredOn(each -> each.startsWith(flag))
+        .last()
+        .isEqualTo(flag + 7);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "-Xlog:gc",
+        "-Djava.security.manager=allow",
+        "-XX:+AggressiveHeap",
+        "-XX:+AutoCreateSharedArchive -XX:SharedArchiveFile=a.jsa",
+        "-XX:+FlagOfALaterJava",
+        "-XX:CompileCommand=\"print A b\"",
+        "'-Xlog:gc:a b'"
+      })
+  void flagsForOtherProgramsDoNotReachJava(String foreign) throws Exception {
+    makeJar();
+    Path jdk = jdk("jdk", "25");
+    script(jdk.resolve("bin/java"), "#!/bin/sh\necho \"$JAVA_TOOL_OPTIONS\"\n");
+    String agent = "-javaagent:a.jar -Da=\"it's -Xb\" ";
+    String limit = "-XX:ActiveProcessorCount=2";
+    Map<String, String> env =
+        Map.of("QUORATE_JAVA", jdk.toString(), "JAVA_TOOL_OPTIONS", agent + foreign + " " + limit);
+    assertThat(run(env, launcher.toString(), "utl").out()).isEqualTo(agent + limit + "\n");
   }
 
   /** The flags of a member with this line in its /proc/self/cgroup, and these files of cgroups. */
