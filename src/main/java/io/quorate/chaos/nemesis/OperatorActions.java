@@ -10,13 +10,13 @@ import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.Cluster;
 import io.quorate.client.Range;
+import io.quorate.client.flow.Publishers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -114,44 +114,19 @@ final class OperatorActions {
   static ActiveFault snapshot(FaultContext context, Random random, Duration duration) {
     MemberEndpoint member = context.anyEndpoint(random);
     Client client = clientOf(context, member);
-    ByteCounter sum = new ByteCounter();
-    client.maintenance().snapshot().subscribe(sum);
+    AtomicLong sum = new AtomicLong();
+    Flow.Publisher<Bytes> parts = client.maintenance().snapshot();
+    var whole = Publishers.consume(parts, Long.MAX_VALUE, part -> sum.addAndGet(part.size()));
     return new ActiveFault(
         List.of(member.name()),
         () -> {
           try (client) {
-            long bytes = await(sum.whole);
+            long bytes = await(whole.thenApply(done -> sum.get()));
             return Evidence.of(bytes > 0, bytes + " bytes");
           } catch (IOException e) {
             return Evidence.of(false, String.valueOf(e.getMessage()));
           }
         });
-  }
-
-  /** Counts the bytes of a snapshot. */
-  private static final class ByteCounter implements Flow.Subscriber<Bytes> {
-    private final CompletableFuture<Long> whole = new CompletableFuture<>();
-    private long bytes;
-
-    @Override
-    public void onSubscribe(Flow.Subscription subscription) {
-      subscription.request(Long.MAX_VALUE);
-    }
-
-    @Override
-    public void onNext(Bytes part) {
-      bytes += part.size();
-    }
-
-    @Override
-    public void onError(Throwable failure) {
-      whole.completeExceptionally(failure);
-    }
-
-    @Override
-    public void onComplete() {
-      whole.complete(bytes);
-    }
   }
 
   /** Adds a member as a learner, promotes it, and removes it afterwards. */

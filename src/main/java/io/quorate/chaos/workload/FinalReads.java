@@ -10,12 +10,12 @@ import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Maintenance;
 import io.quorate.client.Range;
+import io.quorate.client.flow.Publishers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
@@ -87,10 +87,11 @@ final class FinalReads {
 
   private static List<KeyState> rows(Client client, long revision)
       throws IOException, InterruptedException {
-    RowCollector rows = new RowCollector();
+    List<KeyState> rows = new ArrayList<>();
     // A linearizable read, so a slow member must catch up first.
-    client.stream(Range.of(Interval.all()).at(revision)).subscribe(rows);
-    return await(rows.all);
+    Flow.Publisher<KeyValue> all = client.stream(Range.of(Interval.all()).at(revision));
+    await(Publishers.consume(all, ROWS_MAX, kv -> rows.add(OperationMapper.row(kv))));
+    return rows;
   }
 
   private static <T> T await(CompletionStage<T> stage) throws IOException, InterruptedException {
@@ -101,31 +102,6 @@ final class FinalReads {
           "the final state: " + RecordingClient.describe(e.getCause()), e.getCause());
     } catch (TimeoutException e) {
       throw new IOException("the final state is not read within " + WITHIN, e);
-    }
-  }
-
-  private static final class RowCollector implements Flow.Subscriber<KeyValue> {
-    private final CompletableFuture<List<KeyState>> all = new CompletableFuture<>();
-    private final List<KeyState> rows = new ArrayList<>();
-
-    @Override
-    public void onSubscribe(Flow.Subscription subscription) {
-      subscription.request(ROWS_MAX);
-    }
-
-    @Override
-    public void onNext(KeyValue kv) {
-      rows.add(OperationMapper.row(kv));
-    }
-
-    @Override
-    public void onError(Throwable failure) {
-      all.completeExceptionally(failure);
-    }
-
-    @Override
-    public void onComplete() {
-      all.complete(rows);
     }
   }
 }

@@ -12,6 +12,7 @@ import io.quorate.client.Maintenance;
 import io.quorate.client.Range;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchSignal;
+import io.quorate.client.blocking.Cursor;
 import io.quorate.core.mvcc.Fingerprint;
 import io.quorate.core.mvcc.MvccKeyValue;
 import java.io.IOException;
@@ -22,7 +23,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
@@ -139,10 +139,10 @@ public final class ClusterHistory {
       return written;
     }
     Set<Long> leases = new HashSet<>();
-    try (SignalQueue signals = new SignalQueue()) {
-      clients.quick().watch(Watch.of(Interval.all()).at(after + 1)).subscribe(signals);
+    Watch all = Watch.of(Interval.all()).at(after + 1);
+    try (Cursor<WatchSignal> signals = Cursor.of(clients.quick().watch(all))) {
       for (long reached = after; reached < to; ) {
-        WatchSignal signal = signals.take(SILENCE_MAX);
+        WatchSignal signal = signals.poll(SILENCE_MAX).orElseThrow(ClusterHistory::silent);
         if (signal instanceof WatchSignal.Changes changes) {
           List<MvccKeyValue> pairs =
               changes.changes().stream()
@@ -158,9 +158,17 @@ public final class ClusterHistory {
         reached = signal.revision();
       }
       return written;
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof ClientException.Compacted ? compacted(after, e) : failed(e);
+    } catch (ClientException.Compacted e) {
+      throw compacted(after, e);
+    } catch (ClientException.Interrupted e) {
+      throw new BackupException("interrupted", e);
+    } catch (ClientException e) {
+      throw new BackupException(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  private static BackupException silent() {
+    return new BackupException("no member has sent changes for " + SILENCE_MAX.toSeconds() + " s");
   }
 
   /** Writes the leases of {@code pairs} that are not {@code known}, and adds them to these. */
@@ -196,15 +204,11 @@ public final class ClusterHistory {
     try {
       return stage.toCompletableFuture().get();
     } catch (ExecutionException e) {
-      throw failed(e);
+      Throwable cause = ClientException.unwrap(e);
+      throw new BackupException(String.valueOf(cause.getMessage()), cause);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new BackupException("interrupted", e);
     }
-  }
-
-  private static BackupException failed(Exception e) {
-    Throwable cause = e.getCause() == null ? e : e.getCause();
-    return new BackupException(String.valueOf(cause.getMessage()), cause);
   }
 }

@@ -87,10 +87,8 @@ final class ElectCommand {
     var unused =
         Interruption.during(
             () -> {
-              BlockingSubscriber<Leader> leaders = new BlockingSubscriber<>();
-              election.observe().subscribe(leaders);
-              leaders.forEach(leader -> print(session, connection, leader));
-              return leaders;
+              Connection.forEach(election.observe(), leader -> print(session, connection, leader));
+              return election;
             },
             () -> Exit.SUCCESS);
     throw new CommandException(Exit.ERROR, "elect: observer lost");

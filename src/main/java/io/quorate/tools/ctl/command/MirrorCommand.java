@@ -88,8 +88,7 @@ final class MirrorCommand {
         new MirrorCommand(flags, session.connector().connectToDestination(arguments.get(0)));
     long revision = RevisionFlags.first(flags, source);
     Watch all = Watch.prefix(flags.text("prefix"));
-    BlockingSubscriber<WatchSignal> signals = new BlockingSubscriber<>();
-    source.client().watch(revision > 1 ? all.at(revision) : all.withList()).subscribe(signals);
+    Watch watch = revision > 1 ? all.at(revision) : all.withList();
     ScheduledExecutorService reports = Executors.newSingleThreadScheduledExecutor();
     try {
       var unused =
@@ -98,7 +97,7 @@ final class MirrorCommand {
               REPORT_SECONDS,
               REPORT_SECONDS,
               TimeUnit.SECONDS);
-      signals.forEach(mirror::copy);
+      Connection.forEach(source.client().watch(watch), mirror::copy);
     } finally {
       reports.shutdownNow();
     }

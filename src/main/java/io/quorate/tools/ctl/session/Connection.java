@@ -6,6 +6,7 @@ import io.quorate.client.Client;
 import io.quorate.client.ClientBuilder;
 import io.quorate.client.ClientException;
 import io.quorate.client.ConnectionState;
+import io.quorate.client.blocking.Cursor;
 import io.quorate.client.wire.ChannelSettings;
 import io.quorate.client.wire.ChannelSettings.Credentials;
 import io.quorate.client.wire.Endpoint;
@@ -27,8 +28,10 @@ import java.util.Locale;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -244,6 +247,17 @@ public final class Connection implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CommandException(Exit.INTERRUPTED, "context canceled");
+    }
+  }
+
+  /** Handles all items of {@code source} on this thread, until they end or it is interrupted. */
+  public static <T> void forEach(Flow.Publisher<T> source, Consumer<T> handler) {
+    try (Cursor<T> items = Cursor.of(source)) {
+      items.forEach(handler);
+    } catch (ClientException.Interrupted e) {
+      // The thread stays interrupted, and its command ends.
+    } catch (ClientException e) {
+      throw new CommandException(Exit.ERROR, text(e));
     }
   }
 
