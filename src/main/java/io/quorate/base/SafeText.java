@@ -37,23 +37,9 @@ public final class SafeText {
       case '\r' -> "\\r";
       case '\t' -> "\\t";
       default ->
-          isVisible(codePoint)
+          GoText.isPrintable(codePoint) || Character.getType(codePoint) == Character.SPACE_SEPARATOR
               ? Character.toString(codePoint)
               : String.format(Locale.ROOT, "\\u{%x}", codePoint);
-    };
-  }
-
-  private static boolean isVisible(int codePoint) {
-    return switch (Character.getType(codePoint)) {
-      case Character.CONTROL,
-          Character.FORMAT,
-          Character.SURROGATE,
-          Character.UNASSIGNED,
-          Character.PRIVATE_USE,
-          Character.LINE_SEPARATOR,
-          Character.PARAGRAPH_SEPARATOR ->
-          false;
-      default -> true;
     };
   }
 }

@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 
 /**
  * Atomic updates of small files: after a crash a file has either its old content or the new one.
@@ -36,6 +38,14 @@ public final class DurableFile {
     }
     Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
     syncName(file);
+  }
+
+  /** Opens a new file for writing, which only its owner can read. The caller syncs it. */
+  public static FileChannel createPrivate(Path file) throws IOException {
+    return FileChannel.open(
+        file,
+        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
   }
 
   /** Deletes {@code file}, durably, if it exists. */

@@ -5,6 +5,7 @@ import io.quorate.base.Sha256;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.platform.files.Compression;
+import io.quorate.platform.files.DurableFile;
 import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.files.SteadyOutput;
 import java.io.IOException;
@@ -15,11 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
 
@@ -244,11 +243,7 @@ public final class SnapshotFile implements AutoCloseable {
    */
   public Bytes copyTo(Path dir, boolean checked, LongConsumer progress) throws IOException {
     Path data = GenerationDirs.createFirst(dir);
-    try (FileChannel to =
-        FileChannel.open(
-            data,
-            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+    try (FileChannel to = DurableFile.createPrivate(data)) {
       Bytes digest = copyAndHash(new SteadyOutput(to)::write, checked, progress);
       to.force(true);
       GenerationDirs.fsync(data.resolveSibling(""));

@@ -5,13 +5,10 @@ import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.undo.Retired;
 import io.quorate.core.undo.UndoSegment;
+import io.quorate.platform.files.DurableFile;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Writes one {@link UndoFile}. For one thread; blocks. */
@@ -31,13 +28,7 @@ final class UndoFileWriter implements Closeable {
   private @Nullable Retired pending;
 
   UndoFileWriter(Path path) throws IOException {
-    frames =
-        new Frames(
-            FileChannel.open(
-                path,
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(
-                    PosixFilePermissions.fromString("rw-------"))));
+    frames = new Frames(DurableFile.createPrivate(path));
   }
 
   /** Adds the next entry in {@link Retired#ORDER}. */

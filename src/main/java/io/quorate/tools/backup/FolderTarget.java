@@ -10,12 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -57,11 +54,7 @@ public final class FolderTarget implements BackupTarget {
     // Two jobs may make a part with the same name.
     Path partial = folder.resolve("%s.%016x%s".formatted(name, random.nextLong(), PARTIAL));
     try {
-      try (FileChannel file =
-          FileChannel.open(
-              partial,
-              Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+      try (FileChannel file = DurableFile.createPrivate(partial)) {
         content.writeTo(new SteadyOutput(file));
         file.force(true);
       }

@@ -8,11 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow.Publisher;
 import java.util.concurrent.TimeUnit;
@@ -25,9 +21,6 @@ import java.util.function.LongConsumer;
  * still exists.
  */
 public final class SnapshotSave {
-  private static final Set<PosixFilePermission> OWNER_ONLY =
-      PosixFilePermissions.fromString("rw-------");
-
   /** Judges the content of a snapshot. */
   public interface Verifier {
     /** Throws if the complete file {@code part} must not replace an earlier snapshot. */
@@ -82,10 +75,7 @@ public final class SnapshotSave {
     try {
       // A file left by an interrupted save may have other permissions.
       Files.deleteIfExists(part);
-      return FileChannel.open(
-          part,
-          Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-          PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+      return DurableFile.createPrivate(part);
     } catch (IOException e) {
       throw failed("could not open " + part + " (open " + part + ": " + reason(e) + ")", e);
     }

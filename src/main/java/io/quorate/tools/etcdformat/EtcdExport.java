@@ -18,9 +18,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -102,11 +99,7 @@ public final class EtcdExport {
   private void write(DiskView disk, long checked) throws IOException {
     Path part = part();
     Files.deleteIfExists(part);
-    try (FileChannel to =
-        FileChannel.open(
-            part,
-            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+    try (FileChannel to = DurableFile.createPrivate(part)) {
       new BackendExport(
               disk, new BoltWriter(to), written -> progress.copied(checked + written, 2 * checked))
           .run();

@@ -5,12 +5,12 @@ import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.DeleteRangeResponse;
 import io.quorate.tools.cli.CommandException;
-import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.flags.Flags;
 import io.quorate.tools.ctl.output.Fields;
 import io.quorate.tools.ctl.output.Report;
 import io.quorate.tools.ctl.session.Command;
+import io.quorate.tools.ctl.session.Interruption;
 import io.quorate.tools.ctl.session.Session;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +46,7 @@ final class DeleteCommand {
                   + " will be deleted. Please interrupt the command within next 2 seconds to"
                   + " cancel. You can provide `--range` flag to avoid the delay.")
           .flush();
-      pause();
+      Interruption.sleep(PAUSE);
     }
     DeleteRangeResponse response = session.connect().call(RpcMethods.DELETE, request);
     session.print(
@@ -72,14 +72,5 @@ final class DeleteCommand {
         .setRangeEnd(range.end())
         .setPrevKv(flags.isSet("prev-kv"))
         .build();
-  }
-
-  private static void pause() {
-    try {
-      Thread.sleep(PAUSE.toMillis());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CommandException(Exit.INTERRUPTED, "interrupted", e);
-    }
   }
 }

@@ -8,6 +8,7 @@ import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.output.TopText;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
+import io.quorate.tools.ctl.session.Interruption;
 import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.ctl.text.GoJson;
 import java.time.Duration;
@@ -86,11 +87,8 @@ final class TopCommand {
       if (first.getWindowMillis() >= window.toMillis()) {
         return first;
       }
-      Thread.sleep(window.toMillis() - first.getWindowMillis());
+      Interruption.sleep(window.minusMillis(first.getWindowMillis()));
       return connection.inspect(on -> on.top(request));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CommandException(Exit.INTERRUPTED, "context canceled");
     }
   }
 

@@ -17,7 +17,6 @@ import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.etcd.StatusResponse;
 import io.quorate.tools.cli.CommandException;
-import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.doctor.Facts.Certificate;
 import io.quorate.tools.ctl.doctor.Facts.Probe;
 import io.quorate.tools.ctl.doctor.Observation.Denied;
@@ -26,6 +25,7 @@ import io.quorate.tools.ctl.doctor.Observation.Missing;
 import io.quorate.tools.ctl.doctor.Reading.Scrape;
 import io.quorate.tools.ctl.output.Cells;
 import io.quorate.tools.ctl.session.Connector.Target;
+import io.quorate.tools.ctl.session.Interruption;
 import io.quorate.tools.ctl.session.MemberMetrics;
 import io.quorate.tools.ctl.session.MemberPage;
 import java.io.IOException;
@@ -103,7 +103,7 @@ final class FactCollector implements AutoCloseable {
         .forEach(this::open);
     List<Line> responding = lines.values().stream().filter(FactCollector::responds).toList();
     if (!responding.isEmpty()) {
-      pause(window);
+      Interruption.sleep(window);
     }
     CompletableFuture<Observation<Boolean>> hasAuth = hasAuth(responding);
     CompletableFuture<Boolean> hasApiServer = hasApiServer(responding);
@@ -121,15 +121,6 @@ final class FactCollector implements AutoCloseable {
 
   private static boolean responds(Line line) {
     return line.first().join().id().isPresent();
-  }
-
-  private static void pause(Duration time) {
-    try {
-      Thread.sleep(time.toMillis());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CommandException(Exit.INTERRUPTED, "context canceled");
-    }
   }
 
   private void open(Endpoint endpoint) {

@@ -1,5 +1,8 @@
 package io.quorate.tools.ctl.session;
 
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
+import java.time.Duration;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
@@ -24,6 +27,16 @@ public final class Interruption {
       return work.get();
     } finally {
       remove(hook);
+    }
+  }
+
+  /** Sleeps, and fails the command if its thread is interrupted. */
+  public static void sleep(Duration time) {
+    try {
+      Thread.sleep(time.toMillis());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CommandException(Exit.INTERRUPTED, "context canceled");
     }
   }
 
