@@ -1,11 +1,11 @@
 package io.quorate.platform.files;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -35,16 +35,19 @@ public final class UncachedFile implements AutoCloseable {
     if (alignmentBytes <= BLOCK_BYTES && Long.bitCount(alignmentBytes) == 1) {
       try {
         return openDirect(path, (int) alignmentBytes);
-      } catch (IOException | UnsupportedOperationException e) {
+      } catch (IOException | ReflectiveOperationException | UnsupportedOperationException e) {
         // The file system keeps files in memory, for instance.
       }
     }
     return new UncachedFile(FileChannel.open(path, StandardOpenOption.READ), 1);
   }
 
-  private static UncachedFile openDirect(Path path, int alignmentBytes) throws IOException {
-    FileChannel channel =
-        FileChannel.open(path, StandardOpenOption.READ, ExtendedOpenOption.DIRECT);
+  private static UncachedFile openDirect(Path path, int alignmentBytes)
+      throws IOException, ReflectiveOperationException {
+    // By name, since javac has a warning for this class that cannot be suppressed.
+    Object direct =
+        Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
+    FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, (OpenOption) direct);
     try {
       UncachedFile file = new UncachedFile(channel, alignmentBytes);
       // Some file systems refuse only this.
