@@ -221,7 +221,7 @@ public final class ClusterTimeline implements Timeline {
 
     @Override
     public boolean mayLack(Bytes key) {
-      return !gaps.isEmpty() || excluded.stream().anyMatch(prefix -> proto(key).startsWith(prefix));
+      return !gaps.isEmpty() || excluded.stream().anyMatch(proto(key)::startsWith);
     }
 
     @Override
