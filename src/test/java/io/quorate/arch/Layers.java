@@ -51,6 +51,9 @@ final class Layers {
   /** Every package that may use SLF4J may import this one. */
   private static final String LOG = "platform.log";
 
+  /** Every package that may start threads may import this one, except those of the client's jar. */
+  private static final String THREADS = "platform.threads";
+
   private static final Set<String> BELOW_NODE =
       Set.of(
           "base",
@@ -134,6 +137,7 @@ final class Layers {
           Map.entry("platform.time", Set.of()),
           Map.entry("platform.files", Set.of("platform.time")),
           Map.entry(LOG, Set.of()),
+          Map.entry(THREADS, Set.of()),
           Map.entry("platform.pekko", Set.of()),
           Map.entry("storage.journal", Set.of("base", "platform.files", "core.raft")),
           // Shared with the client, so it uses nothing but the JDK.
@@ -517,6 +521,7 @@ final class Layers {
                 "java.util.concurrent..",
                 "org.slf4j..",
                 root + "." + LOG,
+                root + "." + THREADS,
                 "ch.qos.logback..")
             .as("pure packages import no library, no I/O and no threads"));
     rules.put(
@@ -592,6 +597,7 @@ final class Layers {
 
   private static boolean mayImport(String own, String target) {
     return List.of("", own, LOG).contains(target)
+        || (target.equals(THREADS) && !own.matches("client.*|net\\.(dns|x509)"))
         || MAY_IMPORT.getOrDefault(own, Set.of()).contains(target);
   }
 

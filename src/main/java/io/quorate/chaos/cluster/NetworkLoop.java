@@ -1,6 +1,7 @@
 package io.quorate.chaos.cluster;
 
 import io.quorate.base.SeededRandom;
+import io.quorate.platform.threads.Daemons;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -93,15 +94,9 @@ final class NetworkLoop implements ProxiedConnection.NetworkConditions {
     this.socketOwners = owners;
     this.random = new SeededRandom(seed);
     this.selector = Selector.open();
-    this.lookups = Executors.newSingleThreadExecutor(task -> daemon(task, "chaos-sockets"));
-    this.thread = daemon(this::run, "chaos-network");
+    this.lookups = Executors.newSingleThreadExecutor(Daemons.named("chaos-sockets"));
+    this.thread = Daemons.named("chaos-network").newThread(this::run);
     thread.start();
-  }
-
-  private static Thread daemon(Runnable task, String name) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    return thread;
   }
 
   // Methods for other threads.

@@ -3,6 +3,7 @@ package io.quorate.net.tls;
 import io.quorate.base.Heap;
 import io.quorate.platform.metrics.Counter;
 import io.quorate.platform.metrics.MetricsText;
+import io.quorate.platform.threads.Daemons;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -11,8 +12,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.PriorityBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -84,20 +83,7 @@ public final class Handshakes {
   }
 
   static Executor threads(String name, int count) {
-    ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(
-            count,
-            count,
-            IDLE_MAX.toMillis(),
-            TimeUnit.MILLISECONDS,
-            new PriorityBlockingQueue<>(),
-            task -> {
-              Thread thread = new Thread(task, name + "-handshakes");
-              thread.setDaemon(true);
-              return thread;
-            });
-    pool.allowCoreThreadTimeOut(true);
-    return pool;
+    return Daemons.pool(name + "-handshakes", count, IDLE_MAX, new PriorityBlockingQueue<>());
   }
 
   /** How long a handshake may wait for the remote side. */

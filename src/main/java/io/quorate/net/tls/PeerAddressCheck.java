@@ -1,6 +1,7 @@
 package io.quorate.net.tls;
 
 import io.quorate.net.x509.CertificateNames;
+import io.quorate.platform.threads.Daemons;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.security.cert.CertificateParsingException;
@@ -74,18 +75,8 @@ public final class PeerAddressCheck {
     this.resolver = resolver;
     this.waitMax = waitMax;
     this.threads =
-        new ThreadPoolExecutor(
-            THREADS_MAX,
-            THREADS_MAX,
-            REUSE_MAX.toSeconds(),
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(QUEUE_LOOKUPS_MAX),
-            task -> {
-              Thread thread = new Thread(task, "peer-lookup");
-              thread.setDaemon(true);
-              return thread;
-            });
-    threads.allowCoreThreadTimeOut(true);
+        Daemons.pool(
+            "peer-lookup", THREADS_MAX, REUSE_MAX, new ArrayBlockingQueue<>(QUEUE_LOOKUPS_MAX));
   }
 
   /**

@@ -1,15 +1,16 @@
 package io.quorate.platform.files;
 
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.threads.Daemons;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 
@@ -30,26 +31,12 @@ public final class FileSpace {
    */
   private static final int PAUSE_FACTOR = 20;
 
-  /** How long an idle thread stays, in seconds. */
-  private static final long IDLE_SECONDS_MAX = 1;
+  /** How long an idle thread stays. */
+  private static final Duration IDLE_MAX = Duration.ofSeconds(1);
 
   /** Frees one file at a time. */
   private static final ThreadPoolExecutor THREAD =
-      new ThreadPoolExecutor(
-          1,
-          1,
-          IDLE_SECONDS_MAX,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(),
-          task -> {
-            Thread thread = new Thread(task, "quorate-file-space");
-            thread.setDaemon(true);
-            return thread;
-          });
-
-  static {
-    THREAD.allowCoreThreadTimeOut(true);
-  }
+      Daemons.pool("quorate-file-space", 1, IDLE_MAX, new LinkedBlockingQueue<>());
 
   private FileSpace() {}
 

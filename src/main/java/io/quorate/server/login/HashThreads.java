@@ -1,6 +1,7 @@
 package io.quorate.server.login;
 
 import io.quorate.base.EtcdError;
+import io.quorate.platform.threads.Daemons;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -32,15 +33,9 @@ final class HashThreads implements AutoCloseable {
     // What comes after the end belongs to connections that have ended, too.
     this.threads =
         new ScheduledThreadPoolExecutor(
-            threadsMax, HashThreads::create, new ThreadPoolExecutor.DiscardPolicy());
+            threadsMax, Daemons.named("quorate-passwords"), new ThreadPoolExecutor.DiscardPolicy());
     threads.setKeepAliveTime(IDLE_MAX.toMillis(), TimeUnit.MILLISECONDS);
     threads.allowCoreThreadTimeOut(true);
-  }
-
-  private static Thread create(Runnable loop) {
-    Thread thread = new Thread(loop, "quorate-passwords");
-    thread.setDaemon(true);
-    return thread;
   }
 
   /** Runs {@code task} for {@code host} after a pause, or fails with "too many requests". */

@@ -3,6 +3,7 @@ package io.quorate.storage.journal;
 import io.quorate.base.Check;
 import io.quorate.platform.files.DiskSpace;
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.threads.Daemons;
 import io.quorate.storage.journal.NextSegment.Preallocated;
 import java.io.Closeable;
 import java.io.IOException;
@@ -108,7 +109,10 @@ public final class SegmentedLog implements Closeable {
   }
 
   static SegmentedLog open(JournalSettings settings, JournalDisk disk) throws IOException {
-    return open(settings, disk, Executors.newSingleThreadExecutor(SegmentedLog::backgroundThread));
+    return open(
+        settings,
+        disk,
+        Executors.newSingleThreadExecutor(Daemons.named("quorate-journal-background")));
   }
 
   /**
@@ -412,11 +416,5 @@ public final class SegmentedLog implements Closeable {
     synchronized (writing) {
       return closed;
     }
-  }
-
-  private static Thread backgroundThread(Runnable task) {
-    Thread thread = new Thread(task, "quorate-journal-background");
-    thread.setDaemon(true);
-    return thread;
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.tools.console;
 
+import io.quorate.platform.threads.Daemons;
 import io.quorate.tools.console.Failure.Code;
 import io.quorate.tools.console.Sample.Down;
 import io.quorate.tools.console.Sample.Up;
@@ -26,7 +27,7 @@ final class Monitor implements AutoCloseable {
   private final Sampler sampler;
   private final Timeline timeline = new Timeline();
   private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(Workers.threads("console-monitor"));
+      Executors.newSingleThreadScheduledExecutor(Daemons.named("console-monitor"));
   private volatile long seenNanos = System.nanoTime();
   private volatile @Nullable TimedSample latest;
 

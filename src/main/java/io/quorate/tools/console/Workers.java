@@ -1,21 +1,21 @@
 package io.quorate.tools.console;
 
+import io.quorate.platform.threads.Daemons;
 import io.quorate.tools.console.Failure.Code;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** A bounded pool of threads with a bounded queue. */
 final class Workers implements Executor, AutoCloseable {
   private static final int QUEUE_TASKS_MAX = 512;
-  private static final long IDLE_SECONDS_MAX = 60;
+  private static final Duration IDLE_MAX = Duration.ofMinutes(1);
 
   private final ThreadPoolExecutor pool;
 
@@ -43,23 +43,7 @@ final class Workers implements Executor, AutoCloseable {
   }
 
   Workers(String name, int threadsMax) {
-    pool =
-        new ThreadPoolExecutor(
-            threadsMax,
-            threadsMax,
-            IDLE_SECONDS_MAX,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(QUEUE_TASKS_MAX),
-            threads(name));
-    pool.allowCoreThreadTimeOut(true);
-  }
-
-  static ThreadFactory threads(String name) {
-    return work -> {
-      Thread thread = new Thread(work, name);
-      thread.setDaemon(true);
-      return thread;
-    };
+    pool = Daemons.pool(name, threadsMax, IDLE_MAX, new ArrayBlockingQueue<>(QUEUE_TASKS_MAX));
   }
 
   /** Starts to ask about all subjects, in their order. Each question must have a time-out. */

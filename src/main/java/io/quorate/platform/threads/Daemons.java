@@ -1,0 +1,30 @@
+package io.quorate.platform.threads;
+
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** Threads that do not keep the process alive. */
+public final class Daemons {
+  private Daemons() {}
+
+  /** Creates threads called {@code name}. */
+  public static ThreadFactory named(String name) {
+    return task -> {
+      Thread thread = new Thread(task, name);
+      thread.setDaemon(true);
+      return thread;
+    };
+  }
+
+  /** A pool of up to {@code size} threads, each of which ends after {@code idle} without work. */
+  public static ThreadPoolExecutor pool(
+      String name, int size, Duration idle, BlockingQueue<Runnable> queue) {
+    var pool = new ThreadPoolExecutor(size, size, idle.toMillis(), TimeUnit.MILLISECONDS, queue);
+    pool.setThreadFactory(named(name));
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+}

@@ -1,0 +1,5 @@
+/** Background threads. */
+@NullMarked
+package io.quorate.platform.threads;
+
+import org.jspecify.annotations.NullMarked;
