@@ -113,10 +113,7 @@ public final class TrialCluster implements AutoCloseable {
 
   /** Waits until every member serves, and returns the leader. */
   MemberProcess awaitLeader() throws IOException {
-    launchStopped();
-    for (MemberProcess member : members()) {
-      member.awaitReady(MemberProcess.READY_WITHIN);
-    }
+    cluster.start(members());
     RangeRequest read = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("none")).build();
     for (long end = System.nanoTime() + TIMEOUT.toNanos(); System.nanoTime() - end < 0; ) {
       try {

@@ -208,10 +208,12 @@ public final class LocalCluster implements AutoCloseable {
     start(members.stream().filter(member -> !member.isAlive()).toList());
   }
 
-  /** Like {@link #startAll}, for some stopped members. */
+  /** Starts those of {@code started} that do not run, and waits until all of them are ready. */
   public void start(List<MemberProcess> started) throws IOException {
     for (MemberProcess member : started) {
-      member.launch();
+      if (!member.isAlive()) {
+        member.launch();
+      }
     }
     for (MemberProcess member : started) {
       member.awaitReady(MemberProcess.READY_WITHIN);

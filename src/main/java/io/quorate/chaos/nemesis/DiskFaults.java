@@ -92,12 +92,12 @@ final class DiskFaults {
     } finally {
       member.disk().repair();
     }
-    context.start(List.of(member));
+    context.cluster().start(List.of(member));
     return new ActiveFault(
         List.of(member.name()),
         () -> {
           context.cluster().cutPower(List.of(member));
-          context.start(List.of(member));
+          context.cluster().start(List.of(member));
           return Evidence.of(
               hasEnded,
               hasEnded
@@ -116,7 +116,7 @@ final class DiskFaults {
     return new ActiveFault(
         List.of(member.name()),
         () -> {
-          context.start(List.of(member));
+          context.cluster().start(List.of(member));
           boolean isNew =
               context.await(
                   NEW_ID_WITHIN,

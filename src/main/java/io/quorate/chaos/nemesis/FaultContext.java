@@ -6,7 +6,6 @@ import io.quorate.chaos.cluster.MemberProcess;
 import io.quorate.chaos.workload.HistoryRecorder;
 import io.quorate.client.Client;
 import io.quorate.client.wire.ChannelSettings;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -108,17 +107,5 @@ record FaultContext(
       Thread.sleep(POLL_MILLIS);
     }
     return true;
-  }
-
-  /** Starts members in parallel, and waits until all are ready. */
-  void start(List<MemberProcess> members) throws IOException {
-    for (MemberProcess each : members) {
-      if (!each.isAlive()) {
-        each.launch();
-      }
-    }
-    for (MemberProcess each : members) {
-      each.awaitReady(MemberProcess.READY_WITHIN);
-    }
   }
 }

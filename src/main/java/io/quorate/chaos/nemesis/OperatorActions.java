@@ -162,7 +162,7 @@ final class OperatorActions {
 
   private static boolean tryStart(FaultContext context, MemberProcess added) {
     try {
-      context.start(List.of(added));
+      context.cluster().start(List.of(added));
       return true;
     } catch (IOException e) {
       return false;

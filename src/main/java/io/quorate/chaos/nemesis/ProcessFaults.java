@@ -46,7 +46,7 @@ final class ProcessFaults {
     return new ActiveFault(
         names(members),
         () -> {
-          context.start(members);
+          context.cluster().start(members);
           return Evidence.of(areGone, "pid " + pids + " gone, now " + pids(members));
         });
   }
@@ -61,7 +61,7 @@ final class ProcessFaults {
     List<Long> pids = pids(members);
     for (MemberProcess each : members) {
       each.terminate();
-      context.start(List.of(each));
+      context.cluster().start(List.of(each));
     }
     return new ActiveFault(
         names(members),
@@ -111,7 +111,7 @@ final class ProcessFaults {
     return new ActiveFault(
         names(members),
         () -> {
-          context.start(members);
+          context.cluster().start(members);
           return Evidence.of(
               areGone, "pid " + pids + " gone with their disks, now " + pids(members));
         });
