@@ -60,7 +60,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [unit, simulation, seeded, clusters, proof, examples, chart]
+        part: [unit, simulation, seeded, clusters, proof, clients, examples, chart]
     steps:
       - uses: actions/checkout@v5
         with:
