@@ -103,9 +103,12 @@ func pickFirst(endpoints []string) call {
 		state.Addresses = append(state.Addresses, resolver.Address{Addr: address})
 	}
 	members := manual.NewBuilderWithScheme("members")
-	members.InitialState(state)
+	members.InitialState(resolver.State{Addresses: state.Addresses[:1]})
 	kv := pb.NewKVClient(must(grpc.NewClient("members:///localhost", grpc.WithResolvers(members),
 		grpc.WithNoProxy(), grpc.WithTransportCredentials(insecure.NewCredentials()))))
+	// Another endpoint could otherwise win the race for the first connection.
+	must(kv.Put(context.Background(), &pb.PutRequest{Key: []byte("other")}))
+	members.UpdateState(state)
 	return func(ctx context.Context, key string) error {
 		return errorOf(kv.Put(ctx, &pb.PutRequest{Key: []byte(key)}))
 	}

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -72,9 +73,11 @@ public final class Availability {
   private final Clock clock;
   private final Duration electionTimeout;
   private final Duration requestTimeout;
+  private final AtomicInteger returns = new AtomicInteger();
   private volatile State state = State.SERVING;
 
   // Guarded by this.
+  private Consumer<Boolean> listener = isWithdrawn -> {};
   private @Nullable Wait wait;
   private boolean isReading;
   private long lastWaitNanos;
@@ -103,16 +106,27 @@ public final class Availability {
     return state;
   }
 
-  /** Updates the state. The stage completes when any peers that were asked have been heard. */
-  public CompletionStage<?> check() {
+  /** Tells {@code listener}, which must not block, when the member withdraws and returns. */
+  public synchronized void onWithdrawal(Consumer<Boolean> listener) {
+    this.listener = listener;
+  }
+
+  /** Returns a test of whether the member has been withdrawn at any time since this call. */
+  public BooleanSupplier trackWithdrawal() {
+    int before = returns.get();
+    return () -> state == State.WITHDRAWN || returns.get() != before;
+  }
+
+  /** Updates the state. */
+  public void check() {
     // Requests are sent without the lock, which their completions take.
     if (beginRead()) {
       requests.probe().whenComplete((confirmed, failure) -> onRead(failure == null));
     }
     Wait overdue = beginPoll();
-    return overdue == null
-        ? CompletableFuture.completedFuture(state)
-        : poll().thenAccept(peers -> onPolled(overdue, peers));
+    if (overdue != null) {
+      poll().thenAccept(peers -> onPolled(overdue, peers));
+    }
   }
 
   private synchronized boolean beginRead() {
@@ -208,10 +222,10 @@ public final class Availability {
     }
     long now = clock.nanoTime();
     polled.isPolling = false;
-    // Clients that require a leader must stay connected to learn that there is none.
-    boolean lacksLeader = !member.hasLeader() && state != State.WITHDRAWN;
-    // A large entry is progress, and the watches here are about to get its events.
-    if (polled.peers != peers || lacksLeader || requests.isInLargeEntry()) {
+    // Clients that require a leader must stay connected to learn that there is none. A large entry
+    // is progress, and the watches here are about to get its events.
+    boolean keepsClients = !member.hasLeader() || requests.isInLargeEntry();
+    if (polled.peers != peers || (keepsClients && state != State.WITHDRAWN)) {
       polled.peers = peers;
       polled.peersSinceNanos = now;
     }
@@ -227,8 +241,12 @@ public final class Availability {
 
   private void enter(State next) {
     if (next == State.WITHDRAWN && state != State.WITHDRAWN) {
+      state = next;
       LOG.warn("this member cannot serve; sending clients to other members");
+      listener.accept(true);
     } else if (next != State.WITHDRAWN && state == State.WITHDRAWN) {
+      returns.incrementAndGet();
+      listener.accept(false);
       LOG.info("accepting client requests again");
     }
     state = next;

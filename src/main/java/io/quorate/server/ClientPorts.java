@@ -60,7 +60,6 @@ final class ClientPorts {
   private final List<GrpcServer> servers = new ArrayList<>();
   private final List<GrpcServer> httpServers = new ArrayList<>();
   private final RedirectInterceptor redirects;
-  private boolean isWithdrawn;
 
   ClientPorts(Node node, CallContext callContext, Fleet fleet, HealthService health) {
     this.node = node;
@@ -76,23 +75,19 @@ final class ClientPorts {
 
   /** Sends away the clients that another member would serve better. */
   void checkAvailability() {
-    node.availability().check().thenRun(this::followAvailability);
-  }
-
-  private synchronized void followAvailability() {
-    Availability.State state = node.availability().state();
-    boolean withdraws = state == Availability.State.WITHDRAWN;
-    if (withdraws != isWithdrawn) {
-      isWithdrawn = withdraws;
-      if (withdraws) {
-        // A quiet watch would otherwise resume after its last event, which may be compacted.
-        node.watches().tell(new WatchActor.NotifyProgress());
-      }
-      Runnable change = () -> allServers().forEach(server -> server.setWithdrawn(withdraws));
-      node.watches().tell(new WatchActor.Fence(change));
-    } else if (state != Availability.State.SERVING) {
+    node.availability().check();
+    if (node.availability().state() != Availability.State.SERVING) {
       allServers().forEach(server -> server.endStreams(redirects::refusalOfStream));
     }
+  }
+
+  private void setWithdrawn(List<GrpcServer> ofApi, boolean isWithdrawn) {
+    if (isWithdrawn) {
+      // A quiet watch would otherwise resume after its last event, which may be compacted.
+      node.watches().tell(new WatchActor.NotifyProgress());
+    }
+    Runnable change = () -> ofApi.forEach(server -> server.setWithdrawn(isWithdrawn));
+    node.watches().tell(new WatchActor.Fence(change));
   }
 
   private Stream<GrpcServer> allServers() {
@@ -161,6 +156,8 @@ final class ClientPorts {
     for (HttpServer.Endpoint at : endpoints(settings.listen(), tls)) {
       httpServers.add(GrpcServer.bind(system, at, none, routes, limits, clients));
     }
+    List<GrpcServer> ofApi = allServers().toList();
+    node.availability().onWithdrawal(isWithdrawn -> setWithdrawn(ofApi, isWithdrawn));
     GrpcLimits ofMetrics =
         limits.withConnections(policy(config.connections(), ConnectionLimit.METRICS));
     List<EtcdUrl> metrics = config.metrics().listen();

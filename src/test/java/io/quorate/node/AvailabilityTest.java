@@ -7,6 +7,7 @@ import io.quorate.simulator.member.SimDisk;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /** When a member sends its clients to others. */
@@ -35,6 +36,7 @@ class AvailabilityTest extends SimulatedCluster {
   void aMemberWithAFullDiskWithdrawsAtOnceAndComesBack() {
     startThree();
     Node full = follower();
+    BooleanSupplier hasWithdrawn = full.availability().trackWithdrawal();
     disk(full).setRoom(SimDisk.Room.FULL);
     putMany(1);
     pass(Duration.ofMillis(300));
@@ -42,6 +44,8 @@ class AvailabilityTest extends SimulatedCluster {
     disk(full).setRoom(SimDisk.Room.AMPLE);
     await(this::allServe);
     put(full, "k", "v");
+    assertThat(hasWithdrawn.getAsBoolean()).isTrue();
+    assertThat(full.availability().trackWithdrawal().getAsBoolean()).isFalse();
   }
 
   @Test

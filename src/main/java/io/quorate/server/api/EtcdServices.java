@@ -1,6 +1,5 @@
 package io.quorate.server.api;
 
-import io.quorate.base.EtcdError;
 import io.quorate.core.statemachine.QuotaCost;
 import io.quorate.net.grpc.CallMetrics;
 import io.quorate.net.grpc.DecodedRequests;
@@ -8,10 +7,8 @@ import io.quorate.net.grpc.GrpcLimits;
 import io.quorate.net.grpc.LocalCalls;
 import io.quorate.net.grpc.MethodTable;
 import io.quorate.net.grpc.RequestContext;
-import io.quorate.net.grpc.UnaryHandler;
 import io.quorate.net.grpc.pekko.GrpcService;
 import io.quorate.net.grpc.pekko.Reflection;
-import io.quorate.node.Availability;
 import io.quorate.node.Node;
 import io.quorate.node.lease.LeasePort;
 import io.quorate.proto.etcd.Auth;
@@ -138,28 +135,13 @@ public final class EtcdServices {
             .build();
 
     // Locks and elections call the other services, with the token of their client.
-    LocalCalls calls =
-        new LocalCalls(
-            table.interceptUnary(Rpc.TXN.path, next -> unlessWithdrawn(node, next)).build());
+    LocalCalls calls = new LocalCalls(methods);
     node.readAccess().readerPool().execute(() -> loadHandlers(calls));
     MethodTable.Builder more = MethodTable.builder(metrics);
-    LockService.of(calls).addTo(more, system);
-    ElectionService.of(calls).addTo(more, system);
+    LockService.of(calls, node.availability()).addTo(more, system);
+    ElectionService.of(calls, node.availability()).addTo(more, system);
     new Reflection(DESCRIPTIONS, system).addTo(more);
     return methods.and(more.intercept(access).intercept(state).build());
-  }
-
-  /**
-   * A contender whose connection a withdrawal has closed may take its place again at another
-   * member. Like one that has exited, this member must then not delete its key.
-   */
-  private static UnaryHandler unlessWithdrawn(Node node, UnaryHandler next) {
-    return (context, array, offset, length, reply) -> {
-      if (node.availability().state() == Availability.State.WITHDRAWN) {
-        throw EtcdError.STOPPED.exception();
-      }
-      next.call(context, array, offset, length, reply);
-    };
   }
 
   /** An interceptor for all services, to be put before any that decodes requests. */

@@ -72,7 +72,9 @@ class MixedHeapsIT {
       assertThat(puts.stream().map(CompletableFuture::join)).contains("");
     }
     small.start();
-    await().until(() -> servers.stream().map(GrpcCalls::hash).distinct().count() == 1);
+    await()
+        .ignoreExceptions()
+        .until(() -> servers.stream().map(GrpcCalls::hash).distinct().count() == 1);
     assertThat(servers).as(() -> ServerProcess.logTails(servers)).allMatch(ServerProcess::isAlive);
   }
 

@@ -18,13 +18,15 @@ final class Caller implements AutoCloseable {
   private static final Pattern TEMPORARY =
       Pattern.compile(
           "etcdserver: (too many requests|request timed out|leader changed"
-              + "|revision of auth store is old|member cannot serve)");
+              + "|revision of auth store is old)");
 
+  private final Member member;
   private TextCalls calls;
   private int retries;
 
   /** Connects to {@code member}; {@code token} is empty without a login. */
   Caller(Member member, String token) {
+    this.member = member;
     calls = new TextCalls(EtcdClient.channel(member.process.endpoint()));
     useToken(token);
   }
@@ -67,7 +69,9 @@ final class Caller implements AutoCloseable {
 
   /** Returns false after an error that may be retried, and throws after any other. */
   boolean succeeded(String method, Status status) {
-    if (!status.isOk() && !TEMPORARY.matcher(String.valueOf(status.getDescription())).find()) {
+    if (!status.isOk()
+        && !TEMPORARY.matcher(String.valueOf(status.getDescription())).find()
+        && !(status.getCode() == Status.Code.UNAVAILABLE && member.hasWithdrawn())) {
       throw new IllegalStateException(method + " has failed: " + status);
     }
     retries += status.isOk() ? 0 : 1;

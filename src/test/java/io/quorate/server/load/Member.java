@@ -1,6 +1,7 @@
 package io.quorate.server.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.WaitLimit;
@@ -74,6 +75,11 @@ final class Member {
         await().pollInSameThread().until(() -> get("/metrics"), page -> page.statusCode() != 503);
     assertThat(response.statusCode()).as("the status of /metrics").isEqualTo(200);
     return new Metrics(response.body());
+  }
+
+  /** Whether it has ever been so far behind its peers that it closed its connections. */
+  boolean hasWithdrawn() {
+    return contentOf(process.logFile().toFile()).contains("this member cannot serve");
   }
 
   /** Runs a full collection, after which {@link Metrics#heap} has no garbage. */

@@ -136,7 +136,8 @@ final class Contender {
     var unused =
         turn.whenComplete(
             (first, failure) -> {
-              if (failure != null) {
+              // A client that was sent away may have taken the same place at another member.
+              if (failure != null && !client.wasDisconnected().getAsBoolean()) {
                 withdraw(place);
               }
             });

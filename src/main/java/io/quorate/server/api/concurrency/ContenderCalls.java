@@ -21,6 +21,7 @@ import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.server.rpc.Rpc;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 
 /**
  * What the lock and election services do on behalf of a client. They keep their queues where etcd's
@@ -28,8 +29,9 @@ import java.util.concurrent.CompletionStage;
  * key below the name, which ends in its lease, and the oldest key is first.
  *
  * @param client the call of the client, whose permissions count
+ * @param wasDisconnected whether the member has withdrawn during that call
  */
-record ContenderCalls(LocalCalls calls, RequestContext client) {
+record ContenderCalls(LocalCalls calls, RequestContext client, BooleanSupplier wasDisconnected) {
 
   /** The time to live of a lease that the server grants, in seconds. */
   private static final long LEASE_SECONDS = 60;

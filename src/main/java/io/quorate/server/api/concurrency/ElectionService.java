@@ -6,6 +6,7 @@ import io.quorate.base.EtcdException;
 import io.quorate.net.grpc.LocalCalls;
 import io.quorate.net.grpc.pekko.Call;
 import io.quorate.net.grpc.pekko.GrpcService;
+import io.quorate.node.Availability;
 import io.quorate.platform.heap.HeapClaim;
 import io.quorate.platform.heap.HeapUse;
 import io.quorate.proto.etcd.CampaignRequest;
@@ -32,18 +33,18 @@ public final class ElectionService implements Election {
 
   private final Call call;
 
-  private ElectionService(LocalCalls calls, Call call) {
-    this.client = new ContenderCalls(calls, call.context());
+  private ElectionService(LocalCalls calls, Availability member, Call call) {
+    this.client = new ContenderCalls(calls, call.context(), member.trackWithdrawal());
 
     this.call = call;
   }
 
   /** The service, which makes {@code calls} on behalf of its clients. */
-  public static GrpcService<Election> of(LocalCalls calls) {
+  public static GrpcService<Election> of(LocalCalls calls, Availability member) {
     return new GrpcService<Election>(
             Election.description,
             ElectionHandlerFactory::partial,
-            call -> new ElectionService(calls, call))
+            call -> new ElectionService(calls, member, call))
         .waitingIn("Campaign");
   }
 

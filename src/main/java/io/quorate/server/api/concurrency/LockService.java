@@ -6,6 +6,7 @@ import io.quorate.base.EtcdException;
 import io.quorate.net.grpc.LocalCalls;
 import io.quorate.net.grpc.pekko.Call;
 import io.quorate.net.grpc.pekko.GrpcService;
+import io.quorate.node.Availability;
 import io.quorate.proto.etcd.Lock;
 import io.quorate.proto.etcd.LockHandlerFactory;
 import io.quorate.proto.etcd.LockRequest;
@@ -22,15 +23,17 @@ public final class LockService implements Lock {
   private final ContenderCalls client;
   private final Call call;
 
-  private LockService(LocalCalls calls, Call call) {
-    this.client = new ContenderCalls(calls, call.context());
+  private LockService(LocalCalls calls, Availability member, Call call) {
+    this.client = new ContenderCalls(calls, call.context(), member.trackWithdrawal());
     this.call = call;
   }
 
   /** The service, which makes {@code calls} on behalf of its clients. */
-  public static GrpcService<Lock> of(LocalCalls calls) {
+  public static GrpcService<Lock> of(LocalCalls calls, Availability member) {
     return new GrpcService<Lock>(
-            Lock.description, LockHandlerFactory::partial, call -> new LockService(calls, call))
+            Lock.description,
+            LockHandlerFactory::partial,
+            call -> new LockService(calls, member, call))
         .waitingIn("Lock");
   }
 
