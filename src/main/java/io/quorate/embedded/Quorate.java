@@ -2,6 +2,7 @@ package io.quorate.embedded;
 
 import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
+import io.quorate.platform.threads.Daemons;
 import io.quorate.server.config.ServerConfig;
 import java.io.IOException;
 import java.net.BindException;
@@ -17,7 +18,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -93,7 +93,7 @@ public final class Quorate implements AutoCloseable {
   public static CompletableFuture<Quorate> startAsync(QuorateOptions options) {
     CompletableFuture<Quorate> started = new CompletableFuture<>();
     var unused =
-        onThread("quorate-start", () -> start(options))
+        Daemons.call("quorate-start", () -> start(options))
             .whenComplete(
                 (cluster, failure) -> {
                   if (failure != null) {
@@ -173,7 +173,7 @@ public final class Quorate implements AutoCloseable {
         prepared.stream()
             .map(
                 each ->
-                    onThread(
+                    Daemons.call(
                         "quorate-start-" + each.member().name(),
                         () -> {
                           try {
@@ -189,24 +189,6 @@ public final class Quorate implements AutoCloseable {
     if (!refusals.isEmpty()) {
       throw refusals.get(0);
     }
-  }
-
-  /** Runs {@code task} on its own thread. */
-  private static <T> CompletableFuture<T> onThread(String name, Supplier<T> task) {
-    CompletableFuture<T> future = new CompletableFuture<>();
-    Thread thread =
-        new Thread(
-            () -> {
-              try {
-                future.complete(task.get());
-              } catch (RuntimeException | Error e) {
-                future.completeExceptionally(e);
-              }
-            },
-            name);
-    thread.setDaemon(true);
-    thread.start();
-    return future;
   }
 
   private static boolean isPortTaken(Throwable refusal) {

@@ -7,6 +7,7 @@ import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
 import io.quorate.node.datadir.DataDirLayout;
 import io.quorate.platform.pekko.PekkoVersions;
+import io.quorate.platform.threads.Daemons;
 import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.bootstrap.StartMode;
 import io.quorate.server.config.CommandLine;
@@ -148,9 +149,7 @@ public final class EmbeddedMember {
         .thenAccept(
             cause -> {
               // This is a thread of the member, which must not wait for its own end.
-              Thread thread = new Thread(() -> restart(followed, cause), "quorate-restart");
-              thread.setDaemon(true);
-              thread.start();
+              Daemons.start("quorate-restart", () -> restart(followed, cause));
             });
   }
 

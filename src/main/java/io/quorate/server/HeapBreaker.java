@@ -7,6 +7,7 @@ import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.metrics.Counter;
 import io.quorate.platform.metrics.MetricsSource;
 import io.quorate.platform.metrics.MetricsText;
+import io.quorate.platform.threads.Daemons;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
@@ -77,12 +78,7 @@ final class HeapBreaker implements MetricsSource {
   /** A breaker for the heap of this process. Its thread runs from {@link #start} until the exit. */
   static HeapBreaker ofProcess(ClientConnections clients) {
     ScheduledExecutorService thread =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread daemon = new Thread(task, "quorate-heap-breaker");
-              daemon.setDaemon(true);
-              return daemon;
-            });
+        Executors.newSingleThreadScheduledExecutor(Daemons.named("quorate-heap-breaker"));
     return new HeapBreaker(clients, Heap.MAX_BYTES, HeapBreaker::collect, thread);
   }
 

@@ -2,6 +2,7 @@ package io.quorate.server;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.ThreadMXBean;
+import io.quorate.platform.threads.Daemons;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
@@ -93,12 +94,7 @@ final class HeapSizer {
   /** Manages the heap of this process from now on, if its JVM is HotSpot with G1. */
   static void start() {
     ScheduledExecutorService timer =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread thread = new Thread(task, "quorate-heap-sizer");
-              thread.setDaemon(true);
-              return thread;
-            });
+        Executors.newSingleThreadScheduledExecutor(Daemons.named("quorate-heap-sizer"));
     // Loading the management classes now would delay the start.
     var unused = timer.schedule(() -> manage(timer), CHECK_SECONDS, TimeUnit.SECONDS);
   }

@@ -3,6 +3,7 @@ package io.quorate.net.discovery;
 import com.typesafe.config.Config;
 import io.quorate.base.LogSanitizer;
 import io.quorate.net.tls.TlsContext;
+import io.quorate.platform.threads.Failures;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -55,17 +56,11 @@ final class KubernetesApi {
               failure -> {
                 discardClient();
                 throw new CompletionException(
-                    failed(LogSanitizer.sanitize(String.valueOf(cause(failure)))));
+                    failed(LogSanitizer.sanitize(String.valueOf(Failures.unwrap(failure)))));
               });
     } catch (DiscoveryException e) {
       return CompletableFuture.failedFuture(e);
     }
-  }
-
-  private static Throwable cause(Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? failure.getCause()
-        : failure;
   }
 
   private HttpRequest addressed(String group, String resource, HttpRequest.Builder request)

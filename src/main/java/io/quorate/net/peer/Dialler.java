@@ -4,10 +4,10 @@ import io.quorate.base.Bytes;
 import io.quorate.net.sockets.ConnectionBrokenException;
 import io.quorate.net.sockets.ConnectionRefusedException;
 import io.quorate.net.tls.TlsContext;
+import io.quorate.platform.threads.Failures;
 import java.net.ConnectException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -329,8 +329,7 @@ final class Dialler {
 
   /** {@code error} without the wrapper that stages add. */
   static @Nullable Throwable cause(@Nullable Throwable error) {
-    Throwable cause = error == null ? null : error.getCause();
-    return error instanceof CompletionException && cause != null ? cause : error;
+    return error == null ? null : Failures.unwrap(error);
   }
 
   private static boolean isCausedBy(Class<? extends Throwable> type, @Nullable Throwable error) {

@@ -5,6 +5,7 @@ import io.quorate.net.tls.TlsContext;
 import io.quorate.node.fleet.FleetView.MemberView;
 import io.quorate.node.fleet.FleetView.Reach;
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.threads.Daemons;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -96,13 +97,7 @@ public final class Fleet {
     if (listen.isDisabled() || stopped || thread != null) {
       return;
     }
-    thread =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread created = new Thread(task, "fleet");
-              created.setDaemon(true);
-              return created;
-            });
+    thread = Executors.newSingleThreadScheduledExecutor(Daemons.named("fleet"));
     scheduleCheck(timing.startDelay());
   }
 

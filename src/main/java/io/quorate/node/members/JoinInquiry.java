@@ -2,11 +2,11 @@ package io.quorate.node.members;
 
 import io.quorate.base.Bytes;
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.threads.Failures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -76,8 +76,7 @@ public final class JoinInquiry implements AutoCloseable {
     if (answer.isDone()) {
       return;
     }
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
-    String reason = String.valueOf((cause == null ? failure : cause).getMessage());
+    String reason = String.valueOf(Failures.unwrap(failure).getMessage());
     if (!reason.equals(reasons.put(url, reason))) {
       LOG.atWarn()
           .addKeyValue("address", url)

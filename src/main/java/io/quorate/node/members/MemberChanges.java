@@ -14,13 +14,13 @@ import io.quorate.core.statemachine.MemberIds;
 import io.quorate.core.statemachine.Requester;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.raft.MemberState;
+import io.quorate.platform.threads.Failures;
 import io.quorate.platform.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -379,8 +379,7 @@ public final class MemberChanges {
 
   /** A text of which there are few. */
   private static String reason(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
-    Throwable known = cause == null ? failure : cause;
+    Throwable known = Failures.unwrap(failure);
     return known instanceof EtcdException status ? status.text() : known.getClass().getSimpleName();
   }
 

@@ -14,10 +14,10 @@ import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.raft.RaftStatus;
 import io.quorate.node.threads.MemberThreads;
+import io.quorate.platform.threads.Failures;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -192,7 +192,7 @@ public final class WipedDiskCheck {
   }
 
   private static PeerAnswer ofFailure(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Failures.unwrap(failure);
     boolean unreachable = cause instanceof LinkException exception && !exception.mayBeRunning();
     return new PeerAnswer(unreachable ? Verdict.UNREACHABLE : Verdict.UNKNOWN, 0);
   }

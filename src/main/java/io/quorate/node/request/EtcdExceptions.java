@@ -2,7 +2,7 @@ package io.quorate.node.request;
 
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
-import java.util.concurrent.CompletionException;
+import io.quorate.platform.threads.Failures;
 
 /** Converts failures to errors of the etcd API. Stateless. */
 public final class EtcdExceptions {
@@ -13,10 +13,7 @@ public final class EtcdExceptions {
    * code Unknown.
    */
   public static EtcdException of(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = Failures.unwrap(failure);
     return cause instanceof EtcdException refusal
         ? refusal
         : new EtcdException(EtcdError.Code.UNKNOWN, String.valueOf(cause.getMessage()));

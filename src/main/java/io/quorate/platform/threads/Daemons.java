@@ -2,6 +2,8 @@ package io.quorate.platform.threads;
 
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +19,26 @@ public final class Daemons {
       thread.setDaemon(true);
       return thread;
     };
+  }
+
+  /** Runs {@code task} on a thread of its own. */
+  public static void start(String name, Runnable task) {
+    named(name).newThread(task).start();
+  }
+
+  /** Calls {@code task} on a thread of its own. */
+  public static <T> CompletableFuture<T> call(String name, Callable<T> task) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    start(
+        name,
+        () -> {
+          try {
+            result.complete(task.call());
+          } catch (Exception | Error e) {
+            result.completeExceptionally(e);
+          }
+        });
+    return result;
   }
 
   /** A pool of up to {@code size} threads, each of which ends after {@code idle} without work. */

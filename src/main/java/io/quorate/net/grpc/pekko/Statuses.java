@@ -6,7 +6,7 @@ import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.net.grpc.GrpcStatus;
 import io.quorate.platform.log.FieldLogger;
-import java.util.concurrent.CompletionException;
+import io.quorate.platform.threads.Failures;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.grpc.Trailers;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -27,10 +27,7 @@ final class Statuses {
   }
 
   private static Trailers trailers(String path, Throwable failure, boolean unary) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = Failures.unwrap(failure);
     GrpcStatus status;
     if (cause instanceof EtcdException || cause instanceof InvalidProtocolBufferException) {
       status = GrpcStatus.of(cause, unary);

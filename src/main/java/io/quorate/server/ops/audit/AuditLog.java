@@ -12,6 +12,7 @@ import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.metrics.MetricsSource;
 import io.quorate.platform.metrics.MetricsText;
+import io.quorate.platform.threads.Daemons;
 import io.quorate.proto.etcd.ResponseHeader;
 import io.quorate.server.config.AuditSettings;
 import io.quorate.server.ops.log.RotatedFiles;
@@ -83,7 +84,8 @@ public final class AuditLog implements MetricsSource {
 
   /** Opens or creates the file; a member that cannot do so does not start. */
   public static AuditLog open(AuditSettings settings) throws StartException {
-    ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor(AuditLog::daemon);
+    ScheduledExecutorService writer =
+        Executors.newSingleThreadScheduledExecutor(Daemons.named("quorate-audit"));
     // Compression must not delay the writer. This thread ends when it is idle.
     Executor cleaner =
         new ThreadPoolExecutor(
@@ -92,7 +94,7 @@ public final class AuditLog implements MetricsSource {
             0,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(1),
-            AuditLog::daemon,
+            Daemons.named("quorate-audit"),
             new ThreadPoolExecutor.DiscardPolicy());
     RotatedFiles old =
         new RotatedFiles(settings.file(), settings.rotation(), Clock.systemUTC(), cleaner);
@@ -109,12 +111,6 @@ public final class AuditLog implements MetricsSource {
         writer.scheduleWithFixedDelay(
             () -> file.flush(false), millis, millis, TimeUnit.MILLISECONDS);
     return new AuditLog(settings, file, writer);
-  }
-
-  private static Thread daemon(Runnable task) {
-    Thread thread = new Thread(task, "quorate-audit");
-    thread.setDaemon(true);
-    return thread;
   }
 
   /**

@@ -8,9 +8,9 @@ import io.quorate.platform.files.DiskFullException;
 import io.quorate.platform.metrics.Counter;
 import io.quorate.platform.metrics.MetricsSource;
 import io.quorate.platform.metrics.MetricsText;
+import io.quorate.platform.threads.Failures;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -67,8 +67,7 @@ final class HealthPaths implements HttpRoutes, MetricsSource {
   }
 
   private static String textOf(Throwable failure) {
-    Throwable cause = failure.getCause();
-    Throwable said = failure instanceof CompletionException && cause != null ? cause : failure;
+    Throwable said = Failures.unwrap(failure);
     return said instanceof EtcdException known ? known.text() : String.valueOf(said.getMessage());
   }
 

@@ -2,9 +2,9 @@ package io.quorate.server.ops.http;
 
 import io.quorate.net.grpc.HttpRoutes.Reply;
 import io.quorate.net.grpc.HttpRoutes.Request;
+import io.quorate.platform.threads.Failures;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -67,8 +67,7 @@ final class HttpReplies {
           if (failure == null) {
             answer.accept(result);
           } else {
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
-            unavailable(reply, String.valueOf((cause == null ? failure : cause).getMessage()));
+            unavailable(reply, String.valueOf(Failures.unwrap(failure).getMessage()));
           }
         });
   }

@@ -3,6 +3,7 @@ package io.quorate.tools.ctl.command;
 import com.google.protobuf.ByteString;
 import io.quorate.base.EtcdError;
 import io.quorate.base.GoText;
+import io.quorate.platform.threads.Daemons;
 import io.quorate.proto.etcd.Event;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchResponse;
@@ -152,19 +153,16 @@ final class WatchCommand {
 
   private static void startPrinting(
       Session session, KeyValueText text, WatchFeed feed, List<String> program) {
-    Thread printer =
-        new Thread(
-            () -> {
-              try {
-                print(session, text, feed, program);
-              } catch (CommandException e) {
-                session.err().line("Error: " + e.text()).flush();
-                Runtime.getRuntime().halt(e.exit());
-              }
-            },
-            "watch");
-    printer.setDaemon(true);
-    printer.start();
+    Daemons.start(
+        "watch",
+        () -> {
+          try {
+            print(session, text, feed, program);
+          } catch (CommandException e) {
+            session.err().line("Error: " + e.text()).flush();
+            Runtime.getRuntime().halt(e.exit());
+          }
+        });
   }
 
   /** Prints all responses until the watch is canceled. */

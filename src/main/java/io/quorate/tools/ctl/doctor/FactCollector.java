@@ -10,6 +10,8 @@ import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.RpcMethod;
 import io.quorate.client.wire.RpcMethod.Idempotency;
 import io.quorate.client.wire.RpcMethods;
+import io.quorate.platform.threads.Daemons;
+import io.quorate.platform.threads.Failures;
 import io.quorate.proto.etcd.AuthStatusRequest;
 import io.quorate.proto.etcd.MemberListRequest;
 import io.quorate.proto.etcd.MemberListResponse;
@@ -42,7 +44,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -315,9 +316,7 @@ final class FactCollector implements AutoCloseable {
             .orTimeout(timeout().toMillis(), TimeUnit.MILLISECONDS)
             .whenComplete(
                 (value, thrown) -> {
-                  Throwable cause =
-                      thrown instanceof CompletionException ? thrown.getCause() : null;
-                  Throwable failure = cause == null ? thrown : cause;
+                  Throwable failure = thrown == null ? null : Failures.unwrap(thrown);
                   if (failure == null) {
                     answer.complete(new Known<>(value));
                   } else {
@@ -337,20 +336,7 @@ final class FactCollector implements AutoCloseable {
 
   /** Runs blocking work. A thread that outlasts its question ends with that of its socket. */
   private static <T> CompletableFuture<T> inThread(Callable<T> work) {
-    CompletableFuture<T> result = new CompletableFuture<>();
-    Thread thread =
-        new Thread(
-            () -> {
-              try {
-                result.complete(work.call());
-              } catch (Exception e) {
-                result.completeExceptionally(e);
-              }
-            },
-            "doctor");
-    thread.setDaemon(true);
-    thread.start();
-    return result;
+    return Daemons.call("doctor", work);
   }
 
   @Override

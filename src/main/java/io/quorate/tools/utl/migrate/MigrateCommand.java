@@ -2,6 +2,7 @@ package io.quorate.tools.utl.migrate;
 
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
+import io.quorate.platform.threads.Daemons;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import io.quorate.tools.cli.ProgressLine;
@@ -213,20 +214,17 @@ public final class MigrateCommand implements Callable<Integer> {
 
   /** Counts the lines of {@code in}. Its end is none, so that it cannot start a cutover. */
   private void countEnters(InputStream in) {
-    Thread reader =
-        new Thread(
-            () -> {
-              try {
-                for (int next = in.read(); next >= 0; next = in.read()) {
-                  enters.addAndGet(next == '\n' ? 1 : 0);
-                }
-              } catch (IOException e) {
-                // Without standard input nobody can press Enter.
-              }
-              hasInputEnded = true;
-            },
-            "enter");
-    reader.setDaemon(true);
-    reader.start();
+    Daemons.start(
+        "enter",
+        () -> {
+          try {
+            for (int next = in.read(); next >= 0; next = in.read()) {
+              enters.addAndGet(next == '\n' ? 1 : 0);
+            }
+          } catch (IOException e) {
+            // Without standard input nobody can press Enter.
+          }
+          hasInputEnded = true;
+        });
   }
 }
