@@ -233,7 +233,7 @@ class LauncherSettingsTest extends LauncherTree {
         "-XX:+AutoCreateSharedArchive -XX:SharedArchiveFile=a.jsa",
         "-XX:+FlagOfALaterJava",
         "-XX:CompileCommand=\"print A b\"",
-        "'-Xlog:gc:a b'"
+        "'-Xlog:gc:stdout:a b'"
       })
   void flagsForOtherProgramsDoNotReachJava(String foreign) throws Exception {
     makeJar();
@@ -244,6 +244,23 @@ class LauncherSettingsTest extends LauncherTree {
     Map<String, String> env =
         Map.of("QUORATE_JAVA", jdk.toString(), "JAVA_TOOL_OPTIONS", agent + foreign + " " + limit);
     assertThat(run(env, launcher.toString(), "utl").out()).isEqualTo(agent + limit + "\n");
+  }
+
+  @Test
+  void foreignFlagsThatJavaAcceptsStay() throws Exception {
+    makeJar();
+    Path jdk = jdk("jdk", "25");
+    script(
+        jdk.resolve("bin/java"),
+        """
+        #!/bin/sh
+        case $JAVA_TOOL_OPTIONS in *Refused*) exit 1 ;; esac
+        case $* in *-version) ;; *) echo "$JAVA_TOOL_OPTIONS" ;; esac
+        """);
+    String kept = "-XX:+AlwaysPreTouch -Xlog:gc:file=gc.log";
+    Map<String, String> env =
+        Map.of("QUORATE_JAVA", jdk.toString(), "JAVA_TOOL_OPTIONS", "-XX:+Refused " + kept);
+    assertThat(run(env, launcher.toString(), "utl").out()).isEqualTo(kept + "\n");
   }
 
   /** The flags of a member with this line in its /proc/self/cgroup, and these files of cgroups. */
