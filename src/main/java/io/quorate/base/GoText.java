@@ -2,6 +2,8 @@ package io.quorate.base;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
 
 /** Quoted strings of Go, as {@code %q} prints and reads them. */
 public final class GoText {
@@ -135,5 +137,24 @@ public final class GoText {
       to.writeBytes(Character.toString(number).getBytes(StandardCharsets.UTF_8));
     }
     return from + digits;
+  }
+
+  /** A list as {@code %q} prints it. */
+  public static String quoteAll(List<String> texts) {
+    return "[" + String.join(" ", texts.stream().map(GoText::quote).toList()) + "]";
+  }
+
+  /** The name of a status code in grpc-go, such as {@code InvalidArgument}. */
+  public static String name(EtcdError.Code code) {
+    StringBuilder name = new StringBuilder();
+    for (String word : code.name().replace("CANCELLED", "CANCELED").split("_", -1)) {
+      name.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
+    }
+    return code == EtcdError.Code.OK ? "OK" : name.toString();
+  }
+
+  /** A status as grpc-go prints it. Clients and scripts look for this text. */
+  public static String status(EtcdError.Code code, String text) {
+    return "rpc error: code = " + name(code) + " desc = " + text;
   }
 }

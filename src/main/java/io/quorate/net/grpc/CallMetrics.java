@@ -1,6 +1,7 @@
 package io.quorate.net.grpc;
 
 import io.quorate.base.EtcdError.Code;
+import io.quorate.base.GoText;
 import io.quorate.platform.metrics.Counter;
 import io.quorate.platform.metrics.Histogram;
 import io.quorate.platform.metrics.MetricsSource;
@@ -71,7 +72,7 @@ public final class CallMetrics implements MetricsSource {
     page.family(
         "grpc_server_handled_total", MetricsText.Type.COUNTER, "Calls that have ended, by status.");
     for (Code code : Code.values()) {
-      String label = MetricsText.labels("grpc_code", nameOf(code));
+      String label = MetricsText.labels("grpc_code", GoText.name(code));
       methods.values().forEach(method -> method.writeHandled(page, code, label));
     }
     if (extensive) {
@@ -95,28 +96,5 @@ public final class CallMetrics implements MetricsSource {
         "etcd_network_client_grpc_sent_bytes_total",
         "Bytes of the messages sent to clients.",
         traffic.sent());
-  }
-
-  /** The name of a code in grpc-go. */
-  private static String nameOf(Code code) {
-    return switch (code) {
-      case OK -> "OK";
-      case CANCELLED -> "Canceled";
-      case UNKNOWN -> "Unknown";
-      case INVALID_ARGUMENT -> "InvalidArgument";
-      case DEADLINE_EXCEEDED -> "DeadlineExceeded";
-      case NOT_FOUND -> "NotFound";
-      case ALREADY_EXISTS -> "AlreadyExists";
-      case PERMISSION_DENIED -> "PermissionDenied";
-      case RESOURCE_EXHAUSTED -> "ResourceExhausted";
-      case FAILED_PRECONDITION -> "FailedPrecondition";
-      case ABORTED -> "Aborted";
-      case OUT_OF_RANGE -> "OutOfRange";
-      case UNIMPLEMENTED -> "Unimplemented";
-      case INTERNAL -> "Internal";
-      case UNAVAILABLE -> "Unavailable";
-      case DATA_LOSS -> "DataLoss";
-      case UNAUTHENTICATED -> "Unauthenticated";
-    };
   }
 }

@@ -81,7 +81,8 @@ public final class UrlComparison {
   private static Optional<String> difference(
       List<String> left, List<String> right, BiPredicate<Url, Url> same) {
     if (left.size() != right.size()) {
-      return Optional.of("len(" + quoted(left) + ") != len(" + quoted(right) + ")");
+      return Optional.of(
+          "len(" + GoText.quoteAll(left) + ") != len(" + GoText.quoteAll(right) + ")");
     }
     for (int i = 0; i < left.size(); i++) {
       if (!isAmong(left.get(i), right, same) || !isAmong(right.get(i), left, same)) {
@@ -151,9 +152,5 @@ public final class UrlComparison {
       }
       LockSupport.parkNanos(RESOLVE_EVERY.toNanos());
     }
-  }
-
-  private static String quoted(List<String> urls) {
-    return "[" + String.join(" ", urls.stream().map(GoText::quote).toList()) + "]";
   }
 }

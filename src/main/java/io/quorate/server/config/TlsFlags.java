@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 
 /**
@@ -221,15 +220,11 @@ public final class TlsFlags {
     if (!trust.allowedCommonNames().isEmpty() && !trust.allowedHostnames().isEmpty()) {
       throw ConfigException.start(
           "AllowedCNs and AllowedHostnames are mutually exclusive (cns="
-              + quoted(trust.allowedCommonNames())
+              + GoText.quoteAll(trust.allowedCommonNames())
               + ", hostnames="
-              + quoted(trust.allowedHostnames())
+              + GoText.quoteAll(trust.allowedHostnames())
               + ")");
     }
-  }
-
-  private static String quoted(List<String> texts) {
-    return texts.stream().map(GoText::quote).collect(Collectors.joining(" ", "[", "]"));
   }
 
   private static void warnOfPlain(List<EtcdUrl> listenPeer) {

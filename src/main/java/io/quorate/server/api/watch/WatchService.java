@@ -5,6 +5,7 @@ import static io.quorate.node.commands.ProtoBytes.bytes;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdException;
+import io.quorate.base.GoText;
 import io.quorate.base.Heap;
 import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.watch.Delivery;
@@ -25,7 +26,6 @@ import io.quorate.proto.etcd.Watch;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.server.login.CertificateLogin;
-import java.util.Locale;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -157,18 +157,6 @@ public final class WatchService implements StreamMethod {
     return Math.max(SHARE_BYTES_MIN, Math.min(bytesMax, budgetBytes / Math.max(1, open.get())));
   }
 
-  /**
-   * An error as grpc-go prints it, {@code rpc error: code = PermissionDenied desc = ...}: etcd puts
-   * it into the reason of a cancelled watch, and clients look for it.
-   */
-  private static String goText(EtcdException error) {
-    StringBuilder code = new StringBuilder();
-    for (String word : error.code().name().split("_", -1)) {
-      code.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
-    }
-    return "rpc error: code = " + code + " desc = " + error.text();
-  }
-
   private final class Stream implements StreamHandler {
     private final RequestContext context;
     private final long id;
@@ -238,7 +226,7 @@ public final class WatchService implements StreamMethod {
         try {
           guard.check(context, range);
         } catch (EtcdException refusal) {
-          actor.tell(new WatchActor.Refuse(id, goText(refusal)));
+          actor.tell(new WatchActor.Refuse(id, GoText.status(refusal.code(), refusal.text())));
           return;
         }
       }

@@ -1,7 +1,8 @@
 package io.quorate.tools.ctl.session;
 
 import com.google.protobuf.MessageLite;
-import io.quorate.base.EtcdError;
+import io.quorate.base.EtcdError.Code;
+import io.quorate.base.GoText;
 import io.quorate.client.Client;
 import io.quorate.client.ClientBuilder;
 import io.quorate.client.ClientException;
@@ -24,7 +25,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -209,8 +209,7 @@ public final class Connection implements AutoCloseable {
       throw new CommandException(Exit.ERROR, DEADLINE, e);
     } catch (ClientException e) {
       boolean isMissing =
-          e instanceof ClientException.Refused refused
-              && refused.code() == EtcdError.Code.UNIMPLEMENTED;
+          e instanceof ClientException.Refused refused && refused.code() == Code.UNIMPLEMENTED;
       throw new CommandException(
           Exit.ERROR, isMissing ? String.valueOf(e.getMessage()) : text(e), e);
     }
@@ -218,7 +217,8 @@ public final class Connection implements AutoCloseable {
 
   private static CommandException tooLarge(String what, long bytes, long most) {
     return new CommandException(
-        Exit.ERROR, rpcError("ResourceExhausted", what + " (" + bytes + " vs. " + most + ")"));
+        Exit.ERROR,
+        GoText.status(Code.RESOURCE_EXHAUSTED, what + " (" + bytes + " vs. " + most + ")"));
   }
 
   /**
@@ -265,22 +265,9 @@ public final class Connection implements AutoCloseable {
   public static String text(Throwable failure) {
     String message = String.valueOf(failure.getMessage());
     if (failure instanceof ClientException.Refused refused) {
-      return refused.error().isPresent() ? message : rpcError(name(refused.code()), message);
+      return refused.error().isPresent() ? message : GoText.status(refused.code(), message);
     }
-    return failure instanceof ClientException ? rpcError("Unavailable", message) : message;
-  }
-
-  private static String rpcError(String code, String message) {
-    return "rpc error: code = " + code + " desc = " + message;
-  }
-
-  /** The name of a status code in Go: {@code InvalidArgument} for {@code INVALID_ARGUMENT}. */
-  private static String name(EtcdError.Code code) {
-    StringBuilder name = new StringBuilder();
-    for (String word : code.name().toLowerCase(Locale.ROOT).split("_", -1)) {
-      name.append(Character.toUpperCase(word.charAt(0))).append(word, 1, word.length());
-    }
-    return name.toString();
+    return failure instanceof ClientException ? GoText.status(Code.UNAVAILABLE, message) : message;
   }
 
   @Override
