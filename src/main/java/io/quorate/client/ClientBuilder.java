@@ -87,8 +87,8 @@ public final class ClientBuilder {
 
   private ClientBuilder(Target target) {
     this(
-        new ChannelSettings(
-            List.of(), TlsSettings.DEFAULT, Optional.empty(), Timeouts.DEFAULT, true, 1),
+        new ChannelSettings(List.of(), TlsSettings.DEFAULT, Optional.empty(), Timeouts.DEFAULT)
+            .with(ChannelSettings.Routing.MEMBER_LIST),
         target,
         "",
         new Reporting(List.of(), true),
@@ -372,7 +372,7 @@ public final class ClientBuilder {
 
   /** Uses only the configured endpoints, and ignores those in the cluster's member list. */
   public ClientBuilder withoutMemberSync() {
-    return with(settings.withoutMemberSync());
+    return with(settings.with(ChannelSettings.Routing.ENDPOINTS));
   }
 
   /** Sets the number of I/O threads, at most {@link #IO_THREADS_MAX}; 1 by default. */

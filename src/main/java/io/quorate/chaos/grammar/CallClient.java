@@ -40,9 +40,7 @@ public final class CallClient implements AutoCloseable {
                 List.of(Endpoint.parse(endpoint)),
                 TlsSettings.DEFAULT,
                 login,
-                new ChannelSettings.Timeouts(callTimeout, callTimeout),
-                false,
-                1));
+                new ChannelSettings.Timeouts(callTimeout, callTimeout)));
   }
 
   /**

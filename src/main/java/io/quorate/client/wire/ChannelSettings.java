@@ -24,22 +24,13 @@ public record ChannelSettings(
     Timeouts timeouts,
     Routing routing,
     int ioThreads) {
-  /** The settings for a list of endpoints. */
+  /** The settings for these endpoints and no others, with one I/O thread. */
   public ChannelSettings(
       List<Endpoint> endpoints,
       TlsSettings tls,
       Optional<Credentials> credentials,
-      Timeouts timeouts,
-      boolean syncsMembers,
-      int ioThreads) {
-    this(
-        endpoints,
-        Optional.empty(),
-        tls,
-        credentials,
-        timeouts,
-        syncsMembers ? Routing.MEMBER_LIST : Routing.ENDPOINTS,
-        ioThreads);
+      Timeouts timeouts) {
+    this(endpoints, Optional.empty(), tls, credentials, timeouts, Routing.ENDPOINTS, 1);
   }
 
   /** Returns a copy with other endpoints. */
@@ -50,8 +41,7 @@ public record ChannelSettings(
 
   /** Returns a copy for calls about the member at {@code endpoint}. */
   public ChannelSettings directTo(Endpoint endpoint) {
-    return new ChannelSettings(
-        List.of(endpoint), Optional.empty(), tls, credentials, timeouts, Routing.DIRECT, ioThreads);
+    return withEndpoints(List.of(endpoint)).with(Routing.DIRECT);
   }
 
   /** Returns a copy that finds its endpoints in DNS. */
@@ -77,10 +67,9 @@ public record ChannelSettings(
     return new ChannelSettings(endpoints, discovery, tls, credentials, other, routing, ioThreads);
   }
 
-  /** Returns a copy that uses only the configured endpoints. */
-  public ChannelSettings withoutMemberSync() {
-    return new ChannelSettings(
-        endpoints, discovery, tls, credentials, timeouts, Routing.ENDPOINTS, ioThreads);
+  /** Returns a copy whose calls go to other members. */
+  public ChannelSettings with(Routing other) {
+    return new ChannelSettings(endpoints, discovery, tls, credentials, timeouts, other, ioThreads);
   }
 
   /** Returns a copy with {@code count} I/O threads. */

@@ -167,8 +167,7 @@ final class MeasuredCluster implements AutoCloseable {
   ChannelSettings clientSettings(int member, Duration timeout) {
     TlsSettings tls = certificate.map(MeasuredCluster::tls).orElse(TlsSettings.DEFAULT);
     ChannelSettings.Timeouts timeouts = new ChannelSettings.Timeouts(timeout, timeout);
-    return new ChannelSettings(
-        List.of(endpoints.get(member)), tls, Optional.empty(), timeouts, false, 1);
+    return new ChannelSettings(List.of(endpoints.get(member)), tls, Optional.empty(), timeouts);
   }
 
   private static TlsSettings tls(MutualTls files) {

@@ -5,6 +5,7 @@ import io.quorate.client.ClientBuilder;
 import io.quorate.client.ConnectionState;
 import io.quorate.client.wire.ChannelSettings;
 import io.quorate.client.wire.ChannelSettings.Credentials;
+import io.quorate.client.wire.ChannelSettings.Routing;
 import io.quorate.client.wire.ChannelSettings.Timeouts;
 import io.quorate.client.wire.Endpoint;
 import io.quorate.client.wire.GrpcChannel;
@@ -43,8 +44,7 @@ final class Cluster implements AutoCloseable {
     any =
         link(
             GrpcChannel.open(
-                new ChannelSettings(
-                    given.endpoints(), given.tls(), given.credentials(), timeouts, syncs, 1)),
+                given.with(timeouts).with(syncs ? Routing.MEMBER_LIST : Routing.ENDPOINTS)),
             false);
   }
 

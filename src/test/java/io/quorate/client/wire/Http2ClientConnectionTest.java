@@ -142,9 +142,7 @@ class Http2ClientConnectionTest {
                     List.of(Endpoint.parse("http://127.0.0.1:" + silent.getLocalPort())),
                     TlsSettings.DEFAULT,
                     Optional.empty(),
-                    Timeouts.DEFAULT,
-                    false,
-                    1))) {
+                    Timeouts.DEFAULT))) {
       RetryingCall<PutRequest, PutResponse, PutResponse> call =
           new RetryingCall<>(
               client,

@@ -73,9 +73,7 @@ class InspectorTest extends StoreFixture {
                 List.of(Endpoint.parse(endpoint())),
                 TlsSettings.DEFAULT,
                 Optional.empty(),
-                new ChannelSettings.Timeouts(WaitLimit.MAX, WaitLimit.MAX),
-                false,
-                1));
+                new ChannelSettings.Timeouts(WaitLimit.MAX, WaitLimit.MAX)));
     calls = Calls.on(channel);
     model.clear();
     write(Map.of("first", Optional.of("")));

@@ -76,8 +76,6 @@ class TwinClustersTest {
             List.of(Endpoint.parse(cluster.endpoints().get(0).toString())),
             TlsSettings.DEFAULT,
             Optional.empty(),
-            new ChannelSettings.Timeouts(WaitLimit.MAX, WaitLimit.MAX),
-            false,
-            1));
+            new ChannelSettings.Timeouts(WaitLimit.MAX, WaitLimit.MAX)));
   }
 }

@@ -173,9 +173,7 @@ public final class Connector {
         TlsFiles.usable(Endpoints.parse(endpoints, access.isTls())),
         access.tls().settings(),
         access.user(),
-        new Timeouts(most, most),
-        false,
-        1);
+        new Timeouts(most, most));
   }
 
   private Connection connect(ChannelSettings settings, Access access) {
