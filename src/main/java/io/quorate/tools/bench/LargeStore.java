@@ -26,7 +26,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /** The steps of {@link LargeStoreScenario} on one cluster. Each blocks until it is complete. */
@@ -201,7 +200,9 @@ final class LargeStore implements AutoCloseable {
 
   /** Kills all members, and starts them again. */
   private void restart() throws IOException {
-    IntStream.range(0, cluster.spare()).forEach(cluster::kill);
+    for (int i = 0; i < cluster.spare(); i++) {
+      cluster.kill(i);
+    }
     for (int i = 0; i < cluster.spare(); i++) {
       cluster.launch(i);
     }
