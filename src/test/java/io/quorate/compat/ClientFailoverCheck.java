@@ -144,7 +144,7 @@ class ClientFailoverCheck {
           }
         }
       }
-      Thread.sleep(FAULT.toMillis());
+      await("the clients to keep running").during(FAULT).until(clients::areRunning);
       cluster.network().heal();
       victim.disk().thaw();
       victim.disk().drain();
@@ -237,6 +237,10 @@ class ClientFailoverCheck {
           .filter(words -> words.length == 5 && words[0].equals("call"))
           .map(w -> new Call(w[1], Long.parseLong(w[2]), Long.parseLong(w[3]), w[4]))
           .toList();
+    }
+
+    boolean areRunning() {
+      return callers.stream().allMatch(Process::isAlive);
     }
 
     void finish() throws IOException {

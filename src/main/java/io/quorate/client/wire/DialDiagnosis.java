@@ -113,7 +113,8 @@ final class DialDiagnosis extends ChannelInboundHandlerAdapter {
   /** The server has said nothing, so the cause is a guess. */
   private String explainClose() {
     if (tls.isEmpty()) {
-      return "it closed the connection without an answer; it may be unable to serve, or if it expects TLS, use "
+      return "it closed the connection without an answer; it may be unable to serve, or"
+          + " if it expects TLS, use "
           + endpoint.scheme(true);
     }
     return isHandshakeDone
