@@ -155,9 +155,14 @@ class ClientConnectionsTest {
   }
 
   /** Opens connections from {@code host} until one finds no room. */
-  private void leak(String host) {
-    for (int port = 0; account.refusals(HeapUse.CONNECTIONS) == 0; port++) {
-      clients.admit(connection(host + ":" + port), ConnectionMemory.PLAIN_BYTES);
+  /** Returns the last connection, which is over the budget. */
+  private ConnectionMemory leak(String host) {
+    for (int port = 0; ; port++) {
+      ConnectionMemory last = connection(host + ":" + port);
+      clients.admit(last, ConnectionMemory.PLAIN_BYTES);
+      if (account.refusals(HeapUse.CONNECTIONS) > 0) {
+        return last;
+      }
     }
   }
 
@@ -251,7 +256,8 @@ class ClientConnectionsTest {
 
   @Test
   void evictionsKeepUpWithALeak() {
-    leak("host");
+    // It holds no budget, so its eviction would not count.
+    clients.close(leak("host"));
     for (int i = 0; i < 5; i++) {
       clients.sweep();
     }
