@@ -6,6 +6,7 @@ import io.quorate.base.WaitLimit;
 import io.quorate.core.statemachine.ClusterVersion;
 import io.quorate.platform.freeports.FreePorts;
 import io.quorate.platform.process.ManagedProcess;
+import io.quorate.platform.threads.Daemons;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -120,7 +121,7 @@ public final class ServerProcess implements AutoCloseable {
     CompletableFuture.allOf(
             servers.stream()
                 .filter(server -> !server.isAlive())
-                .map(server -> CompletableFuture.runAsync(server::start))
+                .map(server -> Daemons.call("start", server::start))
                 .toArray(CompletableFuture[]::new))
         .join();
     servers.forEach(ServerProcess::awaitStorageVersion);

@@ -10,6 +10,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.quorate.base.WaitLimit;
 import io.quorate.net.grpc.TestCall;
+import io.quorate.platform.threads.Daemons;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.DefragmentRequest;
 import io.quorate.proto.etcd.DeleteRangeRequest;
@@ -150,7 +151,7 @@ class SmallVolumeIT {
       awaitWaits(server, 1);
     }
     server.kill();
-    CompletableFuture<?> restart = CompletableFuture.runAsync(server::start);
+    CompletableFuture<?> restart = Daemons.call("start", server::start);
     awaitWaits(server, 2);
     Files.delete(ballast);
     restart.join();

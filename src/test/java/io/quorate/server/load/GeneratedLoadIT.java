@@ -71,11 +71,16 @@ class GeneratedLoadIT {
     }
     System.out.println(plan);
     try {
-      if (isNew) {
-        trial.start();
-      }
       String line = "load " + (isNew ? "" : firstSeedOfTrial + "-") + plan.seed();
-      String summary = Seeds.recording(line, () -> trial.run(plan));
+      String summary =
+          Seeds.recording(
+              line,
+              () -> {
+                if (isNew) {
+                  trial.start();
+                }
+                return trial.run(plan);
+              });
       System.out.printf("  passed in %.1f s: %s%n", (System.nanoTime() - begin) / 1e9, summary);
     } catch (Exception | AssertionError e) {
       String report =
