@@ -16,6 +16,9 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>Call {@link #isHeld()} before you rely on the lease. It checks the local clock, so it is
  * correct even in a process that was suspended and has not received {@link LeaseState.Lost} yet.
+ *
+ * <p>{@link Leases#keep} can return further handles of one lease. All handles of a client are
+ * renewed together and lost together, also if one of them revokes or abandons the lease.
  */
 public final class Lease {
   private final long id;
@@ -73,8 +76,7 @@ public final class Lease {
 
   /** Stops the keep-alives, so that the lease expires. It is considered lost immediately. */
   public void abandon() {
-    renewer.release(
-        this, new LeaseState.Lost(LeaseState.Reason.RELEASED, "the lease was abandoned"));
+    renewer.abandon(this);
   }
 
   void renewed(Duration ttl, long until) {

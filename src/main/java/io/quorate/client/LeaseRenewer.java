@@ -3,6 +3,8 @@ package io.quorate.client;
 import com.google.protobuf.MessageLite;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdError.Code;
+import io.quorate.client.LeaseState.Lost;
+import io.quorate.client.LeaseState.Reason;
 import io.quorate.client.wire.Backoff;
 import io.quorate.client.wire.ClientFuture;
 import io.quorate.client.wire.GrpcChannel;
@@ -18,21 +20,28 @@ import io.quorate.proto.etcd.LeaseRevokeRequest;
 import io.quorate.proto.etcd.LeaseRevokeResponse;
 import io.quorate.proto.etcd.LeaseTimeToLiveRequest;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the leases of a client alive, over one stream to one member. When the stream ends or gets
  * no responses, the next one goes to another member. {@link LeaseSchedule} decides when each lease
- * is renewed. Its state changes on the first I/O thread of the client.
+ * is renewed. Any thread may add or end the handles of a lease; all other state changes on the
+ * first I/O thread of the client.
  */
 final class LeaseRenewer implements GrpcChannel.Listener {
   /** The longest and the shortest interval between ticks, while there are leases. */
@@ -43,15 +52,38 @@ final class LeaseRenewer implements GrpcChannel.Listener {
   /** The maximum number of responses that are requested, and of keep-alives that one tick sends. */
   private static final int IN_FLIGHT_MAX = 1_024;
 
+  /** An interval between ticks from which a loss is blamed on this process. */
+  private static final long PAUSE_MILLIS_MIN = 1_000;
+
+  private static final Lost REVOKED = new Lost(Reason.GONE, "this client revoked the lease");
+  private static final String NO_RESPONSE = "a keep-alive got no response in time";
+
   private static final Backoff REOPEN_BACKOFF = new Backoff(20, 500);
 
   private final GrpcChannel channel;
   private final LeaseSchedule schedule = new LeaseSchedule(ThreadLocalRandom.current());
-  private final Map<Long, Lease> leases = new HashMap<>();
+
+  /** The handles of each lease, in an immutable list that is never empty. */
+  private final Map<Long, List<Lease>> leases = new ConcurrentHashMap<>();
+
+  /** The leases whose keep-alives are in flight, in the order in which the member responds. */
+  private final Set<Long> unanswered = new LinkedHashSet<>();
+
+  /** The leases that were refused since their last renewal. */
+  private final Map<Long, Refusal> refusals = new HashMap<>();
+
   private @Nullable GrpcStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream;
   private boolean isTicking;
   private boolean isBackingOff;
   private int failures;
+  private long refusalCount;
+  private long tickedAt;
+
+  /** Why the last stream ended, unless a response has arrived since. */
+  private String streamFailure = NO_RESPONSE;
+
+  /** A refused keep-alive with its number, counted from 1. */
+  private record Refusal(long number, String text) {}
 
   LeaseRenewer(GrpcChannel channel) {
     this.channel = channel;
@@ -88,7 +120,8 @@ final class LeaseRenewer implements GrpcChannel.Listener {
   }
 
   /**
-   * Makes a call that results in a lease, which is abandoned if the caller has given up meanwhile.
+   * Makes a call that results in a lease, whose handle is dropped if the caller has given up
+   * meanwhile.
    *
    * @param toLease also gets the time of the attempt that got the response. The time to live counts
    *     from there, since the call may have waited for a connection
@@ -111,7 +144,7 @@ final class LeaseRenewer implements GrpcChannel.Listener {
         call.whenComplete(
             (lease, failure) -> {
               if (lease == null) {
-                var ignored = registered.thenAccept(Lease::abandon);
+                var ignored = registered.thenAccept(this::drop);
               }
             });
     return call;
@@ -119,14 +152,19 @@ final class LeaseRenewer implements GrpcChannel.Listener {
 
   private Lease register(long id, Duration ttl, long requestedAt) {
     Lease lease = new Lease(id, ttl, requestedAt + ttl.toNanos(), this);
+    leases.merge(
+        id, List.of(lease), (old, added) -> Stream.concat(old.stream(), added.stream()).toList());
     channel.execute(
         () -> {
-          leases.put(id, lease);
+          if (!handles(id).contains(lease)) {
+            return;
+          }
           lease.renewed(ttl, schedule.granted(id, ttl.toNanos(), requestedAt));
           if (channel.isClosed()) {
             loseAll(closed());
           } else if (!isTicking) {
             isTicking = true;
+            tickedAt = channel.nanoTime();
             tick();
           }
         });
@@ -137,24 +175,62 @@ final class LeaseRenewer implements GrpcChannel.Listener {
     return lease;
   }
 
-  /** Stops the keep-alives of {@code lease}. */
-  void release(Lease lease, LeaseState.Lost how) {
-    lease.lose(how);
+  private List<Lease> handles(long id) {
+    return leases.getOrDefault(id, List.of());
+  }
+
+  /** Removes a handle that no caller has received. Other handles keep the lease alive. */
+  private void drop(Lease lease) {
+    leases.computeIfPresent(
+        lease.id(),
+        (id, all) -> {
+          List<Lease> others = all.stream().filter(each -> each != lease).toList();
+          return others.isEmpty() ? null : others;
+        });
+    unschedule(lease.id());
+  }
+
+  /** Stops the keep-alives of a lease, and tells all its handles. Any thread may call it. */
+  private void lose(long id, Lost how) {
+    detach(id).forEach(lease -> lease.lose(how));
+  }
+
+  /** Precedes the callbacks of a loss, which may keep the same lease again. */
+  private List<Lease> detach(long id) {
+    List<Lease> handles = leases.remove(id);
+    if (handles == null) {
+      return List.of();
+    }
+    unschedule(id);
+    return handles;
+  }
+
+  private void unschedule(long id) {
     channel.execute(
         () -> {
-          schedule.remove(lease.id());
-          leases.remove(lease.id());
+          if (!leases.containsKey(id)) {
+            schedule.remove(id);
+            refusals.remove(id);
+          }
         });
   }
 
+  /** A handle that was lost before has no effect on later handles. */
+  void abandon(Lease lease) {
+    List<Lease> all = handles(lease.id()).contains(lease) ? detach(lease.id()) : List.of();
+    lease.lose(new Lost(Reason.RELEASED, "the lease was abandoned"));
+    Lost how = new Lost(Reason.UNRENEWED, "the lease was abandoned through another handle");
+    all.forEach(other -> other.lose(how));
+  }
+
   CompletionStage<Void> revoke(Lease lease) {
-    release(
-        lease, new LeaseState.Lost(LeaseState.Reason.RELEASED, "this client revoked the lease"));
+    lease.lose(new Lost(Reason.RELEASED, REVOKED.message()));
     return revoke(lease.id());
   }
 
   /** Revokes a lease. Succeeds if the lease does not exist any more. */
   CompletionStage<Void> revoke(long id) {
+    lose(id, REVOKED);
     ClientFuture<Void> ended = new ClientFuture<>();
     CompletionStage<LeaseRevokeResponse> called =
         channel.call(
@@ -164,6 +240,8 @@ final class LeaseRenewer implements GrpcChannel.Listener {
     called.whenComplete(
         (response, failure) -> {
           if (failure == null || isGone(failure)) {
+            // A call of keep may have overtaken the revocation.
+            lose(id, REVOKED);
             ended.complete(null);
           } else {
             ended.completeExceptionally(failure);
@@ -180,34 +258,57 @@ final class LeaseRenewer implements GrpcChannel.Listener {
   private void tick() {
     if (leases.isEmpty()) {
       isTicking = false;
+      streamFailure = NO_RESPONSE;
       closeStream("no lease is left");
       return;
     }
     GrpcStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> active = stream;
     boolean isReady = active != null && active.isReady();
-    LeaseSchedule.Work work = schedule.work(channel.nanoTime(), isReady ? IN_FLIGHT_MAX : 0);
-    work.lost().forEach(this::onExpired);
+    long now = channel.nanoTime();
+    long pauseMillis = TimeUnit.NANOSECONDS.toMillis(now - tickedAt);
+    tickedAt = now;
+    LeaseSchedule.Work work = schedule.work(now, isReady ? IN_FLIGHT_MAX : 0);
+    work.lost().forEach(id -> lose(id, new Lost(Reason.UNRENEWED, whyUnrenewed(id, pauseMillis))));
     if (active == null) {
       openStream();
     } else if (isReady) {
-      work.renew().forEach(id -> active.send(LeaseKeepAliveRequest.newBuilder().setID(id).build()));
+      renew(active, work.renew());
     }
     if (work.isStalled() && active != null) {
-      active.suspect("a keep-alive got no response in time");
-      active.cancel("a keep-alive got no response in time");
+      active.suspect(NO_RESPONSE);
+      active.cancel(NO_RESPONSE);
     }
     channel.schedule(
         schedule.millisToNext(channel.nanoTime(), TICK_MILLIS_MIN, TICK_MILLIS_MAX), this::tick);
   }
 
-  private void onExpired(long id) {
-    Lease lease = leases.remove(id);
-    if (lease != null) {
-      lease.lose(
-          new LeaseState.Lost(
-              LeaseState.Reason.UNRENEWED,
-              "no member renewed the lease in time: " + channel.describeFailures()));
+  /** A refusal ends the stream for the leases behind it, so the latest to be refused goes last. */
+  private void renew(GrpcStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> on, List<Long> ids) {
+    for (long id : ids.stream().sorted(Comparator.comparingLong(this::refusalNumber)).toList()) {
+      unanswered.add(id);
+      on.send(LeaseKeepAliveRequest.newBuilder().setID(id).build());
     }
+  }
+
+  private long refusalNumber(long id) {
+    Refusal refusal = refusals.get(id);
+    return refusal == null ? 0 : refusal.number();
+  }
+
+  private String whyUnrenewed(long id, long pauseMillis) {
+    Refusal refusal = refusals.get(id);
+    if (refusal != null) {
+      return "a member refused to renew the lease: " + refusal.text();
+    }
+    if (pauseMillis >= PAUSE_MILLIS_MIN) {
+      return "the lease was not renewed in time: the process was paused, or the client's I/O thread"
+          + " was busy, for "
+          + pauseMillis
+          + " ms";
+    }
+    ConnectionState state = channel.states().current();
+    return "no member renewed the lease in time: "
+        + (state.status() == ConnectionState.Status.READY ? streamFailure : state.detail());
   }
 
   private void openStream() {
@@ -215,6 +316,7 @@ final class LeaseRenewer implements GrpcChannel.Listener {
       GrpcStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> opening =
           channel.stream(RpcMethods.LEASE_KEEP_ALIVE, new Receiver());
       stream = opening;
+      unanswered.clear();
       channel.open(opening);
     }
   }
@@ -241,6 +343,7 @@ final class LeaseRenewer implements GrpcChannel.Listener {
       from.request(1);
       if (from == stream) {
         failures = 0;
+        streamFailure = NO_RESPONSE;
         onRenewed(message.getID(), message.getTTL());
       }
     }
@@ -256,17 +359,17 @@ final class LeaseRenewer implements GrpcChannel.Listener {
   }
 
   private void onRenewed(long id, long ttlSeconds) {
-    Lease lease = leases.get(id);
-    if (lease == null) {
+    refusals.remove(id);
+    unanswered.remove(id);
+    if (!schedule.contains(id)) {
       return;
     }
     if (ttlSeconds <= 0) {
-      schedule.remove(id);
-      leases.remove(id);
-      lease.lose(new LeaseState.Lost(LeaseState.Reason.GONE, "the lease no longer exists"));
+      lose(id, new Lost(Reason.GONE, "the lease no longer exists"));
     } else {
       Duration ttl = Duration.ofSeconds(ttlSeconds);
-      lease.renewed(ttl, schedule.renewed(id, ttl.toNanos()));
+      long until = schedule.renewed(id, ttl.toNanos());
+      handles(id).forEach(lease -> lease.renewed(ttl, until));
     }
   }
 
@@ -279,6 +382,14 @@ final class LeaseRenewer implements GrpcChannel.Listener {
     }
     if (decision.isMemberSuspect()) {
       from.suspect(text);
+    }
+    streamFailure = text;
+    if (decision.action() == RetryDecision.Action.REFUSED && !unanswered.isEmpty()) {
+      long id = unanswered.iterator().next();
+      if (schedule.contains(id) && refusals.put(id, new Refusal(++refusalCount, text)) == null) {
+        // The leases behind it have not had their turn, so they must not wait for a back-off.
+        return;
+      }
     }
     isBackingOff = true;
     channel.schedule(
@@ -293,16 +404,14 @@ final class LeaseRenewer implements GrpcChannel.Listener {
 
   @Override
   public void onStoreReplaced(String why) {
-    loseAll(new LeaseState.Lost(LeaseState.Reason.GONE, "the store was replaced: " + why));
+    loseAll(new Lost(Reason.GONE, "the store was replaced: " + why));
   }
 
-  private static LeaseState.Lost closed() {
-    return new LeaseState.Lost(LeaseState.Reason.CLOSED, "the client was closed");
+  private static Lost closed() {
+    return new Lost(Reason.CLOSED, "the client was closed");
   }
 
-  private void loseAll(LeaseState.Lost how) {
-    for (Lease lease : List.copyOf(leases.values())) {
-      release(lease, how);
-    }
+  private void loseAll(Lost how) {
+    List.copyOf(leases.keySet()).forEach(id -> lose(id, how));
   }
 }

@@ -92,8 +92,22 @@ final class LeaseSchedule {
     return entries.size();
   }
 
-  /** Adds a lease that was requested at {@code requestedAt}. Returns when it is lost. */
+  boolean contains(long id) {
+    return entries.containsKey(id);
+  }
+
+  /**
+   * Adds a lease that was requested at {@code requestedAt}. Returns when it is lost. A lease that
+   * is there already keeps its deadline and is renewed at once, since its ID may have been reused.
+   */
   long granted(long id, long ttlNanos, long requestedAt) {
+    Entry known = entries.get(id);
+    if (known != null) {
+      if (!known.isSent && !known.isDue) {
+        schedule(known, requestedAt);
+      }
+      return known.lostAt;
+    }
     Entry entry = new Entry(id);
     entries.put(id, entry);
     return prolong(entry, ttlNanos, requestedAt);

@@ -22,11 +22,13 @@ public sealed interface LeaseState {
 
   /** Why a lease is lost. */
   enum Reason {
-    /** The lease does not exist: it expired or was revoked, or the store was replaced. */
+    /** It expired, was revoked other than through this handle, or the store was replaced. */
     GONE,
-    /** No member renewed it in time, so it may expire at any moment. */
+    /**
+     * It was not renewed in time, or another handle abandoned it, so it may expire at any moment.
+     */
     UNRENEWED,
-    /** This program revoked or abandoned it. */
+    /** It was revoked or abandoned through this handle. */
     RELEASED,
     /** The client was closed. */
     CLOSED

@@ -71,7 +71,8 @@ public final class Leases {
   }
 
   /**
-   * Keeps a lease alive that another program has granted.
+   * Keeps a lease alive that another program has granted. If this client keeps it alive already,
+   * the result is another handle of the same {@link Lease}.
    *
    * @return fails with {@link ClientException.Refused} if it does not exist
    */
@@ -101,7 +102,10 @@ public final class Leases {
         response -> response.getLeasesList().stream().map(LeaseStatus::getID).toList());
   }
 
-  /** Revokes a lease and deletes its keys. Succeeds if the lease no longer exists. */
+  /**
+   * Revokes a lease and deletes its keys. Succeeds if the lease no longer exists. If this client
+   * keeps it alive, its handles are lost immediately, even if the call fails.
+   */
   public CompletionStage<Void> revoke(long id) {
     return renewer.revoke(id);
   }

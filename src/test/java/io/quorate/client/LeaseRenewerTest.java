@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
+import io.quorate.base.EtcdError;
+import io.quorate.client.LeaseState.Reason;
 import io.quorate.client.fake.FakeGrpcMember;
 import io.quorate.client.wire.RpcMethods;
+import io.quorate.proto.etcd.LeaseKeepAliveRequest;
 import io.quorate.testkit.SignalRecorder;
 import io.quorate.testkit.Stages;
 import java.time.Duration;
@@ -18,6 +21,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Leases that a client keeps alive, with members that expire them, in virtual time. */
@@ -35,6 +39,20 @@ class LeaseRenewerTest extends TwoMemberFixture {
 
   private Lease lease() {
     return Stages.get(client.lease(TTL));
+  }
+
+  private Lease secondHandle(Lease lease) {
+    return Stages.get(client.leases().keep(lease.id()));
+  }
+
+  private static LeaseState.Lost loss(Lease lease) {
+    assertThat(lease.isHeld()).isFalse();
+    assertThat(lease.lost()).isDone();
+    return Stages.get(lease.lost());
+  }
+
+  private void advanceToLoss(Lease lease) {
+    clock.advanceUntil(client, lease.lost().toCompletableFuture()::isDone);
   }
 
   private int renewals() {
@@ -69,7 +87,7 @@ class LeaseRenewerTest extends TwoMemberFixture {
     }
     CompletableFuture<LeaseState.Lost> lost = lease.lost().toCompletableFuture();
     assertThat(clock.advanceUntil(lost::isDone)).isStrictlyBetween(TTL.minusMillis(100), TTL);
-    assertThat(lost.join().reason()).isEqualTo(LeaseState.Reason.UNRENEWED);
+    assertThat(lost.join().reason()).isEqualTo(Reason.UNRENEWED);
     assertThat(lease.isHeld()).isFalse();
     assertThat(store.lease(lease.id())).isNotNull();
   }
@@ -90,7 +108,7 @@ class LeaseRenewerTest extends TwoMemberFixture {
     Lease lease = lease();
     store.revoke(lease.id());
     advanceToRenewal();
-    assertThat(Stages.get(lease.lost()).reason()).isEqualTo(LeaseState.Reason.GONE);
+    assertThat(Stages.get(lease.lost()).reason()).isEqualTo(Reason.GONE);
   }
 
   @Test
@@ -103,7 +121,7 @@ class LeaseRenewerTest extends TwoMemberFixture {
     abandoned.abandon();
     for (Lease lease : List.of(revoked, abandoned)) {
       assertThat(lease.isHeld()).isFalse();
-      assertThat(Stages.get(lease.lost()).reason()).isEqualTo(LeaseState.Reason.RELEASED);
+      assertThat(Stages.get(lease.lost()).reason()).isEqualTo(Reason.RELEASED);
     }
     assertThat(store.lease(revoked.id())).isNull();
     assertThat(recorder.isComplete()).isTrue();
@@ -140,5 +158,74 @@ class LeaseRenewerTest extends TwoMemberFixture {
         };
     lease.states().subscribe(bad);
     assertOutliveTheirTtl(List.of(lease));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "abandon, UNRENEWED, RELEASED",
+    "revoke, GONE, RELEASED",
+    "revoke by id, GONE, GONE",
+    "revoke elsewhere, GONE, GONE",
+    "close, CLOSED, CLOSED"
+  })
+  void everyHandleReportsTheLoss(String end, Reason ofFirst, Reason ofSecond) {
+    Lease first = lease();
+    Lease second = secondHandle(first);
+    switch (end) {
+      case "abandon" -> second.abandon();
+      case "revoke" -> second.revoke();
+      case "revoke by id" -> client.leases().revoke(first.id());
+      case "close" -> client.close();
+      default -> {
+        store.revoke(first.id());
+        advanceToLoss(second);
+      }
+    }
+    assertThat(loss(first).reason()).isEqualTo(ofFirst);
+    assertThat(loss(second).reason()).isEqualTo(ofSecond);
+  }
+
+  @Test
+  void furtherHandlesDoNotPostponeTheRenewal() {
+    Lease first = lease();
+    for (int i = 0; i < 30; i++) {
+      secondHandle(first);
+      clock.advance(client, Duration.ofMillis(100));
+    }
+    assertOutliveTheirTtl(List.of(first, secondHandle(first)));
+  }
+
+  @Test
+  void aLostHandleCannotAbandonItsSuccessor() {
+    Lease first = lease();
+    first.abandon();
+    Lease second = secondHandle(first);
+    first.abandon();
+    assertOutliveTheirTtl(List.of(second));
+  }
+
+  @Test
+  void aRefusedRenewalIsReportedAndCostsNoOtherLease() {
+    List<Lease> all = IntStream.range(0, 20).mapToObj(i -> lease()).toList();
+    List<Lease> refused = all.subList(0, 10);
+    for (FakeGrpcMember member : members) {
+      member.on(
+          RpcMethods.LEASE_KEEP_ALIVE,
+          call -> {
+            long id = ((LeaseKeepAliveRequest) call.request).getID();
+            if (refused.stream().anyMatch(lease -> lease.id() == id)) {
+              call.fail(EtcdError.PERMISSION_DENIED);
+            } else {
+              call.answer();
+            }
+          });
+    }
+    assertOutliveTheirTtl(all.subList(10, 20));
+    assertThat(refused)
+        .extracting(LeaseRenewerTest::loss)
+        .containsOnly(
+            new LeaseState.Lost(
+                Reason.UNRENEWED,
+                "a member refused to renew the lease: etcdserver: permission denied"));
   }
 }

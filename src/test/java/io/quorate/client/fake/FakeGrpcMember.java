@@ -23,6 +23,8 @@ import io.quorate.proto.etcd.LeaseKeepAliveRequest;
 import io.quorate.proto.etcd.LeaseKeepAliveResponse;
 import io.quorate.proto.etcd.LeaseRevokeRequest;
 import io.quorate.proto.etcd.LeaseRevokeResponse;
+import io.quorate.proto.etcd.LeaseTimeToLiveRequest;
+import io.quorate.proto.etcd.LeaseTimeToLiveResponse;
 import io.quorate.proto.etcd.Member;
 import io.quorate.proto.etcd.MemberListRequest;
 import io.quorate.proto.etcd.MemberListResponse;
@@ -98,6 +100,7 @@ public final class FakeGrpcMember implements AutoCloseable {
     private final ServerCall<Q, A> call;
     private final Function<Q, A> work;
     private final boolean isStream;
+    private volatile boolean isFailed;
 
     Call(Q request, ServerCall<Q, A> call, Function<Q, A> work, boolean isStream) {
       this.request = request;
@@ -130,6 +133,7 @@ public final class FakeGrpcMember implements AutoCloseable {
     }
 
     public void fail(Status status) {
+      isFailed = true;
       synchronized (call) {
         call.close(status, new Metadata());
       }
@@ -253,6 +257,14 @@ public final class FakeGrpcMember implements AutoCloseable {
                         .setTTL(request.getTTL())
                         .build()))
         .addMethod(
+            MethodDescriptors.unary(RpcMethods.LEASE_TIME_TO_LIVE, LeaseTimeToLiveRequest.parser()),
+            unary(
+                request ->
+                    LeaseTimeToLiveResponse.newBuilder()
+                        .setHeader(header())
+                        .setTTL(store.secondsLeft(request.getID()))
+                        .build()))
+        .addMethod(
             MethodDescriptors.unary(RpcMethods.LEASE_REVOKE, LeaseRevokeRequest.parser()),
             unary(
                 request -> {
@@ -276,10 +288,15 @@ public final class FakeGrpcMember implements AutoCloseable {
     call.sendHeaders(new Metadata());
     call.request(1);
     return new ServerCall.Listener<>() {
+      private boolean isFailed;
+
       @Override
       public void onMessage(LeaseKeepAliveRequest message) {
+        if (isFailed) {
+          return;
+        }
         call.request(1);
-        run(
+        var renewal =
             new Call<>(
                 message,
                 call,
@@ -289,7 +306,9 @@ public final class FakeGrpcMember implements AutoCloseable {
                         .setID(request.getID())
                         .setTTL(store.keepAlive(request.getID()))
                         .build(),
-                true));
+                true);
+        run(renewal);
+        isFailed = renewal.isFailed;
       }
     };
   }

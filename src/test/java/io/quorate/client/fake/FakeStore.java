@@ -222,6 +222,12 @@ public final class FakeStore {
     return lease == null || clock.nanoTime() - lease.untilNanos() >= 0 ? null : lease;
   }
 
+  /** Rounded down; -1 if the lease does not exist. */
+  long secondsLeft(long id) {
+    Granted lease = lease(id);
+    return lease == null ? -1 : (lease.untilNanos() - clock.nanoTime()) / 1_000_000_000L;
+  }
+
   /** Returns whether the lease existed. */
   public synchronized boolean revoke(long id) {
     return leases.remove(id) != null;
