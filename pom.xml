@@ -92,6 +92,8 @@
     <test.summary>${build.folder}/failsafe-reports/failsafe-summary.xml</test.summary>
     <!-- Training the CDS archives takes a minute, which pays off only if tests start many members. -->
     <archive.skip>true</archive.skip>
+    <!-- Packing quorate-test takes half a minute, so only builds that need it do that. -->
+    <test.artifact.phase>install</test.artifact.phase>
     <skipTests>false</skipTests>
     <generated.messages>${build.folder}/generated-sources/messages</generated.messages>
   </properties>
@@ -549,6 +551,18 @@
               </target>
             </configuration>
           </execution>
+          <execution>
+            <id>test-artifact</id>
+            <phase>${test.artifact.phase}</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <ant antfile="src/packages/artifacts.xml" target="test"/>
+              </target>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -806,6 +820,19 @@
               <pomFile>${project.build.directory}/client/quorate-client.pom</pomFile>
               <sources>${project.build.directory}/client/quorate-client-sources.jar</sources>
               <javadoc>${project.build.directory}/client/quorate-client-javadoc.jar</javadoc>
+            </configuration>
+          </execution>
+          <execution>
+            <id>test-artifact</id>
+            <phase>install</phase>
+            <goals>
+              <goal>install-file</goal>
+            </goals>
+            <configuration>
+              <file>${project.build.directory}/test/quorate-test.jar</file>
+              <pomFile>${project.build.directory}/test/quorate-test.pom</pomFile>
+              <sources>${project.build.directory}/quorate-sources.jar</sources>
+              <javadoc>${project.build.directory}/quorate-javadoc.jar</javadoc>
             </configuration>
           </execution>
           <execution>
@@ -1335,6 +1362,7 @@
       <id>examples</id>
       <properties>
         <test.groups>examples</test.groups>
+        <test.artifact.phase>package</test.artifact.phase>
         <test.excluded.groups/>
       </properties>
       <build>

@@ -22,7 +22,7 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate</artifactId>
+      <artifactId>quorate-test</artifactId>
       <version>${quorate.version}</version>
       <scope>test</scope>
     </dependency>

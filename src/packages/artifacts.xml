@@ -3,6 +3,7 @@
 <project name="artifacts">
   <property name="classes" location="${project.build.outputDirectory}"/>
   <property name="client" location="${project.build.directory}/client"/>
+  <property name="test.folder" location="${project.build.directory}/test"/>
 
   <patternset id="client.sources"
               includes="io/quorate/base/** io/quorate/client/** io/quorate/net/dns/** io/quorate/net/x509/**"/>
@@ -126,6 +127,60 @@
       <fileset dir="${classes}" includes="META-INF/LICENSE META-INF/NOTICE META-INF/proto/*"/>
     </jar>
     <documentation api="server.api" title="Quorate" jar="${project.build.directory}/quorate-javadoc.jar"/>
+  </target>
+
+  <!-- The class path sees only the classes in test/shared.txt. Isolation loads all others. -->
+  <target name="test" description="quorate-test, from the classes and the distribution">
+    <property name="isolated" location="${test.folder}/contents/META-INF/quorate-isolated"/>
+    <!-- Without the optional libraries. -->
+    <sort id="isolated.jars">
+      <fileset dir="${dist}/lib" includes="*.jar signed/*.jar"
+               excludes="pekko-cluster* pekko-coordination* pekko-discovery* pekko-distributed* pekko-remote*
+                         *-pki_* *spray-json* agrona-* asn-one-* HdrHistogram-* picocli-* snakeyaml-*"/>
+    </sort>
+    <delete dir="${test.folder}"/>
+    <unzip dest="${isolated}">
+      <resources refid="isolated.jars"/>
+      <patternset excludes="META-INF/* META-INF/versions/** META-INF/native-image/** module-info.class"/>
+    </unzip>
+    <copy todir="${isolated}">
+      <fileset dir="${classes}" excludes="META-INF/** io/quorate/tools/**" excludesfile="src/packages/test/shared.txt"/>
+      <fileset file="src/packages/test/logback.xml"/>
+    </copy>
+    <!-- Later settings win, so Quorate's come last. -->
+    <concat destfile="${isolated}/reference.conf" encoding="UTF-8" fixlastline="true" eol="lf">
+      <restrict>
+        <archives><zips><resources refid="isolated.jars"/></zips></archives>
+        <name name="reference.conf"/>
+      </restrict>
+      <fileset file="${classes}/reference.conf"/>
+    </concat>
+    <concat destfile="${isolated}/../THIRD-PARTY" binary="true">
+      <restrict>
+        <archives><zips><resources refid="isolated.jars"/></zips></archives>
+        <name regex="^META-INF/[^/]*(LICENSE|NOTICE|COPYING)[^/]*$"/>
+      </restrict>
+    </concat>
+    <pathconvert property="isolated.names" refid="isolated.jars" pathsep="&#10;">
+      <flattenmapper/>
+    </pathconvert>
+    <echo file="${isolated}/../LIBRARIES" message="${isolated.names}&#10;"/>
+    <jar destfile="${test.folder}/quorate-test.jar" basedir="${test.folder}/contents"
+         modificationtime="${project.build.outputTimestamp}">
+      <fileset dir="${classes}" includesfile="src/packages/test/shared.txt"/>
+      <!-- Both loaders have the history, since only the isolated one finds Jackson's annotations. -->
+      <fileset dir="${classes}" includes="io/quorate/chaos/history/* META-INF/LICENSE META-INF/spring.factories"
+               excludes="**/History*"/>
+      <metainf file="src/packages/test/NOTICE"/>
+      <manifest>
+        <attribute name="Automatic-Module-Name" value="io.quorate.test"/>
+        <attribute name="Implementation-Version" value="${project.version}"/>
+      </manifest>
+    </jar>
+    <delete dir="${test.folder}/contents"/>
+    <copy file="src/packages/test/quorate-test.pom" todir="${test.folder}">
+      <filterchain><expandproperties/></filterchain>
+    </copy>
   </target>
 
   <macrodef name="control">

@@ -142,7 +142,9 @@ final class RunCommand implements Callable<Integer> {
             rounds,
             seed,
             faults.equals(ALL)
-                ? Arrays.stream(Kind.values()).filter(kind -> kind != Kind.CLOCK).toList()
+                ? Arrays.stream(Kind.values())
+                    .filter(kind -> kind != Kind.CLOCK && kind != Kind.ISOLATE_CLIENTS)
+                    .toList()
                 : parseChoices("--faults", faults, Kind.values(), Kind::label),
             new Options.Load(
                 workloads.equals(GrammarClients.NAME)

@@ -1,24 +1,26 @@
 package io.quorate.junit;
 
+import static io.quorate.junit.spring.Contexts.getOrCreate;
+import static io.quorate.junit.spring.Contexts.isOfClass;
+import static io.quorate.junit.spring.Contexts.isResolvedBySpring;
+import static io.quorate.junit.spring.Contexts.outwards;
+
 import io.quorate.client.Client;
 import io.quorate.embedded.Quorate;
 import io.quorate.embedded.QuorateOptions;
-import io.quorate.junit.ClusterHandle.NoClusterException;
+import io.quorate.junit.spring.ClusterHandle;
+import io.quorate.junit.spring.ClusterHandle.NoClusterException;
+import io.quorate.junit.spring.Contexts;
 import java.lang.reflect.AnnotatedElement;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ExtensionContext.Store;
@@ -27,9 +29,7 @@ import org.junit.jupiter.api.extension.ParameterResolutionException;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
 import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.platform.commons.support.AnnotationSupport;
-import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
  * The extension behind {@link QuorateTest}. For options that the annotation does not have, register
@@ -58,9 +58,6 @@ public final class QuorateExtension
       Map.of(Quorate.class, quorate -> quorate, Client.class, QuorateExtension::client);
 
   private static final Namespace NAMESPACE = Namespace.create(QuorateExtension.class);
-
-  private static final String SPRING_EXTENSION =
-      "org.springframework.test.context.junit.jupiter.SpringExtension";
 
   /** Null if the options are in an annotation. */
   private final @Nullable QuorateOptions options;
@@ -138,51 +135,21 @@ public final class QuorateExtension
 
   /** Points the {@link ClusterHandle} of the class at the cluster of {@code context}. */
   private void offerCluster(ExtensionContext context) {
-    if (options != null) {
-      return;
+    if (options == null) {
+      ClusterHandle.offer(context, owner(context), borrower -> lend(context, borrower));
     }
-    ExtensionContext owner = owner(context);
-    Class<?> testClass = context.getRequiredTestClass();
-    ClusterHandle handle =
-        (ClusterHandle)
-            getOrCreate(
-                owner.getStore(NAMESPACE),
-                new DerivedKey(owner.getRequiredTestClass(), ClusterHandle.class),
-                ClusterHandle::new);
-    getOrCreate(context.getStore(NAMESPACE), testClass, () -> handle.register(testClass));
-    handle.setLender(borrower -> lend(context, borrower));
   }
 
-  private Quorate lend(ExtensionContext context, AutoCloseable borrower) throws NoClusterException {
+  private ClusterHandle.Loan lend(ExtensionContext context, AutoCloseable borrower)
+      throws NoClusterException {
     if (scope(context) == QuorateTest.Scope.METHOD) {
-      if (context.getTestMethod().isEmpty()) {
-        throw new NoClusterException(
-            "it is loaded for the whole class, as with Lifecycle.PER_CLASS, but Scope.METHOD has a"
-                + " cluster only for each method");
-      }
-      if (runsInParallel(context)) {
-        throw new NoClusterException(
-            "methods that run in parallel share it, but Scope.METHOD has a cluster for each; add"
-                + " @Execution(SAME_THREAD)");
-      }
+      Contexts.requireSoleMethod(context, owner(context), "Scope.METHOD");
     }
     ClusterScope clusterScope = clusterScope(context);
     Quorate quorate = cluster(clusterScope);
     // JUnit closes the values of a store in reverse order.
-    clusterScope.store().put(borrower, borrower);
-    return quorate;
-  }
-
-  /** Whether other methods of the annotated class may run at the same time. */
-  private static boolean runsInParallel(ExtensionContext method) {
-    String owner = owner(method).getUniqueId();
-    return method
-            .getConfigurationParameter(
-                "junit.jupiter.execution.parallel.enabled", Boolean::parseBoolean)
-            .orElse(false)
-        && outwards(method)
-            .takeWhile(each -> !each.getUniqueId().equals(owner))
-            .anyMatch(each -> each.getExecutionMode() == ExecutionMode.CONCURRENT);
+    getOrCreate(clusterScope.store(), borrower, () -> borrower);
+    return new ClusterHandle.Loan(Quorate.class, quorate, quorate.endpoints());
   }
 
   @Override
@@ -207,20 +174,6 @@ public final class QuorateExtension
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
     return PARAMETERS.containsKey(parameter.getParameter().getType())
         && !isResolvedBySpring(parameter, context);
-  }
-
-  /** JUnit refuses a parameter that two extensions support, such as {@code @Autowired Client}. */
-  private static boolean isResolvedBySpring(ParameterContext parameter, ExtensionContext context) {
-    return outwards(context)
-        .flatMap(
-            each ->
-                AnnotationSupport.findRepeatableAnnotations(each.getElement(), ExtendWith.class)
-                    .stream())
-        .flatMap(extensions -> Arrays.stream(extensions.value()))
-        .filter(type -> type.getName().equals(SPRING_EXTENSION))
-        .limit(1)
-        .map(type -> (ParameterResolver) ReflectionSupport.newInstance(type))
-        .anyMatch(spring -> spring.supportsParameter(parameter, context));
   }
 
   @Override
@@ -274,13 +227,6 @@ public final class QuorateExtension
     return running.quorate();
   }
 
-  // The replacement exists only since Jupiter 6.
-  @SuppressWarnings("deprecation")
-  private static Object getOrCreate(Store store, Object key, Supplier<Object> maker) {
-    return Objects.requireNonNull(
-        store.getOrComputeIfAbsent(key, unused -> maker.get()), "the created resource");
-  }
-
   private ClusterScope clusterScope(ExtensionContext context) {
     if (options != null) {
       // The first caller is the class for a static field, and a method otherwise. Its store
@@ -326,18 +272,8 @@ public final class QuorateExtension
         .orElseGet(
             () ->
                 outwards(context)
-                    .filter(QuorateExtension::isOfClass)
+                    .filter(Contexts::isOfClass)
                     .reduce(context, (inner, outer) -> outer));
-  }
-
-  /** {@code context} and all that enclose it. */
-  private static Stream<ExtensionContext> outwards(ExtensionContext context) {
-    return Stream.concat(
-        Stream.of(context), context.getParent().stream().flatMap(QuorateExtension::outwards));
-  }
-
-  private static boolean isOfClass(ExtensionContext context) {
-    return context.getTestClass().isPresent() && context.getTestMethod().isEmpty();
   }
 
   private static Optional<QuorateTest> annotation(ExtensionContext context) {

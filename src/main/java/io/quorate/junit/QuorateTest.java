@@ -1,5 +1,6 @@
 package io.quorate.junit;
 
+import io.quorate.junit.spring.ProvidesCluster;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Inherited;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 @Inherited
+@ProvidesCluster
 @ExtendWith(QuorateExtension.class)
 public @interface QuorateTest {
   /** The number of members, 1 or 3. */

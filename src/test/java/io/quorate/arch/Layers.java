@@ -150,7 +150,7 @@ final class Layers {
               "net.peer",
               Set.of("base", "core.raft", "net.tls", "net.sockets", "platform.metrics")),
           Map.entry("flags", Set.of("base", "net.urls")),
-          Map.entry("node", with(BELOW_NODE, "flags")),
+          Map.entry("node", with(BELOW_NODE, "flags", "platform.isolation")),
           Map.entry("node.commands", Set.of("base", "proto", "core.mvcc", "core.auth")),
           // Sees Raft through an interface of its own, so that consensus never waits for it.
           Map.entry("node.fleet", Set.of("base", "platform.pekko", "core.statemachine", "net.tls")),
@@ -283,10 +283,16 @@ final class Layers {
                   with(BELOW_NODE, "platform.process", "flags", "node", "node.fleet"),
                   SERVER_PACKAGES.toArray(String[]::new))),
           // Members within the JVM of another program, and in its tests.
+          Map.entry("platform.isolation", Set.of()),
+          Map.entry("embedded.spi", Set.of()),
+          Map.entry("embedded", Set.of("platform.isolation", "embedded.spi")),
           Map.entry(
-              "embedded",
+              "embedded.runtime",
               Set.of(
                   "base",
+                  "embedded",
+                  "embedded.spi",
+                  "platform.isolation",
                   "platform.files",
                   "platform.freeports",
                   "server",
@@ -294,7 +300,8 @@ final class Layers {
                   "server.config",
                   "node.datadir",
                   "server.bootstrap")),
-          Map.entry("junit", Set.of("base", "client", "embedded")),
+          Map.entry("junit.spring", Set.of()),
+          Map.entry("junit", Set.of("base", "client", "embedded", "junit.spring")),
           // Runs in the build, on the jar of all others, and finds settings as a member does.
           Map.entry("platform.process", Set.of("base")),
           Map.entry("platform.html", Set.of("base")),
@@ -358,6 +365,8 @@ final class Layers {
               "chaos",
               Set.of(
                   "base",
+                  "junit.spring",
+                  "platform.isolation",
                   "platform.files",
                   "platform.freeports",
                   "platform.html",
@@ -566,14 +575,16 @@ final class Layers {
     rules.put(
         "spring",
         importedOnlyBy(
-            "org.springframework.[beans|boot|context|core|test]..", "client.spring", "junit"));
+            "org.springframework.[beans|boot|context|core|test]..",
+            "client.spring",
+            "junit.spring"));
     rules.put(
         "micrometer", importedOnlyBy("io.micrometer..", "client.micrometer", "client.spring"));
     rules.put(
         "jupiter",
         noClasses()
             .that()
-            .resideOutsideOfPackages(root + ".junit", root + ".chaos.junit")
+            .resideOutsideOfPackages(root + ".junit..", root + ".chaos.junit")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.junit..")

@@ -28,7 +28,8 @@ final class StableApi {
   private static final String ROOT = "io.quorate.";
   private static final Pattern STABLE =
       Pattern.compile(
-          "io\\.quorate\\.(client(?!\\.(wire|flow)\\.)|embedded|junit|chaos\\.junit)\\..*");
+          "io\\.quorate\\.(client(?!\\.(wire|flow)\\.)\\..*"
+              + "|(embedded|junit|chaos\\.junit)\\.[A-Z].*)");
   private static final Pattern OWN_TYPE = Pattern.compile("io\\.quorate\\.[\\w.$]+");
   private static final Pattern PACKAGE = Pattern.compile("\\b(io\\.quorate|java(\\.[a-z]+)+)\\.");
 

@@ -32,7 +32,7 @@ class ExampleProjectsTest {
         .content()
         .contains("<quorate.version>" + Version.QUORATE + "</quorate.version>")
         .containsPattern("quorate-client</artifactId>\\s*<version>\\$\\{quorate.version}<")
-        .containsPattern(">quorate</artifactId>\\s*<version>\\$\\{quorate.version}<");
+        .containsPattern(">quorate-test</artifactId>\\s*<version>\\$\\{quorate.version}<");
   }
 
   @ParameterizedTest

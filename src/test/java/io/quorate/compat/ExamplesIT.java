@@ -11,7 +11,6 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Range;
 import io.quorate.platform.freeports.FreePorts;
 import io.quorate.testkit.ProgramRunner;
-import io.quorate.testkit.Programs;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
 import io.quorate.testkit.Stages;
@@ -23,14 +22,12 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
@@ -46,11 +43,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("examples")
 class ExamplesIT {
-  /** Includes the download of all libraries and plugins. */
-  private static final Duration BUILD_WITHIN = Duration.ofMinutes(10);
-
-  private static final String INSTALL_FILE =
-      "org.apache.maven.plugins:maven-install-plugin:3.1.4:install-file";
   private static final String QUORATE = Path.of("bin/quorate").toAbsolutePath().toString();
   private static final String JAVA = System.getProperty("java.home") + "/bin/java";
 
@@ -67,11 +59,10 @@ class ExamplesIT {
 
   @BeforeAll
   static void build() throws Exception {
-    install("target/client/quorate-client.jar", "target/client/quorate-client.pom");
-    install("target/dist/quorate.jar", "pom.xml");
+    LocalRepository repository = LocalRepository.create(folder);
     for (String example : ExampleProjectsTest.NAMES) {
       Path copy = ThirdPartyClientsIT.copyOf(Path.of("examples", example), folder.resolve(example));
-      assertThat(maven(copy, "package"))
+      assertThat(repository.maven(copy, "package"))
           .containsPattern("Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0\\R");
     }
   }
@@ -241,22 +232,10 @@ class ExamplesIT {
     return new String(Files.readAllBytes(logFile(example)), UTF_8);
   }
 
-  private static void install(String jar, String pom) throws Exception {
-    String file = "-Dfile=" + Path.of(jar).toAbsolutePath();
-    maven(folder, INSTALL_FILE, file, "-DpomFile=" + Path.of(pom).toAbsolutePath());
-  }
-
-  private static String maven(Path in, String... arguments) throws Exception {
-    String maven = Programs.onPath("mvn").orElse(Path.of("mvnw").toAbsolutePath()).toString();
-    Stream<String> options =
-        Stream.of(maven, "-B", "-ntp", "-Dmaven.repo.local=" + folder.resolve("repository"));
-    return run(in, Stream.concat(options, Stream.of(arguments)).toArray(String[]::new));
-  }
-
   /** Returns the output of a command that succeeds. */
   private static String run(Path in, String... command) throws Exception {
     ProgramRunner.Result result =
-        ProgramRunner.run(List.of(command), in, folder.resolve("output"), "", BUILD_WITHIN);
+        ProgramRunner.run(List.of(command), in, folder.resolve("output"), "", WaitLimit.MAX);
     assertThat(result.exit()).as(result.output()).isZero();
     return result.output();
   }

@@ -37,6 +37,7 @@ class InstallIT {
   private static final List<String> SERVER_FIRST = List.of("quorate", "quorate-client");
   private static final List<String> CLIENT_FIRST = List.of("quorate-client", "quorate");
 
+  private static final List<String> ISOLATED = List.of("quorate-client", "quorate-test");
   private static final String CLASS_PATH = "class path: ";
 
   /** Shared, so that libraries are downloaded once. */
@@ -55,6 +56,7 @@ class InstallIT {
         .contains("io/quorate/embedded/Quorate.html", "io/quorate/junit/QuorateTest.html");
     assertThat(build.resolve("dist/archive")).doesNotExist();
     test(serve, SERVER_FIRST, CLIENT_FIRST);
+    test(serve, ISOLATED, ISOLATED);
   }
 
   @Test

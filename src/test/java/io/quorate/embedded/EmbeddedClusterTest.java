@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import io.quorate.base.WaitLimit;
+import io.quorate.embedded.runtime.FoldersInMemory;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -84,7 +85,7 @@ class EmbeddedClusterTest {
       for (Path file : files.toList()) {
         if (Files.isSymbolicLink(file)) {
           String target = Files.readSymbolicLink(file).toString();
-          if (target.contains(ClusterDir.PREFIX) || target.contains("eventpoll")) {
+          if (target.contains(FoldersInMemory.PREFIX) || target.contains("eventpoll")) {
             open.add(target);
           }
         }

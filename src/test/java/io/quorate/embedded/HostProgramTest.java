@@ -3,6 +3,7 @@ package io.quorate.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.WaitLimit;
+import io.quorate.embedded.runtime.FoldersInMemory;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

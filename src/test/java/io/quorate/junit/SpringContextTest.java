@@ -7,6 +7,7 @@ import io.quorate.client.Client;
 import io.quorate.embedded.Keys;
 import io.quorate.embedded.Quorate;
 import io.quorate.embedded.QuorateMember;
+import io.quorate.junit.spring.ClusterHandle;
 import io.quorate.testkit.Stages;
 import java.util.Arrays;
 import java.util.List;

@@ -126,6 +126,16 @@ public final class Network implements AutoCloseable {
         });
   }
 
+  /** Resets all connections of clients, drops their held bytes, and returns their number. */
+  public int resetClients() {
+    return loop.call(loop::resetClients);
+  }
+
+  /** Whether a client has made a call, other than those that maintain its connections. */
+  public boolean hasSeenCall() {
+    return loop.hasSeenCall();
+  }
+
   /** Returns the traffic of a link since the network was created. */
   public Traffic traffic(String from, String to) {
     DirectedLink link = link(from, to);

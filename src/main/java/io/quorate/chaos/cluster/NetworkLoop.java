@@ -88,6 +88,7 @@ final class NetworkLoop implements ProxiedConnection.NetworkConditions {
   private boolean isPolling;
   private boolean needsPoll;
   private boolean isClosed;
+  private volatile boolean hasSeenCall;
   private volatile @Nullable Throwable failure;
 
   NetworkLoop(SocketOwners owners, long seed) throws IOException {
@@ -148,6 +149,10 @@ final class NetworkLoop implements ProxiedConnection.NetworkConditions {
     }
   }
 
+  boolean hasSeenCall() {
+    return hasSeenCall;
+  }
+
   void close() {
     tasks.add(() -> isClosed = true);
     selector.wakeup();
@@ -193,6 +198,18 @@ final class NetworkLoop implements ProxiedConnection.NetworkConditions {
         each.reset();
       }
     }
+  }
+
+  int resetClients() {
+    List<ProxiedConnection> clients =
+        connections.stream()
+            .filter(each -> each.link().from().equals(DirectedLink.CLIENT))
+            .toList();
+    for (ProxiedConnection each : clients) {
+      counter(each.link()).reset();
+      each.reset();
+    }
+    return clients.size();
   }
 
   Traffic traffic(DirectedLink link) {
@@ -455,6 +472,11 @@ final class NetworkLoop implements ProxiedConnection.NetworkConditions {
     // The member may have stopped listening, or be about to.
     needsPoll = true;
     targetEndedNanos = System.nanoTime();
+  }
+
+  @Override
+  public void callSeen() {
+    hasSeenCall = true;
   }
 
   @Override

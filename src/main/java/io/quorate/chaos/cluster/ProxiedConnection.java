@@ -42,6 +42,9 @@ final class ProxiedConnection {
     /** Called when the target has closed or refused a connection. */
     void targetEnded();
 
+    /** Called at the first call on the connection of a client. */
+    void callSeen();
+
     void closed(ProxiedConnection connection);
   }
 
@@ -65,6 +68,7 @@ final class ProxiedConnection {
   private final Side dialler;
   private final Side target;
   private long wakeNanos = Long.MAX_VALUE;
+  private @Nullable CallDetector detector;
   private boolean isDialled;
   private boolean isClosed;
 
@@ -84,6 +88,7 @@ final class ProxiedConnection {
     this.network = conditions;
     this.selector = selector;
     this.address = address;
+    this.detector = link.from().equals(DirectedLink.CLIENT) ? new CallDetector() : null;
     Pipe there = new Pipe(link);
     Pipe back = new Pipe(link.reversed());
     this.dialler = new Side(accepted, there, back);
@@ -142,6 +147,10 @@ final class ProxiedConnection {
     }
     byte[] data = new byte[length];
     buffer.flip().get(data);
+    if (side == dialler && detector != null && detector.findsCall(data)) {
+      detector = null;
+      network.callSeen();
+    }
     side.in.add(Kind.DATA, ByteBuffer.wrap(data), due);
   }
 

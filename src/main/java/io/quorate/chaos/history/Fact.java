@@ -1,32 +1,10 @@
 package io.quorate.chaos.history;
 
-import com.fasterxml.jackson.annotation.JsonSubTypes;
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** Something observed during a run. Each fact is one line of the history. */
-@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "fact")
-@JsonSubTypes({
-  @JsonSubTypes.Type(value = Fact.Run.class, name = "run"),
-  @JsonSubTypes.Type(value = Fact.Operation.class, name = "operation"),
-  @JsonSubTypes.Type(value = Fact.WatchOpened.class, name = "watch-opened"),
-  @JsonSubTypes.Type(value = Fact.WatchMessage.class, name = "watch-told"),
-  @JsonSubTypes.Type(value = Fact.WatchEnded.class, name = "watch-ended"),
-  @JsonSubTypes.Type(value = Fact.LeaseUpdate.class, name = "lease"),
-  @JsonSubTypes.Type(value = Fact.LockUpdate.class, name = "lock"),
-  @JsonSubTypes.Type(value = Fact.LockShared.class, name = "lock-shared"),
-  @JsonSubTypes.Type(value = Fact.Eviction.class, name = "eviction"),
-  @JsonSubTypes.Type(value = Fact.Presence.class, name = "presence"),
-  @JsonSubTypes.Type(value = Fact.Fault.class, name = "fault"),
-  @JsonSubTypes.Type(value = Fact.Leader.class, name = "leader"),
-  @JsonSubTypes.Type(value = Fact.Hash.class, name = "hash"),
-  @JsonSubTypes.Type(value = Fact.State.class, name = "state"),
-  @JsonSubTypes.Type(value = Fact.Checked.class, name = "checked"),
-  @JsonSubTypes.Type(value = Fact.LogRead.class, name = "log-read"),
-  @JsonSubTypes.Type(value = Fact.End.class, name = "end"),
-})
 public sealed interface Fact {
   /** The name of the client that reads the final revision, after all workloads have ended. */
   String FINAL = "final";

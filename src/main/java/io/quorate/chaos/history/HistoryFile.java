@@ -1,5 +1,7 @@
 package io.quorate.chaos.history;
 
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -25,10 +27,34 @@ public final class HistoryFile implements AutoCloseable {
   private static final JsonMapper JSON =
       JsonMapper.builder()
           .addModule(new Jdk8Module())
+          .addMixIn(Fact.class, FactNames.class)
           .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
           .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
           .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
           .build();
+
+  /** Not on {@link Fact}, which applications compile against without Jackson. */
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "fact")
+  @JsonSubTypes({
+    @JsonSubTypes.Type(value = Fact.Run.class, name = "run"),
+    @JsonSubTypes.Type(value = Fact.Operation.class, name = "operation"),
+    @JsonSubTypes.Type(value = Fact.WatchOpened.class, name = "watch-opened"),
+    @JsonSubTypes.Type(value = Fact.WatchMessage.class, name = "watch-told"),
+    @JsonSubTypes.Type(value = Fact.WatchEnded.class, name = "watch-ended"),
+    @JsonSubTypes.Type(value = Fact.LeaseUpdate.class, name = "lease"),
+    @JsonSubTypes.Type(value = Fact.LockUpdate.class, name = "lock"),
+    @JsonSubTypes.Type(value = Fact.LockShared.class, name = "lock-shared"),
+    @JsonSubTypes.Type(value = Fact.Eviction.class, name = "eviction"),
+    @JsonSubTypes.Type(value = Fact.Presence.class, name = "presence"),
+    @JsonSubTypes.Type(value = Fact.Fault.class, name = "fault"),
+    @JsonSubTypes.Type(value = Fact.Leader.class, name = "leader"),
+    @JsonSubTypes.Type(value = Fact.Hash.class, name = "hash"),
+    @JsonSubTypes.Type(value = Fact.State.class, name = "state"),
+    @JsonSubTypes.Type(value = Fact.Checked.class, name = "checked"),
+    @JsonSubTypes.Type(value = Fact.LogRead.class, name = "log-read"),
+    @JsonSubTypes.Type(value = Fact.End.class, name = "end"),
+  })
+  private interface FactNames {}
 
   private final BufferedWriter out;
 

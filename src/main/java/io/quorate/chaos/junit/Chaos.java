@@ -37,7 +37,8 @@ public interface Chaos {
   /**
    * Waits until some faults have taken effect since the test began.
    *
-   * @param count the number of faults; each takes 2 to 9 s, plus the recovery time
+   * @param count the number of faults; each takes 2 to 9 s, or up to 40 s while leases expire, plus
+   *     the recovery time
    * @param within the maximum time to wait
    * @throws ChaosException if there are fewer in that time, or no more will come
    */

@@ -1,25 +1,19 @@
 package io.quorate.chaos.junit;
 
-import io.quorate.chaos.cluster.LocalCluster;
 import io.quorate.chaos.history.Fact;
-import io.quorate.chaos.history.HistoryFile;
-import io.quorate.chaos.nemesis.LocalFaultTarget;
-import io.quorate.chaos.nemesis.Nemesis;
-import io.quorate.chaos.nemesis.Schedule;
-import io.quorate.chaos.workload.HistoryRecorder;
-import io.quorate.chaos.workload.RecordingClient;
-import io.quorate.client.Client;
-import io.quorate.platform.files.FileTrees;
+import io.quorate.chaos.history.Span;
+import io.quorate.chaos.junit.spi.Harness;
+import io.quorate.platform.isolation.Isolation;
+import io.quorate.platform.threads.Daemons;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +21,14 @@ import org.jspecify.annotations.Nullable;
  * {@link #close} in this order, from one thread; {@link #close} may follow any of them.
  */
 final class ChaosCluster implements Chaos, AutoCloseable {
-  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
-  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);
+  private static final String FACTORY = "io.quorate.chaos.junit.runtime.LocalHarness$Entry";
+
+  private static final String NO_CALL =
+      "the cluster saw no call of the application, which must connect to Chaos.endpoints()";
+
+  /** Local time, as in most logs of applications. */
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("HH:mm:ss.SSS").withZone(ZoneId.systemDefault());
 
   /**
    * The longest time until a fault has ended. It includes the start of members and the recovery.
@@ -38,72 +38,44 @@ final class ChaosCluster implements Chaos, AutoCloseable {
   /** The longest time from the interrupt of a thread to its end. */
   private static final Duration CLOSE_WITHIN = Duration.ofSeconds(30);
 
-  private final ChaosPlan plan;
-  private final Path folder;
-  private final LocalCluster cluster;
+  private final long seed;
+  private final Harness harness;
   private final List<String> endpoints;
-  private final HistoryRecorder recorder;
-  private final Client client;
-  private final WriteProbe probe;
-  private final Nemesis nemesis;
-  private final CountDownLatch stopped = new CountDownLatch(1);
-  private final Thread thread = new Thread(this::injectFaults, "chaos-faults");
-
+  private final Thread thread = Daemons.named("chaos-faults").newThread(this::injectFaults);
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final List<Fact.Fault> done = new ArrayList<>();
   private @Nullable ChaosException failure;
 
   private boolean isAtRest;
-  private boolean isKept;
+  private volatile boolean isKept;
   private boolean isClosed;
 
-  private ChaosCluster(
-      ChaosPlan plan, Path folder, LocalCluster cluster, HistoryFile file, Consumer<String> log) {
-    this.plan = plan;
-    this.folder = folder;
-    this.cluster = cluster;
-    this.endpoints = cluster.endpoints();
-    this.recorder = new HistoryRecorder(file, this::onFact);
-    this.client =
-        Client.at(endpoints)
-            .withoutMemberSync()
-            .withoutConnectionLog()
-            .callTimeout(CALL_TIMEOUT)
-            .attemptTimeout(ATTEMPT_TIMEOUT)
-            .open();
-    this.probe = new WriteProbe(new RecordingClient("probe-0", "", client, recorder));
-    this.nemesis =
-        new Nemesis(
-            new LocalFaultTarget(cluster), client, Optional.empty(), recorder, stopped, log);
-    thread.setDaemon(true);
+  /** Creates a cluster without starting its members. */
+  ChaosCluster(Harness.Settings settings) {
+    this.seed = settings.seed();
+    try {
+      this.harness =
+          Isolation.newInstance(Harness.Factory.class, FACTORY).create(settings, this::onFault);
+    } catch (IOException e) {
+      throw new ChaosException(String.valueOf(e.getMessage()), e);
+    }
+    this.endpoints = harness.endpoints();
   }
 
-  /**
-   * Creates a cluster without starting its members.
-   *
-   * @param folder an empty folder for all files
-   * @param log gets a line for each fault
-   */
-  static ChaosCluster create(ChaosPlan plan, Path folder, Consumer<String> log) throws IOException {
-    LocalCluster cluster = LocalCluster.create(folder.resolve("members"), plan.setup());
-    try {
-      HistoryFile file = HistoryFile.create(folder.resolve("history.jsonl"));
-      return new ChaosCluster(plan, folder, cluster, file, log);
-    } catch (IOException e) {
-      cluster.close();
-      throw e;
-    }
+  long seed() {
+    return seed;
   }
 
   /** Starts the members and waits until the cluster is healthy. */
-  void start() throws InterruptedException {
+  void start() {
     try {
-      cluster.startAll();
-      probe.begin();
-      nemesis.awaitHealthy("the start");
-    } catch (IOException | Nemesis.RecoveryException e) {
+      harness.start();
+    } catch (IOException e) {
       throw fail(String.valueOf(e.getMessage()), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw fail("interrupted while the members started", e);
     }
   }
 
@@ -113,12 +85,9 @@ final class ChaosCluster implements Chaos, AutoCloseable {
   }
 
   private void injectFaults() {
-    Schedule schedule = new Schedule(plan.kinds(), plan.seed());
     try {
-      while (stopped.getCount() > 0) {
-        nemesis.inject(schedule.next());
-      }
-    } catch (Nemesis.RecoveryException e) {
+      harness.injectFaults();
+    } catch (IOException e) {
       fail(String.valueOf(e.getMessage()), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -127,16 +96,15 @@ final class ChaosCluster implements Chaos, AutoCloseable {
     }
   }
 
-  /** Called by the recorder on any thread. */
-  private void onFact(Fact fact) {
-    if (fact instanceof Fact.Fault fault) {
-      change(() -> done.add(fault));
-    }
+  private void onFault(
+      long begin, long end, String kind, List<String> targets, boolean isProven, String evidence) {
+    change(() -> done.add(new Fact.Fault(new Span(begin, end), kind, targets, isProven, evidence)));
   }
 
   /** Records the first failure, which makes the test inconclusive. */
   private ChaosException fail(String what, @Nullable Throwable cause) {
     ChaosException exception = new ChaosException(what + seedAndLogs(), cause);
+    keep();
     change(() -> failure = failure == null ? exception : failure);
     return exception;
   }
@@ -153,7 +121,7 @@ final class ChaosCluster implements Chaos, AutoCloseable {
 
   /** Returns the end of each error message. */
   private String seedAndLogs() {
-    return "; seed " + plan.seed() + ", logs in " + folder;
+    return "; seed " + seed + ", logs in " + harness.folder();
   }
 
   @Override
@@ -186,7 +154,7 @@ final class ChaosCluster implements Chaos, AutoCloseable {
         long left = deadline - System.nanoTime();
         if (left <= 0 || !thread.isAlive()) {
           throw new ChaosException(
-              "%d faults took effect, not %d within %d s: %s%s"
+              "%d faults took effect, not %d within %d s:%s%s"
                   .formatted(proven(), count, within.toSeconds(), faultSummary(), seedAndLogs()),
               null);
         }
@@ -214,54 +182,66 @@ final class ChaosCluster implements Chaos, AutoCloseable {
     if (isAtRest) {
       return;
     }
-    stopped.countDown();
+    harness.stopFaults();
     thread.join(RECOVERY_WITHIN.toMillis());
     throwFailure();
     if (thread.isAlive()) {
       throw fail("a fault did not end within " + RECOVERY_WITHIN.toMinutes() + " min", null);
     }
     try {
-      nemesis.awaitHealthy("all faults");
-    } catch (Nemesis.RecoveryException e) {
+      harness.awaitRecovery();
+    } catch (IOException e) {
       throw fail(String.valueOf(e.getMessage()), e);
     }
-    probe.close();
     isAtRest = true;
   }
 
   /**
-   * Checks that a fault took effect. Call it after {@link #rest}.
+   * Checks that the test has proved something. Call it after {@link #rest}.
    *
-   * @throws ChaosException if none did
+   * @throws ChaosException if no fault took effect, or the application did not use the cluster
    */
-  void checkFaults() {
+  void checkConclusive() {
     if (proven() == 0) {
       throw new ChaosException(
-          "no fault took effect while the test ran, see Chaos.awaitFaults: "
+          "no fault took effect while the test ran, see Chaos.awaitFaults:"
               + faultSummary()
               + seedAndLogs(),
           null);
     }
+    if (!harness.hasSeenCall()) {
+      throw new ChaosException(NO_CALL + seedAndLogs(), null);
+    }
   }
 
-  /** Returns a summary of the faults, to be added to the failure of a test. */
-  ChaosException note() {
-    return ChaosException.note("under faults: " + faultSummary() + seedAndLogs());
+  /** Returns a summary of the faults, to be added to the failure of a test at {@code time}. */
+  ChaosException note(Instant time) {
+    return ChaosException.note(
+        "under faults:"
+            + faultSummary()
+            + "\n  "
+            + TIME.format(time)
+            + " the test failed"
+            + (harness.hasSeenCall() ? "" : "; " + NO_CALL)
+            + seedAndLogs());
   }
 
+  /** Returns a line for each fault, to follow a colon. */
   private String faultSummary() {
-    List<String> each =
-        done().stream()
-            .map(
-                fault ->
-                    "%s of %s (%s%s)"
-                        .formatted(
-                            fault.kind(),
-                            String.join(", ", fault.targets()),
-                            fault.isProven() ? "" : "not proven: ",
-                            fault.evidence()))
-            .toList();
-    return each.isEmpty() ? "no fault has ended" : String.join("; ", each);
+    Instant epoch = harness.epoch();
+    List<String> lines = done().stream().map(fault -> line(fault, epoch)).toList();
+    return lines.isEmpty() ? " no fault has ended" : String.join("", lines);
+  }
+
+  private static String line(Fact.Fault fault, Instant epoch) {
+    return "\n  %s to %s %s of %s (%s%s)"
+        .formatted(
+            TIME.format(epoch.plusNanos(fault.at())),
+            TIME.format(epoch.plusNanos(fault.span().end())),
+            fault.kind(),
+            String.join(", ", fault.targets()),
+            fault.isProven() ? "" : "not proven: ",
+            fault.evidence());
   }
 
   /** Keeps the folder on {@link #close}. */
@@ -276,20 +256,13 @@ final class ChaosCluster implements Chaos, AutoCloseable {
       return;
     }
     isClosed = true;
-    stopped.countDown();
+    harness.stopFaults();
     thread.interrupt();
     try {
       thread.join(CLOSE_WITHIN.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    nemesis.close();
-    probe.close();
-    client.close();
-    recorder.close();
-    cluster.close();
-    if (!isKept) {
-      FileTrees.delete(folder);
-    }
+    harness.close(isKept);
   }
 }

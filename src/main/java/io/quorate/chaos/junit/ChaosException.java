@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A test under faults is inconclusive: a fault could not be ended, the cluster did not recover, or
- * there were no faults. The message ends with the seed and the log directory.
+ * there were no faults or no calls. The message ends with the seed and the log directory.
  */
 public final class ChaosException extends RuntimeException {
   private static final long serialVersionUID = 1;

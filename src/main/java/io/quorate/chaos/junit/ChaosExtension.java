@@ -1,9 +1,12 @@
 package io.quorate.chaos.junit;
 
+import io.quorate.chaos.junit.spi.Harness;
 import io.quorate.chaos.nemesis.Kind;
-import io.quorate.platform.process.MemberProgram;
+import io.quorate.junit.spring.ClusterHandle;
+import io.quorate.junit.spring.ClusterHandle.NoClusterException;
+import io.quorate.junit.spring.Contexts;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -14,23 +17,27 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.BeforeTestExecutionCallback;
+import org.junit.jupiter.api.extension.ConditionEvaluationResult;
+import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ExtensionContext.Store;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolutionException;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
+import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.opentest4j.TestAbortedException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The JUnit extension behind {@link ChaosTest}. It supports parallel tests, but each has its own
  * cluster, so one machine can run only a few.
  */
 public final class ChaosExtension
-    implements BeforeEachCallback,
+    implements ExecutionCondition,
+        TestInstancePreConstructCallback,
+        BeforeEachCallback,
         BeforeTestExecutionCallback,
         AfterTestExecutionCallback,
         AfterEachCallback,
@@ -42,56 +49,97 @@ public final class ChaosExtension
   public static final String PROGRAM = "quorate.chaos.program";
 
   private static final Namespace NAMESPACE = Namespace.create(ChaosExtension.class);
-  private static final Logger LOG = LoggerFactory.getLogger(ChaosExtension.class);
+
   private static final int SEEDS = 1_000_000;
 
   /** JUnit calls this constructor. */
   public ChaosExtension() {}
 
+  /** Enables every test. This callback precedes those that may load a Spring context. */
   @Override
-  public void beforeEach(ExtensionContext context) throws IOException, InterruptedException {
-    ChaosPlan plan = plan(context);
-    LOG.info("{} with seed {}", context.getDisplayName(), plan.seed());
-    context.publishReportEntry(Map.of(SEED, Long.toString(plan.seed())));
-    ChaosCluster cluster =
-        ChaosCluster.create(plan, Files.createTempDirectory("quorate-chaos-"), ChaosExtension::log);
-    // From now on JUnit closes it, even after a failure.
-    store(context).put(ChaosCluster.class, cluster);
-    cluster.start();
+  public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
+    if (Contexts.isOfClass(context)) {
+      offerCluster(context);
+    }
+    return ConditionEvaluationResult.enabled("a cluster needs no condition");
   }
 
-  private static void log(String line) {
-    LOG.info("{}", line);
+  /** The constructor of an instance for each method gets the context of that method. */
+  @Override
+  public ExtensionContextScope getTestInstantiationExtensionContextScope(ExtensionContext root) {
+    return ExtensionContextScope.TEST_METHOD;
+  }
+
+  @Override
+  public void preConstructTestInstance(TestInstanceFactoryContext of, ExtensionContext context) {
+    offerCluster(context);
+  }
+
+  private static void offerCluster(ExtensionContext context) {
+    ClusterHandle.offer(context, owner(context), borrower -> lend(context, borrower));
+  }
+
+  /** The outermost annotated class, whose instance is also created for its nested classes. */
+  private static ExtensionContext owner(ExtensionContext context) {
+    return Contexts.outwards(context)
+        .filter(each -> AnnotationSupport.isAnnotated(each.getElement(), ChaosTest.class))
+        .reduce(context, (inner, outer) -> outer);
+  }
+
+  private static ClusterHandle.Loan lend(ExtensionContext context, AutoCloseable borrower)
+      throws NoClusterException {
+    Contexts.requireSoleMethod(context, owner(context), "@ChaosTest");
+    ChaosCluster cluster = started(context);
+    // JUnit closes the values of a store in reverse order.
+    Contexts.getOrCreate(store(context), borrower, () -> borrower);
+    return new ClusterHandle.Loan(Chaos.class, cluster, cluster.endpoints());
+  }
+
+  @Override
+  public void beforeEach(ExtensionContext context) throws IOException, InterruptedException {
+    context.publishReportEntry(Map.of(SEED, Long.toString(started(context).seed())));
+  }
+
+  /** Returns the cluster of a method, which the first call starts. */
+  private static ChaosCluster started(ExtensionContext context) {
+    return chaosCluster(context)
+        .orElseGet(
+            () -> {
+              ChaosCluster cluster = new ChaosCluster(settings(context));
+              // From now on JUnit closes it, even after a failure.
+              Contexts.getOrCreate(store(context), ChaosCluster.class, () -> cluster);
+              cluster.start();
+              return cluster;
+            });
   }
 
   @Override
   public void beforeTestExecution(ExtensionContext context) {
-    chaosCluster(context).orElseThrow().begin();
+    started(context).begin();
   }
 
   @Override
   public void afterTestExecution(ExtensionContext context) throws InterruptedException {
-    ChaosCluster cluster = chaosCluster(context).orElseThrow();
+    ChaosCluster cluster = started(context);
     Optional<Throwable> thrown = context.getExecutionException();
-    // The message of a ChaosException already contains the same.
-    thrown
-        .filter(ChaosExtension::isFailure)
-        .filter(each -> !(each instanceof ChaosException))
-        .ifPresent(each -> each.addSuppressed(cluster.note()));
-    cluster.rest();
+    Instant ended = Instant.now();
+    try {
+      cluster.rest();
+    } finally {
+      // Only now does the list have the fault that was in effect when the test failed.
+      thrown
+          .filter(each -> isFailure(each) && !(each instanceof ChaosException))
+          .ifPresent(each -> each.addSuppressed(cluster.note(ended)));
+    }
     if (thrown.isEmpty()) {
-      cluster.checkFaults();
+      cluster.checkConclusive();
     }
   }
 
   @Override
   public void afterEach(ExtensionContext context) throws IOException {
-    Optional<ChaosCluster> cluster = chaosCluster(context);
-    if (cluster.isPresent()) {
-      if (context.getExecutionException().filter(ChaosExtension::isFailure).isPresent()) {
-        cluster.get().keep();
-      }
-      cluster.get().close();
+    if (context.getExecutionException().filter(ChaosExtension::isFailure).isPresent()) {
+      chaosCluster(context).ifPresent(ChaosCluster::keep);
     }
   }
 
@@ -101,17 +149,18 @@ public final class ChaosExtension
 
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-    return parameter.getParameter().getType() == Chaos.class;
+    return parameter.getParameter().getType() == Chaos.class
+        && !Contexts.isResolvedBySpring(parameter, context);
   }
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    return chaosCluster(context)
-        .orElseThrow(
-            () ->
-                new ParameterResolutionException(
-                    "with a cluster for each method, no cluster exists yet for "
-                        + parameter.getDeclaringExecutable()));
+    if (context.getTestMethod().isEmpty()) {
+      throw new ParameterResolutionException(
+          "with a cluster for each method, no cluster exists yet for "
+              + parameter.getDeclaringExecutable());
+    }
+    return started(context);
   }
 
   private static Store store(ExtensionContext context) {
@@ -119,10 +168,10 @@ public final class ChaosExtension
   }
 
   private static Optional<ChaosCluster> chaosCluster(ExtensionContext context) {
-    return Optional.ofNullable(store(context).get(ChaosCluster.class, ChaosCluster.class));
+    return Contexts.find(store(context), ChaosCluster.class);
   }
 
-  private static ChaosPlan plan(ExtensionContext context) throws IOException {
+  private static Harness.Settings settings(ExtensionContext context) {
     ChaosTest test = annotation(context);
     long seed = test.seed() == 0 ? seed(context) : test.seed();
     List<String> command =
@@ -134,8 +183,7 @@ public final class ChaosExtension
                 .orElseGet(ClassPathProgram::command);
     Set<Kind> kinds = EnumSet.noneOf(Kind.class);
     kinds.addAll(List.of(test.faults()));
-    return ChaosPlan.of(
-        MemberProgram.of(command), test.members(), kinds, seed, ChaosExtension::log);
+    return new Harness.Settings(context.getDisplayName(), command, test.members(), kinds, seed);
   }
 
   private static long seed(ExtensionContext context) {

@@ -1,6 +1,7 @@
 package io.quorate.chaos.junit;
 
 import io.quorate.chaos.nemesis.Kind;
+import io.quorate.junit.spring.ProvidesCluster;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Inherited;
@@ -16,8 +17,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * methods with {@code @AfterEach}. All these methods can have a {@link Chaos} parameter.
  *
  * <p>A test fails regardless of its own result if a fault could not be ended, the cluster did not
- * recover, or no fault took effect, since then it proves nothing. The failure names the directory
- * with the member logs.
+ * recover, no fault took effect, or the application made no call, since then it proves nothing. The
+ * failure names the directory with the member logs.
+ *
+ * <p>If the test has a Spring context, the property {@code quorate.client.endpoints} names the
+ * cluster there, and each test has its own context.
  *
  * <p>Nested classes inherit the faults, and may have their own annotation.
  */
@@ -25,6 +29,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 @Inherited
+@ProvidesCluster
 @ExtendWith(ChaosExtension.class)
 public @interface ChaosTest {
   /** The number of members, 1 to 9. */
@@ -46,7 +51,9 @@ public @interface ChaosTest {
     Kind.DELAY,
     Kind.RESET,
     Kind.RESET_CLIENTS,
-    Kind.TRANSFER
+    Kind.TRANSFER,
+    Kind.COMPACT,
+    Kind.ISOLATE_CLIENTS
   };
 
   /**

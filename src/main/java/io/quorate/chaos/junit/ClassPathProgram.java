@@ -1,5 +1,6 @@
 package io.quorate.chaos.junit;
 
+import io.quorate.platform.isolation.Isolation;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,13 +25,14 @@ public final class ClassPathProgram {
   public static List<String> command() {
     return command(
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        Runtime.version().feature(),
-        System.getProperty("java.class.path"));
+        Runtime.version().feature());
   }
 
-  /** Returns the command for a JVM of this version and this class path. */
-  static List<String> command(String java, int version, String classPath) {
+  /** Returns the command for a JVM of this version. */
+  static List<String> command(String java, int version) {
     List<String> words = new ArrayList<>(List.of(java, "-Xmx" + HEAP_MEBIBYTES + "m"));
+    // Members restart often, and C2 would take the processors from the application.
+    words.add("-XX:TieredStopAtLevel=1");
     words.add("-XX:-UsePerfData");
     words.add("-XX:+ExitOnOutOfMemoryError");
     words.add("-Dfile.encoding=UTF-8");
@@ -42,7 +44,7 @@ public final class ClassPathProgram {
     if (version >= JAVA_WARNS_OF_UNSAFE) {
       words.add("--sun-misc-unsafe-memory-access=allow");
     }
-    words.addAll(List.of("-cp", classPath, MAIN));
+    words.addAll(Isolation.javaArguments(MAIN));
     return words;
   }
 }

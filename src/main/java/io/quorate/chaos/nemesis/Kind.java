@@ -57,7 +57,13 @@ public enum Kind {
   /** Old revisions are compacted, and a member is defragmented. */
   COMPACT("old revisions are compacted, and a member is defragmented"),
   /** A snapshot is read. */
-  SNAPSHOT("a snapshot is read");
+  SNAPSHOT("a snapshot is read"),
+  /**
+   * All clients lose their responses, and then all contact until their leases of up to 30 s have
+   * expired. In a JUnit test that also has {@link #COMPACT}, the revisions that they miss are
+   * compacted.
+   */
+  ISOLATE_CLIENTS("clients are cut off until their leases have expired");
 
   private final String says;
 

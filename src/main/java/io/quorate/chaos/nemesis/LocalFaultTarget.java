@@ -33,6 +33,7 @@ public final class LocalFaultTarget extends FaultTarget {
     FAULTS.put(Kind.DELAY, NetworkFaults::delay);
     FAULTS.put(Kind.RESET, NetworkFaults::reset);
     FAULTS.put(Kind.RESET_CLIENTS, NetworkFaults::resetClients);
+    FAULTS.put(Kind.ISOLATE_CLIENTS, new ClientIsolation(false));
     FAULTS.put(Kind.CLOCK, ProcessFaults::clock);
     FAULTS.put(Kind.SLOW_DISK, DiskFaults::slow);
     FAULTS.put(Kind.STALLED_DISK, DiskFaults::stalled);
@@ -49,6 +50,7 @@ public final class LocalFaultTarget extends FaultTarget {
 
   private final LocalCluster cluster;
   private final Set<String> replicas;
+  private final Map<Kind, FaultInjector> faults = new EnumMap<>(FAULTS);
 
   /** Creates a target. The caller closes the cluster. */
   public LocalFaultTarget(LocalCluster cluster) {
@@ -59,6 +61,15 @@ public final class LocalFaultTarget extends FaultTarget {
   public LocalFaultTarget(LocalCluster cluster, Set<String> replicas) {
     this.cluster = cluster;
     this.replicas = Set.copyOf(replicas);
+  }
+
+  /** Creates a target whose faults take effect even if the application makes few calls. */
+  public static LocalFaultTarget ofApplication(LocalCluster cluster, List<Kind> kinds) {
+    LocalFaultTarget target = new LocalFaultTarget(cluster);
+    target.faults.put(Kind.COMPACT, OperatorActions::compactAll);
+    target.faults.put(Kind.RESET_CLIENTS, NetworkFaults::resetAllClients);
+    target.faults.put(Kind.ISOLATE_CLIENTS, new ClientIsolation(kinds.contains(Kind.COMPACT)));
+    return target;
   }
 
   @Override
@@ -77,7 +88,7 @@ public final class LocalFaultTarget extends FaultTarget {
 
   @Override
   FaultInjector injector(Kind kind) {
-    return Objects.requireNonNull(FAULTS.get(kind));
+    return Objects.requireNonNull(faults.get(kind));
   }
 
   /**

@@ -95,6 +95,13 @@ final class NetworkFaults {
     return lossy(context, links, CLIENT_LOSS);
   }
 
+  /** Also resets each connection at the beginning. */
+  static ActiveFault resetAllClients(FaultContext context, Random random, Duration duration) {
+    ActiveFault fault = resetClients(context, random, duration);
+    context.cluster().network().resetClients();
+    return fault;
+  }
+
   private static ActiveFault lossy(FaultContext context, List<DirectedLink> links, double chance) {
     Network network = context.cluster().network();
     return onLinks(

@@ -83,10 +83,21 @@ final class OperatorActions {
 
   static ActiveFault compact(FaultContext context, Random random, Duration duration)
       throws IOException, InterruptedException {
+    return compactKeeping(context, random, REVISIONS_KEPT);
+  }
+
+  static ActiveFault compactAll(FaultContext context, Random random, Duration duration)
+      throws IOException, InterruptedException {
+    return compactKeeping(context, random, 0);
+  }
+
+  private static ActiveFault compactKeeping(FaultContext context, Random random, long kept)
+      throws IOException, InterruptedException {
     MemberEndpoint member = context.anyEndpoint(random);
     boolean isPhysical = random.nextBoolean();
     AtomicReference<String> result = new AtomicReference<>("");
-    boolean isDone = context.await(ANSWER_WITHIN, () -> tryCompact(context, isPhysical, result));
+    boolean isDone =
+        context.await(ANSWER_WITHIN, () -> tryCompact(context, kept, isPhysical, result));
     try (Client client = clientOf(context, member)) {
       await(client.maintenance().defragment());
     }
@@ -95,9 +106,9 @@ final class OperatorActions {
   }
 
   private static boolean tryCompact(
-      FaultContext context, boolean isPhysical, AtomicReference<String> result) {
+      FaultContext context, long kept, boolean isPhysical, AtomicReference<String> result) {
     try {
-      long to = await(context.client().range(Range.of("nothing"))).revision() - REVISIONS_KEPT;
+      long to = await(context.client().range(Range.of("nothing"))).revision() - kept;
       if (to > 1) {
         await(context.client().compact(to, isPhysical));
       }

@@ -4,6 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.FormatVersions;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.Revision;
+import io.quorate.platform.isolation.Isolation;
 import io.quorate.storage.lmdb.ChecksumVerifier;
 import io.quorate.storage.lmdb.CorruptStoreException;
 import io.quorate.storage.lmdb.MetaRows;
@@ -140,8 +141,7 @@ public final class StoreVerifier {
     command.add("--add-opens=java.base/java.nio=ALL-UNNAMED");
     command.add("--add-opens=java.base/sun.nio.ch=ALL-UNNAMED");
     command.addAll(NativeLibraries.jvmOptions());
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.add(StoreVerifier.class.getName());
+    command.addAll(Isolation.javaArguments(StoreVerifier.class.getName()));
     command.addAll(List.of(storeDir.toString(), Long.toString(mapBytes), Boolean.toString(isCopy)));
     return command;
   }

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -32,14 +33,21 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ParameterResolutionException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.testkit.engine.EngineTestKit;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.annotation.Configuration;
 
 /** Runs the nested chaos tests and checks their results. */
 @Tag("clusters")
@@ -220,7 +228,9 @@ class ChaosExtensionIT {
     assertThat(failed).isInstanceOf(AssertionError.class).hasMessage("of its own");
     assertThat(failed.getSuppressed()).hasSize(1);
     Throwable note = failed.getSuppressed()[0];
-    assertThat(note).hasMessageStartingWith("under faults: pause-leader of m1 (");
+    assertThat(note)
+        .hasMessageFindingMatch("^under faults:\n  [0-9:.]{12} to [0-9:.]{12} pause-leader of m1 ")
+        .hasMessageFindingMatch("\n  [0-9:.]{12} the test failed; the cluster saw no call");
     assertThat(folder(note).resolve("history.jsonl")).isNotEmptyFile();
   }
 
@@ -276,6 +286,7 @@ class ChaosExtensionIT {
   }
 
   @ChaosTest
+  @TestInstance(TestInstance.Lifecycle.PER_CLASS)
   static class TooEarly {
     TooEarly(Chaos chaos) {
       SEEN.add(chaos);
@@ -288,9 +299,80 @@ class ChaosExtensionIT {
   }
 
   @Test
-  void constructorWithAClusterForEachMethodIsRejected() {
-    assertThat(failure(TooEarly.class))
+  void constructorOfAnInstanceForAllMethodsIsRejected() {
+    var events =
+        EngineTestKit.engine("junit-jupiter")
+            .selectors(selectClass(TooEarly.class))
+            .execute()
+            .containerEvents()
+            .failed()
+            .list();
+    assertThat(
+            events
+                .get(0)
+                .getRequiredPayload(TestExecutionResult.class)
+                .getThrowable()
+                .orElseThrow())
         .isInstanceOf(ParameterResolutionException.class)
         .hasMessageContaining("with a cluster for each method, no cluster exists yet");
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @EnableAutoConfiguration
+  static class Application {}
+
+  @SpringBootTest(
+      classes = Application.class,
+      properties = "quorate.client.endpoints=configured.invalid:2379")
+  @ChaosTest(members = 1, faults = Kind.RESET_CLIENTS)
+  @TestMethodOrder(MethodOrderer.MethodName.class)
+  static class WithSpring {
+    @Autowired Client client;
+
+    @Test
+    void calls(Chaos chaos) throws InterruptedException {
+      SEEN.add(chaos);
+      chaos.awaitFaults(1, WITHIN);
+      chaos.rest();
+      assertThat(get(client.range(Range.prefix(Chaos.PREFIX))).kvs()).isNotEmpty();
+    }
+
+    @Test
+    void onlyConnects(@Autowired Chaos chaos) throws InterruptedException {
+      SEEN.add(chaos);
+      chaos.awaitFaults(1, WITHIN);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void springUsesTheClusterOfEachTestAndAnIdleClientProvesNothing(Product product) {
+    List<TestExecutionResult> results = run(WithSpring.class, product.server());
+    assertThat(results.get(0)).isEqualTo(TestExecutionResult.successful());
+    Throwable idle = results.get(1).getThrowable().orElseThrow();
+    assertThat(idle).hasMessageStartingWith("the cluster saw no call of the application");
+    folder(idle);
+    assertThat(SEEN).hasSize(2).doesNotHaveDuplicates().allMatch(ChaosExtensionIT::isClosed);
+  }
+
+  @SpringBootTest(
+      classes = Application.class,
+      properties = "quorate.client.endpoints=configured.invalid:2379")
+  @ChaosTest(members = 1, faults = Kind.PAUSE_LEADER)
+  @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+  static class SharedContext {
+    @Autowired Optional<Client> client;
+
+    @Test
+    void hasNoClient() {
+      assertThat(client).isEmpty();
+    }
+  }
+
+  @Test
+  void contextForAllMethodsGetsNoClient() {
+    Throwable failed = failure(SharedContext.class);
+    assertThat(failed).hasMessageStartingWith("no fault took effect");
+    folder(failed);
   }
 }

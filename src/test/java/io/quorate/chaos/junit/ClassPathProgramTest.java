@@ -15,20 +15,20 @@ class ClassPathProgramTest {
 
   @Test
   void passesOnlyFlagsThatTheJvmSupports() {
-    assertThat(ClassPathProgram.command("java", 21, "a.jar"))
+    assertThat(ClassPathProgram.command("java", 21))
         .noneMatch(word -> word.contains("native-access") || word.contains("sun-misc-unsafe"));
-    assertThat(ClassPathProgram.command("java", 22, "a.jar"))
+    assertThat(ClassPathProgram.command("java", 22))
         .anyMatch(word -> word.contains("native-access"))
         .noneMatch(word -> word.contains("sun-misc-unsafe"));
-    assertThat(ClassPathProgram.command("java", 23, "a.jar"))
+    assertThat(ClassPathProgram.command("java", 23))
         .anyMatch(word -> word.contains("native-access"))
         .anyMatch(word -> word.contains("sun-misc-unsafe"));
   }
 
   @Test
   void endsWithTheClassPathAndTheServer() {
-    assertThat(ClassPathProgram.command("java", 17, "a b.jar:c.jar"))
+    assertThat(ClassPathProgram.command("java", 17))
         .startsWith("java")
-        .endsWith("-cp", "a b.jar:c.jar", "io.quorate.server.Main");
+        .endsWith("-cp", System.getProperty("java.class.path"), "io.quorate.server.Main");
   }
 }

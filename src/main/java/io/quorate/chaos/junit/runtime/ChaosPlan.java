@@ -1,10 +1,11 @@
-package io.quorate.chaos.junit;
+package io.quorate.chaos.junit.runtime;
 
 import io.quorate.chaos.cluster.FaultyDisk;
 import io.quorate.chaos.cluster.LocalCluster;
 import io.quorate.chaos.nemesis.Kind;
 import io.quorate.chaos.nemesis.LocalFaultTarget;
 import io.quorate.platform.process.MemberProgram;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,10 +33,11 @@ record ChaosPlan(MemberProgram program, int members, List<Kind> kinds, long seed
    * Creates a plan with the possible faults of {@code kinds}.
    *
    * @param log gets a line for each impossible one
-   * @throws ChaosException if none is possible
+   * @throws IOException if none is possible
    */
   static ChaosPlan of(
-      MemberProgram program, int members, Set<Kind> kinds, long seed, Consumer<String> log) {
+      MemberProgram program, int members, Set<Kind> kinds, long seed, Consumer<String> log)
+      throws IOException {
     Optional<String> disk =
         kinds.stream().anyMatch(DISK_FAULTS::contains)
             ? FaultyDisk.missingHere()
@@ -44,8 +46,8 @@ record ChaosPlan(MemberProgram program, int members, List<Kind> kinds, long seed
     List<Kind> able = LocalFaultTarget.possible(kinds, program, members, disk, without::add);
     without.forEach(log);
     if (able.isEmpty()) {
-      throw new ChaosException(
-          "none of the faults can be injected here: " + String.join("; ", without), null);
+      throw new IOException(
+          "none of the faults can be injected here: " + String.join("; ", without));
     }
     return new ChaosPlan(program, members, able, seed);
   }

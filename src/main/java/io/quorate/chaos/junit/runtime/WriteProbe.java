@@ -1,8 +1,10 @@
-package io.quorate.chaos.junit;
+package io.quorate.chaos.junit.runtime;
 
 import io.quorate.chaos.history.Request;
 import io.quorate.chaos.history.Step;
+import io.quorate.chaos.junit.Chaos;
 import io.quorate.chaos.workload.RecordingClient;
+import io.quorate.platform.threads.Daemons;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -22,12 +24,11 @@ final class WriteProbe implements AutoCloseable {
 
   private final RecordingClient client;
   private final CountDownLatch stopped = new CountDownLatch(1);
-  private final Thread thread = new Thread(this::writeRepeatedly, "chaos-probe");
+  private final Thread thread = Daemons.named("chaos-probe").newThread(this::writeRepeatedly);
 
   /** Creates a probe that uses {@code client}. */
   WriteProbe(RecordingClient client) {
     this.client = client;
-    thread.setDaemon(true);
   }
 
   void begin() {

@@ -1,7 +1,8 @@
-package io.quorate.embedded;
+package io.quorate.embedded.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.embedded.QuorateOptions;
 import io.quorate.platform.files.LockingProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
-package io.quorate.embedded;
+package io.quorate.embedded.runtime;
 
+import io.quorate.embedded.QuorateOptions;
 import io.quorate.platform.files.FileTrees;
 import io.quorate.platform.files.ProcessLock;
 import io.quorate.platform.log.FieldLogger;

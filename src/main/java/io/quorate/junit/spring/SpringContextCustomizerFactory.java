@@ -1,9 +1,7 @@
-package io.quorate.junit;
+package io.quorate.junit.spring;
 
-import io.quorate.embedded.Quorate;
-import io.quorate.junit.ClusterHandle.NoClusterException;
+import io.quorate.junit.spring.ClusterHandle.NoClusterException;
 import java.lang.System.Logger.Level;
-import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -19,8 +17,8 @@ import org.springframework.test.context.TestContextAnnotationUtils;
 import org.springframework.test.context.cache.DefaultCacheAwareContextLoaderDelegate;
 
 /**
- * Puts the cluster of a {@link QuorateTest} into the test's Spring context. Only Spring loads this
- * class, through {@code META-INF/spring.factories}.
+ * Puts the cluster of a test into its Spring context. Only Spring loads this class, through {@code
+ * META-INF/spring.factories}.
  */
 final class SpringContextCustomizerFactory implements ContextCustomizerFactory {
   @Override
@@ -30,7 +28,7 @@ final class SpringContextCustomizerFactory implements ContextCustomizerFactory {
         .map(Customizer::new)
         .orElseGet(
             () ->
-                TestContextAnnotationUtils.hasAnnotation(testClass, QuorateTest.class)
+                TestContextAnnotationUtils.hasAnnotation(testClass, ProvidesCluster.class)
                     ? new Customizer(new ClusterHandle())
                     : null);
   }
@@ -41,9 +39,9 @@ final class SpringContextCustomizerFactory implements ContextCustomizerFactory {
     public void customizeContext(
         ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
       try {
-        Quorate quorate = handle.lender().lendTo(() -> close(context, configuration));
-        context.getBeanFactory().registerResolvableDependency(Quorate.class, quorate);
-        setEndpoints(context, quorate.endpoints());
+        ClusterHandle.Loan loan = handle.lender().lendTo(() -> close(context, configuration));
+        context.getBeanFactory().registerResolvableDependency(loan.type(), loan.cluster());
+        setEndpoints(context, loan.endpoints());
       } catch (NoClusterException e) {
         // Not a failure, since the context may need no client. But it must not reach the cluster
         // that the application is configured for.
@@ -57,8 +55,8 @@ final class SpringContextCustomizerFactory implements ContextCustomizerFactory {
       }
     }
 
-    /** Also clears the properties that contradict the endpoints of an embedded cluster. */
-    private static void setEndpoints(ConfigurableApplicationContext context, List<URI> endpoints) {
+    /** Also clears the properties that contradict the endpoints of a test's cluster. */
+    private static void setEndpoints(ConfigurableApplicationContext context, List<?> endpoints) {
       Map<String, Object> properties =
           Map.of(
               "quorate.client.endpoints",

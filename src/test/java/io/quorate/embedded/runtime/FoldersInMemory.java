@@ -1,4 +1,4 @@
-package io.quorate.embedded;
+package io.quorate.embedded.runtime;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,11 +8,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Finds the folders of clusters in memory. Other processes may create some at any time. */
-final class FoldersInMemory {
+public final class FoldersInMemory {
+  /** The beginning of their names. */
+  public static final String PREFIX = ClusterDir.PREFIX;
+
   private FoldersInMemory() {}
 
   /** Those that {@code process} has created and not deleted. */
-  static List<Path> of(ProcessHandle process) throws IOException {
+  public static List<Path> of(ProcessHandle process) throws IOException {
     List<Path> folders = new ArrayList<>();
     for (String parent : List.of("/dev/shm", System.getProperty("java.io.tmpdir"))) {
       if (Files.isDirectory(Path.of(parent))) {

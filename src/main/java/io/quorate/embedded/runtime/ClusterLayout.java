@@ -1,5 +1,7 @@
-package io.quorate.embedded;
+package io.quorate.embedded.runtime;
 
+import io.quorate.embedded.QuorateException;
+import io.quorate.embedded.QuorateOptions;
 import io.quorate.platform.freeports.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;

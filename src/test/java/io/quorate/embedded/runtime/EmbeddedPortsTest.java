@@ -1,8 +1,12 @@
-package io.quorate.embedded;
+package io.quorate.embedded.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.embedded.Keys;
+import io.quorate.embedded.Quorate;
+import io.quorate.embedded.QuorateException;
+import io.quorate.embedded.QuorateOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -39,15 +43,15 @@ class EmbeddedPortsTest {
     QuorateOptions options = QuorateOptions.defaults().withMembers(3).inFolder(dir);
     List<ClusterLayout> chosen = new ArrayList<>();
     try (ServerSocket other = taken();
-        Quorate quorate =
-            Quorate.start(
+        EmbeddedCluster cluster =
+            EmbeddedCluster.start(
                 options,
                 ignored -> {
                   ClusterLayout free = ClusterLayout.allocate(options);
                   chosen.add(chosen.isEmpty() ? with(free, other.getLocalPort(), ofClients) : free);
                   return chosen.get(chosen.size() - 1);
                 });
-        Keys keys = new Keys(quorate.endpoints().get(2))) {
+        Keys keys = new Keys(cluster.members().get(2).endpoint())) {
       assertThat(chosen).hasSize(2);
       keys.put("k", "v");
       assertThat(keys.get("k")).containsExactly("v");
@@ -62,7 +66,7 @@ class EmbeddedPortsTest {
       int port = other.getLocalPort();
       assertThatThrownBy(
               () ->
-                  Quorate.start(
+                  EmbeddedCluster.start(
                       options,
                       ignored -> {
                         chosen.add(with(ClusterLayout.allocate(options), port, true));
@@ -72,7 +76,7 @@ class EmbeddedPortsTest {
           .hasMessageContaining("cannot listen for clients")
           .hasMessageContaining(String.valueOf(port));
     }
-    assertThat(chosen).hasSize(Quorate.PORT_TRIES_MAX);
+    assertThat(chosen).hasSize(EmbeddedCluster.PORT_TRIES_MAX);
   }
 
   @ParameterizedTest
