@@ -38,10 +38,14 @@ jobs:
       - run: mvn -B -ntp verify
 
   gate:
-    name: .ci/run
+    name: .ci/run${{ matrix.arguments && ' ' }}${{ matrix.arguments }}
     if: github.event_name == 'pull_request' || github.event_name == 'push'
     runs-on: ubuntu-24.04
     timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        arguments: ["", deferred]
     env:
       QUORATE_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
     steps:
@@ -51,6 +55,8 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/ci-run
+        with:
+          arguments: ${{ matrix.arguments }}
 
   full:
     name: .ci/run full ${{ matrix.part }}
