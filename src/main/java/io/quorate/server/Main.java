@@ -1,13 +1,11 @@
 package io.quorate.server;
 
+import io.quorate.platform.os.CurrentProcess;
 import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.training.TrainingRun;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.Security;
 import java.util.List;
 import java.util.Locale;
@@ -78,13 +76,8 @@ public final class Main {
   /** Tools such as pgrep, pkill and ss know a process by this name, not by its first argument. */
   private static void takeName() {
     String name = System.getProperty(PROCESS_NAME);
-    if (name == null) {
-      return;
-    }
-    try {
-      Files.writeString(Path.of("/proc/self/comm"), name, StandardOpenOption.WRITE);
-    } catch (IOException e) {
-      // Only Linux has that file.
+    if (name != null) {
+      CurrentProcess.rename(name);
     }
   }
 

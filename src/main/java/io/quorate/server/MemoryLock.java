@@ -1,6 +1,8 @@
 package io.quorate.server;
 
 import io.quorate.node.config.StartException;
+import io.quorate.platform.os.OperatingSystem;
+import java.io.IOException;
 import java.util.function.IntSupplier;
 import jnr.ffi.LibraryLoader;
 import jnr.ffi.Runtime;
@@ -37,8 +39,11 @@ final class MemoryLock {
    */
   static void lock() throws StartException {
     try {
+      OperatingSystem.CURRENT.requireLinux("--memory-mlock");
       CLibrary library = LibraryLoader.create(CLibrary.class).load("c");
       lock(library, Runtime.getRuntime(library)::getLastError);
+    } catch (IOException e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
     } catch (LinkageError e) {
       throw new StartException("cannot lock memory: " + e, e);
     }

@@ -54,6 +54,9 @@ final class Layers {
   /** Every package that may start threads may import this one, except those of the client's jar. */
   private static final String THREADS = "platform.threads";
 
+  /** The same packages may import this one. */
+  private static final String OS = "platform.os";
+
   private static final Set<String> BELOW_NODE =
       Set.of(
           "base",
@@ -110,6 +113,7 @@ final class Layers {
           Map.entry("net", Set.of()),
           Map.entry("tools", Set.of()),
           Map.entry("platform.freeports", Set.of()),
+          Map.entry(OS, Set.of()),
           Map.entry("proto", Set.of()),
           Map.entry("core.raft", Set.of("base")),
           Map.entry("core.mvcc", Set.of("base")),
@@ -142,7 +146,9 @@ final class Layers {
           Map.entry("storage.journal", Set.of("base", "platform.files", "core.raft")),
           // Shared with the client, so it uses nothing but the JDK.
           Map.entry("net.x509", Set.of("base")),
-          Map.entry("net.tls", Set.of("base", "platform.metrics", "net.dns", "net.x509")),
+          Map.entry(
+              "net.tls",
+              Set.of("base", "platform.files", "platform.metrics", "net.dns", "net.x509")),
           Map.entry("net.dns", Set.of("base")),
           Map.entry("net.urls", Set.of("base")),
           Map.entry("net.sockets", Set.of("base", "platform.metrics")),
@@ -531,6 +537,7 @@ final class Layers {
                 "org.slf4j..",
                 root + "." + LOG,
                 root + "." + THREADS,
+                root + "." + OS,
                 "ch.qos.logback..")
             .as("pure packages import no library, no I/O and no threads"));
     rules.put(
@@ -608,7 +615,7 @@ final class Layers {
 
   private static boolean mayImport(String own, String target) {
     return List.of("", own, LOG).contains(target)
-        || (target.equals(THREADS) && !own.matches("client.*|net\\.(dns|x509)"))
+        || (List.of(THREADS, OS).contains(target) && !own.matches("client.*|net\\.(dns|x509)"))
         || MAY_IMPORT.getOrDefault(own, Set.of()).contains(target);
   }
 

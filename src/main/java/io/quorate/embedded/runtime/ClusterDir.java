@@ -3,15 +3,16 @@ package io.quorate.embedded.runtime;
 import io.quorate.embedded.QuorateOptions;
 import io.quorate.platform.files.FileTrees;
 import io.quorate.platform.files.ProcessLock;
+import io.quorate.platform.files.Volume;
 import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,9 +30,6 @@ final class ClusterDir implements AutoCloseable {
   /** The JVM that owns a folder in memory holds a lock on this file. */
   private static final String LOCK = "lock";
 
-  /** The tmpfs of Linux. */
-  private static final Path SHARED_MEMORY = Path.of("/dev/shm");
-
   /**
    * The free space that a member in memory needs, in bytes; below 224 MiB it would refuse writes.
    */
@@ -40,7 +38,8 @@ final class ClusterDir implements AutoCloseable {
   /** A younger folder without a lock may belong to a cluster that is just starting. */
   private static final Duration ABANDONED_AFTER = Duration.ofMinutes(1);
 
-  private static final int REMOVE_TRIES_MAX = 10;
+  private static final int REMOVE_TRIES_MAX = 40;
+  private static final Duration REMOVE_PAUSE = Duration.ofMillis(50);
 
   /** The maximum number of abandoned folders that one start deletes. */
   private static final int ABANDONED_MAX = 64;
@@ -67,7 +66,7 @@ final class ClusterDir implements AutoCloseable {
       Files.createDirectories(path);
       return new ClusterDir(path, null);
     }
-    return inMemory(inMemoryParent(options.members()));
+    return inMemory(Volume.memoryOrTemporary(options.members() * MEMBER_BYTES_MIN));
   }
 
   /** Creates a folder below {@code parent} that is deleted with the cluster. */
@@ -84,22 +83,6 @@ final class ClusterDir implements AutoCloseable {
   /** The name prefix of the folders in memory that {@code process} creates. */
   static String prefixOf(ProcessHandle process) {
     return PREFIX + process.pid() + "-";
-  }
-
-  /** The tmpfs if it has enough space, otherwise the folder for temporary files. */
-  private static Path inMemoryParent(int members) {
-    Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-    try {
-      if (!Files.isDirectory(SHARED_MEMORY) || !Files.isWritable(SHARED_MEMORY)) {
-        return temporary;
-      }
-      FileStore store = Files.getFileStore(SHARED_MEMORY);
-      return store.type().equals("tmpfs") && store.getUsableSpace() >= members * MEMBER_BYTES_MIN
-          ? SHARED_MEMORY
-          : temporary;
-    } catch (IOException e) {
-      return temporary;
-    }
   }
 
   /**
@@ -134,11 +117,9 @@ final class ClusterDir implements AutoCloseable {
     if (lock.isEmpty()) {
       return;
     }
-    try {
-      FileTrees.delete(folder);
-    } finally {
-      lock.get().close();
-    }
+    // Windows deletes no folder with an open file.
+    lock.get().close();
+    FileTrees.delete(folder);
     LOG.atDebug()
         .addKeyValue("folder", folder)
         .log("removed the directory of a process that has exited");
@@ -176,20 +157,21 @@ final class ClusterDir implements AutoCloseable {
     removeQuietly();
   }
 
-  /** During a JVM shutdown members may still write, so the folder may not be empty at once. */
+  /** During a JVM shutdown members may still write, and on Windows a last reader keeps its file. */
   private void removeQuietly() {
     for (int tries = 1; ; tries++) {
       try {
-        FileTrees.delete(path);
         if (lock != null) {
           lock.close();
         }
+        FileTrees.delete(path);
         return;
       } catch (IOException e) {
         if (tries == REMOVE_TRIES_MAX) {
           LOG.atWarn().addKeyValue("folder", path).setCause(e).log("failed to remove a directory");
           return;
         }
+        LockSupport.parkNanos(REMOVE_PAUSE.toNanos());
       }
     }
   }

@@ -2,18 +2,14 @@ package io.quorate.net.sockets;
 
 import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.metrics.MetricsText;
-import java.io.IOException;
+import io.quorate.platform.os.CurrentProcess;
 import java.nio.channels.SocketChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.ToIntFunction;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 
 /**
@@ -28,10 +24,7 @@ public final class ConnectionLimit {
   /** A limit is logged again only if it has not been reached for this long. */
   private static final Duration QUIET = Duration.ofMinutes(1);
 
-  /** The limit that the JVM sets on macOS, which has no {@code /proc}. */
-  private static final int DESCRIPTORS_ASSUMED = 10_240;
-
-  private static final Shares SHARES = Shares.of(descriptorsMax());
+  private static final Shares SHARES = Shares.of(CurrentProcess.descriptorsMax());
 
   /** The limit of all ports for clients. */
   public static final ConnectionLimit CLIENT = new ConnectionLimit("client", SHARES.client());
@@ -79,17 +72,6 @@ public final class ConnectionLimit {
   ConnectionLimit(String listener, int max) {
     this.listener = listener;
     this.max = max;
-  }
-
-  /** Reads {@code /proc}, since loading the management beans would delay the start. */
-  private static int descriptorsMax() {
-    try {
-      String limits = Files.readString(Path.of("/proc/self/limits"));
-      Matcher soft = Pattern.compile("Max open files +(\\d+)").matcher(limits);
-      return soft.find() ? Integer.parseInt(soft.group(1)) : DESCRIPTORS_ASSUMED;
-    } catch (IOException e) {
-      return DESCRIPTORS_ASSUMED;
-    }
   }
 
   /** The most open connections. */

@@ -148,7 +148,11 @@ public final class Sockets {
       throws IOException {
     ServerSocketChannel server = ServerSocketChannel.open();
     try {
-      server.setOption(StandardSocketOptions.SO_REUSEPORT, options.reusePort());
+      if (server.supportedOptions().contains(StandardSocketOptions.SO_REUSEPORT)) {
+        server.setOption(StandardSocketOptions.SO_REUSEPORT, options.reusePort());
+      } else if (options.reusePort()) {
+        throw new IOException("this system does not support --socket-reuse-port");
+      }
       server.bind(
           new InetSocketAddress(address.getHostString(), address.getPort()), options.backlog());
       return server;

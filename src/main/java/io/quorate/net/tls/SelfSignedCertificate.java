@@ -1,6 +1,8 @@
 package io.quorate.net.tls;
 
 import io.quorate.net.x509.Pem;
+import io.quorate.platform.files.DurableFile;
+import io.quorate.platform.files.Permissions;
 import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -10,8 +12,6 @@ import java.net.URLClassLoader;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -53,8 +53,7 @@ public final class SelfSignedCertificate {
     Path certificate = dir.resolve("cert.pem");
     Path key = dir.resolve("key.pem");
     if (!Files.exists(certificate) || !Files.exists(key)) {
-      Files.createDirectories(
-          dir, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+      Files.createDirectories(dir, Permissions.privateDirectory(dir));
       try {
         KeyPair pair = newKeyPair();
         Instant now = Instant.now();
@@ -77,9 +76,8 @@ public final class SelfSignedCertificate {
   static Path write(Path file, String text) throws IOException {
     Path part = file.resolveSibling(file.getFileName() + ".part");
     Files.deleteIfExists(part);
-    Files.createFile(
-        part, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    return Files.move(Files.writeString(part, text), file, StandardCopyOption.ATOMIC_MOVE);
+    Files.createFile(part, Permissions.privateFile(part));
+    return DurableFile.rename(Files.writeString(part, text), file);
   }
 
   static KeyPair newKeyPair() throws GeneralSecurityException {

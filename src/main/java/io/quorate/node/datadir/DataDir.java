@@ -4,6 +4,7 @@ import io.quorate.node.integrity.SuspectMark;
 import io.quorate.platform.files.DurableFile;
 import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.files.FileTrees;
+import io.quorate.platform.files.Permissions;
 import io.quorate.platform.files.ProcessLock;
 import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
@@ -15,14 +16,10 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 
@@ -48,8 +45,6 @@ import org.slf4j.Logger;
  */
 public final class DataDir implements AutoCloseable {
   private static final Logger LOG = FieldLogger.of(DataDir.class);
-  private static final Set<PosixFilePermission> OWNER_ONLY =
-      PosixFilePermissions.fromString("rwx------");
   private static final String LOCK = "lock";
   private static final String JOURNAL = "journal";
   static final String STORE = "store";
@@ -373,14 +368,10 @@ public final class DataDir implements AutoCloseable {
 
   static void create(Path dir) throws IOException {
     if (!Files.isDirectory(dir)) {
-      Files.createDirectories(dir, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+      Files.createDirectories(dir, Permissions.privateDirectory(dir));
       return;
     }
-    Set<PosixFilePermission> others =
-        EnumSet.copyOf(Files.getPosixFilePermissions(dir)).stream()
-            .filter(permission -> !OWNER_ONLY.contains(permission))
-            .collect(Collectors.toSet());
-    if (!others.isEmpty()) {
+    if (Permissions.isShared(dir)) {
       LOG.atWarn()
           .addKeyValue("data-dir", dir)
           .log("directory is accessible to other users; mode 0700 is recommended");

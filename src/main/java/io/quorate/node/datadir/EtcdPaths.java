@@ -3,6 +3,7 @@ package io.quorate.node.datadir;
 import io.quorate.platform.files.DurableFile;
 import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.files.FileSpace;
+import io.quorate.platform.files.MappedFiles;
 import io.quorate.platform.log.FieldLogger;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.SnapshotFile;
@@ -158,7 +159,7 @@ final class EtcdPaths {
     }
     Object key = fileKey(db);
     try (Stream<Path> names =
-        Files.find(store, STORE_DEPTH_MAX, (name, file) -> Objects.equals(file.fileKey(), key))) {
+        Files.find(store, STORE_DEPTH_MAX, (name, file) -> FileSpace.identity(file).equals(key))) {
       return names.findAny().isPresent();
     }
   }
@@ -189,7 +190,7 @@ final class EtcdPaths {
 
   private static @Nullable Object fileKey(Path file) throws IOException {
     return Files.exists(file)
-        ? Files.readAttributes(file, BasicFileAttributes.class).fileKey()
+        ? FileSpace.identity(Files.readAttributes(file, BasicFileAttributes.class))
         : null;
   }
 
@@ -226,7 +227,8 @@ final class EtcdPaths {
   private void write(Optional<Path> store) {
     try {
       if (!Files.exists(db) || Objects.equals(fileKey(db), ownFile)) {
-        link(store);
+        // A link to a pinned file could not follow the store to its next one.
+        link(MappedFiles.ARE_PINNED ? Optional.empty() : store);
       }
     } catch (IOException e) {
       warn(e);

@@ -16,7 +16,6 @@ import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -113,7 +112,7 @@ public final class SnapshotRestore {
     try {
       DataDir.create(dataDir);
       MemberIdentity identity = build(source, part);
-      Files.move(part, member, StandardCopyOption.ATOMIC_MOVE);
+      DurableFile.rename(part, member);
       DurableFile.syncName(member);
       DurableFile.syncName(dataDir);
       done = true;

@@ -189,6 +189,8 @@ public final class StoreVerifier {
         || failure instanceof BufferUnderflowException
         || failure instanceof NegativeArraySizeException
         || (failure instanceof IllegalArgumentException
+            // lmdbjava says this of most errors of Windows.
+            && !String.valueOf(failure.getMessage()).startsWith("Unknown result code")
             && !FormatVersions.isRefusal(String.valueOf(failure.getMessage())));
   }
 

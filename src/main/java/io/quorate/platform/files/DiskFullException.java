@@ -1,5 +1,6 @@
 package io.quorate.platform.files;
 
+import io.quorate.platform.os.OperatingSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
@@ -49,8 +50,22 @@ public final class DiskFullException extends UncheckedIOException {
     return false;
   }
 
+  /** Whether a native library reports a full disk or an exhausted quota with {@code error}. */
+  public static boolean isErrorNumber(int error) {
+    return switch (OperatingSystem.CURRENT) {
+      // ENOSPC and EDQUOT
+      case LINUX -> error == 28 || error == 122;
+      case POSIX -> error == 28 || error == 69;
+      // ERROR_HANDLE_DISK_FULL and ERROR_DISK_FULL
+      case WINDOWS -> error == 39 || error == 112;
+    };
+  }
+
   /** Java reports no error number, and the C library translates its texts. */
   private static String localReason() {
+    if (OperatingSystem.WINDOWS.isCurrent()) {
+      return "not enough space on the disk";
+    }
     Path alwaysFull = Path.of("/dev/full");
     try {
       Files.write(alwaysFull, new byte[1], StandardOpenOption.WRITE);

@@ -1,14 +1,18 @@
 package io.quorate.platform.files;
 
+import io.quorate.platform.os.OperatingSystem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Atomic updates of small files: after a crash a file has either its old content or the new one.
@@ -18,6 +22,9 @@ import java.util.Set;
 public final class DurableFile {
   /** The suffix of a temporary file. */
   public static final String PART = ".part";
+
+  private static final int RENAME_TRIES_MAX = OperatingSystem.WINDOWS.isCurrent() ? 40 : 1;
+  private static final Duration RENAME_PAUSE = Duration.ofMillis(50);
 
   private DurableFile() {}
 
@@ -36,7 +43,7 @@ public final class DurableFile {
       }
       channel.force(true);
     }
-    Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+    rename(part, file);
     syncName(file);
   }
 
@@ -45,7 +52,7 @@ public final class DurableFile {
     return FileChannel.open(
         file,
         Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Permissions.privateFile(file));
   }
 
   /** Deletes {@code file}, durably, if it exists. */
@@ -59,9 +66,37 @@ public final class DurableFile {
    * durable.
    */
   public static void syncName(Path file) throws IOException {
-    try (FileChannel channel =
-        FileChannel.open(file.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
+    syncDirectory(file.toAbsolutePath().resolveSibling(""));
+  }
+
+  /**
+   * Makes the names in {@code dir} durable. Does nothing on Windows, where Java cannot open a
+   * directory.
+   */
+  public static void syncDirectory(Path dir) throws IOException {
+    if (OperatingSystem.WINDOWS.isCurrent()) {
+      return;
+    }
+    try (FileChannel channel = FileChannel.open(dir, StandardOpenOption.READ)) {
       channel.force(true);
+    }
+  }
+
+  /**
+   * Renames atomically, and returns {@code to}, which may be an existing file but no directory. The
+   * caller syncs the name. Windows refuses while the target or a file below {@code from} is open,
+   * for example in a virus scanner, so there it tries for two seconds.
+   */
+  public static Path rename(Path from, Path to) throws IOException {
+    for (int tries = 1; ; tries++) {
+      try {
+        return Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+      } catch (FileSystemException e) {
+        if (tries == RENAME_TRIES_MAX || e instanceof NoSuchFileException) {
+          throw e;
+        }
+        LockSupport.parkNanos(RENAME_PAUSE.toNanos());
+      }
     }
   }
 }

@@ -1,13 +1,16 @@
 package io.quorate.platform.files;
 
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.os.OperatingSystem;
 import io.quorate.platform.threads.Daemons;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -52,10 +55,11 @@ public final class FileSpace {
 
   /**
    * Deletes {@code file}, and returns it for {@link #free}, which its last user calls. Empty if it
-   * is a link, since its content then belongs to another name as well.
+   * is a link, since its content then belongs to another name as well, and on Windows, where an
+   * open file may keep its name.
    */
   public static Optional<FileChannel> unlink(Path file) throws IOException {
-    if (hasOtherName(file)) {
+    if (OperatingSystem.WINDOWS.isCurrent() || hasOtherName(file)) {
       Files.delete(file);
       return Optional.empty();
     }
@@ -74,6 +78,12 @@ public final class FileSpace {
     boolean countsLinks = file.getFileSystem().supportedFileAttributeViews().contains("unix");
     return Files.isSymbolicLink(file)
         || (countsLinks && (int) Files.getAttribute(file, "unix:nlink") > 1);
+  }
+
+  /** A value that is equal for all names of a file. On Windows, a write changes it. */
+  public static Object identity(BasicFileAttributes file) {
+    Object key = file.fileKey();
+    return key != null ? key : List.of(file.creationTime(), file.lastModifiedTime(), file.size());
   }
 
   /** Frees the space of a deleted file in the background. Nobody may have mapped it. */

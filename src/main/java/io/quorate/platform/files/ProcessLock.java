@@ -1,5 +1,6 @@
 package io.quorate.platform.files;
 
+import io.quorate.platform.os.OperatingSystem;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -19,6 +20,11 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class ProcessLock implements Closeable {
   private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Windows lets no other process read locked bytes, so there the lock begins after the content.
+   */
+  private static final long LOCKED_FROM = OperatingSystem.WINDOWS.isCurrent() ? 1L << 30 : 0;
 
   private final Path file;
   private final FileChannel channel;
@@ -44,7 +50,7 @@ public final class ProcessLock implements Closeable {
           FileChannel.open(
               real, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
       lock = new ProcessLock(real, channel);
-      if (channel.tryLock() != null) {
+      if (channel.tryLock(LOCKED_FROM, Long.MAX_VALUE - LOCKED_FROM, false) != null) {
         return Optional.of(lock);
       }
       lock.close();

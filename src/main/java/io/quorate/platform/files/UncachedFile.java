@@ -1,5 +1,6 @@
 package io.quorate.platform.files;
 
+import io.quorate.platform.os.OperatingSystem;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,9 +11,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Reads a large file past the page cache (O_DIRECT), if its file system can do that. The cache then
- * keeps what others read, and the kernel need not free it again, for which every fsync waits. Not
- * thread-safe; blocks.
+ * Reads a large file past the page cache (O_DIRECT), on Linux and if its file system can do that.
+ * The cache then keeps what others read, and the kernel need not free it again, for which every
+ * fsync waits. Not thread-safe; blocks.
  */
 public final class UncachedFile implements AutoCloseable {
   /** The size of a read, in bytes. */
@@ -31,7 +32,9 @@ public final class UncachedFile implements AutoCloseable {
 
   /** Opens {@code path}, which is not empty. */
   public static UncachedFile open(Path path) throws IOException {
-    long alignmentBytes = Files.getFileStore(path).getBlockSize();
+    // On Windows, the JDK never closes the second handle that it opens for direct I/O.
+    long alignmentBytes =
+        OperatingSystem.LINUX.isCurrent() ? Files.getFileStore(path).getBlockSize() : 0;
     if (alignmentBytes <= BLOCK_BYTES && Long.bitCount(alignmentBytes) == 1) {
       try {
         return openDirect(path, (int) alignmentBytes);

@@ -1,5 +1,6 @@
 package io.quorate.platform.files;
 
+import io.quorate.platform.os.OperatingSystem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -86,6 +87,7 @@ public final class UnixDatagrams implements AutoCloseable {
    * @throws IOException when there are no such paths
    */
   public static UnixDatagrams to(String path) throws IOException {
+    OperatingSystem.CURRENT.requireLinux("systemd");
     byte[] name = path.getBytes(StandardCharsets.UTF_8);
     if (name.length == 0 || name.length >= PATH_BYTES_MAX || (name[0] != '/' && name[0] != '@')) {
       throw new IOException("not a Unix socket path");

@@ -1,6 +1,9 @@
 package io.quorate.platform.files;
 
+import io.quorate.platform.os.OperatingSystem;
 import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
@@ -28,6 +31,25 @@ public record Volume(long totalBytes, long freeBytes) {
     File file = dir.toFile();
     long total = file.getTotalSpace();
     return total == 0 ? UNKNOWN : new Volume(total, file.getUsableSpace());
+  }
+
+  /**
+   * The tmpfs of Linux if it has {@code freeBytes}, otherwise the directory for temporary files.
+   */
+  public static Path memoryOrTemporary(long freeBytes) {
+    Path memory = Path.of("/dev/shm");
+    try {
+      if (OperatingSystem.LINUX.isCurrent()
+          && Files.isDirectory(memory)
+          && Files.isWritable(memory)
+          && Files.getFileStore(memory).type().equals("tmpfs")
+          && memory.toFile().getUsableSpace() >= freeBytes) {
+        return memory;
+      }
+    } catch (IOException e) {
+      // Its mount is not listed.
+    }
+    return Path.of(System.getProperty("java.io.tmpdir"));
   }
 
   /** This volume once {@code bytes} more are written. */

@@ -1,19 +1,26 @@
 package io.quorate.platform.freeports;
 
+import io.quorate.platform.os.OperatingSystem;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Queue;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Reserves free ports for members on this machine, which open and close them repeatedly. A reserved
- * port is bound to a socket that does not listen. So the system gives it to no outgoing connection,
- * and another process reserves another one; but whoever sets SO_REUSEADDR, as servers do, can
- * listen there. Thread-safe.
+ * Reserves free ports for members on this machine, which open and close them repeatedly.
+ * Thread-safe.
+ *
+ * <p>On Linux, a reserved port is bound to a socket that does not listen. So the system gives it to
+ * no outgoing connection, and another process reserves another one; but whoever sets SO_REUSEADDR,
+ * as servers do, can listen there.
+ *
+ * <p>On other systems such a socket would keep the server out. There the ports stay unbound, and
+ * are taken in turn from a range that outgoing connections do not use.
  */
 public final class FreePorts {
   /** The most sockets that hold reservations; the oldest reservations end first. */
@@ -21,7 +28,14 @@ public final class FreePorts {
 
   private static final int TRIES_MAX = 1000;
 
-  private static final Queue<Socket> RESERVED = new ArrayDeque<>();
+  // Below the ephemeral ports, which begin at 49152 on macOS and Windows.
+  private static final int UNBOUND_PORT_MIN = 20_000;
+  private static final int UNBOUND_PAIRS = 5_000;
+
+  private static final Map<Integer, Socket> RESERVED = new LinkedHashMap<>();
+
+  /** Begins at random, so that processes rarely choose the same ports. */
+  private static int lastPair = ThreadLocalRandom.current().nextInt(UNBOUND_PAIRS);
 
   private FreePorts() {}
 
@@ -29,28 +43,59 @@ public final class FreePorts {
    * Reserves distinct ports of 127.0.0.1, each with the next port, on which the fleet of an earlier
    * release listens.
    */
-  public static synchronized List<Integer> find(int count) throws IOException {
+  public static List<Integer> find(int count) throws IOException {
+    return find(count, OperatingSystem.CURRENT);
+  }
+
+  static synchronized List<Integer> find(int count, OperatingSystem system) throws IOException {
+    boolean staysBound = system == OperatingSystem.LINUX;
     List<Integer> ports = new ArrayList<>();
-    for (int left = TRIES_MAX; ports.size() < count; left--) {
-      Socket first = reserve(0);
+    for (int left = TRIES_MAX; ports.size() < count; ) {
       try {
-        RESERVED.add(reserve(first.getLocalPort() + 1));
-        RESERVED.add(first);
-        ports.add(first.getLocalPort());
+        ports.add(reservePair(staysBound ? 0 : nextUnbound()));
       } catch (IOException | IllegalArgumentException e) {
-        first.close();
-        if (left == 0) {
-          throw new IOException("no two consecutive free ports", e);
+        if (--left == 0) {
+          release(ports);
+          throw new IOException("no two consecutive free ports: " + e.getMessage(), e);
         }
       }
     }
+    if (!staysBound) {
+      release(ports);
+    }
     while (RESERVED.size() > SOCKETS_MAX) {
-      RESERVED.remove().close();
+      unbind(RESERVED.keySet().iterator().next());
     }
     return ports;
   }
 
-  private static Socket reserve(int port) throws IOException {
+  /** Ends the reservations of {@code ports}. Ignores those that have none. */
+  public static synchronized void release(List<Integer> ports) {
+    for (int port : ports) {
+      if (RESERVED.containsKey(port)) {
+        unbind(port);
+        unbind(port + 1);
+      }
+    }
+  }
+
+  private static int nextUnbound() {
+    lastPair = (lastPair + 1) % UNBOUND_PAIRS;
+    return UNBOUND_PORT_MIN + 2 * lastPair;
+  }
+
+  private static int reservePair(int wanted) throws IOException {
+    int port = reserve(wanted);
+    try {
+      reserve(port + 1);
+      return port;
+    } catch (IOException | IllegalArgumentException e) {
+      unbind(port);
+      throw e;
+    }
+  }
+
+  private static int reserve(int port) throws IOException {
     Socket socket = new Socket();
     try {
       // InetAddress.getLoopbackAddress() may return the IPv6 address.
@@ -58,10 +103,22 @@ public final class FreePorts {
       socket.setReuseAddress(false);
       socket.bind(new InetSocketAddress(loopback, port));
       socket.setReuseAddress(true);
-      return socket;
+      RESERVED.put(socket.getLocalPort(), socket);
+      return socket.getLocalPort();
     } catch (IOException | IllegalArgumentException e) {
       socket.close();
       throw e;
+    }
+  }
+
+  private static void unbind(int port) {
+    Socket socket = RESERVED.remove(port);
+    try {
+      if (socket != null) {
+        socket.close();
+      }
+    } catch (IOException e) {
+      // The descriptor is gone even so.
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.storage.journal;
 
+import io.quorate.platform.files.DurableFile;
 import io.quorate.platform.files.ProcessLock;
 import java.io.Closeable;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -132,7 +132,7 @@ interface JournalDisk {
 
     @Override
     public void rename(Path from, Path to) throws IOException {
-      Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      DurableFile.rename(from, to);
       forceParent(to);
     }
 
@@ -145,9 +145,7 @@ interface JournalDisk {
     @Override
     public void force(Path directory) throws IOException {
       if (synced) {
-        try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
-          names.force(true);
-        }
+        DurableFile.syncDirectory(directory);
       }
     }
 

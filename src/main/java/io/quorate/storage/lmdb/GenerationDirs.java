@@ -1,5 +1,6 @@
 package io.quorate.storage.lmdb;
 
+import io.quorate.platform.files.DurableFile;
 import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.files.FileSpace;
 import io.quorate.platform.files.FileTrees;
@@ -9,10 +10,10 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,7 +55,7 @@ final class GenerationDirs {
   static Path openCurrent(Path dir) throws IOException {
     // The last process may have ended between a rename and its sync. The name of a new generation
     // must be durable before the old one is removed, and before the log relies on it.
-    fsync(dir);
+    DurableFile.syncDirectory(dir);
     freeAll(dir, IMPORT, dir.resolve(PARTIAL));
     freeAll(dir, OLD_PARTIAL, dir);
     boolean named = hasCurrent(dir);
@@ -78,7 +79,7 @@ final class GenerationDirs {
    * then removes the other ones.
    */
   static void opened(Path dir, Path current) throws IOException {
-    fsync(current);
+    DurableFile.syncDirectory(current);
     freeAll(dir, PREFIX, current);
     sweep(dir, current);
   }
@@ -116,7 +117,7 @@ final class GenerationDirs {
   /** Removes all generations. */
   static void discard(Path dir) throws IOException {
     Files.deleteIfExists(dir.resolve(CURRENT));
-    fsync(dir);
+    DurableFile.syncDirectory(dir);
     for (Path generation : others(dir, PREFIX, dir)) {
       // A new store must not find the file of this one.
       Files.deleteIfExists(dataFile(generation));
@@ -151,16 +152,15 @@ final class GenerationDirs {
 
   /** Renames a complete import, so that it is never taken for one to resume. */
   static Path completeImport(Path partial) throws IOException {
-    Path whole = Files.createTempDirectory(partial.resolveSibling(""), IMPORT);
-    return Files.move(partial, whole, StandardCopyOption.ATOMIC_MOVE);
+    return DurableFile.rename(partial, uniqueSibling(partial, IMPORT));
   }
 
   /** Renames a complete import to the generation after {@code current}. */
   static Path adopt(Path dir, Path imported, Path current) throws IOException {
     Path next = dir.resolve(PREFIX + (number(current) + 1));
     free(next);
-    Files.move(imported, next, StandardCopyOption.ATOMIC_MOVE);
-    fsync(dir);
+    DurableFile.rename(imported, next);
+    DurableFile.syncDirectory(dir);
     return next;
   }
 
@@ -172,18 +172,18 @@ final class GenerationDirs {
   static void moveAll(Path from, Path to) throws IOException {
     for (String prefix : List.of(PREFIX, CURRENT)) {
       for (Path each : others(from, prefix, from)) {
-        Files.move(each, to.resolve(each.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+        DurableFile.rename(each, to.resolve(each.getFileName()));
       }
     }
-    fsync(to);
-    fsync(from);
+    DurableFile.syncDirectory(to);
+    DurableFile.syncDirectory(from);
   }
 
   /** Makes {@code generation}, whose file is synced, the current one, durably. */
   static void makeCurrent(Path dir, Path generation) throws IOException {
     // LMDB syncs the content of its file, but not its name.
-    fsync(generation);
-    fsync(dir);
+    DurableFile.syncDirectory(generation);
+    DurableFile.syncDirectory(dir);
     Path fresh = dir.resolve(CURRENT + ".new");
     Files.writeString(
         fresh,
@@ -193,8 +193,8 @@ final class GenerationDirs {
         StandardOpenOption.TRUNCATE_EXISTING,
         StandardOpenOption.WRITE,
         StandardOpenOption.DSYNC);
-    Files.move(fresh, dir.resolve(CURRENT), StandardCopyOption.ATOMIC_MOVE);
-    fsync(dir);
+    DurableFile.rename(fresh, dir.resolve(CURRENT));
+    DurableFile.syncDirectory(dir);
   }
 
   /**
@@ -239,8 +239,7 @@ final class GenerationDirs {
       return;
     }
     try {
-      Path aside = Files.createTempDirectory(generation.resolveSibling(""), DELETED);
-      Files.move(generation, aside, StandardCopyOption.ATOMIC_MOVE);
+      DurableFile.rename(generation, uniqueSibling(generation, DELETED));
     } catch (IOException e) {
       LOG.atWarn()
           .addKeyValue("path", generation)
@@ -265,9 +264,8 @@ final class GenerationDirs {
     }
   }
 
-  static void fsync(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
+  /** Nothing is created there, since Windows renames no directory onto another. */
+  private static Path uniqueSibling(Path of, String prefix) {
+    return of.resolveSibling(prefix + UUID.randomUUID());
   }
 }

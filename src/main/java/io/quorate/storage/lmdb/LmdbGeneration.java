@@ -11,7 +11,9 @@ import static org.lmdbjava.EnvFlags.MDB_RDONLY_ENV;
 
 import io.quorate.platform.files.DiskFullException;
 import io.quorate.platform.files.FileSpace;
+import io.quorate.platform.files.MappedFiles;
 import io.quorate.platform.files.Volume;
+import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -58,9 +60,6 @@ final class LmdbGeneration {
   /** LMDB alternates between two meta pages. */
   private static final int META_PAGES = 2;
 
-  /** The errors of a full disk and of an exhausted quota, the latter on Linux and on macOS. */
-  private static final List<Integer> NO_SPACE = List.of(28, 122, 69);
-
   /** What LMDB returns if only a part of a write had room, and for failing devices. */
   private static final int EIO = 5;
 
@@ -89,6 +88,7 @@ final class LmdbGeneration {
   private final AtomicInteger references = new AtomicInteger(1); // the store itself holds one
   // The deleted file, once another generation has replaced this one.
   private volatile @Nullable FileChannel replaced;
+  private volatile boolean deletesOnClose;
 
   /** Opens a generation in which each commit is durable when it returns. */
   LmdbGeneration(Path dir, long mapBytes) {
@@ -114,16 +114,7 @@ final class LmdbGeneration {
   private LmdbGeneration(Path dir, long mapBytes, EnvFlags... flags) {
     NativeLibraries.load(dir.toAbsolutePath().resolveSibling(""));
     this.dir = dir;
-    this.env =
-        AddressSpace.open(
-            mapBytes,
-            GenerationDirs.dataFile(dir).toFile().length(),
-            size ->
-                Env.create(BufferProxies.proxy())
-                    .setMapSize(size)
-                    .setMaxDbs(4)
-                    .setMaxReaders(READERS_MAX + SNAPSHOTS_MAX + SPARE_READERS)
-                    .open(dir.toFile(), flags));
+    this.env = openEnv(dir, mapBytes, flags);
     this.pageBytes = env.stat().pageSize;
     boolean opened = false;
     // One transaction for all, since each commit is synced.
@@ -144,8 +135,40 @@ final class LmdbGeneration {
       throw named(e);
     } finally {
       if (!opened) {
-        env.close();
+        closeEnv();
       }
+    }
+  }
+
+  private static Env<ByteBuffer> openEnv(Path dir, long mapBytes, EnvFlags... flags) {
+    Path file = GenerationDirs.dataFile(dir);
+    try {
+      File name = MappedFiles.nativeName(dir);
+      return AddressSpace.open(
+          List.of(flags).contains(MDB_RDONLY_ENV) ? mapBytes : MappedFiles.prepare(file, mapBytes),
+          file.toFile().length(),
+          size ->
+              Env.create(BufferProxies.proxy())
+                  .setMapSize(size)
+                  .setMaxDbs(4)
+                  .setMaxReaders(READERS_MAX + SNAPSHOTS_MAX + SPARE_READERS)
+                  .open(name, flags));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e.getMessage(), e);
+    }
+  }
+
+  private void closeEnv() {
+    if (!MappedFiles.ARE_PINNED || env.isClosed() || env.isReadOnly()) {
+      env.close();
+      return;
+    }
+    long usedBytes = fileBytes();
+    env.close();
+    if (deletesOnClose) {
+      GenerationDirs.remove(dir);
+    } else if (usedBytes > 0) {
+      MappedFiles.trim(GenerationDirs.dataFile(dir), usedBytes);
     }
   }
 
@@ -179,7 +202,8 @@ final class LmdbGeneration {
   private RuntimeException named(LmdbNativeException e) {
     int error = e.getResultCode();
     boolean full =
-        NO_SPACE.contains(error) || (error == EIO && Volume.of(dir).freeBytes() < FULL_BYTES_MAX);
+        DiskFullException.isErrorNumber(error)
+            || (error == EIO && Volume.of(dir).freeBytes() < FULL_BYTES_MAX);
     return full ? new DiskFullException(dir) : e;
   }
 
@@ -200,7 +224,7 @@ final class LmdbGeneration {
   private void confirm(Path file) {
     byte[] metaPages = new byte[META_PAGES * pageBytes];
     try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-      if (open.length() > fileBytes()) {
+      if (!MappedFiles.ARE_PINNED && open.length() > fileBytes()) {
         open.setLength(fileBytes());
       }
       open.readFully(metaPages);
@@ -285,7 +309,7 @@ final class LmdbGeneration {
         view.dispose();
       }
       OPEN.remove(this);
-      env.close();
+      closeEnv();
       FileChannel file = replaced;
       if (file != null) {
         FileSpace.free(file);
@@ -298,7 +322,11 @@ final class LmdbGeneration {
    * store. Readers keep the file until the last one has finished.
    */
   void replaced() {
-    replaced = GenerationDirs.unlink(dir).orElse(null);
+    if (MappedFiles.ARE_PINNED) {
+      deletesOnClose = true;
+    } else {
+      replaced = GenerationDirs.unlink(dir).orElse(null);
+    }
     release();
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.storage.lmdb;
 
 import io.quorate.platform.files.FileTrees;
+import io.quorate.platform.os.OperatingSystem;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,7 +20,8 @@ import org.lmdbjava.Meta;
  * Loads the native libraries of lmdbjava and jffi, once in a process. An installation has them in
  * the folder that the launcher names. Without one, both unpack theirs to a file and delete it at an
  * orderly exit, which a member that a signal ends does not have. Here they unpack to a new folder,
- * which is deleted as soon as they are loaded.
+ * which is deleted as soon as they are loaded. Windows cannot delete a loaded library, so there a
+ * later process does.
  *
  * <p>The folder is in {@code lmdbjava.extract.dir}, by default {@code java.io.tmpdir}. If that is
  * read-only, full or mounted {@code noexec}, it is beside the store.
@@ -70,7 +72,7 @@ public final class NativeLibraries {
     Path temporary = Path.of(System.getProperty(LMDB_DIR, System.getProperty("java.io.tmpdir")));
     try {
       if (System.getProperty(LMDB_FILE) == null) {
-        checkProcessor(System.getProperty("os.arch"));
+        checkProcessor(OperatingSystem.CURRENT, System.getProperty("os.arch"));
       }
       Path folder = createFolder(List.of(temporary, store));
       try {
@@ -87,7 +89,7 @@ public final class NativeLibraries {
   private static boolean loadInstalled() {
     String folder = System.getProperty(INSTALLED);
     if (folder == null
-        || !"Linux".equals(System.getProperty("os.name"))
+        || !OperatingSystem.LINUX.isCurrent()
         || System.getProperty("lmdbjava.embedded.lib") != null) {
       return false;
     }
@@ -116,7 +118,10 @@ public final class NativeLibraries {
         .toList();
   }
 
-  static void checkProcessor(String name) throws IOException {
+  static void checkProcessor(OperatingSystem system, String name) throws IOException {
+    if (system == OperatingSystem.WINDOWS && name.equals("aarch64")) {
+      throw new IOException("LMDB is not bundled for Windows on ARM64; use a JDK for x64");
+    }
     if (!PROCESSORS.contains(name)) {
       throw new IOException("LMDB is bundled for amd64 and aarch64, but the processor is " + name);
     }

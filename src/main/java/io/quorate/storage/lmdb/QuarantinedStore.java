@@ -1,9 +1,9 @@
 package io.quorate.storage.lmdb;
 
+import io.quorate.platform.files.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -53,7 +53,7 @@ public final class QuarantinedStore {
     rename(dir.resolve(KEPT), moving);
     GenerationDirs.moveAll(moving, dir);
     remove(moving);
-    GenerationDirs.fsync(dir);
+    DurableFile.syncDirectory(dir);
   }
 
   /**
@@ -74,8 +74,8 @@ public final class QuarantinedStore {
   }
 
   private static void rename(Path from, Path to) throws IOException {
-    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-    GenerationDirs.fsync(to.resolveSibling(""));
+    DurableFile.rename(from, to);
+    DurableFile.syncDirectory(to.resolveSibling(""));
   }
 
   private static void remove(Path folder) throws IOException {

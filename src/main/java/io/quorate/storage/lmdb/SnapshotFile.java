@@ -7,6 +7,7 @@ import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.platform.files.Compression;
 import io.quorate.platform.files.DurableFile;
 import io.quorate.platform.files.FileErrors;
+import io.quorate.platform.files.MappedFiles;
 import io.quorate.platform.files.SteadyOutput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -243,10 +244,10 @@ public final class SnapshotFile implements AutoCloseable {
    */
   public Bytes copyTo(Path dir, boolean checked, LongConsumer progress) throws IOException {
     Path data = GenerationDirs.createFirst(dir);
-    try (FileChannel to = DurableFile.createPrivate(data)) {
+    try (FileChannel to = MappedFiles.create(data)) {
       Bytes digest = copyAndHash(new SteadyOutput(to)::write, checked, progress);
       to.force(true);
-      GenerationDirs.fsync(data.resolveSibling(""));
+      DurableFile.syncDirectory(data.resolveSibling(""));
       return digest;
     }
   }

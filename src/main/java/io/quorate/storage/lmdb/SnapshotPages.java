@@ -141,13 +141,13 @@ public final class SnapshotPages implements AutoCloseable {
       return;
     }
     open = false;
-    transaction.close();
-    generation.snapshotSlots().release();
-    generation.release();
     try {
       file.close();
     } catch (IOException e) {
       // It was only read.
     }
+    transaction.close();
+    generation.snapshotSlots().release();
+    generation.release();
   }
 }

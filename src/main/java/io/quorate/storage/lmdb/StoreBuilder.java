@@ -7,6 +7,7 @@ import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.platform.files.DiskFullException;
+import io.quorate.platform.files.DurableFile;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -116,7 +117,7 @@ public final class StoreBuilder implements AutoCloseable {
     } catch (LmdbException e) {
       throw failed(e);
     }
-    GenerationDirs.fsync(generation.dir());
+    DurableFile.syncDirectory(generation.dir());
   }
 
   private void write(LmdbGeneration.Change<RuntimeException> change) throws IOException {

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -177,6 +176,8 @@ public final class UndoDirectory implements DiskSpace.Expendable {
               writer.add(thinning.apply(head.getKey()));
               advance.accept(head.getValue());
             }
+            // The result may replace a part, which Windows refuses while that is open.
+            cursors.forEach(UndoFile.Cursor::close);
           });
     } finally {
       cursors.forEach(UndoFile.Cursor::close);
@@ -196,7 +197,7 @@ public final class UndoDirectory implements DiskSpace.Expendable {
       content.writeTo(writer);
       writer.finish(cluster, span, written);
       onProgress.run();
-      Files.move(part, path, StandardCopyOption.ATOMIC_MOVE);
+      DurableFile.rename(part, path);
     } finally {
       FileTrees.tryDelete(part);
     }

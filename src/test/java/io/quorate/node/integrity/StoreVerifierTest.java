@@ -58,6 +58,8 @@ class StoreVerifierTest {
   @Test
   void aBugOrALaterFormatProvesNoDamage() {
     assertThat(StoreVerifier.provesDamage(new NullPointerException())).isFalse();
+    assertThat(StoreVerifier.provesDamage(new IllegalArgumentException("Unknown result code 1224")))
+        .isFalse();
     RuntimeException later =
         catchRuntimeException(() -> StoreMeta.decode(Bytes.wrap(new byte[] {99, 0})));
     assertThat(StoreVerifier.provesDamage(later)).isFalse();

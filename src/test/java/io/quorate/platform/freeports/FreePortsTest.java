@@ -3,14 +3,19 @@ package io.quorate.platform.freeports;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.platform.os.OperatingSystem;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class FreePortsTest {
   private static InetSocketAddress at(int port) throws IOException {
@@ -32,12 +37,10 @@ class FreePortsTest {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux's SO_REUSEADDR")
   void othersCannotTakeAReservedPort() throws Exception {
     int port = FreePorts.find(1).get(0);
-    try (Socket other = new Socket()) {
-      other.setReuseAddress(false);
-      assertThatThrownBy(() -> other.bind(at(port))).isInstanceOf(BindException.class);
-    }
+    assertThatThrownBy(() -> bindExclusively(port)).isInstanceOf(BindException.class);
   }
 
   @Test
@@ -45,5 +48,30 @@ class FreePortsTest {
     assertThat(FreePorts.find(20).stream().flatMap(port -> Stream.of(port, port + 1)))
         .doesNotHaveDuplicates()
         .hasSize(40);
+  }
+
+  @Test
+  void otherSystemsGetUnboundPortsBelowTheEphemeralOnes() throws Exception {
+    List<Integer> ports = new ArrayList<>(FreePorts.find(2, OperatingSystem.POSIX));
+    ports.addAll(FreePorts.find(2, OperatingSystem.WINDOWS));
+    assertThat(ports).doesNotHaveDuplicates().allMatch(port -> port < 32_768);
+    for (int port : ports) {
+      bindExclusively(port);
+    }
+  }
+
+  @Test
+  void releaseFreesAPortAndItsSuccessor() throws Exception {
+    List<Integer> ports = FreePorts.find(1);
+    FreePorts.release(ports);
+    bindExclusively(ports.get(0));
+    bindExclusively(ports.get(0) + 1);
+  }
+
+  private static void bindExclusively(int port) throws IOException {
+    try (Socket socket = new Socket()) {
+      socket.setReuseAddress(false);
+      socket.bind(at(port));
+    }
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.storage.lmdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.platform.os.OperatingSystem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,8 +25,10 @@ class NativeLibrariesTest {
 
   @Test
   void namesAProcessorWithoutALibrary() {
-    assertThatThrownBy(() -> NativeLibraries.checkProcessor("s390x"))
+    assertThatThrownBy(() -> NativeLibraries.checkProcessor(OperatingSystem.LINUX, "s390x"))
         .hasMessage("LMDB is bundled for amd64 and aarch64, but the processor is s390x");
+    assertThatThrownBy(() -> NativeLibraries.checkProcessor(OperatingSystem.WINDOWS, "aarch64"))
+        .hasMessageEndingWith("use a JDK for x64");
   }
 
   @Test

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 
 import io.quorate.base.Heap;
 import io.quorate.platform.files.FileErrors;
+import io.quorate.platform.files.Permissions;
 import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.metrics.Counter;
 import io.quorate.server.ops.log.RotatedFiles;
@@ -15,8 +16,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,9 +33,6 @@ final class AuditFile {
 
   /** The size of one write. It exceeds that of the longest line. */
   private static final int CHUNK_BYTES_MAX = 256 << 10;
-
-  private static final Set<PosixFilePermission> OWNER_ONLY =
-      PosixFilePermissions.fromString("rw-------");
 
   private static final Logger LOG = FieldLogger.of(AuditFile.class);
 
@@ -81,9 +77,7 @@ final class AuditFile {
   void prepare() throws IOException {
     try (FileChannel out = open();
         FileChannel in = FileChannel.open(path)) {
-      if (isPosix()) {
-        Files.setPosixFilePermissions(path, OWNER_ONLY);
-      }
+      Permissions.restrict(path);
       ByteBuffer last = ByteBuffer.allocate(1);
       if (in.read(last, Math.max(0, in.size() - 1)) == 1 && last.get(0) != '\n') {
         out.write(ByteBuffer.wrap(new byte[] {'\n'}));
@@ -97,13 +91,7 @@ final class AuditFile {
       throw new IOException("not a regular file");
     }
     Set<OpenOption> options = Set.of(CREATE, APPEND, NOFOLLOW_LINKS);
-    return isPosix()
-        ? FileChannel.open(path, options, PosixFilePermissions.asFileAttribute(OWNER_ONLY))
-        : FileChannel.open(path, options);
-  }
-
-  private boolean isPosix() {
-    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+    return FileChannel.open(path, options, Permissions.privateFile(path));
   }
 
   /**

@@ -6,12 +6,10 @@ import io.quorate.core.raft.RoleKind;
 import io.quorate.node.Node;
 import io.quorate.node.raft.RaftDetails;
 import io.quorate.node.raft.RaftStatus;
-import java.io.IOException;
+import io.quorate.platform.os.CurrentProcess;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +33,9 @@ final class DebugVars {
 
   private static String render(long member, RaftStatus raft, RaftDetails details) {
     return "{\n\"cmdline\": ["
-        + Arrays.stream(commandLine()).map(DebugVars::quote).collect(Collectors.joining(","))
+        + Arrays.stream(CurrentProcess.commandLine())
+            .map(DebugVars::quote)
+            .collect(Collectors.joining(","))
         + "],\n\"file_descriptor_limit\": "
         + fileDescriptors()
         + ",\n\"memstats\": "
@@ -47,15 +47,6 @@ final class DebugVars {
 
   private static String quote(String text) {
     return '"' + String.valueOf(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
-  }
-
-  /** The program and its arguments; nothing on systems without {@code /proc}. */
-  static String[] commandLine() {
-    try {
-      return Files.readString(Path.of("/proc/self/cmdline")).split("\0");
-    } catch (IOException e) {
-      return new String[0];
-    }
   }
 
   private static long fileDescriptors() {

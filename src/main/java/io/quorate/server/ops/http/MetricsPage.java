@@ -11,7 +11,7 @@ import io.quorate.node.watch.WatchActor;
 import io.quorate.platform.metrics.Counter;
 import io.quorate.platform.metrics.MetricsSource;
 import io.quorate.platform.metrics.MetricsText;
-import java.nio.file.Path;
+import io.quorate.platform.metrics.ProcessMetrics;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -79,7 +79,7 @@ final class MetricsPage {
     }
     node.metricsSources().forEach(source -> source.writeTo(page));
     counted.forEach(source -> source.writeTo(page));
-    new ProcessMetrics(Path.of("/proc")).writeTo(page);
+    new ProcessMetrics().writeTo(page);
     new JvmMetrics().writeTo(page);
     new CompatibilityMetrics().writeTo(page);
     writeOwn(page);

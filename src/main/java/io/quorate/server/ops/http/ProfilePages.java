@@ -1,6 +1,7 @@
 package io.quorate.server.ops.http;
 
 import io.quorate.net.grpc.HttpRoutes;
+import io.quorate.platform.os.CurrentProcess;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -67,7 +68,7 @@ final class ProfilePages implements HttpRoutes {
     return switch (path.substring(ROOT.length())) {
       case "" -> (call, reply) -> HttpReplies.send(reply, HTML, INDEX);
       case "cmdline" ->
-          (call, reply) -> HttpReplies.text(reply, String.join("\0", DebugVars.commandLine()));
+          (call, reply) -> HttpReplies.text(reply, String.join("\0", CurrentProcess.commandLine()));
       // So says a program without symbols, and no tool asks again.
       case "symbol" -> (call, reply) -> HttpReplies.text(reply, "num_symbols: 0\n");
       case "goroutine", "threadcreate", "block", "mutex" ->

@@ -1,5 +1,6 @@
 package io.quorate.server.ops.log;
 
+import io.quorate.platform.files.Permissions;
 import io.quorate.platform.log.FieldLogger;
 import io.quorate.server.config.LogRotation;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -95,10 +95,7 @@ public final class RotatedFiles {
     Path compressed = backup.resolveSibling(backup.getFileName() + GZIP);
     // Whoever may not read the file must not read its copy.
     Files.deleteIfExists(compressed);
-    if (backup.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-      Files.createFile(
-          compressed, PosixFilePermissions.asFileAttribute(Files.getPosixFilePermissions(backup)));
-    }
+    Files.createFile(compressed, Permissions.sameAs(backup));
     try (InputStream from = Files.newInputStream(backup);
         OutputStream to = new GZIPOutputStream(Files.newOutputStream(compressed))) {
       from.transferTo(to);

@@ -1,4 +1,4 @@
-package io.quorate.server.ops.http;
+package io.quorate.platform.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

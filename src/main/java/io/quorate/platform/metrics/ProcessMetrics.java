@@ -1,7 +1,5 @@
-package io.quorate.server.ops.http;
+package io.quorate.platform.metrics;
 
-import io.quorate.platform.metrics.MetricsSource;
-import io.quorate.platform.metrics.MetricsText;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -15,7 +13,7 @@ import java.util.regex.Pattern;
  * The standard process metrics of Prometheus clients, read from {@code /proc} so that no management
  * bean has to be loaded. Writes nothing on systems without {@code /proc}.
  */
-final class ProcessMetrics implements MetricsSource {
+public final class ProcessMetrics implements MetricsSource {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
 
   /** {@code USER_HZ}: the same for all programs, whatever the frequency of the kernel's timer. */
@@ -38,6 +36,11 @@ final class ProcessMetrics implements MetricsSource {
   private static final String SENT = "OutOctets";
 
   private final Path proc;
+
+  /** The metrics of this process. */
+  public ProcessMetrics() {
+    this(Path.of("/proc"));
+  }
 
   /**
    * @param proc the directory {@code /proc}
