@@ -1,6 +1,7 @@
 package io.quorate.chaos.cluster;
 
 import io.quorate.platform.freeports.FreePorts;
+import io.quorate.platform.os.OperatingSystem;
 import io.quorate.platform.process.MemberProgram;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -110,6 +111,8 @@ public final class LocalCluster implements AutoCloseable {
    * @throws FileAlreadyExistsException if it contains members of an earlier cluster
    */
   public static LocalCluster create(Path folder, Setup setup) throws IOException {
+    // Its proxies and faults find processes and their sockets in /proc.
+    OperatingSystem.CURRENT.requireLinux("a local chaos cluster");
     Files.createDirectories(folder);
     cleanUpLeftovers(folder);
     LocalCluster cluster = new LocalCluster(folder.toAbsolutePath(), setup);
