@@ -3,12 +3,15 @@ package io.quorate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.WaitLimit;
+import io.quorate.testkit.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -90,6 +93,7 @@ class LauncherTest extends LauncherTree {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a /bin/sh that keeps its name")
   void processOfALinkToItIsCalledEtcd() throws Exception {
     makeJar();
     Path java = jdk("jdk", "17").resolve("bin/java");
@@ -166,10 +170,10 @@ class LauncherTest extends LauncherTree {
     Files.writeString(
         launcher,
         Files.readString(launcher)
-            .replaceAll(" (/usr|/opt|/Library|~)/[^ ]*(jvm|java|jdk)[^ ]*", " /none"));
+            .replaceAll(" (/usr|/opt|/Library|~)/[^ ]*(jvm|[jJ]ava|jdk)[^ ]*", " /none"));
     Path bare = Files.createDirectories(temp.resolve("bare"));
     for (String program : List.of("sh", "readlink", "sed")) {
-      Files.createSymbolicLink(bare.resolve(program), Path.of("/usr/bin", program));
+      Files.createSymbolicLink(bare.resolve(program), Programs.require(program));
     }
     Run none = run(Map.of("PATH", bare.toString()), launcher.toString(), "serve");
     assertThat(none.exitCode()).isEqualTo(1);
