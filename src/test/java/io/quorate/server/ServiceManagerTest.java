@@ -6,8 +6,11 @@ import io.quorate.platform.files.UnixListener;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs the sockets of systemd")
 class ServiceManagerTest {
   @TempDir Path dir;
 

@@ -13,9 +13,12 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The members are shell scripts that only print the ready message. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc")
 class MemberProcessTest {
   private static final String READY = "echo '{\"msg\":\"" + MemberProcess.READY + "\"}'; ";
 

@@ -10,7 +10,10 @@ import java.nio.channels.SocketChannel;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc")
 class ProcSocketOwnersTest {
   private static final String TABLE =
       """

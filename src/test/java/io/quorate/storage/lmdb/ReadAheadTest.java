@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class ReadAheadTest {
@@ -82,6 +84,7 @@ class ReadAheadTest {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux's madvise")
   void theKernelTakesAdviceWithinAPageButNotForUnmappedMemory() {
     assertThat(Madvise.willNeed(BufferProxies.address(file) + 17, BLOCK_BYTES)).isTrue();
     assertThat(Madvise.willNeed(0, PAGE_BYTES)).isFalse();

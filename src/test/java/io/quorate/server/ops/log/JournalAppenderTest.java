@@ -21,9 +21,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Logs to a journal of its own. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs the sockets of systemd")
 class JournalAppenderTest {
   private static final ServerConfig.Logging LOGGING =
       new ServerConfig.Logging(
