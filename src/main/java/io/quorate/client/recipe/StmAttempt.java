@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One attempt of a transaction: its read set and its write set.
  *
- * <p>The first read determines the revision of all others, which wait for it. An attempt after a
- * conflict starts with the keys that the failed commit has read again, so it does not need to read
- * them.
+ * <p>The first read determines the revision of all others, which wait for it. An attempt right
+ * after a conflict starts with the keys that the failed commit has read again, so it does not need
+ * to read them.
  */
 final class StmAttempt implements Stm.View {
   private final Client client;
@@ -38,6 +38,11 @@ final class StmAttempt implements Stm.View {
   private @Nullable CompletableFuture<Long> revision;
   private boolean isCompacted;
   private boolean isSealed;
+
+  /**
+   * The keys that the commit reads again. Reads that complete after it was sent are not among them.
+   */
+  private List<Bytes> reread = List.of();
 
   StmAttempt(Client client, Isolation isolation) {
     this.client = client;
@@ -159,6 +164,7 @@ final class StmAttempt implements Stm.View {
    */
   synchronized Txn toTxn() {
     Map<Bytes, Optional<KeyValue>> keys = readSet();
+    reread = List.copyOf(keys.keySet());
     List<Compare> compares = new ArrayList<>();
     List<Op> again = new ArrayList<>();
     keys.forEach(
@@ -181,7 +187,7 @@ final class StmAttempt implements Stm.View {
   synchronized Map<Bytes, Optional<KeyValue>> prefetch(TxnResult response) {
     Map<Bytes, Optional<KeyValue>> next = new HashMap<>();
     int index = 0;
-    for (Bytes key : readSet().keySet()) {
+    for (Bytes key : reread) {
       next.put(key, response.range(index++).first());
     }
     return next;
