@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -569,6 +570,7 @@ final class Layers {
             .as("x509 needs no library, since the client's artifact has it"));
     rules.put("handlers", servedByGeneratedHandlers());
     rules.put("clock", clientUsesItsClock());
+    rules.put("pool", clientAvoidsTheCommonPool());
     addOwnersOfLibraries(rules);
     return rules;
   }
@@ -634,6 +636,7 @@ final class Layers {
     return noClasses()
         .that(new PackagePredicate("in the client", name -> name.startsWith("client")))
         .and(DescribedPredicate.not(named(root + ".client.wire.ClientClock")))
+        .and(DescribedPredicate.not(named(root + ".client.flow.Timers")))
         .should()
         .accessTargetWhere(DescribedPredicate.describe("is a clock", Layers::bypassesClock))
         .as("the client reads the time and schedules on event loops only through ClientClock");
@@ -644,6 +647,26 @@ final class Layers {
         ? Set.of("nanoTime", "currentTimeMillis").contains(call.getName())
         : call.getTargetOwner().isAssignableTo(ScheduledExecutorService.class)
             && call.getName().startsWith("schedule");
+  }
+
+  private ArchRule clientAvoidsTheCommonPool() {
+    return noClasses()
+        .that(
+            new PackagePredicate(
+                "in the client", name -> name.matches("client.*|net\\.(dns|x509)")))
+        .should()
+        .accessTargetWhere(DescribedPredicate.describe("is shared", Layers::usesCommonPool))
+        .as("the client needs neither the common pool nor its timer, which applications can block");
+  }
+
+  private static boolean usesCommonPool(JavaAccess<?> call) {
+    if (call.getTargetOwner().isAssignableTo(CompletionStage.class)) {
+      return call.getName().endsWith("Async")
+          ? !call.getTarget().getFullName().endsWith(".Executor)")
+          : call.getName().matches("orTimeout|completeOnTimeout|delayedExecutor|defaultExecutor");
+    }
+    return call.getTargetOwner().getPackageName().startsWith("java.util")
+        && call.getName().matches("commonPool|parallel.*");
   }
 
   private ArchRule servedByGeneratedHandlers() {

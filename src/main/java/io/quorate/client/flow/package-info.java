@@ -1,6 +1,6 @@
 /**
- * Subscriptions that follow the rules of Reactive Streams, for all publishers of the client. Not
- * part of the client's API; it may change at any time.
+ * Subscriptions that follow the rules of Reactive Streams, for all publishers of the client, and
+ * the timers and retries of its recipes. Not part of the client's API; it may change at any time.
  */
 @NullMarked
 package io.quorate.client.flow;

@@ -17,12 +17,13 @@ import io.quorate.client.Put;
 import io.quorate.client.Range;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
+import io.quorate.client.flow.Attempts;
+import io.quorate.client.flow.Timers;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
@@ -45,9 +46,9 @@ import scala.runtime.BoxedUnit;
  * the key to a new {@link Lease} of the store, with {@code heartbeat-timeout} as time to live.
  *
  * <p>Operations run in the order of their calls, and each ends within {@code
- * lease-operation-timeout} of its call. A request that arrives at the store after that does no
- * harm: every write compares the revision of the key, and the store's lease of a failed acquisition
- * is revoked.
+ * lease-operation-timeout} of its call, until which it retries unanswered requests. A request that
+ * arrives at the store after that does no harm: every write compares the revision of the key, and
+ * the store's lease of a failed acquisition is revoked.
  *
  * <p>A lease that is still held when its system has terminated is lost, and then released. Only
  * that of the split brain resolver is left to expire: its holder may have downed itself, and the
@@ -94,9 +95,11 @@ public final class QuorateLease extends org.apache.pekko.coordination.lease.scal
         settings,
         system,
         SharedClient.of(system),
-        (future, nanos) -> {
-          var unused = future.orTimeout(nanos, TimeUnit.NANOSECONDS);
-        });
+        (future, nanos) ->
+            Timers.limit(
+                future,
+                Duration.ofNanos(nanos),
+                () -> future.completeExceptionally(new TimeoutException())));
   }
 
   /** {@code timer} fails a future with a {@link TimeoutException} after so many nanoseconds. */
@@ -171,23 +174,25 @@ public final class QuorateLease extends org.apache.pekko.coordination.lease.scal
     private final String verb;
     private final Promise<Object> promise = Promise.apply();
     private final CompletableFuture<Boolean> result = new CompletableFuture<>();
+    private boolean hasBegun;
 
     Operation(String verb) {
       this.verb = verb;
     }
 
     void run(Function<Operation, CompletionStage<Boolean>> steps) {
-      var unused =
-          completedFuture(this)
-              .thenCompose(steps)
-              .whenComplete(
-                  (done, failure) -> {
-                    if (failure == null) {
-                      result.complete(done);
-                    } else {
-                      result.completeExceptionally(ClientException.unwrap(failure));
-                    }
-                  });
+      Attempts.start(result, () -> attempt(steps), Attempts::isUnanswered, late -> {});
+    }
+
+    /** After a timeout the next operation runs, which a retry must not disturb. */
+    private CompletionStage<Boolean> attempt(Function<Operation, CompletionStage<Boolean>> steps) {
+      synchronized (QuorateLease.this) {
+        if (hasBegun && result.isDone()) {
+          return result;
+        }
+        hasBegun = true;
+        return completedFuture(this).thenCompose(steps);
+      }
     }
 
     /** Tells the caller, once the key of a failed acquisition is on its way out. */

@@ -6,12 +6,13 @@ import io.quorate.client.ClientException;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Range;
 import io.quorate.client.RangeResult;
+import io.quorate.client.flow.Attempts;
+import io.quorate.client.flow.Timers;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.discovery.Lookup;
@@ -53,23 +54,25 @@ public final class QuorateServiceDiscovery extends ServiceDiscovery {
   public Future<Resolved> lookup(Lookup lookup, FiniteDuration resolveTimeout) {
     String keys = prefix + lookup.serviceName() + "/";
     Promise<Resolved> promise = Promise.apply();
-    CompletableFuture<RangeResult> read =
-        client.range(Range.prefix(keys).limit(INSTANCES_MAX)).toCompletableFuture();
+    Range range = Range.prefix(keys).limit(INSTANCES_MAX);
+    CompletableFuture<RangeResult> read = new CompletableFuture<>();
+    var attempts =
+        Attempts.start(read, () -> client.range(range), Attempts::isUnanswered, late -> {});
+    String timedOut = "cannot look up " + keys + ": timed out after " + resolveTimeout;
+    Timers.limit(
+        read,
+        Duration.ofNanos(resolveTimeout.toNanos()),
+        () ->
+            read.completeExceptionally(attempts.explain(new DiscoveryTimeoutException(timedOut))));
     var unused =
         read.thenApply(found -> resolve(lookup, keys, found))
-            .orTimeout(resolveTimeout.toNanos(), TimeUnit.NANOSECONDS)
             .whenComplete(
                 (resolved, failure) -> {
                   if (failure == null) {
                     promise.success(resolved);
-                    return;
+                  } else {
+                    promise.failure(ClientException.unwrap(failure));
                   }
-                  read.cancel(false);
-                  promise.failure(
-                      failure instanceof TimeoutException
-                          ? new DiscoveryTimeoutException(
-                              "cannot look up " + keys + ": timed out after " + resolveTimeout)
-                          : ClientException.unwrap(failure));
                 });
     return promise.future();
   }

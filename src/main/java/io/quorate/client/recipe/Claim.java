@@ -11,6 +11,7 @@ import io.quorate.client.LeaseState;
 import io.quorate.client.LeaseState.Reason;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchSignal;
+import io.quorate.client.flow.Attempts;
 import io.quorate.client.wire.ClientFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -159,7 +160,7 @@ final class Claim {
       } else if (Retries.isCurable(why)) {
         // The deletion may be among the compacted changes, so the next watch begins with a list.
         int next = failures + 1;
-        Retries.schedule(next, () -> follow(Watch.of(key).withList(), next));
+        Attempts.backOff(next, () -> follow(Watch.of(key).withList(), next));
       } else if (!lost.isDone()) {
         // A holder that cannot see its key must not rely on it. The expiry gives it time to stop.
         refusal = why;

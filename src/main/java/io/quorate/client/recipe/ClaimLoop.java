@@ -4,6 +4,7 @@ import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.Lease;
 import io.quorate.client.LeaseState;
+import io.quorate.client.flow.Attempts;
 import io.quorate.client.wire.ClientFuture;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -161,7 +162,7 @@ final class ClaimLoop {
   private void onFailure(Throwable why) {
     if (Retries.isCurable(why)) {
       if (end == null) {
-        Retries.schedule(++failures, () -> execute(this::beginRound));
+        Attempts.backOff(++failures, () -> execute(this::beginRound));
       }
     } else {
       fail(why);

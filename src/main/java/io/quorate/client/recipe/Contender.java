@@ -10,6 +10,7 @@ import io.quorate.client.Put;
 import io.quorate.client.Range;
 import io.quorate.client.TxnResult;
 import io.quorate.client.Watch;
+import io.quorate.client.flow.Attempts;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -214,8 +215,8 @@ final class Contender<T> {
   }
 
   private void retry(Throwable failure, Runnable step) {
-    if (Retries.isUnanswered(failure)) {
-      Retries.schedule(++failures, step);
+    if (Attempts.isUnanswered(failure)) {
+      Attempts.backOff(++failures, step);
     } else if (failure instanceof ClientException.Refused refused
         && refused.error().filter(EtcdError.LEASE_NOT_FOUND::equals).isPresent()) {
       fail(keyLost(EtcdError.LEASE_NOT_FOUND.text()));

@@ -9,10 +9,12 @@ import io.quorate.client.Lease;
 import io.quorate.client.Range;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
+import io.quorate.client.flow.Attempts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -79,10 +81,6 @@ final class ContenderQueue {
 
   Client client() {
     return client;
-  }
-
-  String name() {
-    return name;
   }
 
   /** The keys for which a contender may have to wait: its rivals. */
@@ -162,6 +160,22 @@ final class ContenderQueue {
   <T> RecipeFuture<T> join(CompletionStage<Lease> lease, Bytes value, Function<Claim, T> mapper) {
     return new Contender<T>(this, value, true, claim -> mapper.apply(claim.orElseThrow()))
         .start(lease);
+  }
+
+  /**
+   * As {@link #join(Bytes, Function)}, but joins again after an outage, until {@code within} has
+   * passed.
+   *
+   * @param what names the operation in the timeout
+   * @param release gets a result that comes too late
+   */
+  <T> RecipeFuture<T> joinWithin(
+      Duration within, String what, Bytes value, Function<Claim, T> mapper, Consumer<T> release) {
+    RecipeFuture<T> result = new RecipeFuture<>(() -> {});
+    Attempts<T> attempts =
+        Attempts.start(result, () -> join(value, mapper), Retries::isOutage, release);
+    return result.failAfter(
+        within, () -> attempts.explain(new RecipeException.TimedOut(what + " " + name, within)));
   }
 
   /** Joins the queue if the contender is admitted at once; otherwise it withdraws. */

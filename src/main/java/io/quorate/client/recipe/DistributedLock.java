@@ -36,21 +36,21 @@ public class DistributedLock {
    * releases. {@link #withLock(Function)} has no such gap.
    *
    * @return fails with {@link RecipeException.Lost} if the lease is lost or the key is deleted
-   *     meanwhile, and with {@link io.quorate.client.ClientException} if a member refuses
+   *     meanwhile, and with {@link io.quorate.client.ClientException} if a member refuses, or none
+   *     grants the lease within the call timeout
    */
   public final CompletionStage<Held> acquire() {
     return queue.join(queue.lockValue(), Held::new);
   }
 
   /**
-   * As {@link #acquire()}, but fails with {@link RecipeException.TimedOut} after {@code within}.
+   * As {@link #acquire()}, but fails with {@link RecipeException.TimedOut} after {@code within}. An
+   * outage does not end the wait earlier: a request whose lease could not be granted or renewed
+   * joins the end of the queue again, and the last such failure is the cause of the timeout.
    */
   public final CompletionStage<Held> acquire(Duration within) {
     Objects.requireNonNull(within, "within");
-    return queue
-        .join(queue.lockValue(), Held::new)
-        .failAfter(
-            within, () -> new RecipeException.TimedOut("acquiring lock " + queue.name(), within));
+    return queue.joinWithin(within, "acquiring lock", queue.lockValue(), Held::new, Held::release);
   }
 
   /**
@@ -83,7 +83,8 @@ public class DistributedLock {
 
   /**
    * As {@link #withLock(Function)}, but fails with {@link RecipeException.TimedOut} unless the lock
-   * is acquired {@code within} that time. The limit does not apply to {@code work}.
+   * is acquired {@code within} that time. It waits as {@link #acquire(Duration)} does. The limit
+   * does not apply to {@code work}.
    */
   public final <T> CompletionStage<T> withLock(
       Duration within, Function<? super Held, ? extends CompletionStage<T>> work) {

@@ -78,16 +78,17 @@ public final class Election {
 
   /**
    * As {@link #campaign(Bytes)}, but fails with {@link RecipeException.TimedOut} after {@code
-   * within}.
+   * within}. It outlasts an outage as {@link DistributedLock#acquire(Duration)} does.
    */
   public CompletionStage<Leadership> campaign(Bytes value, Duration within) {
     Objects.requireNonNull(value, "value");
     Objects.requireNonNull(within, "within");
-    return queue
-        .join(value, claim -> new Leadership(queue.client(), claim))
-        .failAfter(
-            within,
-            () -> new RecipeException.TimedOut("campaign in election " + queue.name(), within));
+    return queue.joinWithin(
+        within,
+        "campaign in election",
+        value,
+        claim -> new Leadership(queue.client(), claim),
+        Leadership::resign);
   }
 
   /** Reads the current leader; empty if there is none. */

@@ -1,11 +1,10 @@
 package io.quorate.client.recipe;
 
 import io.quorate.client.ClientException;
+import io.quorate.client.flow.Timers;
 import io.quorate.client.wire.ClientFuture;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -67,23 +66,14 @@ final class RecipeFuture<T> extends ClientFuture<T> {
    * future.
    */
   RecipeFuture<T> failAfter(Duration within, Supplier<RuntimeException> why) {
-    CompletableFuture<Void> timer =
-        new CompletableFuture<Void>()
-            .completeOnTimeout(null, TimeUnit.NANOSECONDS.convert(within), TimeUnit.NANOSECONDS);
-    var unused =
-        timer.thenRunAsync(
-            () -> {
-              if (completeExceptionally(why.get())) {
-                onCancelled.run();
-              }
-            });
-    // Cancelling removes the timer from the JVM's shared scheduler.
-    var unusedToo = whenComplete((done, failure) -> timer.cancel(false));
+    Timers.limit(
+        this,
+        within,
+        () -> {
+          if (completeExceptionally(why.get())) {
+            onCancelled.run();
+          }
+        });
     return this;
-  }
-
-  /** Runs {@code work} after {@code millis} on the common pool of the JVM. */
-  static void schedule(long millis, Runnable work) {
-    CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS).execute(work);
   }
 }

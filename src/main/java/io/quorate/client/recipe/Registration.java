@@ -11,6 +11,7 @@ import io.quorate.client.Range;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 import io.quorate.client.Watch;
+import io.quorate.client.flow.Attempts;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -258,7 +259,7 @@ public final class Registration implements AutoCloseable {
     private void onUpdated(Value value, TxnResult response, @Nullable Throwable failure) {
       if (failure != null) {
         if (Retries.isCurable(failure)) {
-          Retries.schedule(++failures, () -> loop.execute(this::writeNext));
+          Attempts.backOff(++failures, () -> loop.execute(this::writeNext));
         } else {
           loop.fail(failure);
         }

@@ -4,10 +4,13 @@ import io.quorate.base.Bytes;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.TxnResult;
+import io.quorate.client.flow.Timers;
 import io.quorate.client.wire.Backoff;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +27,14 @@ public final class Stm {
   /** The maximum number of attempts that can be set. */
   public static final int ATTEMPTS_MAX = 1_000;
 
-  private static final int ATTEMPTS = 64;
+  private static final int ATTEMPTS = 128;
   private static final Backoff BACKOFF = new Backoff(2, 250);
+
+  /** The attempts that follow each other without a back-off. */
+  private static final int BURST_ATTEMPTS = 2;
+
+  /** A function that blocks must not delay the timeouts of other recipes. */
+  private static final Executor FUNCTIONS = Timers.pool("quorate-stm");
 
   private final Client client;
   private final Isolation isolation;
@@ -107,10 +116,10 @@ public final class Stm {
 
   /**
    * Executes {@code body} as a transaction. The first call runs on the caller's thread, calls after
-   * a conflict on the common pool of the JVM, and never before the last stage has completed. The
-   * function may only compute and use the view, since it can run several times. If it throws or its
-   * stage fails, the transaction fails and writes nothing. The same applies if the result is
-   * cancelled before the commit is sent.
+   * a conflict on a pool that all transactions share, and never before the last stage has
+   * completed. The function may only compute and use the view, since it can run several times. If
+   * it throws or its stage fails, the transaction fails and writes nothing. The same applies if the
+   * result is cancelled before the commit is sent.
    *
    * @return fails with {@link RecipeException.Conflict} after the last attempt, and with {@link
    *     io.quorate.client.ClientException.Ambiguous} if the outcome of the commit is unknown; it is
@@ -183,13 +192,20 @@ public final class Stm {
       return new StmAttempt(client, isolation, response.revision(), view.prefetch(response));
     }
 
+    /**
+     * The values that a failed commit has read save a round trip, which is the loser's lead over
+     * the winner's next transaction. They are stale after a back-off, so that attempt reads again.
+     */
     private void conflict(int number, StmAttempt next) {
       if (number >= attemptsMax) {
         result.completeExceptionally(new RecipeException.Conflict(number));
+      } else if (number % BURST_ATTEMPTS != 0) {
+        FUNCTIONS.execute(() -> attempt(number + 1, next));
       } else {
-        RecipeFuture.schedule(
-            BACKOFF.delayMillis(number, ThreadLocalRandom.current()),
-            () -> attempt(number + 1, next));
+        Timers.schedule(
+            Duration.ofMillis(BACKOFF.delayMillis(number, ThreadLocalRandom.current())),
+            FUNCTIONS,
+            () -> attempt(number + 1, new StmAttempt(client, isolation)));
       }
     }
   }

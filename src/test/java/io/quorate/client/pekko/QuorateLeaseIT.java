@@ -204,15 +204,18 @@ class QuorateLeaseIT extends SingleServerFixture {
   }
 
   @Test
-  void releaseWithoutAResponseFailsAndCanBeRepeated() {
+  void releaseWithoutAResponseTimesOutAndCanBeRepeated() {
     VirtualClock clock = new VirtualClock();
     try (Client own = clock.open(Client.at(proxy.endpoint()).withoutMemberSync())) {
       Lease lease = leaseWithoutTimer(system(), own);
       assertThat(get(lease.acquire(losses::add))).isTrue();
       proxy.disconnect();
       CompletionStage<Boolean> released = lease.release();
-      clock.advanceUntil(released.toCompletableFuture()::isDone);
-      assertThat(cause(released)).isExactlyInstanceOf(LeaseException.class);
+      // This call ends after that of the release, which goes on until its own limit.
+      clock.advance(Duration.ofSeconds(1));
+      clock.advanceUntil(own.get(key).toCompletableFuture()::isDone);
+      timed.get(1).completeExceptionally(new TimeoutException());
+      assertThat(cause(released)).isInstanceOf(LeaseTimeoutException.class);
       assertThat(lease.checkLease()).isFalse();
       assertThat(owner()).hasValue(OWNER);
       proxy.restore();

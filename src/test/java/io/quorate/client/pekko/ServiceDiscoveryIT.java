@@ -74,10 +74,16 @@ class ServiceDiscoveryIT extends SingleServerFixture {
   }
 
   @Test
-  void lookupTimesOut() throws IOException {
+  void lookupTimesOutAtItsOwnLimit() throws IOException {
     try (InterceptingProxy proxy = new InterceptingProxy(server.clientPort())) {
       proxy.disconnect();
-      Throwable why = failure(discovery(proxy.endpoint()).lookup("shop", Duration.ofMillis(100)));
+      ActorSystem system =
+          systems.start(
+              proxy.endpoint(),
+              "pekko.discovery.method = quorate",
+              "quorate.client.call-timeout = 1ms");
+      Throwable why =
+          failure(Discovery.get(system).discovery().lookup("shop", Duration.ofMillis(500)));
       assertThat(ClientException.unwrap(why))
           .isInstanceOf(ServiceDiscovery.DiscoveryTimeoutException.class);
     }

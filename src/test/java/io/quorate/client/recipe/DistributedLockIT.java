@@ -3,10 +3,13 @@ package io.quorate.client.recipe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.quorate.base.Bytes;
 import io.quorate.client.Client;
+import io.quorate.client.ClientException;
 import io.quorate.client.LeaseState.Reason;
 import io.quorate.client.Put;
 import io.quorate.client.Txn;
+import io.quorate.client.VirtualClock;
 import io.quorate.client.recipe.Mutex.Held;
 import io.quorate.testkit.InterceptingProxy;
 import io.quorate.testkit.Stages;
@@ -253,6 +256,37 @@ class DistributedLockIT extends RecipeFixture {
       between.restore();
       assertThat(Stages.get(trying).orElseThrow().fence())
           .isEqualTo(queue("ambiguous").get(0).createRevision());
+    }
+  }
+
+  @Test
+  void aLimitedWaitOutlastsAnOutage() throws Exception {
+    VirtualClock clock = new VirtualClock();
+    Duration ttl = Duration.ofSeconds(60);
+    Duration day = Duration.ofDays(1);
+    Held held = Stages.get(Mutex.of(client, "outage", TTL).acquire());
+    try (InterceptingProxy between = new InterceptingProxy(server.clientPort());
+        Client through = clock.open(Client.at(between.endpoint()).withoutMemberSync())) {
+      var queued = Mutex.of(through, "outage", ttl).acquire(day);
+      awaitKeys("outage", 2);
+      long lease = queue("outage").get(1).lease();
+      between.disconnect();
+      var late = Election.of(through, "late", TTL).campaign(Bytes.EMPTY, day);
+      var unlimited = Mutex.of(through, "unlimited", TTL).acquire();
+      clock.advance(ttl);
+      assertThat(Stages.failure(unlimited)).isInstanceOf(ClientException.Unavailable.class);
+      assertWaiting(queued.toCompletableFuture(), late.toCompletableFuture());
+      // The member's clock is real, so it has not expired the lease.
+      Stages.get(client.leases().revoke(lease));
+      Stages.get(held.release());
+      between.restore();
+      until(
+          () -> {
+            clock.advance(Duration.ofMillis(20));
+            return queued.toCompletableFuture().isDone() && late.toCompletableFuture().isDone();
+          });
+      assertThat(Stages.get(queued).fence()).isGreaterThan(held.fence());
+      assertThat(Stages.get(late).isHeld()).isTrue();
     }
   }
 }

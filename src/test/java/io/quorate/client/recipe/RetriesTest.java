@@ -1,16 +1,10 @@
 package io.quorate.client.recipe;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.EtcdError;
 import io.quorate.client.ClientException;
-import io.quorate.testkit.Stages;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.ForkJoinWorkerThread;
-import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 
 class RetriesTest {
@@ -47,23 +41,5 @@ class RetriesTest {
                 new ClientException.Refused(
                     EtcdError.Code.RESOURCE_EXHAUSTED, "grpc: received message larger than max")))
         .noneMatch(Retries::isCurable);
-  }
-
-  /** With two cores that pool has one thread. */
-  @Test
-  void repeatsAStepWhileTheCommonPoolIsBusy() {
-    Semaphore busy = new Semaphore(0);
-    int threads = ForkJoinPool.getCommonPoolParallelism();
-    try {
-      for (int i = 0; i < threads; i++) {
-        ForkJoinPool.commonPool().execute(busy::acquireUninterruptibly);
-      }
-      await().until(() -> busy.getQueueLength() == threads);
-      CompletableFuture<Thread> step = new CompletableFuture<>();
-      Retries.schedule(1, () -> step.complete(Thread.currentThread()));
-      assertThat(Stages.get(step)).isNotInstanceOf(ForkJoinWorkerThread.class);
-    } finally {
-      busy.release(threads);
-    }
   }
 }

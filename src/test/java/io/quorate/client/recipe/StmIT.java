@@ -8,6 +8,7 @@ import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.KeyValue;
+import io.quorate.client.blocking.BlockingClient;
 import io.quorate.client.recipe.Stm.Done;
 import io.quorate.client.recipe.Stm.Isolation;
 import io.quorate.client.recipe.Stm.View;
@@ -218,5 +219,24 @@ class StmIT extends SingleServerFixture {
     assertThat(done.value()).isEqualTo("nothing");
     assertThat(done.attempts()).isEqualTo(2);
     assertThat(seen).containsExactly("1", "2");
+  }
+
+  /** The rival writes during the first attempt, and before each later one. The function blocks. */
+  @Test
+  void commitsBesideARivalThatWritesDuringEveryBackoff() {
+    AtomicInteger calls = new AtomicInteger();
+    Done<Integer> done =
+        Stages.get(
+            Stm.of(client)
+                .attempts(8)
+                .run(
+                    view -> {
+                      if (calls.incrementAndGet() == 1) {
+                        BlockingClient.await(view.get("hot"));
+                      }
+                      client.blocking().put("hot", Integer.toString(100 * calls.get()));
+                      return increment(view, "hot");
+                    }));
+    assertThat(value("hot")).isEqualTo(Integer.toString(100 * done.attempts() + 1));
   }
 }
