@@ -68,6 +68,11 @@ record ClusterLayout(List<MemberPorts> members) {
     return new ClusterLayout(members);
   }
 
+  /** Ends the reservations of {@link #allocate}. */
+  void release() {
+    members.forEach(each -> FreePorts.release(List.of(each.clientPort(), each.peerPort())));
+  }
+
   /** Whether {@code folder} holds a cluster. */
   static boolean existsIn(Path folder) {
     return Files.exists(folder.resolve(FILE));

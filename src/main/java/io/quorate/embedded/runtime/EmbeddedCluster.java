@@ -32,10 +32,16 @@ public final class EmbeddedCluster implements RunningCluster {
 
   private final QuorateOptions options;
   private final ClusterDir dir;
+  private final Runnable releasePorts;
   private final List<RestartableMember> members;
   private boolean closed;
 
-  private EmbeddedCluster(QuorateOptions options, ClusterDir dir, List<RestartableMember> members) {
+  private EmbeddedCluster(
+      QuorateOptions options,
+      ClusterDir dir,
+      Runnable releasePorts,
+      List<RestartableMember> members) {
+    this.releasePorts = releasePorts;
     this.options = options;
     this.dir = dir;
     this.members = List.copyOf(members);
@@ -81,11 +87,14 @@ public final class EmbeddedCluster implements RunningCluster {
     for (int tries = 1; ; tries++) {
       ClusterLayout layout =
           isNew ? allocator.allocate(options) : ClusterLayout.read(dir.path(), options);
+      // The ports of an existing folder may be reserved by a cluster that still uses it.
+      Runnable releasePorts = isNew ? layout::release : () -> {};
       List<RestartableMember> members = new ArrayList<>();
       try {
         startMembers(options, dir, layout, isNew, members);
-        return new EmbeddedCluster(options, dir, members);
-      } catch (StartException | RuntimeException e) {
+        return new EmbeddedCluster(options, dir, releasePorts, members);
+      } catch (IOException | StartException | RuntimeException e) {
+        releasePorts.run();
         stopAll(members, false);
         if (!isNew || tries == PORT_TRIES_MAX || !isPortTaken(e)) {
           throw e;
@@ -226,6 +235,7 @@ public final class EmbeddedCluster implements RunningCluster {
       // The data in memory is deleted anyway, so a graceful stop would only take time.
       stopAll(members, !dir.isInMemory());
     } finally {
+      releasePorts.run();
       dir.close();
     }
   }

@@ -9,6 +9,7 @@ import io.quorate.embedded.QuorateException;
 import io.quorate.embedded.QuorateOptions;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -93,5 +94,28 @@ class EmbeddedPortsTest {
           .hasMessageContaining(String.valueOf(other.getLocalPort()));
     }
     Quorate.start(options).close();
+  }
+
+  @Test
+  void closeReleasesTheReservedPorts() throws Exception {
+    Quorate quorate = Quorate.start();
+    quorate.close();
+    assertUnbound(quorate.member().endpoint().getPort());
+  }
+
+  @Test
+  void failedStartReleasesTheReservedPorts() throws Exception {
+    QuorateOptions options = QuorateOptions.defaults().withFlags("--no-such-flag");
+    ClusterLayout layout = ClusterLayout.allocate(options);
+    assertThatThrownBy(() -> EmbeddedCluster.start(options, ignored -> layout))
+        .isInstanceOf(QuorateException.class);
+    assertUnbound(layout.members().get(0).peerPort());
+  }
+
+  private static void assertUnbound(int port) throws IOException {
+    try (ServerSocket socket = new ServerSocket()) {
+      socket.setReuseAddress(false);
+      socket.bind(new InetSocketAddress("127.0.0.1", port));
+    }
   }
 }
