@@ -111,8 +111,7 @@ public final class LocalCluster implements AutoCloseable {
    * @throws FileAlreadyExistsException if it contains members of an earlier cluster
    */
   public static LocalCluster create(Path folder, Setup setup) throws IOException {
-    // Its proxies and faults find processes and their sockets in /proc.
-    OperatingSystem.CURRENT.requireLinux("a local chaos cluster");
+    checkSystem();
     Files.createDirectories(folder);
     cleanUpLeftovers(folder);
     LocalCluster cluster = new LocalCluster(folder.toAbsolutePath(), setup);
@@ -131,6 +130,11 @@ public final class LocalCluster implements AutoCloseable {
       }
       throw e;
     }
+  }
+
+  /** Refuses every system but Linux, whose {@code /proc} the proxies and faults need. */
+  public static void checkSystem() throws IOException {
+    OperatingSystem.CURRENT.requireLinux("a local chaos cluster");
   }
 
   private synchronized MemberProcess createMember() throws IOException {

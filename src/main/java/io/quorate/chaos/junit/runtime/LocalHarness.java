@@ -45,6 +45,7 @@ public final class LocalHarness implements Harness {
   public static final class Entry implements Factory {
     @Override
     public Harness create(Settings settings, Listener listener) throws IOException {
+      LocalCluster.checkSystem();
       ChaosPlan plan =
           ChaosPlan.of(
               MemberProgram.of(settings.program()),
