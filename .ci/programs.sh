@@ -96,6 +96,17 @@ need_prometheus() {
   export QUORATE_PROMETHEUS=$PWD/target/prometheus/usr/bin/prometheus
 }
 
+need_wine() {
+  has wine || { from_apt wine64 && from_apt wine; } || return 1
+  has ip || from_apt iproute2
+}
+
+# JDK 24 crashes in Wine 8.
+need_windows_jdk() {
+  windows_java=$PWD/target/windows-jdk/Library/lib/jvm/bin/java.exe
+  [ -f "$windows_java" ] || from_conda windows-jdk --platform win-64 --no-deps openjdk=17
+}
+
 need_weed() { [ -n "${QUORATE_WEED:-}" ] || has weed || from_conda seaweedfs seaweedfs=4.18; }
 need_actionlint() { has actionlint || from_conda actionlint actionlint shellcheck; }
 need_shellcheck() { has shellcheck || from_conda shellcheck shellcheck; }
