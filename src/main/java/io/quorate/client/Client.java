@@ -267,7 +267,9 @@ public final class Client implements AutoCloseable {
   }
 
   /**
-   * Grants a lease and keeps it alive.
+   * Grants a lease and keeps it alive. That includes a lease that arrives just before the stage is
+   * cancelled, which Reactor discards, so follow a cancellation with {@code
+   * stage.thenAccept(Lease::revoke)}.
    *
    * @param ttl the time to live after the last keep-alive; rounded up to seconds
    */

@@ -72,7 +72,8 @@ public final class Leases {
 
   /**
    * Keeps a lease alive that another program has granted. If this client keeps it alive already,
-   * the result is another handle of the same {@link Lease}.
+   * the result is another handle of the same {@link Lease}. A cancellation can come too late, as
+   * with {@link Client#lease}.
    *
    * @return fails with {@link ClientException.Refused} if it does not exist
    */

@@ -13,13 +13,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that all Java code in the documentation is part of a test. */
+/** Checks that all Java code in the documentation is part of a test, or of a tested example. */
 class SnippetsTest {
   private static final Pattern SNIPPET = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
   @Test
   void everySnippetIsPartOfATest() throws IOException {
-    List<String> tests = texts(Path.of("src/test/java"), ".java");
+    List<String> tests = new ArrayList<>(texts(Path.of("src/test/java"), ".java"));
+    tests.addAll(texts(Path.of("examples"), ".java"));
     List<String> untested = new ArrayList<>();
     int seen = 0;
     for (Path page : pages()) {

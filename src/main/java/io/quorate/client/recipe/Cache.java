@@ -85,7 +85,8 @@ public final class Cache implements AutoCloseable {
    *
    * @return completes once the keys have been listed; fails with {@link
    *     io.quorate.client.ClientException} if a member refuses. It waits while no member can be
-   *     reached; cancel it to give up.
+   *     reached; cancel it to give up, and then call {@code stage.thenAccept(Cache::close)}: a
+   *     cache that has just opened stays open, even if Reactor discards it.
    */
   public static CompletionStage<Cache> open(Client client, String prefix) {
     return open(client, Interval.prefix(prefix));

@@ -32,8 +32,17 @@ public class DistributedLock {
    * After a cancellation or failure the key is deleted; if no member can be reached, it expires
    * after the time to live.
    *
-   * <p>Cancelling a dependent stage does not cancel this one, and leaves a lock that nobody
-   * releases. {@link #withLock(Function)} has no such gap.
+   * <p>A lock that nobody receives stays held until the client is closed. That happens if only a
+   * dependent stage is cancelled, or if this stage completes just before its cancellation.
+   * <b>Reactor discards such a lock, even in {@code usingWhen}</b>, and the client cannot tell it
+   * from one in use. {@link #withLock(Function)} has no such gap:
+   *
+   * <pre>{@code
+   * Mono.fromCompletionStage(() -> lock.withLock(held -> work(held).toFuture()))
+   * }</pre>
+   *
+   * <p>Otherwise keep this stage, and follow its cancellation with {@code
+   * stage.thenAccept(Held::release)}.
    *
    * @return fails with {@link RecipeException.Lost} if the lease is lost or the key is deleted
    *     meanwhile, and with {@link io.quorate.client.ClientException} if a member refuses, or none
@@ -55,7 +64,7 @@ public class DistributedLock {
 
   /**
    * Acquires the lock if that needs no waiting for its holders or for earlier requests. Fails as
-   * {@link #acquire()}.
+   * {@link #acquire()}, whose warning about cancellation and Reactor applies too.
    */
   public final CompletionStage<Optional<Held>> tryAcquire() {
     return queue.tryJoin(queue.lockValue(), Held::new);

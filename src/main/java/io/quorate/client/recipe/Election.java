@@ -61,7 +61,9 @@ public final class Election {
   }
 
   /**
-   * Becomes a candidate, and waits until it leads. Cancel the stage to withdraw.
+   * Becomes a candidate, and waits until it leads. Cancel the stage to withdraw. A leadership that
+   * arrives with the cancellation stays held, and Reactor discards it; see {@link
+   * DistributedLock#acquire()}.
    *
    * @param value the value to publish as leader
    * @return fails as {@link Mutex#acquire()} does
