@@ -3,6 +3,7 @@ package io.quorate.client.wire;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.quorate.base.EtcdError.Code;
+import io.quorate.client.wire.framing.ResponseDeframer;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 

@@ -14,6 +14,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.collection.IntObjectHashMap;
 import io.quorate.base.EtcdError.Code;
+import io.quorate.client.wire.framing.ResponseDeframer;
 import java.io.IOException;
 import java.util.List;
 import java.util.Queue;

@@ -22,6 +22,7 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.StreamBufferingEncoder;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.base.Redirects;
+import io.quorate.client.wire.framing.PercentEncoding;
 import java.nio.charset.StandardCharsets;
 
 /** Forwards the events of Netty's HTTP/2 codec to an {@link Http2ClientConnection}. */

@@ -5,7 +5,7 @@ import io.quorate.base.EtcdError.Code;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An exchange with one request and one response. Its callbacks run on the event loop of its
+ * An exchange of one request for one response. Its callbacks run on the event loop of its
  * connection.
  */
 abstract class UnaryExchange<Q extends MessageLite, A extends MessageLite> extends Exchange<Q, A> {

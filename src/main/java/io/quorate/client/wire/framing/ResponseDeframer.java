@@ -1,4 +1,4 @@
-package io.quorate.client.wire;
+package io.quorate.client.wire.framing;
 
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: "Length-Prefixed-Message" in the gRPC protocol over HTTP/2.
  */
-final class ResponseDeframer {
+public final class ResponseDeframer {
   private static final int HEADER_BYTES = 5;
 
   private final Queue<byte[]> messages = new ArrayDeque<>(0);
@@ -21,13 +21,13 @@ final class ResponseDeframer {
   private int heldBytes;
 
   /** Receives messages. */
-  interface Sink {
+  public interface Sink {
     /** Receives a requested message. */
     void onMessage(byte[] message);
   }
 
   /** The data is not a valid sequence of gRPC messages. */
-  static final class MalformedException extends Exception {
+  public static final class MalformedException extends Exception {
     private static final long serialVersionUID = 1;
 
     MalformedException(String message) {
@@ -36,12 +36,12 @@ final class ResponseDeframer {
   }
 
   /** Requests {@code count} more messages. */
-  void request(int count) {
+  public void request(int count) {
     demand = demand + count < 0 ? Integer.MAX_VALUE : demand + count;
   }
 
   /** Adds received data; the caller still owns the buffer. */
-  void deframe(ByteBuf data, int paddingBytes) throws MalformedException {
+  public void deframe(ByteBuf data, int paddingBytes) throws MalformedException {
     heldBytes += data.readableBytes() + paddingBytes;
     ByteBuf buffer = data;
     if (partial != null) {
@@ -86,7 +86,7 @@ final class ResponseDeframer {
    *
    * @return how many bytes the flow control window gets back
    */
-  int deliver(Sink sink) {
+  public int deliver(Sink sink) {
     int windowBytes = 0;
     while (demand > 0 && !messages.isEmpty()) {
       byte[] message = messages.remove();
@@ -107,12 +107,12 @@ final class ResponseDeframer {
   }
 
   /** Whether complete messages wait for demand. */
-  boolean hasUndelivered() {
+  public boolean hasUndelivered() {
     return !messages.isEmpty();
   }
 
   /** Drops all data; returns how many bytes the flow control window gets back. */
-  int close() {
+  public int close() {
     release();
     messages.clear();
     int windowBytes = heldBytes;

@@ -1,4 +1,4 @@
-package io.quorate.client.wire;
+package io.quorate.client.wire.framing;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -7,11 +7,11 @@ import java.nio.charset.StandardCharsets;
  * Decodes the status message of gRPC, which is percent-encoded: a character other than printable
  * ASCII is {@code %} and two hexadecimal digits for each byte.
  */
-final class PercentEncoding {
+public final class PercentEncoding {
   private PercentEncoding() {}
 
   /** Invalid escapes are kept as they are. */
-  static String decode(CharSequence text) {
+  public static String decode(CharSequence text) {
     String encoded = text.toString();
     if (encoded.indexOf('%') < 0) {
       return encoded;

@@ -1,6 +1,6 @@
-package io.quorate.client.wire;
+package io.quorate.client.wire.framing;
 
-import static io.quorate.client.wire.WriteBatcher.BATCH_BYTES_MAX;
+import static io.quorate.client.wire.framing.WriteBatcher.BATCH_BYTES_MAX;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.quorate.client.wire;
+package io.quorate.client.wire.framing;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * the socket's queue costs more for each than the copy does, above all without {@code
  * sun.misc.Unsafe}. With TLS, Netty's handler does the same. Confined to its event loop.
  */
-final class WriteBatcher extends ChannelOutboundHandlerAdapter {
+public final class WriteBatcher extends ChannelOutboundHandlerAdapter {
   /** The most that is held back, and so hidden from the channel's writability. */
   static final int BATCH_BYTES_MAX = 8 * 1024;
 
