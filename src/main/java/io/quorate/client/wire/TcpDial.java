@@ -2,8 +2,10 @@ package io.quorate.client.wire;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.epoll.EpollChannelOption;
@@ -118,28 +120,36 @@ final class TcpDial {
   }
 
   private Bootstrap bootstrap() {
-    Bootstrap bootstrap =
-        new Bootstrap()
-            .group(loop)
-            .channel(type)
-            .option(ChannelOption.TCP_NODELAY, true)
-            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Dialer.DIAL_MILLIS_MAX)
-            .option(ChannelOption.SO_KEEPALIVE, true)
-            .handler(new ChannelInboundHandlerAdapter());
+    return new Bootstrap()
+        .group(loop)
+        .channel(type)
+        .option(ChannelOption.TCP_NODELAY, true)
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Dialer.DIAL_MILLIS_MAX)
+        .option(ChannelOption.SO_KEEPALIVE, true)
+        .handler(
+            new ChannelInitializer<>() {
+              @Override
+              protected void initChannel(Channel channel) {
+                setKeepAliveTimes(channel);
+              }
+            });
+  }
+
+  /**
+   * The system's times apply where the JDK lacks these options, as it may on Windows, or the
+   * application lacks their module. A bootstrap would warn about each missing option.
+   */
+  private static void setKeepAliveTimes(Channel channel) {
+    ChannelConfig config = channel.config();
     int idle = DialPolicy.KEEP_ALIVE_IDLE_SECONDS;
     int interval = DialPolicy.KEEP_ALIVE_INTERVAL_SECONDS;
-    if (type != NioSocketChannel.class) {
-      return bootstrap
-          .option(EpollChannelOption.TCP_KEEPIDLE, idle)
-          .option(EpollChannelOption.TCP_KEEPINTVL, interval);
+    if (!(channel instanceof NioSocketChannel)) {
+      config.setOption(EpollChannelOption.TCP_KEEPIDLE, idle);
+      config.setOption(EpollChannelOption.TCP_KEEPINTVL, interval);
+    } else if (ModuleLayer.boot().findModule("jdk.net").isPresent()) {
+      config.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), idle);
+      config.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), interval);
     }
-    // A modular application may lack this module; the system's intervals then apply.
-    if (ModuleLayer.boot().findModule("jdk.net").isEmpty()) {
-      return bootstrap;
-    }
-    return bootstrap
-        .option(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), idle)
-        .option(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), interval);
   }
 
   /** The words of the operating system. Netty wraps them in an exception that adds the address. */

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -13,6 +18,8 @@ import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.socket.DefaultSocketChannelConfig;
+import io.netty.channel.socket.SocketChannelConfig;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.quorate.base.WaitLimit;
@@ -30,9 +37,22 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 class TcpDialTest {
   private EventLoopGroup group;
+  private Class<? extends Channel> nioType = NioSocketChannel.class;
+
+  /** A socket with only the options that every system has. */
+  public static final class PlainChannel extends NioSocketChannel {
+    private final SocketChannelConfig plain =
+        new DefaultSocketChannelConfig(this, javaChannel().socket());
+
+    @Override
+    public SocketChannelConfig config() {
+      return plain;
+    }
+  }
 
   @AfterEach
   void stop() {
@@ -50,7 +70,7 @@ class TcpDialTest {
         new TcpDial(
             loop,
             ClientClock.SYSTEM,
-            isNio ? NioSocketChannel.class : EpollSocketChannel.class,
+            isNio ? nioType : EpollSocketChannel.class,
             result::complete,
             why -> result.completeExceptionally(new IOException(why)));
     loop.execute(() -> dial.start(List.of(addresses)));
@@ -87,6 +107,24 @@ class TcpDialTest {
                       (InetSocketAddress) one.getLocalSocketAddress(),
                       (InetSocketAddress) other.getLocalSocketAddress()))
           .hasMessageContainingAll(":" + one.getLocalPort(), ":" + other.getLocalPort());
+    }
+  }
+
+  @Test
+  void doesNotWarnWhereTheKeepAliveTimesCannotBeSet() throws Exception {
+    nioType = PlainChannel.class;
+    Logger netty = (Logger) LoggerFactory.getLogger(Bootstrap.class);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    netty.addAppender(log);
+    netty.setLevel(Level.WARN);
+    try (ServerSocket server = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+      Channel channel = dial(true, (InetSocketAddress) server.getLocalSocketAddress());
+      assertThat(channel.config().getOption(ChannelOption.SO_KEEPALIVE)).isTrue();
+      assertThat(log.list).isEmpty();
+    } finally {
+      netty.setLevel(null);
+      netty.detachAppender(log);
     }
   }
 }
