@@ -351,8 +351,8 @@ public final class ClientBuilder {
   }
 
   /**
-   * Sets the time without a response after which a read is retried on another member; 2 s by
-   * default.
+   * Sets how long a read may receive nothing before it is also sent to another member; 2 s by
+   * default. A member with watches is probed after half of that silence, but at least 1 s.
    */
   public ClientBuilder attemptTimeout(Duration timeout) {
     return withTimeouts(new Timeouts(settings.timeouts().call(), positive(timeout)));

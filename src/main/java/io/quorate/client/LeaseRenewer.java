@@ -139,7 +139,7 @@ final class LeaseRenewer implements GrpcChannel.Listener {
               registered.complete(lease);
               return lease;
             },
-            () -> sentAt.set(channel.nanoTime()));
+            sentAt::set);
     var unused =
         call.whenComplete(
             (lease, failure) -> {
@@ -275,8 +275,7 @@ final class LeaseRenewer implements GrpcChannel.Listener {
       renew(active, work.renew());
     }
     if (work.isStalled() && active != null) {
-      active.suspect(NO_RESPONSE);
-      active.cancel(NO_RESPONSE);
+      active.cancelIfStalled(NO_RESPONSE);
     }
     channel.schedule(
         schedule.millisToNext(channel.nanoTime(), TICK_MILLIS_MIN, TICK_MILLIS_MAX), this::tick);

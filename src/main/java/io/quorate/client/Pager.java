@@ -57,7 +57,7 @@ final class Pager {
     // Any sort order but that by key requires the whole range to find the first page.
     boolean isWhole = !rest.order().equals(Range.Order.KEY) || rest.keys().isSingle();
     Range request = isWhole ? rest : rest.limit(Math.min(pageKeys, remaining));
-    return channel.call(
+    return channel.callForPage(
         method(request),
         EtcdRequests.range(request),
         response -> {
@@ -79,7 +79,7 @@ final class Pager {
         || !keys.contains(keys.key())) {
       return next();
     }
-    return channel.call(
+    return channel.callForPage(
         method(rest),
         EtcdRequests.range(rest.over(Interval.of(keys.key()))),
         response -> {

@@ -108,8 +108,8 @@ public record ChannelSettings(
    * Time-outs of calls.
    *
    * @param call the time-out of a call with all its attempts
-   * @param attempt the time-out of one attempt: then a read is retried on another member, and for a
-   *     write the member is probed
+   * @param attempt the longest silence of one attempt: then a read is retried on another member,
+   *     and for a write the member is probed
    */
   public record Timeouts(Duration call, Duration attempt) {
     /** The call time-out exceeds the 7 seconds after which a member gives up a request. */

@@ -22,6 +22,8 @@ abstract class Exchange<Q extends MessageLite, A extends MessageLite> {
   private @Nullable PendingEnd pendingEnd;
   private int id;
   private boolean isOver;
+  private boolean hasReceived;
+  private long receivedNanos;
 
   /** The end of the stream, held back until all messages before it are delivered. */
   private record PendingEnd(Code code, String text, boolean isUnprocessed) {}
@@ -41,6 +43,9 @@ abstract class Exchange<Q extends MessageLite, A extends MessageLite> {
 
   /** The exchange was handed to the connection. */
   void onStart() {}
+
+  /** Part of a response has arrived; called before its messages are delivered. */
+  void onData(long nowNanos) {}
 
   /** Receives one of the requested messages. */
   abstract void onMessage(A message);
@@ -67,6 +72,22 @@ abstract class Exchange<Q extends MessageLite, A extends MessageLite> {
 
   final void addUnsentBytes(int bytes) {
     unsentBytes.addAndGet(bytes);
+  }
+
+  final void received(long nowNanos) {
+    hasReceived = true;
+    receivedNanos = nowNanos;
+    onData(nowNanos);
+  }
+
+  final boolean hasReceivedSince(long nanos) {
+    return hasReceived && receivedNanos - nanos > 0;
+  }
+
+  /** The size of the only request, while the server may not have all of it. */
+  final int unconfirmedBytes() {
+    Q request = request();
+    return request == null || hasReceived ? 0 : request.getSerializedSize();
   }
 
   final int id() {

@@ -18,6 +18,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,18 +110,36 @@ public final class GrpcChannel implements AutoCloseable {
    */
   public <Q extends MessageLite, A extends MessageLite, R> ClientFuture<R> call(
       RpcMethod<Q, A> method, Q request, Function<A, R> decode) {
-    return call(method, request, decode, () -> {});
+    return call(method, request, decode, sentNanos -> {});
   }
 
-  /** As {@link #call}, and runs {@code beforeAttempt} before each attempt is sent. */
+  /** As {@link #call}, and tells {@code beforeDecode} when the successful attempt was sent. */
   public <Q extends MessageLite, A extends MessageLite, R> ClientFuture<R> call(
-      RpcMethod<Q, A> method, Q request, Function<A, R> decode, Runnable beforeAttempt) {
+      RpcMethod<Q, A> method, Q request, Function<A, R> decode, LongConsumer beforeDecode) {
+    return begin(method, request, decode, RetryingCall.Limit.DURATION, beforeDecode);
+  }
+
+  /**
+   * As {@link #call}, for one page of a read without a deadline. The call timeout starts over
+   * whenever part of the response arrives.
+   */
+  public <Q extends MessageLite, A extends MessageLite, R> ClientFuture<R> callForPage(
+      RpcMethod<Q, A> method, Q request, Function<A, R> decode) {
+    return begin(method, request, decode, RetryingCall.Limit.SILENCE, sentNanos -> {});
+  }
+
+  private <Q extends MessageLite, A extends MessageLite, R> ClientFuture<R> begin(
+      RpcMethod<Q, A> method,
+      Q request,
+      Function<A, R> decode,
+      RetryingCall.Limit limit,
+      LongConsumer beforeDecode) {
     if (isClosed) {
       ClientFuture<R> refused = new ClientFuture<>();
       refused.completeExceptionally(new ClientException.Closed());
       return refused;
     }
-    return new RetryingCall<>(this, method, request, decode, callNanos, beforeAttempt).begin();
+    return new RetryingCall<>(this, method, request, decode, limit, beforeDecode).begin();
   }
 
   /** Creates a stream; {@link #open} opens it. */
@@ -267,6 +286,10 @@ public final class GrpcChannel implements AutoCloseable {
 
   Deadlines deadlines() {
     return deadlines;
+  }
+
+  long callNanos() {
+    return callNanos;
   }
 
   long attemptNanos() {

@@ -2,6 +2,8 @@ package io.quorate.client.wire;
 
 import com.google.protobuf.MessageLite;
 import io.quorate.base.EtcdError.Code;
+import io.quorate.proto.health.HealthCheckRequest;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,9 @@ public final class GrpcStream<Q extends MessageLite, A extends MessageLite>
     implements LoadBalancer.PendingCall {
   /** The stream is not ready for more requests above this size. */
   private static final int UNSENT_BYTES_MAX = 64 * 1024;
+
+  /** A stream that has received data within this time is delivering. */
+  private static final long DELIVERING_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final Receiver<Q, A> receiver;
   private final RpcMethod<Q, A> method;
@@ -42,6 +47,9 @@ public final class GrpcStream<Q extends MessageLite, A extends MessageLite>
     private final Subchannel subchannel;
     private final Http2ClientConnection connection;
 
+    /** A request that was sent after the stream had stalled, and that needs no work. */
+    private @Nullable MemberProbe<?, ?> marker;
+
     OpenExchange(Subchannel subchannel, Http2ClientConnection connection) {
       super(method);
       this.subchannel = subchannel;
@@ -61,6 +69,27 @@ public final class GrpcStream<Q extends MessageLite, A extends MessageLite>
       } else {
         balancer.execute(() -> receiver.onOpen(GrpcStream.this));
       }
+    }
+
+    @Override
+    void onData(long nowNanos) {
+      marker = null;
+    }
+
+    /** Whether the server has answered a later request, so that the link is not what is slow. */
+    private boolean isOvertaken() {
+      MemberProbe<?, ?> sent = marker;
+      if (sent == null) {
+        sent =
+            new MemberProbe<>(
+                RpcMethods.HEALTH_CHECK,
+                HealthCheckRequest.getDefaultInstance(),
+                (response, code, text) -> {});
+        marker = sent;
+        connection.start(sent);
+        subchannel.probe();
+      }
+      return sent.isOver();
     }
 
     @Override
@@ -156,6 +185,47 @@ public final class GrpcStream<Q extends MessageLite, A extends MessageLite>
     } else {
       balancer.remove(this, why);
     }
+  }
+
+  /**
+   * Suspects the member and cancels the stream because a response is late, unless a new stream
+   * would only wait longer: earlier responses are still arriving, or the connection to the only
+   * ready member is congested. Call it repeatedly while the response is missing.
+   */
+  public void cancelIfStalled(String why) {
+    OpenExchange current = exchange;
+    if (current != null) {
+      current.connection.execute(
+          () -> {
+            if (!current.isOver()
+                && !current.hasReceivedSince(balancer.nanoTime() - DELIVERING_NANOS)
+                && (balancer.hasAlternativeTo(current.subchannel) || current.isOvertaken())) {
+              suspect(why);
+              cancel(why);
+            }
+          });
+    }
+  }
+
+  /**
+   * Cancels the stream unless it has received part of a transfer since {@code nanos}. Whole
+   * messages of a watch do not count, since a member that is stuck still reports its progress.
+   */
+  void cancelUnlessTransferring(long nanos, String why) {
+    OpenExchange current = exchange;
+    if (current != null) {
+      current.connection.execute(
+          () -> {
+            if (!current.hasReceivedSince(nanos)
+                || (isWatch() && !current.deframer().hasPartial())) {
+              cancel(why);
+            }
+          });
+    }
+  }
+
+  boolean isWatch() {
+    return method.name().equals(RpcMethods.WATCH.name());
   }
 
   /** The auth token that the stream carries, if any. */

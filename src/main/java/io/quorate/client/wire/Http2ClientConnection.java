@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,9 @@ final class Http2ClientConnection {
    * sent a thousand responses would sit idle until a thousand new requests are written.
    */
   private static final int FLUSH_STARTS_MAX = 16;
+
+  /** The slowest upload that explains the silence of a server. */
+  private static final int UPLOAD_BYTES_PER_SECOND_MIN = 8 * 1024;
 
   private final Listener listener;
   private final RequestHeaders headers;
@@ -108,6 +112,8 @@ final class Http2ClientConnection {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
+      // Also for part of a TLS record, and after callbacks that took long.
+      lastReadNanos = clock.nanoTime();
       ctx.fireChannelReadComplete();
       isReading = false;
     }
@@ -333,6 +339,7 @@ final class Http2ClientConnection {
     if (exchange == null) {
       return data.readableBytes() + paddingBytes;
     }
+    exchange.received(lastReadNanos);
     try {
       exchange.deframer().deframe(data, paddingBytes);
       int windowBytes = exchange.deframer().deliver(exchange::parseMessage);
@@ -418,7 +425,10 @@ final class Http2ClientConnection {
    */
   boolean pingIfSilent(long silentNanos) {
     ChannelHandlerContext ctx = context;
-    if (ctx == null || isClosed || exchanges.isEmpty() || !isSilentFor(silentNanos)) {
+    if (ctx == null
+        || isClosed
+        || exchanges.isEmpty()
+        || !isSilentFor(silentNanos + uploadNanos())) {
       return false;
     }
     isPingUnanswered = true;
@@ -430,6 +440,18 @@ final class Http2ClientConnection {
   /** Whether the server has sent nothing since the last ping. */
   boolean isPingUnanswered() {
     return isPingUnanswered;
+  }
+
+  /**
+   * How long the requests in flight may need to reach the server. Their progress cannot be
+   * observed, because sockets and proxies buffer megabytes. Pings and probes wait behind them.
+   */
+  long uploadNanos() {
+    long bytes = 0;
+    for (Exchange<?, ?> exchange : exchanges.values()) {
+      bytes += exchange.unconfirmedBytes();
+    }
+    return TimeUnit.SECONDS.toNanos(bytes / UPLOAD_BYTES_PER_SECOND_MIN);
   }
 
   boolean isSilentFor(long nanos) {

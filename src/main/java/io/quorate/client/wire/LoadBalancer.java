@@ -41,6 +41,7 @@ final class LoadBalancer {
   private final IoThreads threads;
   private final Dialer dialer;
   private final boolean syncsMembers;
+  private final long watchSilenceMillis;
   private final Map<Endpoint, Subchannel> subchannels = new LinkedHashMap<>();
   private final Queue<PendingCall> pending = new ArrayDeque<>();
   private final AtomicInteger nextIndex =
@@ -98,6 +99,8 @@ final class LoadBalancer {
     this.onStoreReplaced = onStoreReplaced;
     this.threads = threads;
     this.dialer = dialer;
+    this.watchSilenceMillis =
+        Math.max(Subchannel.PROBE_MILLIS_MAX, settings.timeouts().attempt().toMillis() / 2);
     this.syncsMembers = settings.routing() == ChannelSettings.Routing.MEMBER_LIST;
   }
 
@@ -135,6 +138,17 @@ final class LoadBalancer {
 
   boolean hasReadyMembers() {
     return ready.length > 0;
+  }
+
+  /** Whether another endpoint than that of {@code subchannel} is ready. Thread-safe. */
+  boolean hasAlternativeTo(Subchannel subchannel) {
+    Subchannel[] all = ready;
+    return all.length > 1 || (all.length == 1 && !all[0].endpoint().equals(subchannel.endpoint()));
+  }
+
+  /** The silence after which a member with watches is probed. */
+  long watchSilenceMillis() {
+    return watchSilenceMillis;
   }
 
   /** Whether read replicas get calls, because no endpoint leads to a voter. */

@@ -8,11 +8,16 @@ import io.quorate.client.wire.RpcMethod.Idempotency;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A unary call with retries, until a response, a refusal or the deadline. {@link RetryDecision}
  * decides what is retried.
+ *
+ * <p>An idempotent attempt is repeated when it has received nothing for the attempt timeout. Its
+ * member may only be slow, so the oldest such attempt stays in flight beside the new one. The first
+ * of the two that receives data continues alone.
  */
 final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extends ClientFuture<R>
     implements LoadBalancer.PendingCall, Deadlines.Timed {
@@ -23,25 +28,41 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
   private static final int TOKEN_RENEWALS_MAX = 2;
 
   private static final Backoff BACKOFF = new Backoff(20, 500);
+  private static final String NO_RESPONSE = "no response in time";
 
   private final GrpcChannel channel;
   private final RpcMethod<Q, A> method;
   private final Q request;
   private final Function<A, R> decode;
-  private final Runnable beforeAttempt;
+  private final LongConsumer beforeDecode;
   private final @Nullable ObservedCall observed;
-  private final long deadlineNanos;
+  private final Limit limit;
+  private volatile long deadlineNanos;
   private volatile long dueNanos;
+
+  /** Guards changes of {@link #attempt} and {@link #overdue}, which may be on different loops. */
+  private final Object lock = new Object();
+
   private volatile @Nullable Attempt attempt;
+  private volatile @Nullable Attempt overdue;
   private volatile String lastFailure = "";
   private int attempts;
   private int tokenRenewals;
+
+  /** What the call timeout limits. */
+  enum Limit {
+    DURATION,
+    SILENCE
+  }
 
   /** One attempt on one member. */
   private final class Attempt extends UnaryExchange<Q, A> {
     private final Subchannel subchannel;
     private final Http2ClientConnection connection;
     private volatile boolean isAborted;
+    private volatile boolean isAnswered;
+    private final long sentNanos = channel.nanoTime();
+    private volatile long activeNanos = sentNanos;
 
     Attempt(Subchannel subchannel, Http2ClientConnection connection) {
       super(method, request);
@@ -50,26 +71,85 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
     }
 
     @Override
+    void onData(long nowNanos) {
+      activeNanos = nowNanos;
+      if (limit == Limit.SILENCE) {
+        deadlineNanos = nowNanos + channel.callNanos();
+      }
+      if (overdue != null) {
+        continueAlone();
+      }
+    }
+
+    private void continueAlone() {
+      Attempt rival;
+      synchronized (lock) {
+        if (attempt != this && overdue != this) {
+          return;
+        }
+        rival = attempt == this ? overdue : attempt;
+        attempt = this;
+        overdue = null;
+      }
+      if (rival != null) {
+        rival.abort();
+      }
+    }
+
+    /** It remains the current attempt, so that no other can start. */
+    @Override
     void onResponse(A response) {
-      attempt = null;
+      isAnswered = true;
       subchannel.store().observe(response);
-      if (!isDone()) {
+      if (overdue != null) {
+        continueAlone();
+      }
+      if (attempt == this && !isDone()) {
+        beforeDecode.accept(sentNanos);
         succeed(response);
       }
     }
 
     @Override
     void onFailure(Code code, String text, boolean isUnprocessed) {
-      attempt = null;
+      synchronized (lock) {
+        if (overdue == this) {
+          overdue = null;
+        }
+        if (attempt != this) {
+          return;
+        }
+        attempt = null;
+      }
       if (!isDone()) {
         onAttemptFailed(this, isAborted ? Code.DEADLINE_EXCEEDED : code, text, !isUnprocessed);
+      }
+    }
+
+    /** Makes way for another attempt. Runs on the loop of the connection. */
+    void onSilent() {
+      boolean isKept;
+      synchronized (lock) {
+        if (attempt != this || this.isOver()) {
+          return;
+        }
+        isKept = overdue == null;
+        if (isKept) {
+          overdue = this;
+          attempt = null;
+        }
+      }
+      if (isKept) {
+        onAttemptFailed(this, Code.DEADLINE_EXCEEDED, NO_RESPONSE, true);
+      } else {
+        abort();
       }
     }
 
     /** Cancels the attempt; its response does not matter any more. */
     void abort() {
       isAborted = true;
-      connection.execute(() -> connection.cancel(this, "no response in time"));
+      connection.execute(() -> connection.cancel(this, NO_RESPONSE));
     }
   }
 
@@ -78,16 +158,17 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
       RpcMethod<Q, A> method,
       Q request,
       Function<A, R> decode,
-      long nanosMax,
-      Runnable beforeAttempt) {
-    this.beforeAttempt = beforeAttempt;
+      Limit limit,
+      LongConsumer beforeDecode) {
+    this.limit = limit;
+    this.beforeDecode = beforeDecode;
     this.observed = channel.observe(method);
     this.channel = channel;
     this.method = method;
     this.request = request;
     this.decode = decode;
     long now = channel.nanoTime();
-    this.deadlineNanos = now + nanosMax;
+    this.deadlineNanos = now + channel.callNanos();
     this.dueNanos = Math.min(now + channel.attemptNanos(), deadlineNanos);
   }
 
@@ -137,17 +218,14 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
 
   @Override
   public void startOn(Subchannel subchannel, Http2ClientConnection connection) {
-    if (attempts++ > 0) {
-      dueNanos = Math.min(channel.nanoTime() + channel.attemptNanos(), deadlineNanos);
-    }
     Attempt next = new Attempt(subchannel, connection);
-    attempt = next;
-    if (isDone()) {
-      // Whoever completed the call may have found no attempt to abort.
-      attempt = null;
-      return;
+    synchronized (lock) {
+      if (attempt != null || isDone()) {
+        return;
+      }
+      attempt = next;
+      attempts++;
     }
-    beforeAttempt.run();
     connection.start(next);
   }
 
@@ -189,10 +267,9 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
     return abortAttemptIf(super.complete(value));
   }
 
-  /** If the call itself completed the future, no attempt is in flight. */
   private boolean abortAttemptIf(boolean isFirst) {
     if (isFirst) {
-      abortAttempt();
+      abortAttempts();
     }
     return isFirst;
   }
@@ -207,21 +284,27 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
     Attempt current = attempt;
     if (now - deadlineNanos >= 0) {
       if (current == null) {
-        fail(new ClientException.Unavailable("no member was ready in time: " + describeFailure()));
+        String what =
+            overdue == null
+                ? "no member was ready in time: "
+                : "no response after " + attempts + " attempts: ";
+        fail(new ClientException.Unavailable(what + describeFailure()));
       } else {
         current.abort();
       }
       return;
     }
-    dueNanos = deadlineNanos;
-    if (current == null) {
+    long activeNanos = current == null ? now : current.activeNanos;
+    boolean isSilent = now - activeNanos >= channel.attemptNanos();
+    dueNanos = Math.min((isSilent ? now : activeNanos) + channel.attemptNanos(), deadlineNanos);
+    if (current == null || !isSilent) {
       return;
     }
     if (method.idempotency() == Idempotency.NOT_IDEMPOTENT) {
       current.subchannel.probe();
     } else {
       current.subchannel.suspect("a call had no response in time");
-      current.abort();
+      current.connection.execute(current::onSilent);
     }
   }
 
@@ -230,10 +313,18 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
     fail(new ClientException.Closed());
   }
 
-  private void abortAttempt() {
-    Attempt current = attempt;
-    if (current != null) {
+  private void abortAttempts() {
+    Attempt current;
+    Attempt older;
+    synchronized (lock) {
+      current = attempt;
+      older = overdue;
+    }
+    if (current != null && !current.isAnswered) {
       current.abort();
+    }
+    if (older != null) {
+      older.abort();
     }
   }
 
@@ -255,6 +346,16 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
   private void onAttemptFailed(Attempt failed, Code code, String text, boolean mayBeProcessed) {
     if (channel.isClosed()) {
       fail(new ClientException.Closed());
+      return;
+    }
+    if (channel.nanoTime() - deadlineNanos >= 0
+        && failed.hasReceivedSince(channel.nanoTime() - channel.attemptNanos())) {
+      String why =
+          failed.subchannel.endpoint() + ": the response was still arriving at the call timeout";
+      fail(
+          method.idempotency() == Idempotency.NOT_IDEMPOTENT
+              ? new ClientException.Ambiguous(why)
+              : new ClientException.Unavailable(why));
       return;
     }
     if (text.equals(EtcdError.NOT_SUPPORTED_FOR_LEARNER.text())
@@ -313,6 +414,9 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
 
   private void retry(Subchannel avoided, String why) {
     long left = deadlineNanos - channel.nanoTime();
+    if (attempts >= ATTEMPTS_MAX && overdue != null && left > 0) {
+      return;
+    }
     if (attempts >= ATTEMPTS_MAX || left <= 0) {
       fail(
           new ClientException.Unavailable(

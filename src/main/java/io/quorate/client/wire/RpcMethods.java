@@ -228,6 +228,10 @@ public final class RpcMethods {
       RpcMethod.of(
           "grpc.health.v1.Health/Watch", Idempotency.IDEMPOTENT, HealthCheckResponse.parser());
 
+  static final RpcMethod<HealthCheckRequest, HealthCheckResponse> HEALTH_CHECK =
+      RpcMethod.of(
+          "grpc.health.v1.Health/Check", Idempotency.IDEMPOTENT, HealthCheckResponse.parser());
+
   private RpcMethods() {}
 
   private static <Q extends MessageLite, A extends MessageLite> RpcMethod<Q, A> read(

@@ -40,6 +40,11 @@ final class Subchannel implements Http2ClientConnection.Listener {
   /** How long a probe may take. */
   static final long PROBE_MILLIS_MAX = 1_000;
 
+  private static final long PROBE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(PROBE_MILLIS_MAX);
+
+  /** Streams that have no other member to go to outlast this many failed probes. */
+  private static final int FAILED_PROBES_MAX = 2;
+
   /** The interval between checks for a silent connection. */
   private static final long KEEPALIVE_CHECK_MILLIS = 5_000;
 
@@ -84,6 +89,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
   private boolean hasCoexisted;
 
   private int failedProbes;
+  private boolean isGuardingWatches;
 
   /** What the member last said of itself. Of all learners, only read replicas say anything. */
   private volatile boolean isLearner;
@@ -368,6 +374,28 @@ final class Subchannel implements Http2ClientConnection.Listener {
 
   void addStream(GrpcStream<?, ?> stream) {
     streams.add(stream);
+    if (stream.isWatch() && !isGuardingWatches) {
+      isGuardingWatches = true;
+      balancer.schedule(balancer.watchSilenceMillis(), this::guardWatches);
+    }
+  }
+
+  /** A paused member looks like one without events, so it is probed if its watches could move. */
+  private void guardWatches() {
+    isGuardingWatches = streams.stream().anyMatch(GrpcStream::isWatch);
+    if (!isGuardingWatches) {
+      return;
+    }
+    long millis = balancer.watchSilenceMillis();
+    if (state instanceof Connected now && balancer.hasAlternativeTo(this)) {
+      now.http.execute(
+          () -> {
+            if (now.http.isSilentFor(TimeUnit.MILLISECONDS.toNanos(millis))) {
+              probe();
+            }
+          });
+    }
+    balancer.schedule(millis, this::guardWatches);
   }
 
   void removeStream(GrpcStream<?, ?> stream) {
@@ -465,24 +493,42 @@ final class Subchannel implements Http2ClientConnection.Listener {
                         }
                       }));
       http.start(probe);
-      balancer.schedule(PROBE_MILLIS_MAX, () -> enforceTimeout(probe, is(Status.READY)));
+      balancer.schedule(PROBE_MILLIS_MAX, () -> enforceTimeout(probe));
     }
 
     /**
-     * A member that was ready gets more time while it still sends other data: then it is only busy.
+     * A member that is ready, or the only one, gets more time while it still sends other data: then
+     * it is only busy.
      */
-    private void enforceTimeout(MemberProbe<?, ?> probe, boolean mayBeBusy) {
+    private void enforceTimeout(MemberProbe<?, ?> probe) {
+      boolean mayBeBusy =
+          is(Status.READY) || (isMember() && !balancer.hasAlternativeTo(Subchannel.this));
       http.execute(
           () -> {
             if (probe.isOver()) {
               return;
             }
-            if (mayBeBusy && !http.isSilentFor(TimeUnit.MILLISECONDS.toNanos(PROBE_MILLIS_MAX))) {
-              balancer.schedule(PROBE_MILLIS_MAX, () -> enforceTimeout(probe, true));
+            if (mayBeBusy && !http.isSilentFor(PROBE_NANOS_MAX)) {
+              balancer.schedule(PROBE_MILLIS_MAX, () -> enforceTimeout(probe));
             } else {
               http.cancel(probe, "it did not respond to a probe in time");
             }
           });
+    }
+
+    /** Ends the streams of a member that has failed a probe, so that they resume on another. */
+    private void evictStreams(String why) {
+      boolean canMove = balancer.hasAlternativeTo(Subchannel.this);
+      if (canMove || failedProbes >= FAILED_PROBES_MAX) {
+        List<GrpcStream<?, ?>> all = List.copyOf(streams);
+        long since = balancer.nanoTime() - PROBE_NANOS_MAX;
+        http.execute(
+            () -> {
+              if (canMove || http.isSilentFor(http.uploadNanos())) {
+                all.forEach(stream -> stream.cancelUnlessTransferring(since, why));
+              }
+            });
+      }
     }
 
     private void onProbeFailed(Code code, String text, @Nullable String token) {
@@ -517,7 +563,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
         // A member that has not caught up says nothing of the cluster, but may be sending a
         // snapshot.
         if (!RetryDecision.isEtcdError(text) && !is(Status.UNIDENTIFIED) && !awaitsLogin()) {
-          cancelStreams(text);
+          evictStreams(text);
         }
         hasFailed |= !is(Status.READY);
         wasSuspected = isMember();

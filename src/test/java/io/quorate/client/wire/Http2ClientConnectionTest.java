@@ -149,8 +149,8 @@ class Http2ClientConnectionTest {
               RpcMethods.PUT,
               PutRequest.getDefaultInstance(),
               r -> r,
-              1_000_000_000L,
-              () -> {});
+              RetryingCall.Limit.DURATION,
+              sentNanos -> {});
       call.cancel(false);
       call.startOn(null, connection);
       assertThat(sendsRequests()).isFalse();

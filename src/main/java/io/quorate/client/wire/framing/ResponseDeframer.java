@@ -106,6 +106,11 @@ public final class ResponseDeframer {
     return windowBytes;
   }
 
+  /** Whether only the beginning of a message has arrived. */
+  public boolean hasPartial() {
+    return partial != null;
+  }
+
   /** Whether complete messages wait for demand. */
   public boolean hasUndelivered() {
     return !messages.isEmpty();
