@@ -121,8 +121,8 @@ public final class GrpcStream<Q extends MessageLite, A extends MessageLite>
   }
 
   @Override
-  public RpcMethod.Idempotency idempotency() {
-    return method.idempotency();
+  public RpcMethod<Q, A> method() {
+    return method;
   }
 
   @Override

@@ -63,6 +63,7 @@ final class Http2ClientConnection {
   private int unflushed;
   private long lastReadNanos;
   private boolean isPingUnanswered;
+  private volatile int streamsMax = Integer.MAX_VALUE;
 
   /** Is told the state of the connection, on its event loop. */
   interface Listener {
@@ -135,6 +136,11 @@ final class Http2ClientConnection {
   }
 
   // Thread-safe.
+
+  /** How many exchanges the server allows at a time. Further ones wait in the connection. */
+  int streamsMax() {
+    return streamsMax;
+  }
 
   /** Starts {@code exchange}, whose end is always reported. */
   void start(Exchange<?, ?> exchange) {
@@ -383,6 +389,7 @@ final class Http2ClientConnection {
   }
 
   void onSettings() {
+    streamsMax = http2.connection().local().maxActiveStreams();
     if (!isReady && !isClosed) {
       isReady = true;
       listener.onReady(this);

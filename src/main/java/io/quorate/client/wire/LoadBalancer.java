@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Picks a ready subchannel for each call, round-robin. While none is ready, calls are queued, at
- * most {@value #PENDING_CALLS_MAX} of them, each until its own deadline.
+ * most {@value #PENDING_CALLS_MAX} of them, each until its own deadline. Urgent calls and streams
+ * have queues of their own, so that neither waits behind the other.
  *
  * <p>When the store turns out to be another one, it starts over at the configured endpoints.
  *
@@ -43,7 +44,11 @@ final class LoadBalancer {
   private final boolean syncsMembers;
   private final long watchSilenceMillis;
   private final Map<Endpoint, Subchannel> subchannels = new LinkedHashMap<>();
-  private final Queue<PendingCall> pending = new ArrayDeque<>();
+  private final Queue<PendingCall> pendingUrgent = new ArrayDeque<>();
+  private final Queue<PendingCall> pendingCalls = new ArrayDeque<>();
+  private final Queue<PendingCall> pendingStreams = new ArrayDeque<>();
+  private final List<Queue<PendingCall>> queues =
+      List.of(pendingUrgent, pendingCalls, pendingStreams);
   private final AtomicInteger nextIndex =
       new AtomicInteger(ThreadLocalRandom.current().nextInt(1 << 20));
   private volatile Subchannel[] ready = NONE;
@@ -73,8 +78,7 @@ final class LoadBalancer {
     /** Whether it has ended and can be dropped. */
     boolean isOver();
 
-    /** Which subchannels can serve it. */
-    Idempotency idempotency();
+    RpcMethod<?, ?> method();
 
     /** Starts the call on {@code subchannel}, over its present connection. */
     void startOn(Subchannel subchannel, Http2ClientConnection connection);
@@ -212,8 +216,8 @@ final class LoadBalancer {
             call.reject(Code.FAILED_PRECONDITION, refusal);
           } else if (tryStart(call)) {
             return;
-          } else if (hasRoom()) {
-            pending.add(call);
+          } else if (hasRoom(queueOf(call))) {
+            queueOf(call).add(call);
           } else {
             call.reject(
                 Code.UNAVAILABLE,
@@ -222,7 +226,14 @@ final class LoadBalancer {
         });
   }
 
-  private boolean hasRoom() {
+  private Queue<PendingCall> queueOf(PendingCall call) {
+    if (call.method().isUrgent()) {
+      return pendingUrgent;
+    }
+    return call instanceof GrpcStream ? pendingStreams : pendingCalls;
+  }
+
+  private static boolean hasRoom(Queue<PendingCall> pending) {
     if (pending.size() >= PENDING_CALLS_MAX) {
       pending.removeIf(PendingCall::isOver);
     }
@@ -233,7 +244,7 @@ final class LoadBalancer {
   void remove(PendingCall call, String why) {
     execute(
         () -> {
-          if (pending.remove(call)) {
+          if (queueOf(call).remove(call)) {
             call.reject(Code.CANCELLED, why);
           }
         });
@@ -260,7 +271,9 @@ final class LoadBalancer {
       states.update(hasFailed ? Status.UNAVAILABLE : Status.CONNECTING, lastFailures);
     }
     detectReplacement();
-    startPending();
+    if (connected.length > 0) {
+      queues.forEach(queue -> startPending(queue, queue.size()));
+    }
   }
 
   private Subchannel[] select(Predicate<Subchannel> which) {
@@ -356,23 +369,59 @@ final class LoadBalancer {
     return String.join("; ", all);
   }
 
-  private void startPending() {
-    if (connected.length == 0 || pending.isEmpty()) {
-      return;
-    }
-    for (int left = pending.size(); left > 0; left--) {
+  private void startPending(Queue<PendingCall> pending, int count) {
+    for (int left = count; left > 0 && !pending.isEmpty(); left--) {
       PendingCall call = pending.remove();
-      if (call.isOver()) {
-        continue;
-      }
-      if (!tryStart(call)) {
+      if (!call.isOver() && !tryStart(call)) {
         pending.add(call);
       }
     }
   }
 
+  /** Gives the room of a stream to a waiting one; later, since its connection may be closing. */
+  void onStreamEnded() {
+    if (!pendingStreams.isEmpty()) {
+      IoThreads.execute(threads.firstLoop(), () -> startPending(pendingStreams, 1));
+    }
+  }
+
+  /** Returns false if {@code call} has to wait. */
   private boolean tryStart(PendingCall call) {
-    Subchannel subchannel = pick(call.idempotency(), null);
+    Subchannel picked = pick(call.method().idempotency(), null);
+    if (picked != null && call instanceof GrpcStream && !picked.hasRoomFor(call.method())) {
+      return tryStartBeside(picked, call);
+    }
+    return tryStartOn(picked, call);
+  }
+
+  /** Finds or makes room for a stream that does not fit on {@code full}. */
+  private boolean tryStartBeside(Subchannel full, PendingCall stream) {
+    Subchannel[] all = candidates(stream.method().idempotency());
+    Predicate<Subchannel> hasRoom = each -> each.hasRoomFor(stream.method());
+    for (Subchannel each : all) {
+      if (tryStartOn(hasRoom.test(each) ? each : each.overflow().pick(hasRoom), stream)) {
+        return true;
+      }
+    }
+    boolean grows = false;
+    for (Subchannel each : all) {
+      grows |= each.overflow().grow();
+    }
+    if (!grows) {
+      stream.reject(
+          Code.RESOURCE_EXHAUSTED,
+          "too many watches and streams: "
+              + full.endpoint()
+              + " allows "
+              + full.streamsMax()
+              + " streams on each of "
+              + Overflow.CONNECTIONS_MAX
+              + " connections; raise --max-concurrent-streams or the proxy's limit");
+    }
+    return !grows;
+  }
+
+  private static boolean tryStartOn(@Nullable Subchannel subchannel, PendingCall call) {
     Http2ClientConnection connection = subchannel == null ? null : subchannel.connection();
     if (subchannel == null || connection == null) {
       return false;
@@ -466,8 +515,10 @@ final class LoadBalancer {
   }
 
   private void rejectPending(Code code, String why) {
-    for (PendingCall call = pending.poll(); call != null; call = pending.poll()) {
-      call.reject(code, why);
+    for (Queue<PendingCall> pending : queues) {
+      for (PendingCall call = pending.poll(); call != null; call = pending.poll()) {
+        call.reject(code, why);
+      }
     }
   }
 }

@@ -65,7 +65,7 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
     private volatile long activeNanos = sentNanos;
 
     Attempt(Subchannel subchannel, Http2ClientConnection connection) {
-      super(method, request);
+      super(RetryingCall.this.method, request);
       this.subchannel = subchannel;
       this.connection = connection;
     }
@@ -212,8 +212,8 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
   }
 
   @Override
-  public Idempotency idempotency() {
-    return method.idempotency();
+  public RpcMethod<Q, A> method() {
+    return method;
   }
 
   @Override

@@ -55,6 +55,13 @@ public record RpcMethod<Q extends MessageLite, A extends MessageLite>(
     return new RpcMethod<>(name, responseParser, idempotency, true);
   }
 
+  /** Whether a lease, or somebody who waits for its end, may depend on a prompt call. */
+  boolean isUrgent() {
+    return idempotency == Idempotency.LOGIN
+        || name.equals(RpcMethods.LEASE_KEEP_ALIVE.name())
+        || name.equals(RpcMethods.LEASE_REVOKE.name());
+  }
+
   A parse(byte[] message) throws InvalidProtocolBufferException {
     return responseParser.parseFrom(message);
   }

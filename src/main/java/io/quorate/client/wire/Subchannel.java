@@ -45,6 +45,9 @@ final class Subchannel implements Http2ClientConnection.Listener {
   /** Streams that have no other member to go to outlast this many failed probes. */
   private static final int FAILED_PROBES_MAX = 2;
 
+  /** With fewer free streams, health reports and renewals would leave none for calls. */
+  private static final int FREE_STREAMS_MIN = 3;
+
   /** The interval between checks for a silent connection. */
   private static final long KEEPALIVE_CHECK_MILLIS = 5_000;
 
@@ -79,6 +82,11 @@ final class Subchannel implements Http2ClientConnection.Listener {
   private final Dialer dialer;
   private final LoadBalancer balancer;
   private final KnownStore store;
+  private final Overflow overflow;
+
+  /** Whether it belongs to the {@link Overflow} of another subchannel, and gets no calls. */
+  private final boolean isOverflow;
+
   private final Set<GrpcStream<?, ?>> streams = new HashSet<>();
   private String lastFailure = "not connected yet";
 
@@ -129,6 +137,18 @@ final class Subchannel implements Http2ClientConnection.Listener {
   }
 
   Subchannel(Endpoint endpoint, Dialer dialer, LoadBalancer balancer, KnownStore store) {
+    this(endpoint, dialer, balancer, store, false);
+  }
+
+  private Subchannel(
+      Endpoint endpoint,
+      Dialer dialer,
+      LoadBalancer balancer,
+      KnownStore store,
+      boolean isOverflow) {
+    this.isOverflow = isOverflow;
+    this.overflow =
+        new Overflow(balancer, () -> new Subchannel(endpoint, dialer, balancer, store, true));
     this.store = store;
     this.endpoint = endpoint;
     this.dialer = dialer;
@@ -324,7 +344,10 @@ final class Subchannel implements Http2ClientConnection.Listener {
   void probe() {
     balancer.execute(
         () -> {
-          if (state instanceof Connected now && is(Status.READY) && !now.isProbing()) {
+          if (state instanceof Connected now
+              && is(Status.READY)
+              && !now.isProbing()
+              && streams.size() < streamsMax()) {
             now.sendProbe();
           }
         });
@@ -372,6 +395,31 @@ final class Subchannel implements Http2ClientConnection.Listener {
     return urls;
   }
 
+  Overflow overflow() {
+    return overflow;
+  }
+
+  /** The server's limit of streams on the present connection; 0 without one. */
+  int streamsMax() {
+    return state instanceof Connected now ? now.http.streamsMax() : 0;
+  }
+
+  /**
+   * Streams may never end, so they get only half of what the server allows, and the rest is left to
+   * calls and renewals. A connection without calls only keeps room for a probe.
+   */
+  boolean hasRoomFor(RpcMethod<?, ?> method) {
+    int limit = streamsMax();
+    if (isOverflow) {
+      return streams.size() < Math.max(1, limit - 1);
+    }
+    return streams.size() < (method.isUrgent() ? limit - 1 : limit / 2);
+  }
+
+  boolean hasStreams() {
+    return !streams.isEmpty();
+  }
+
   void addStream(GrpcStream<?, ?> stream) {
     streams.add(stream);
     if (stream.isWatch() && !isGuardingWatches) {
@@ -400,6 +448,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
 
   void removeStream(GrpcStream<?, ?> stream) {
     streams.remove(stream);
+    balancer.onStreamEnded();
   }
 
   private void cancelStreams(String why) {
@@ -408,6 +457,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
 
   void close() {
     setState(Unconnected.CLOSED, "it was removed from the endpoints");
+    overflow.close();
     Http2ClientConnection last = connection;
     connection = null;
     if (last != null) {
@@ -668,7 +718,8 @@ final class Subchannel implements Http2ClientConnection.Listener {
       hasFailed = false;
       wasSuspected = false;
       setEligibility(Status.READY, "");
-      if (health == null && state == this) {
+      boolean hasRoom = !isOverflow && streamsMax() - streams.size() >= FREE_STREAMS_MIN;
+      if (health == null && state == this && hasRoom) {
         health = new HealthListener();
         new GrpcStream<>(health, RpcMethods.HEALTH, balancer).startOn(Subchannel.this, http);
       }
