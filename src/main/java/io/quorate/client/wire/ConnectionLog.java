@@ -38,6 +38,14 @@ public final class ConnectionLog implements Flow.Subscriber<ConnectionState>, Gr
     log(Level.WARNING, "the store was replaced; leases are lost, and watches start over: ", why);
   }
 
+  @Override
+  public void onOtherStore(Endpoint endpoint) {
+    log(
+        Level.WARNING,
+        "ignoring an endpoint of another store with the same cluster ID: ",
+        endpoint.toString());
+  }
+
   /** The detail may contain text of a server, which must not forge a line. */
   private static void log(Level level, String message, String detail) {
     System.getLogger("io.quorate.client").log(level, message + detail.replaceAll("\\p{Cc}", " "));

@@ -50,6 +50,9 @@ public final class GrpcChannel implements AutoCloseable {
      * on the first I/O thread, before the new store gets any call.
      */
     default void onStoreReplaced(String why) {}
+
+    /** An endpoint gets no calls, because it has another store with the same cluster ID. */
+    default void onOtherStore(Endpoint endpoint) {}
   }
 
   private GrpcChannel(
@@ -61,13 +64,7 @@ public final class GrpcChannel implements AutoCloseable {
     this.attemptNanos = settings.timeouts().attempt().toNanos();
     this.callNanos = settings.timeouts().call().toNanos();
     Dialer dialer = new Dialer(threads, tls, tokens::token, settings.routing());
-    this.balancer =
-        new LoadBalancer(
-            threads,
-            dialer,
-            settings,
-            tokens,
-            why -> List.copyOf(listeners).forEach(listener -> listener.onStoreReplaced(why)));
+    this.balancer = new LoadBalancer(threads, dialer, settings, tokens, listeners);
   }
 
   /**

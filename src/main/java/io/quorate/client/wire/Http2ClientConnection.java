@@ -16,6 +16,8 @@ import io.netty.util.collection.IntObjectHashMap;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.client.wire.framing.ResponseDeframer;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -63,6 +65,7 @@ final class Http2ClientConnection {
   private int unflushed;
   private long lastReadNanos;
   private boolean isPingUnanswered;
+  private volatile @Nullable InetAddress remoteAddress;
   private volatile int streamsMax = Integer.MAX_VALUE;
 
   /** Is told the state of the connection, on its event loop. */
@@ -95,6 +98,8 @@ final class Http2ClientConnection {
 
   /** Adds the handlers of the connection to the pipeline of {@code channel}. */
   void install(Channel channel) {
+    remoteAddress =
+        channel.remoteAddress() instanceof InetSocketAddress ip ? ip.getAddress() : null;
     channel.pipeline().addLast(new ReadTracker(), http2);
   }
 
@@ -140,6 +145,11 @@ final class Http2ClientConnection {
   /** How many exchanges the server allows at a time. Further ones wait in the connection. */
   int streamsMax() {
     return streamsMax;
+  }
+
+  /** Null until it is connected, and for a Unix domain socket. */
+  @Nullable InetAddress remoteAddress() {
+    return remoteAddress;
   }
 
   /** Starts {@code exchange}, whose end is always reported. */

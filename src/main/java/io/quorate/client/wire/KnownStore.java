@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class KnownStore {
   private final AtomicLong revision = new AtomicLong();
   private volatile long clusterId;
+  private volatile boolean isReachedDirectly;
 
   /**
    * With a {@code clusterId} of 0, the store is that of the first member that identifies itself.
@@ -35,6 +36,15 @@ final class KnownStore {
       clusterId = id;
     }
     return clusterId == id;
+  }
+
+  /** Whether a member of the store has been reached at a URL that it advertises. */
+  boolean isReachedDirectly() {
+    return isReachedDirectly;
+  }
+
+  void onReachedDirectly() {
+    isReachedDirectly = true;
   }
 
   /** The store has reached at least this revision; 0 before the first response. */

@@ -5,6 +5,7 @@ import io.quorate.client.ConnectionState.Status;
 import io.quorate.client.wire.RpcMethod.Idempotency;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,7 +15,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -55,6 +55,7 @@ final class LoadBalancer {
   private volatile Subchannel[] members = NONE;
   private volatile Subchannel[] connected = NONE;
   private volatile Subchannel[] awaitingLogin = NONE;
+  private List<Subchannel> witnesses = List.of();
   private volatile boolean hadOnlyReplicas;
   private volatile boolean isClosed;
   private volatile boolean rejoins = true;
@@ -65,7 +66,7 @@ final class LoadBalancer {
   private volatile String lastFailures = "no endpoint was dialled yet";
   private List<Endpoint> configuredEndpoints;
   private final AuthTokens tokens;
-  private final Consumer<String> onStoreReplaced;
+  private final Collection<GrpcChannel.Listener> listeners;
   private final ConnectionStates states = new ConnectionStates();
   private KnownStore store = new KnownStore(0);
   private ReplacementDetector detector = new ReplacementDetector();
@@ -90,17 +91,17 @@ final class LoadBalancer {
   /**
    * Creates a load balancer without connections.
    *
-   * @param onStoreReplaced gets the reason, before the new store gets any call
+   * @param listeners a live view of those to tell about other stores
    */
   LoadBalancer(
       IoThreads threads,
       Dialer dialer,
       ChannelSettings settings,
       AuthTokens tokens,
-      Consumer<String> onStoreReplaced) {
+      Collection<GrpcChannel.Listener> listeners) {
     this.configuredEndpoints = settings.endpoints();
     this.tokens = tokens;
-    this.onStoreReplaced = onStoreReplaced;
+    this.listeners = listeners;
     this.threads = threads;
     this.dialer = dialer;
     this.watchSilenceMillis =
@@ -138,6 +139,23 @@ final class LoadBalancer {
       lastFailures = why;
       states.update(Status.UNAVAILABLE, why);
     }
+  }
+
+  boolean isConfigured(Endpoint endpoint) {
+    return configuredEndpoints.contains(endpoint);
+  }
+
+  boolean syncsMembers() {
+    return syncsMembers;
+  }
+
+  /** The subchannels that another one can be compared with. They all have the same store. */
+  List<Subchannel> witnesses() {
+    return witnesses;
+  }
+
+  void onOtherStore(Endpoint endpoint) {
+    listeners.forEach(listener -> listener.onOtherStore(endpoint));
   }
 
   boolean hasReadyMembers() {
@@ -261,7 +279,14 @@ final class LoadBalancer {
     ready = select(Subchannel::isReady);
     members = select(Subchannel::isMember);
     connected = select(Subchannel::isConnected);
-    awaitingLogin = select(Subchannel::awaitsLogin);
+    awaitingLogin = select(each -> each.awaitsLogin() && each.isPlausible());
+    boolean hadWitnesses = !witnesses.isEmpty();
+    witnesses = List.of(select(Subchannel::isWitness));
+    if (hadWitnesses == witnesses.isEmpty()) {
+      IoThreads.execute(
+          threads.firstLoop(),
+          () -> List.copyOf(subchannels.values()).forEach(Subchannel::reconsider));
+    }
     if (ready.length > 0) {
       List<String> names = Stream.of(ready).map(each -> each.endpoint().toString()).toList();
       states.update(Status.READY, String.join(", ", names));
@@ -334,10 +359,12 @@ final class LoadBalancer {
   private void join(ReplacementDetector.Replacement replacement) {
     replaceStore(
         replacement.clusterId(),
-        "the endpoints belong to cluster "
-            + Long.toHexString(replacement.clusterId())
-            + " instead of "
-            + Long.toHexString(store.clusterId()));
+        replacement.clusterId() == store.clusterId()
+            ? "the endpoints belong to another store with the same cluster ID"
+            : "the endpoints belong to cluster "
+                + Long.toHexString(replacement.clusterId())
+                + " instead of "
+                + Long.toHexString(store.clusterId()));
   }
 
   /**
@@ -349,7 +376,7 @@ final class LoadBalancer {
     store = new KnownStore(id);
     detector = new ReplacementDetector();
     onStateChanged();
-    onStoreReplaced.accept(why);
+    List.copyOf(listeners).forEach(listener -> listener.onStoreReplaced(why));
     former.forEach(Subchannel::close);
     if (rejoins) {
       open();
@@ -456,13 +483,16 @@ final class LoadBalancer {
   }
 
   /** Updates the endpoints from the member list of the cluster. */
-  void updateMembers(List<String> clientUrls) {
+  void updateMembers(List<String> clientUrls, long voters) {
     if (!syncsMembers || clientUrls.isEmpty()) {
       return;
     }
     Set<Endpoint> advertised = new LinkedHashSet<>();
     clientUrls.forEach(url -> usable(url).ifPresent(advertised::add));
-    advertised.forEach(this::connect);
+    // A sole voter is connected already.
+    if (voters > 1) {
+      advertised.forEach(this::connect);
+    }
     // A configured endpoint may be the only route to a member that advertises another URL.
     for (Endpoint known : List.copyOf(subchannels.keySet())) {
       if (!advertised.contains(known) && !configuredEndpoints.contains(known)) {

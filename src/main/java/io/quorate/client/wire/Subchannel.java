@@ -4,6 +4,8 @@ import com.google.protobuf.MessageLite;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.client.ClientException;
 import io.quorate.client.wire.RpcMethod.Idempotency;
+import io.quorate.client.wire.StoreCheck.Route;
+import io.quorate.client.wire.StoreCheck.Verdict;
 import io.quorate.proto.etcd.Member;
 import io.quorate.proto.etcd.MemberListRequest;
 import io.quorate.proto.etcd.MemberListResponse;
@@ -15,6 +17,7 @@ import io.quorate.proto.health.HealthCheckResponse.ServingStatus;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -35,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * <p>On each connection the member must also show that its store has the highest revision that the
  * client has seen. One that is behind is suspected, since it may only lag. If it is still behind in
  * a linearizable request, the revision of the whole cluster went back: the store is another one.
+ *
+ * <p>All ready members have the same store. Where the addresses leave a doubt, a member joins them
+ * only after a {@link StoreCheck}.
  */
 final class Subchannel implements Http2ClientConnection.Listener {
   /** How long a probe may take. */
@@ -77,6 +83,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
 
   private static final Backoff REDIAL_BACKOFF = new Backoff(50, 1_000);
   private static final Backoff PROBE_BACKOFF = new Backoff(100, 2_000);
+  private static final Backoff CHECK_BACKOFF = new Backoff(500, 30_000);
 
   private final Endpoint endpoint;
   private final Dialer dialer;
@@ -98,6 +105,9 @@ final class Subchannel implements Http2ClientConnection.Listener {
 
   private int failedProbes;
   private boolean isGuardingWatches;
+
+  /** Which store the endpoint had when that was last known, on any connection. */
+  private Verdict lastVerdict = Verdict.UNKNOWN;
 
   /** What the member last said of itself. Of all learners, only read replicas say anything. */
   private volatile boolean isLearner;
@@ -126,6 +136,8 @@ final class Subchannel implements Http2ClientConnection.Listener {
     UNIDENTIFIED,
     /** The member identifies itself only after a login, which is the only call that it gets. */
     AWAITING_LOGIN,
+    /** The member has the ID of the cluster, but has not shown that it has the same store. */
+    UNVERIFIED,
     /**
      * The member responded to a probe and is a voter, or a read replica in a client without one.
      */
@@ -189,7 +201,29 @@ final class Subchannel implements Http2ClientConnection.Listener {
 
   /** Whether it is connected to a member that is not known to be of another cluster. */
   boolean isConnected() {
-    return state instanceof Connected now && !(now.eligibility instanceof OtherCluster);
+    return state instanceof Connected now
+        && !(now.eligibility instanceof OtherCluster)
+        && isPlausible();
+  }
+
+  /** Whether the endpoint may be used while there is no ready member to compare it with. */
+  boolean isPlausible() {
+    return lastVerdict == Verdict.UNKNOWN
+        ? balancer.isConfigured(endpoint) || store.isReachedDirectly()
+        : lastVerdict == Verdict.SAME;
+  }
+
+  /** Whether other members can be compared with this one. */
+  boolean isWitness() {
+    return is(Status.READY) && isVoter && state instanceof Connected now && now.route != null;
+  }
+
+  /** The witnesses or the auth token have changed, so an unverified member has another chance. */
+  void reconsider() {
+    if (state instanceof Connected now && is(Status.UNVERIFIED)) {
+      now.nextCheckNanos = balancer.nanoTime();
+      now.sendProbe();
+    }
   }
 
   /** Whether the member is a voter, or may be about to say so. */
@@ -369,6 +403,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
 
   /** The client has a new auth token, so a probe may now identify the member. */
   void onLogin() {
+    reconsider();
     if (state instanceof Connected now
         && is(Status.READY)
         && !(now.isIdentified && now.hasKnownRevision)) {
@@ -475,6 +510,17 @@ final class Subchannel implements Http2ClientConnection.Listener {
     private boolean hasKnownRevision;
     private boolean hasLoggedIn;
     private @Nullable HealthListener health;
+    private @Nullable Route route;
+
+    /** Shared by the connections that are known to lead to the same store. */
+    private Object group = new Object();
+
+    /** The group whose store this connection is known not to have. */
+    private @Nullable Object foreignGroup;
+
+    private boolean isChecking;
+    private int failedChecks;
+    private long nextCheckNanos = balancer.nanoTime();
 
     /** The numbers of the last probe that was sent or scheduled, and of the last with a result. */
     private int lastProbe;
@@ -607,8 +653,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
         AuthTokens tokens = balancer.tokens();
         probeAfter(isTokenRejected ? tokens.renew(token) : tokens.refresh(token));
       } else if (isRefused) {
-        // It gets calls, so that they learn why they are refused.
-        markReady();
+        onRefused(text);
       } else {
         // A member that has not caught up says nothing of the cluster, but may be sending a
         // snapshot.
@@ -619,6 +664,19 @@ final class Subchannel implements Http2ClientConnection.Listener {
         wasSuspected = isMember();
         setEligibility(is(Status.READY) ? Status.SUSPECTED : eligibility, text);
         probeLater();
+      }
+    }
+
+    /**
+     * The member gets calls, so that they learn why they are refused, unless it may belong to
+     * another store than the ready ones.
+     */
+    private void onRefused(String why) {
+      List<Connected> witnesses = witnesses();
+      if (witnesses.isEmpty() ? isPlausible() : witnesses.get(0).group == group) {
+        markReady();
+      } else {
+        awaitVerification(why);
       }
     }
 
@@ -637,7 +695,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
 
     private void onLoginEnded(@Nullable Throwable failure) {
       if (failure instanceof ClientException.Refused) {
-        markReady();
+        onRefused(String.valueOf(failure.getMessage()));
       } else if (failure != null || hasLoggedIn) {
         probeLater();
       } else {
@@ -668,8 +726,11 @@ final class Subchannel implements Http2ClientConnection.Listener {
           response.getMembersList().stream()
               .anyMatch(member -> member.getID() == self && member.getIsLearner());
       isVoter = !isLearner;
+      route = Route.of(Subchannel.this, http, response);
       if (isLearner && !balancer.hasOnlyReplicas()) {
         exclude(Status.LEARNER, "it is a learner");
+      } else if (!joinsReadyMembers()) {
+        isIdentified = false;
       } else if (hasKnownRevision || known == 0) {
         accept(response);
       } else {
@@ -680,9 +741,93 @@ final class Subchannel implements Http2ClientConnection.Listener {
       }
     }
 
+    private List<Connected> witnesses() {
+      List<Connected> all = new ArrayList<>();
+      for (Subchannel each : balancer.witnesses()) {
+        if (each.state instanceof Connected other && other != this) {
+          all.add(other);
+        }
+      }
+      return all;
+    }
+
+    private Route route() {
+      return Objects.requireNonNull(route);
+    }
+
+    /** Whether the member may get calls beside the ready ones. If not, it is probed again. */
+    private boolean joinsReadyMembers() {
+      List<Connected> witnesses = witnesses();
+      if (witnesses.isEmpty()) {
+        if (isPlausible()) {
+          return true;
+        }
+      } else {
+        Connected witness = witnesses.get(0);
+        List<Route> ready = witnesses.stream().map(Connected::route).toList();
+        if (witness.group == group
+            || (lastVerdict != Verdict.OTHER && !StoreCheck.isNeeded(balancer, route(), ready))) {
+          group = witness.group;
+          return true;
+        }
+        if (witness.group != foreignGroup) {
+          checkAgainst(witness);
+        }
+      }
+      if (lastVerdict == Verdict.OTHER) {
+        // Without a member ID, such a store never displaces one that is still ready.
+        exclude(
+            new OtherCluster(new ReplacementDetector.ForeignMember(store.clusterId(), 0, true)),
+            "it belongs to another store with the same cluster ID");
+      } else {
+        awaitVerification("it is not known to have the store of the configured endpoints");
+      }
+      return false;
+    }
+
+    private void awaitVerification(String why) {
+      hasFailed |= !isPlausible();
+      setEligibility(Status.UNVERIFIED, why);
+      probeLater();
+    }
+
+    private void checkAgainst(Connected witness) {
+      if (!isChecking && balancer.nanoTime() - nextCheckNanos >= 0) {
+        isChecking = true;
+        Object compared = witness.group;
+        new StoreCheck(balancer, witness.route(), route(), verdict -> onVerdict(verdict, compared))
+            .start();
+      }
+    }
+
+    private void onVerdict(Verdict verdict, Object compared) {
+      isChecking = false;
+      if (state != this) {
+        return;
+      }
+      if (verdict == Verdict.UNKNOWN) {
+        long millis = CHECK_BACKOFF.delayMillis(++failedChecks, balancer.random());
+        nextCheckNanos = balancer.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        return;
+      }
+      if (verdict == Verdict.OTHER) {
+        foreignGroup = compared;
+        if (lastVerdict != Verdict.OTHER) {
+          balancer.onOtherStore(endpoint);
+        }
+      } else if (!is(Status.READY)) {
+        group = compared;
+      }
+      lastVerdict = verdict;
+      sendProbe();
+    }
+
     private void onRevision(
         MemberListResponse members, long revision, long known, boolean isLinearizable) {
-      if (revision >= known) {
+      // Another member may have become ready meanwhile.
+      if (!joinsReadyMembers()) {
+        isIdentified = false;
+      } else if (revision >= known) {
         accept(members);
       } else if (isLinearizable) {
         balancer.replaceStore(
@@ -699,8 +844,14 @@ final class Subchannel implements Http2ClientConnection.Listener {
       isIdentified = true;
       hasCoexisted = false;
       hasKnownRevision = true;
+      lastVerdict = Verdict.SAME;
+      if (route().isDirect()) {
+        store.onReachedDirectly();
+      }
       if (isVoter) {
-        balancer.updateMembers(clientUrls(members));
+        long voters =
+            members.getMembersList().stream().filter(each -> !each.getIsLearner()).count();
+        balancer.updateMembers(clientUrls(members), voters);
       }
       markReady();
     }
