@@ -45,10 +45,14 @@ public final class Lease {
 
   /** Whether the lease certainly exists: no member can have let it expire yet. Never blocks. */
   public boolean isHeld() {
-    return state.state() instanceof LeaseState.Held && renewer.nanoTime() - lostAtNanos < 0;
+    return isHeldAt(renewer.nanoTime());
   }
 
-  /** Completes when the lease is lost, on an I/O thread of the client. Never fails. */
+  boolean isHeldAt(long nanos) {
+    return state.state() instanceof LeaseState.Held && nanos - lostAtNanos < 0;
+  }
+
+  /** Completes when the lease is lost, even if an I/O thread is blocked. Never fails. */
   public CompletionStage<LeaseState.Lost> lost() {
     return lost.copy();
   }

@@ -13,6 +13,7 @@ import io.quorate.client.wire.RetryDecision;
 import io.quorate.client.wire.RpcMethod;
 import io.quorate.client.wire.RpcMethod.Idempotency;
 import io.quorate.client.wire.RpcMethods;
+import io.quorate.client.wire.Watchdog;
 import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.LeaseKeepAliveRequest;
 import io.quorate.proto.etcd.LeaseKeepAliveResponse;
@@ -88,6 +89,7 @@ final class LeaseRenewer implements GrpcChannel.Listener {
   LeaseRenewer(GrpcChannel channel) {
     this.channel = channel;
     channel.addListener(this);
+    channel.whileBlocked(this::onBlocked);
   }
 
   long nanoTime() {
@@ -308,6 +310,18 @@ final class LeaseRenewer implements GrpcChannel.Listener {
     ConnectionState state = channel.states().current();
     return "no member renewed the lease in time: "
         + (state.status() == ConnectionState.Status.READY ? streamFailure : state.detail());
+  }
+
+  /** Stands in for the ticks: loses the leases that may expire before the watchdog calls again. */
+  private void onBlocked(Watchdog.Stall stall) {
+    long next = channel.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Watchdog.TICK_MILLIS);
+    Lost how = new Lost(Reason.UNRENEWED, "the lease was not renewed in time: " + stall.describe());
+    leases.forEach(
+        (id, all) -> {
+          if (all.stream().noneMatch(lease -> lease.isHeldAt(next))) {
+            lose(id, how);
+          }
+        });
   }
 
   private void openStream() {

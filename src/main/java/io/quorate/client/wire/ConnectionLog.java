@@ -4,8 +4,13 @@ import io.quorate.client.ConnectionState;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.Flow;
 
-/** Logs one line when a client cannot connect, one when it can again, and one for a new store. */
+/** Logs when a client cannot connect and when it can again, other stores, and blocked threads. */
 public final class ConnectionLog implements Flow.Subscriber<ConnectionState>, GrpcChannel.Listener {
+  /** A blocked I/O thread is reported after this time, and then at the interval below. */
+  private static final long BLOCKED_MILLIS = 12 * Watchdog.TICK_MILLIS;
+
+  private static final long BLOCKED_REPEAT_MILLIS = 240 * Watchdog.TICK_MILLIS;
+
   private boolean isDown;
 
   private ConnectionLog() {}
@@ -14,6 +19,7 @@ public final class ConnectionLog implements Flow.Subscriber<ConnectionState>, Gr
   public static void follow(GrpcChannel channel) {
     ConnectionLog log = new ConnectionLog();
     channel.addListener(log);
+    channel.whileBlocked(ConnectionLog::onBlocked);
     channel.states().subscribe(log);
   }
 
@@ -44,6 +50,18 @@ public final class ConnectionLog implements Flow.Subscriber<ConnectionState>, Gr
         Level.WARNING,
         "ignoring an endpoint of another store with the same cluster ID: ",
         endpoint.toString());
+  }
+
+  private static void onBlocked(Watchdog.Stall stall) {
+    if (stall.millis() % BLOCKED_REPEAT_MILLIS == BLOCKED_MILLIS) {
+      Throwable stack = new Throwable("the stack of " + stall.thread().getName());
+      stack.setStackTrace(stall.thread().getStackTrace());
+      System.getLogger("io.quorate.client")
+          .log(
+              Level.WARNING,
+              "callbacks must not block; calls and lease renewals are waiting: " + stall.describe(),
+              stack);
+    }
   }
 
   /** The detail may contain text of a server, which must not forge a line. */

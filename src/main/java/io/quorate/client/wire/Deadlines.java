@@ -1,7 +1,5 @@
 package io.quorate.client.wire;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -16,11 +14,12 @@ final class Deadlines {
   /** The interval between sweeps. */
   static final long SWEEP_MILLIS = 20;
 
+  /** An I/O thread that is late by less than this is left to end its calls itself. */
+  private static final long BLOCKED_MILLIS_MIN = 1_000;
+
   private final IoThreads threads;
   private final AtomicBoolean isIdle = new AtomicBoolean(true);
-  private final ConcurrentLinkedQueue<Timed> added = new ConcurrentLinkedQueue<>();
-  private List<Timed> running = new ArrayList<>();
-  private List<Timed> spare = new ArrayList<>();
+  private final ConcurrentLinkedQueue<Timed> running = new ConcurrentLinkedQueue<>();
 
   /** Something with a deadline. */
   interface Timed {
@@ -33,6 +32,9 @@ final class Deadlines {
     /** The deadline has passed. */
     void onDue(long nowNanos);
 
+    /** Ends it without an I/O thread, if its time is up. Thread-safe. */
+    void onBlocked(long nowNanos, Watchdog.Stall stall);
+
     /** The client was closed. */
     void onClientClosed();
   }
@@ -42,7 +44,7 @@ final class Deadlines {
   }
 
   void add(Timed call) {
-    added.add(call);
+    running.add(call);
     if (isIdle.get() && isIdle.compareAndSet(true, false)) {
       threads.schedule(SWEEP_MILLIS, this::sweepAndReschedule);
     }
@@ -53,7 +55,7 @@ final class Deadlines {
     sweep();
     if (running.isEmpty()) {
       isIdle.set(true);
-      if (added.isEmpty() || !isIdle.compareAndSet(true, false)) {
+      if (running.isEmpty() || !isIdle.compareAndSet(true, false)) {
         return;
       }
     }
@@ -73,24 +75,22 @@ final class Deadlines {
         });
   }
 
+  /** Stands in for the sweeps while an I/O thread is blocked. Thread-safe. */
+  void onBlocked(Watchdog.Stall stall) {
+    if (stall.millis() >= BLOCKED_MILLIS_MIN) {
+      long now = threads.clock().nanoTime();
+      running.removeIf(Timed::isOver);
+      running.forEach(call -> call.onBlocked(now, stall));
+    }
+  }
+
   private void sweep() {
     long now = threads.clock().nanoTime();
-    for (Timed call = added.poll(); call != null; call = added.poll()) {
-      if (!call.isOver()) {
-        running.add(call);
+    running.removeIf(Timed::isOver);
+    for (Timed call : running) {
+      if (!call.isOver() && now - call.dueNanos() >= 0) {
+        call.onDue(now);
       }
     }
-    List<Timed> looked = running;
-    running = spare;
-    spare = looked;
-    for (Timed call : looked) {
-      if (!call.isOver()) {
-        if (now - call.dueNanos() >= 0) {
-          call.onDue(now);
-        }
-        running.add(call);
-      }
-    }
-    looked.clear();
   }
 }

@@ -44,6 +44,11 @@ abstract class Exchange<Q extends MessageLite, A extends MessageLite> {
   /** The exchange was handed to the connection. */
   void onStart() {}
 
+  /** Whether it must not be sent any more. Its cancellation follows. */
+  boolean isAbandoned() {
+    return false;
+  }
+
   /** Part of a response has arrived; called before its messages are delivered. */
   void onData(long nowNanos) {}
 

@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -94,6 +95,7 @@ public final class GrpcChannel implements AutoCloseable {
   private static GrpcChannel open(
       ChannelSettings settings, ClientTls tls, IoThreads threads, boolean ownsThreads) {
     GrpcChannel channel = new GrpcChannel(settings, tls, threads, ownsThreads);
+    channel.whileBlocked(channel.deadlines::onBlocked);
     channel.balancer.open();
     settings.discovery().ifPresent(channel.balancer::discover);
     return channel;
@@ -212,6 +214,16 @@ public final class GrpcChannel implements AutoCloseable {
   /** Runs {@code work} on the first I/O thread; never after a close. */
   public void execute(Runnable work) {
     balancer.execute(work);
+  }
+
+  /**
+   * Runs {@code work} repeatedly while an I/O thread is blocked, on other threads and possibly
+   * concurrently. It has no effect on a {@linkplain #openSibling sibling}.
+   */
+  public void whileBlocked(Consumer<Watchdog.Stall> work) {
+    if (ownsThreads) {
+      threads.watchdog().whileBlocked(work);
+    }
   }
 
   /** Adds a listener; tells it at once if the client is closed. */

@@ -216,7 +216,7 @@ final class Http2ClientConnection {
   }
 
   private <Q extends MessageLite, A extends MessageLite> void begin(Exchange<Q, A> exchange) {
-    if (exchange.isOver()) {
+    if (exchange.isOver() || exchange.isAbandoned()) {
       return;
     }
     ChannelHandlerContext ctx = context;

@@ -35,6 +35,7 @@ final class IoThreads {
   private final EventLoopGroup group;
   private final EventLoop firstLoop;
   private final ClientClock clock;
+  private final Watchdog watchdog;
 
   /** An I/O thread of any client. */
   private static final class IoThread extends FastThreadLocalThread {
@@ -67,6 +68,8 @@ final class IoThreads {
             ? new EpollEventLoopGroup(count, factory)
             : new NioEventLoopGroup(count, factory);
     this.firstLoop = (EventLoop) group.iterator().next();
+    this.watchdog = new Watchdog(group);
+    factory.threads.add(watchdog.start());
   }
 
   /** Whether {@code thread} is an I/O thread of any client. */
@@ -97,6 +100,10 @@ final class IoThreads {
     } catch (RejectedExecutionException e) {
       return Optional.empty();
     }
+  }
+
+  Watchdog watchdog() {
+    return watchdog;
   }
 
   ClientClock clock() {

@@ -45,6 +45,11 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
 
   private volatile @Nullable Attempt attempt;
   private volatile @Nullable Attempt overdue;
+
+  /** Whether a write was handed to a connection, and is not known to have had no effect. */
+  private volatile boolean mayBeApplied;
+
+  private volatile boolean isExpired;
   private volatile String lastFailure = "";
   private int attempts;
   private int tokenRenewals;
@@ -79,6 +84,11 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
       if (overdue != null) {
         continueAlone();
       }
+    }
+
+    @Override
+    boolean isAbandoned() {
+      return isAborted || isExpired;
     }
 
     private void continueAlone() {
@@ -220,9 +230,10 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
   public void startOn(Subchannel subchannel, Http2ClientConnection connection) {
     Attempt next = new Attempt(subchannel, connection);
     synchronized (lock) {
-      if (attempt != null || isDone()) {
+      if (attempt != null || isExpired || isDone()) {
         return;
       }
+      mayBeApplied = method.idempotency() == Idempotency.NOT_IDEMPOTENT;
       attempt = next;
       attempts++;
     }
@@ -288,7 +299,7 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
             overdue == null
                 ? "no member was ready in time: "
                 : "no response after " + attempts + " attempts: ";
-        fail(new ClientException.Unavailable(what + describeFailure()));
+        expire(what + describeFailure());
       } else {
         current.abort();
       }
@@ -306,6 +317,22 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
       current.subchannel.suspect("a call had no response in time");
       current.connection.execute(current::onSilent);
     }
+  }
+
+  @Override
+  public void onBlocked(long now, Watchdog.Stall stall) {
+    if (channel.isClosed()) {
+      onClientClosed();
+    } else if (now - deadlineNanos >= 0) {
+      expire("no response in time: " + stall.describe());
+    }
+  }
+
+  private void expire(String why) {
+    synchronized (lock) {
+      isExpired = true;
+    }
+    fail(mayBeApplied ? new ClientException.Ambiguous(why) : new ClientException.Unavailable(why));
   }
 
   @Override
@@ -350,12 +377,8 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
     }
     if (channel.nanoTime() - deadlineNanos >= 0
         && failed.hasReceivedSince(channel.nanoTime() - channel.attemptNanos())) {
-      String why =
-          failed.subchannel.endpoint() + ": the response was still arriving at the call timeout";
-      fail(
-          method.idempotency() == Idempotency.NOT_IDEMPOTENT
-              ? new ClientException.Ambiguous(why)
-              : new ClientException.Unavailable(why));
+      expire(
+          failed.subchannel.endpoint() + ": the response was still arriving at the call timeout");
       return;
     }
     if (text.equals(EtcdError.NOT_SUPPORTED_FOR_LEARNER.text())
@@ -364,6 +387,7 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
       return;
     }
     RetryDecision decision = RetryDecision.of(code, text, mayBeProcessed, method.idempotency());
+    mayBeApplied = decision.action() == RetryDecision.Action.AMBIGUOUS;
     if (decision.isMemberSuspect()) {
       failed.subchannel.suspect(text);
     }
