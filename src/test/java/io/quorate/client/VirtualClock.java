@@ -64,6 +64,11 @@ public final class VirtualClock extends ClientClock {
     now = end;
   }
 
+  /** Advances by {@code duration} without the event loops, so no timer runs. */
+  public void skip(Duration duration) {
+    now += duration.toNanos();
+  }
+
   /** Advances by at least {@code duration}, in step with the members of {@code client}. */
   public void advance(Client client, Duration duration) {
     long end = now + duration.toNanos();

@@ -192,6 +192,18 @@ class WatchSubscriptionTest extends TwoMemberFixture {
   }
 
   @Test
+  void leavesPausedMemberLongBeforeABookmarkIsDue() {
+    SignalRecorder<WatchSignal> recorder = watch(Watch.of("k"), Long.MAX_VALUE);
+    await().until(() -> !recorder.items().isEmpty());
+    FakeWatchStream first = running();
+    long pausedAt = clock.nanoTime();
+    silence(one.watches().contains(first) ? one : two);
+    assertThat(Duration.ofNanos(clock.nanoTime() - pausedAt))
+        .isLessThanOrEqualTo(Duration.ofSeconds(3));
+    await().until(first::isOver);
+  }
+
+  @Test
   void manyWatchesShareProbesOfMember() {
     List<SignalRecorder<WatchSignal>> all =
         IntStream.range(0, 200)

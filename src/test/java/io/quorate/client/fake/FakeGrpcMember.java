@@ -72,7 +72,7 @@ public final class FakeGrpcMember implements AutoCloseable {
   private static final AtomicInteger IDS = new AtomicInteger();
 
   private final FakeStore store;
-  private final long id = 0x100 + IDS.incrementAndGet();
+  private final long id;
   private final Map<String, Script> scripts = new ConcurrentHashMap<>();
   private final Map<String, AtomicInteger> counts = new ConcurrentHashMap<>();
   private final AtomicInteger cancelled = new AtomicInteger();
@@ -149,10 +149,35 @@ public final class FakeGrpcMember implements AutoCloseable {
   }
 
   public FakeGrpcMember(FakeStore store, TlsContext.@Nullable KeyFiles tls) {
+    this(store, tls, 0x100 + IDS.incrementAndGet(), Integer.MAX_VALUE);
+  }
+
+  /** A member that allows {@code streamsMax} streams on each connection. */
+  public static FakeGrpcMember limited(FakeStore store, int streamsMax) {
+    return new FakeGrpcMember(store, null, 0x100 + IDS.incrementAndGet(), streamsMax);
+  }
+
+  /** A member of {@code other} with the same flags: it has this one's ID and advertises its URL. */
+  public FakeGrpcMember twin(FakeStore other) {
+    FakeGrpcMember twin = new FakeGrpcMember(other, null, id, Integer.MAX_VALUE);
+    other
+        .members()
+        .replaceAll(
+            each ->
+                each.getID() == id
+                    ? each.toBuilder().setClientURLs(0, "http://" + endpoint()).build()
+                    : each);
+    return twin;
+  }
+
+  private FakeGrpcMember(
+      FakeStore store, TlsContext.@Nullable KeyFiles tls, long id, int streamsMax) {
+    this.id = id;
     this.store = store;
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .directExecutor()
+            .maxConcurrentCallsPerConnection(streamsMax)
             .maxInboundMessageSize(64 << 20)
             .permitKeepAliveTime(1, java.util.concurrent.TimeUnit.MILLISECONDS)
             .addTransportFilter(
@@ -253,7 +278,7 @@ public final class FakeGrpcMember implements AutoCloseable {
                 request ->
                     LeaseGrantResponse.newBuilder()
                         .setHeader(header())
-                        .setID(store.grant(request.getTTL()))
+                        .setID(store.grant(request.getID(), request.getTTL()))
                         .setTTL(request.getTTL())
                         .build()))
         .addMethod(

@@ -197,8 +197,8 @@ public final class FakeStore {
 
   // Leases.
 
-  long grant(long ttlSeconds) {
-    long id = leaseIds.incrementAndGet();
+  long grant(long wanted, long ttlSeconds) {
+    long id = wanted == 0 ? leaseIds.incrementAndGet() : wanted;
     renew(id, ttlSeconds);
     return id;
   }

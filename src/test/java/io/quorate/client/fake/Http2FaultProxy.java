@@ -26,6 +26,7 @@ public final class Http2FaultProxy implements AutoCloseable {
 
   private static final int CANCEL = 8;
   private static final int PREFACE_BYTES = 24;
+  private static final int LARGE_FRAME_BYTES = 8 * 1024;
 
   private volatile int target;
   private final ServerSocket server;
@@ -33,6 +34,7 @@ public final class Http2FaultProxy implements AutoCloseable {
   private final List<Rule> rules = new CopyOnWriteArrayList<>();
   private final AtomicInteger dials = new AtomicInteger();
   private volatile Mode mode = Mode.PASS;
+  private Runnable delay = () -> {};
 
   /** How the proxy treats data and new connections. */
   public enum Mode {
@@ -167,6 +169,9 @@ public final class Http2FaultProxy implements AutoCloseable {
         DataInputStream in = new DataInputStream(member.getInputStream());
         for (Frame frame = read(in); ; frame = read(in)) {
           awaitPass();
+          if (frame.payload().length >= LARGE_FRAME_BYTES) {
+            delay();
+          }
           if (!isMuted) {
             write(client.getOutputStream(), frame.encode());
           }
@@ -246,6 +251,15 @@ public final class Http2FaultProxy implements AutoCloseable {
     while (mode == Mode.HOLD) {
       wait();
     }
+  }
+
+  private synchronized void delay() {
+    delay.run();
+  }
+
+  /** Runs {@code next} before each large frame of the member, which has at most 16 KiB. */
+  public synchronized void delayLargeFrames(Runnable next) {
+    delay = next;
   }
 
   public synchronized void setMode(Mode next) {
