@@ -398,7 +398,10 @@ public final class ClientBuilder {
     return with(new Reporting(List.copyOf(all), reporting.logs()));
   }
 
-  /** Omits the log lines about the connection, for programs that report its state themselves. */
+  /**
+   * Omits the log lines about the connection and its threads, for programs that report its state
+   * themselves.
+   */
   public ClientBuilder withoutConnectionLog() {
     return with(new Reporting(reporting.listeners(), false));
   }
