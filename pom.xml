@@ -682,9 +682,10 @@
                     <include>META-INF/spring/**</include>
                     <include>META-INF/spring-configuration-metadata.json</include>
                   </includes>
-                  <!-- The services of Pekko gRPC belong to the server. -->
+                  <!-- The services of Pekko gRPC belong to the server. The pattern has no slash,
+                       which would become a backslash on Windows. -->
                   <excludes>
-                    <exclude>%regex[io/quorate/proto/.*/(KV|Watch|Lease|Cluster|Maintenance|Auth|Lock|Election|Health|Backup|Renewal|Inspect)(HandlerFactory)?([$].*)?[.]class]</exclude>
+                    <exclude>%regex[io.quorate.proto.*[^A-Za-z0-9_$](KV|Watch|Lease|Cluster|Maintenance|Auth|Lock|Election|Health|Backup|Renewal|Inspect)(HandlerFactory)?([$].*)?[.]class]</exclude>
                     <exclude>io/quorate/proto/StrictRequest.class</exclude>
                   </excludes>
                 </filter>
