@@ -22,6 +22,8 @@ import java.util.Locale;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +31,7 @@ import org.lmdbjava.Cursor;
 import org.lmdbjava.Txn;
 
 /** Scans a real store, with a kernel that notes what it is asked for. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "models the page cache of Linux")
 class ValuePrefetchTest {
   /** With values of 1 KiB, table {@code revs} has two levels of branch pages. */
   private static final int KEYS = 1500;
