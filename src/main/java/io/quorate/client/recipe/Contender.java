@@ -8,6 +8,7 @@ import io.quorate.client.Lease;
 import io.quorate.client.LeaseState;
 import io.quorate.client.Put;
 import io.quorate.client.Range;
+import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 import io.quorate.client.Watch;
 import io.quorate.client.flow.Attempts;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -80,28 +82,31 @@ final class Contender<T> {
     createKey(granted);
   }
 
-  private void createKey(Lease granted) {
-    if (result.isDone()) {
-      return;
-    }
-    Bytes key = queue.key(granted.id());
+  /** Sends {@code txn} in its turn, unless the attempt has ended by then. */
+  private void scan(Txn txn, BiConsumer<TxnResult, Throwable> onEnd) {
     queue
-        .client()
-        .txn(
-            queue
-                .whenMayJoin(key, isBlocking)
-                .then(Put.of(key, value).withLease(granted.id()), queue.readFirst())
-                .otherwise(Range.of(key), queue.readFirst()))
-        .whenComplete(
-            (response, failure) -> {
-              if (failure != null) {
-                retry(failure, () -> createKey(granted));
-              } else if (response.succeeded()) {
-                onQueued(key, response.revision(), granted, response);
-              } else {
-                onNotCreated(granted, response);
-              }
-            });
+        .scans()
+        .submit(
+            txn.isRead(),
+            () -> result.isDone() ? result : queue.client().txn(txn).whenComplete(onEnd));
+  }
+
+  private void createKey(Lease granted) {
+    Bytes key = queue.key(granted.id());
+    scan(
+        queue
+            .whenMayJoin(key, isBlocking)
+            .then(Put.of(key, value).withLease(granted.id()), queue.readFirst())
+            .otherwise(Range.of(key), queue.readFirst()),
+        (response, failure) -> {
+          if (failure != null) {
+            retry(failure, () -> createKey(granted));
+          } else if (response.succeeded()) {
+            onQueued(key, response.revision(), granted, response);
+          } else {
+            onNotCreated(granted, response);
+          }
+        });
   }
 
   /** An earlier attempt has created the key, or a contender that does not wait has rivals. */
@@ -145,22 +150,17 @@ final class Contender<T> {
    * Reads the keys before the own one. The same transaction checks that the own key still exists.
    */
   private void findPredecessors(Claim claim) {
-    if (result.isDone()) {
-      return;
-    }
-    queue
-        .client()
-        .txn(queue.readPredecessors(claim))
-        .whenComplete(
-            (response, failure) -> {
-              if (failure != null) {
-                retry(failure, () -> findPredecessors(claim));
-              } else if (!response.succeeded()) {
-                claim.onGone();
-              } else {
-                onPredecessors(claim, response);
-              }
-            });
+    scan(
+        queue.readPredecessors(claim),
+        (response, failure) -> {
+          if (failure != null) {
+            retry(failure, () -> findPredecessors(claim));
+          } else if (!response.succeeded()) {
+            claim.onGone();
+          } else {
+            onPredecessors(claim, response);
+          }
+        });
   }
 
   private void onPredecessors(Claim claim, TxnResult response) {

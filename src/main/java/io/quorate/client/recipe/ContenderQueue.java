@@ -83,6 +83,10 @@ final class ContenderQueue {
     return client;
   }
 
+  QueueScans scans() {
+    return new QueueScans(client, name);
+  }
+
   /** The keys for which a contender may have to wait: its rivals. */
   Interval keys() {
     return rule instanceof Rule.Reader
