@@ -152,12 +152,14 @@ public final class UndoDirectory implements DiskSpace.Expendable {
             onProgress.run();
             writer.add(entry);
           }
-        });
+        },
+        () -> {});
   }
 
   /** Replaces adjacent files by one, without the values that {@code thinning} gives up. */
   void rewrite(List<UndoFile> parts, Thinning thinning) throws IOException {
     List<UndoFile.Cursor> cursors = new ArrayList<>();
+    Runnable closeParts = () -> cursors.forEach(UndoFile.Cursor::close);
     try {
       parts.forEach(part -> cursors.add(part.new Cursor(Bytes.EMPTY)));
       write(
@@ -176,16 +178,19 @@ public final class UndoDirectory implements DiskSpace.Expendable {
               writer.add(thinning.apply(head.getKey()));
               advance.accept(head.getValue());
             }
-            // The result may replace a part, which Windows refuses while that is open.
-            cursors.forEach(UndoFile.Cursor::close);
-          });
+          },
+          closeParts);
     } finally {
-      cursors.forEach(UndoFile.Cursor::close);
+      closeParts.run();
     }
   }
 
   private void write(
-      List<UndoFile> replaced, UndoSegment.Span span, UndoFile.Written written, Content content)
+      List<UndoFile> replaced,
+      UndoSegment.Span span,
+      UndoFile.Written written,
+      Content content,
+      Runnable closeSources)
       throws IOException {
     onProgress.run();
     if (!Files.isDirectory(dir)) {
@@ -197,6 +202,8 @@ public final class UndoDirectory implements DiskSpace.Expendable {
       content.writeTo(writer);
       writer.finish(cluster, span, written);
       onProgress.run();
+      // The file may replace its source, which Windows refuses while that is open.
+      closeSources.run();
       DurableFile.rename(part, path);
     } finally {
       FileTrees.tryDelete(part);
