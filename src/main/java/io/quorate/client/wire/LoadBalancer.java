@@ -201,8 +201,8 @@ final class LoadBalancer {
    *
    * @param avoided is picked only if there is no other
    */
-  @Nullable Subchannel pick(Idempotency idempotency, @Nullable Subchannel avoided) {
-    Subchannel[] from = candidates(idempotency);
+  @Nullable Subchannel pick(RpcMethod<?, ?> method, @Nullable Subchannel avoided) {
+    Subchannel[] from = candidates(method);
     if (from.length == 0) {
       return null;
     }
@@ -211,14 +211,20 @@ final class LoadBalancer {
     return picked == avoided ? from[(index + 1) % from.length] : picked;
   }
 
-  /** The ready subchannels. If there are none, those that suffice for {@code idempotency}. */
-  private Subchannel[] candidates(Idempotency idempotency) {
+  /**
+   * The ready subchannels. If there are none, those that suffice for {@code method}. An urgent call
+   * tries a suspected member, whose probe may only be waiting behind a backlog of other calls.
+   */
+  private Subchannel[] candidates(RpcMethod<?, ?> method) {
+    Idempotency idempotency = method.idempotency();
     Subchannel[] best = ready;
     if (best.length == 0 && idempotency == Idempotency.LOGIN) {
       return awaitingLogin;
     }
     if (best.length == 0
-        && (idempotency == Idempotency.SERIALIZABLE || idempotency == Idempotency.ANY_ENDPOINT)) {
+        && (method.isUrgent()
+            || idempotency == Idempotency.SERIALIZABLE
+            || idempotency == Idempotency.ANY_ENDPOINT)) {
       best = members;
     }
     return best.length == 0 && idempotency == Idempotency.ANY_ENDPOINT ? connected : best;
@@ -414,7 +420,7 @@ final class LoadBalancer {
 
   /** Returns false if {@code call} has to wait. */
   private boolean tryStart(PendingCall call) {
-    Subchannel picked = pick(call.method().idempotency(), null);
+    Subchannel picked = pick(call.method(), null);
     if (picked != null && call instanceof GrpcStream && !picked.hasRoomFor(call.method())) {
       return tryStartBeside(picked, call);
     }
@@ -423,7 +429,7 @@ final class LoadBalancer {
 
   /** Finds or makes room for a stream that does not fit on {@code full}. */
   private boolean tryStartBeside(Subchannel full, PendingCall stream) {
-    Subchannel[] all = candidates(stream.method().idempotency());
+    Subchannel[] all = candidates(stream.method());
     Predicate<Subchannel> hasRoom = each -> each.hasRoomFor(stream.method());
     for (Subchannel each : all) {
       if (tryStartOn(hasRoom.test(each) ? each : each.overflow().pick(hasRoom), stream)) {

@@ -212,7 +212,7 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
     if (isDone()) {
       return;
     }
-    Subchannel picked = channel.balancer().pick(method.idempotency(), avoided);
+    Subchannel picked = channel.balancer().pick(method, avoided);
     Http2ClientConnection connection = picked == null ? null : picked.connection();
     if (picked == null || connection == null) {
       channel.balancer().enqueue(this);
@@ -450,7 +450,7 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
     reportRetry(avoided, why);
     // The first retry goes to another member at once. If that fails too, one member is not the
     // cause, and back-off applies.
-    Subchannel other = channel.balancer().pick(method.idempotency(), avoided);
+    Subchannel other = channel.balancer().pick(method, avoided);
     if (attempts == 1 && other != null && other != avoided) {
       startAttempt(avoided);
     } else {

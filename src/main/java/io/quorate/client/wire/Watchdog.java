@@ -34,7 +34,11 @@ public final class Watchdog {
   public record Stall(Thread thread, long millis) {
     /** For error messages. */
     public String describe() {
-      return "the I/O thread " + thread.getName() + " has been blocked for " + millis + " ms";
+      return "the I/O thread "
+          + thread.getName()
+          + " has been blocked or busy for "
+          + millis
+          + " ms";
     }
   }
 

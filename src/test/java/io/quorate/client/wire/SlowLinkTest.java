@@ -3,6 +3,7 @@ package io.quorate.client.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.base.EtcdError;
 import io.quorate.client.Client;
 import io.quorate.client.ClientBuilder;
 import io.quorate.client.ClientException;
@@ -144,5 +145,20 @@ class SlowLinkTest {
     Lease lease = Stages.get(client.lease(Duration.ofSeconds(3)));
     clock.advance(client, Duration.ofSeconds(3));
     assertThat(lease.isHeld()).isTrue();
+  }
+
+  @Test
+  void renewsAndRevokesOnAMemberThatIsTooBusyForProbes() {
+    Lease lease = Stages.get(client.lease(Duration.ofSeconds(3)));
+    member.on(RpcMethods.MEMBER_LIST, call -> {});
+    member.on(
+        RpcMethods.LEASE_KEEP_ALIVE,
+        call -> {
+          member.resume(RpcMethods.LEASE_KEEP_ALIVE);
+          call.fail(EtcdError.TIMEOUT);
+        });
+    clock.advance(client, Duration.ofSeconds(4));
+    assertThat(lease.isHeld()).isTrue();
+    Stages.get(lease.revoke());
   }
 }
