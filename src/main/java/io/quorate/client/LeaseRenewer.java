@@ -315,7 +315,11 @@ final class LeaseRenewer implements GrpcChannel.Listener {
   /** Stands in for the ticks: loses the leases that may expire before the watchdog calls again. */
   private void onBlocked(Watchdog.Stall stall) {
     long next = channel.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Watchdog.TICK_MILLIS);
-    Lost how = new Lost(Reason.UNRENEWED, "the lease was not renewed in time: " + stall.describe());
+    String what =
+        stall.millis() < PAUSE_MILLIS_MIN
+            ? "no member renewed the lease in time, and "
+            : "the lease was not renewed in time: ";
+    Lost how = new Lost(Reason.UNRENEWED, what + stall.describe());
     leases.forEach(
         (id, all) -> {
           if (all.stream().noneMatch(lease -> lease.isHeldAt(next))) {
