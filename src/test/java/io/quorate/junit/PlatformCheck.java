@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -93,7 +94,13 @@ class PlatformCheck {
     @Test
     void valueOutlivesTheLeader(Quorate quorate, Client client) {
       put(quorate.member(), "kept");
-      QuorateMember leader = quorate.leader().orElseThrow();
+      Optional<QuorateMember> elected = quorate.leader();
+      while (elected.isEmpty()) {
+        // A busy machine has caused an election, for whose end a read waits.
+        get(quorate.member());
+        elected = quorate.leader();
+      }
+      QuorateMember leader = elected.get();
       leader.kill();
       assertEquals("kept", client.blocking().get("k").orElseThrow().valueText());
       leader.start();
