@@ -382,9 +382,9 @@ final class Layers {
                   "proto",
                   "client")),
           // The file format of etcd's store, and what etcd keeps in it.
-          Map.entry("tools.etcdformat.bbolt", Set.of("base")),
+          Map.entry("node.etcdformat.bbolt", Set.of("base")),
           Map.entry(
-              "tools.etcdformat",
+              "node.etcdformat",
               Set.of(
                   "base",
                   "platform.files",
@@ -394,12 +394,19 @@ final class Layers {
                   "storage.lmdb",
                   "node",
                   "proto",
-                  "tools.etcdformat.bbolt",
-                  "tools.offline",
+                  "node.etcdformat.bbolt",
                   "node.datadir",
                   "node.commands")),
           // The files of stopped members.
-          Map.entry("tools.offline", with(BELOW_NODE, "node", "node.datadir", "tools.values")),
+          Map.entry(
+              "tools.offline",
+              with(
+                  BELOW_NODE,
+                  "node",
+                  "node.datadir",
+                  "node.etcdformat",
+                  "node.etcdformat.bbolt",
+                  "tools.values")),
           // The packages that own the file formats read and write them.
           Map.entry(
               "tools.utl",
@@ -417,7 +424,7 @@ final class Layers {
                   "net.discovery",
                   "node.datadir",
                   "tools.cli",
-                  "tools.etcdformat",
+                  "node.etcdformat",
                   "tools.offline",
                   "tools.backup")),
           // Measures servers from outside, as processes.

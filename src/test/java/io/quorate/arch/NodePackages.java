@@ -24,6 +24,7 @@ final class NodePackages {
           Map.entry("fleet", Set.of()),
           Map.entry("commands", Set.of()),
           Map.entry("datadir", Set.of("config", "store", "integrity")),
+          Map.entry("etcdformat", Set.of("commands", "datadir", "store")),
           Map.entry("store", Set.of("config", "threads")),
           Map.entry("apply", Set.of("config", "threads", "request", "store")),
           Map.entry("raft", Set.of("config", "threads", "request", "apply")),

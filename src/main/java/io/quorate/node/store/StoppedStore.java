@@ -87,6 +87,14 @@ public final class StoppedStore implements AutoCloseable {
     return applyingIndex;
   }
 
+  /** The warning for entries at the end of the log of {@code member} that are not applied. */
+  public static String leftOut(long first, long last, String member) {
+    return ("entries %d to %d are omitted, since member %s does not know whether they are"
+                + " committed")
+            .formatted(first, last, member)
+        + "; they may be acknowledged writes, so prefer a snapshot of the cluster";
+  }
+
   /** The last applied entry. */
   public long appliedIndex() {
     return machine.appliedIndex();

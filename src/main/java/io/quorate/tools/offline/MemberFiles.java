@@ -86,7 +86,7 @@ public final class MemberFiles implements AutoCloseable {
           store.catchUp(log());
         }
         if (last > store.appliedIndex()) {
-          warnings.accept(leftOut(store.appliedIndex() + 1, last, memberId()));
+          warnings.accept(StoppedStore.leftOut(store.appliedIndex() + 1, last, memberId()));
         }
         return store;
       } catch (IOException | DataDirException | RuntimeException e) {
@@ -97,14 +97,6 @@ public final class MemberFiles implements AutoCloseable {
       throw new DataDirException(
           "cannot read data directory " + dir.root() + ": " + e.getMessage());
     }
-  }
-
-  /** The warning for entries at the end of the log of {@code member} that are not applied. */
-  public static String leftOut(long first, long last, String member) {
-    return ("entries %d to %d are omitted, since member %s does not know whether they are"
-                + " committed")
-            .formatted(first, last, member)
-        + "; they may be acknowledged writes, so prefer a snapshot of the cluster";
   }
 
   /** The last entry of the log, which must continue the store; 0 if a snapshot has replaced it. */

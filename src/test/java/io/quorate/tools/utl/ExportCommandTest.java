@@ -1,6 +1,6 @@
 package io.quorate.tools.utl;
 
-import static io.quorate.tools.etcdformat.bbolt.EtcdFiles.bucket;
+import static io.quorate.node.etcdformat.bbolt.EtcdFiles.bucket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
@@ -12,9 +12,9 @@ import io.quorate.core.statemachine.Alarm;
 import io.quorate.core.statemachine.ImportedState;
 import io.quorate.core.statemachine.ReplicatedLease;
 import io.quorate.core.statemachine.StoreMeta;
+import io.quorate.node.etcdformat.bbolt.EtcdFiles;
 import io.quorate.storage.lmdb.SnapshotFixtures;
 import io.quorate.storage.lmdb.StoreBuilder;
-import io.quorate.tools.etcdformat.bbolt.EtcdFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

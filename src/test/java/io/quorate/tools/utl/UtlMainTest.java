@@ -2,10 +2,10 @@ package io.quorate.tools.utl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.node.etcdformat.bbolt.EtcdFiles;
 import io.quorate.platform.freeports.FreePorts;
 import io.quorate.server.TestMember;
 import io.quorate.storage.lmdb.SnapshotFixtures;
-import io.quorate.tools.etcdformat.bbolt.EtcdFiles;
 import io.quorate.tools.utl.flags.RowCheck;
 import java.io.IOException;
 import java.nio.file.Files;

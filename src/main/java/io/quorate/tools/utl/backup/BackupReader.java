@@ -2,6 +2,7 @@ package io.quorate.tools.utl.backup;
 
 import io.quorate.node.datadir.SnapshotSource;
 import io.quorate.node.datadir.StoreSource;
+import io.quorate.node.etcdformat.EtcdSnapshot;
 import io.quorate.platform.files.Compression;
 import io.quorate.storage.lmdb.SnapshotFile;
 import io.quorate.tools.backup.BackupException;
@@ -11,7 +12,6 @@ import io.quorate.tools.backup.BackupTarget;
 import io.quorate.tools.backup.Chain;
 import io.quorate.tools.backup.RestorePoint;
 import io.quorate.tools.backup.RestoredKeys;
-import io.quorate.tools.etcdformat.EtcdSnapshot;
 import io.quorate.tools.inspect.BadPointException;
 import io.quorate.tools.inspect.TimeText;
 import io.quorate.tools.revert.KeyState;

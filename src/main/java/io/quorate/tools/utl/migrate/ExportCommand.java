@@ -4,7 +4,7 @@ import io.quorate.node.datadir.DataDirException;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import io.quorate.tools.cli.ProgressBar;
-import io.quorate.tools.etcdformat.EtcdExport;
+import io.quorate.tools.offline.EtcdExport;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.quorate.tools.utl.migrate;
 
+import io.quorate.node.etcdformat.EtcdDataDir;
+import io.quorate.node.etcdformat.EtcdSnapshot;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
-import io.quorate.tools.etcdformat.EtcdDataDir;
-import io.quorate.tools.etcdformat.EtcdSnapshot;
 import io.quorate.tools.utl.flags.NewMember;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,0 +1,209 @@
+package io.quorate.node.etcdformat;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.Membership;
+import io.quorate.core.auth.AuthState;
+import io.quorate.core.auth.Role;
+import io.quorate.core.auth.User;
+import io.quorate.core.mvcc.KvStore;
+import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.statemachine.ClusterVersion;
+import io.quorate.core.statemachine.ImportedState;
+import io.quorate.core.statemachine.ReplicatedLease;
+import io.quorate.core.statemachine.StoreMeta;
+import io.quorate.node.etcdformat.bbolt.BoltCursor;
+import io.quorate.node.etcdformat.bbolt.BoltException;
+import io.quorate.node.etcdformat.bbolt.BoltFile;
+import io.quorate.storage.lmdb.StoreBuilder;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies the store of etcd ("backend") with every revision that it still has, the leases with the
+ * time they had left at their last checkpoint, the alarms, the users and roles, and the compact
+ * revision. The members of the former cluster stay behind.
+ */
+final class BackendImport {
+  /** The most rows of attached keys that are written at once. */
+  private static final int ATTACHED_KEYS_MAX = 20_000;
+
+  /**
+   * How much of etcd's log a store contains.
+   *
+   * @param index the last applied entry, 0 if it is unknown
+   * @param term the term of that entry
+   */
+  record Position(long index, long term) {}
+
+  /** The value of {@code authEnabled} if authentication is enabled. */
+  private static final Bytes ENABLED = Bytes.wrap(new byte[] {1});
+
+  private final BoltFile file;
+  private final StoreBuilder store;
+  private final LongConsumer progress;
+
+  /**
+   * @param progress gets the number of bytes copied so far
+   */
+  BackendImport(BoltFile file, StoreBuilder store, LongConsumer progress) {
+    this.file = file;
+    this.store = store;
+    this.progress = progress;
+  }
+
+  /**
+   * Copies everything, and ends the store.
+   *
+   * @throws BoltException if the file is damaged, of a newer version, or written meanwhile
+   */
+  void run() throws IOException {
+    if (!file.hasBucket("key") || !file.hasBucket("meta")) {
+      throw new BoltException("it is a bbolt file, but lacks the buckets of etcd");
+    }
+    Map<String, Bytes> meta = readAll(file, "meta");
+    checkVersion(meta.get("storageVersion"));
+    long finished = compactRevision(meta.get("finishedCompactRev"));
+    long compacted = Math.max(finished, compactRevision(meta.get("scheduledCompactRev")));
+    long revision = Math.max(copyRevisions(), Math.max(KvStore.FIRST_REVISION, compacted));
+    copyLeases();
+    copyAlarmsAndUsers();
+    file.checkUnchanged();
+    Position applied = positionOf(meta);
+    store.finish(
+        new StoreMeta(
+            applied.index(),
+            applied.term(),
+            revision,
+            compacted,
+            0,
+            Membership.of(new TreeSet<>())),
+        finished);
+  }
+
+  /** How much of the log {@code file} contains. */
+  static Position positionIn(BoltFile file) throws IOException {
+    return positionOf(readAll(file, "meta"));
+  }
+
+  private static Position positionOf(Map<String, Bytes> meta) {
+    Bytes index = meta.get("consistent_index");
+    Bytes term = meta.get("term");
+    return new Position(index == null ? 0 : index.longAt(0), term == null ? 0 : term.longAt(0));
+  }
+
+  private static void checkVersion(@Nullable Bytes version) throws BoltException {
+    ClusterVersion found = version == null ? null : ClusterVersion.parse(version.utf8());
+    if (found != null && found.compareTo(ClusterVersion.SUPPORTED) > 0) {
+      throw new BoltException(
+          "it has storage version %s, but this version supports only versions up to %s"
+              .formatted(found, ClusterVersion.SUPPORTED));
+    }
+  }
+
+  private static long compactRevision(@Nullable Bytes revision) {
+    return revision == null ? KvStore.NEVER_COMPACTED : RevisionKey.decode(revision).main();
+  }
+
+  /** Copies bucket {@code key}; returns the newest revision. */
+  private long copyRevisions() throws IOException {
+    long newest = 0;
+    long bytes = 0;
+    BoltCursor revisions = file.bucket("key");
+    while (revisions.next()) {
+      RevisionKey revision = RevisionKey.decode(revisions.key());
+      Bytes value = revisions.value();
+      newest = revision.main();
+      // Restoring a snapshot with --bump-revision leaves a revision without a key.
+      if (!value.isEmpty()) {
+        store.add(
+            BackendCodec.keyValue(value, revision.main(), revision.tombstone()), revision.sub());
+      }
+      bytes += value.size();
+      progress.accept(bytes);
+    }
+    return newest;
+  }
+
+  private void copyLeases() throws IOException {
+    Set<Long> ids = new HashSet<>();
+    ImportedState state = new ImportedState();
+    BoltCursor leases = file.bucket("lease");
+    while (leases.next()) {
+      ReplicatedLease lease = BackendCodec.lease(leases.value());
+      ids.add(lease.id());
+      state.add(lease);
+    }
+    store.add(state.toMemtable());
+    if (!ids.isEmpty()) {
+      attachKeys(ids);
+    }
+  }
+
+  /** Attaches each key to the lease of its newest revision, if that lease exists. */
+  private void attachKeys(Set<Long> leases) throws IOException {
+    List<MvccKeyValue> attached = new ArrayList<>();
+    store.forEachKey(
+        kv -> {
+          if (leases.contains(kv.lease())) {
+            attached.add(kv);
+            if (attached.size() == ATTACHED_KEYS_MAX) {
+              attach(attached);
+              attached.clear();
+            }
+          }
+        });
+    attach(attached);
+  }
+
+  private void attach(List<MvccKeyValue> keys) throws IOException {
+    ImportedState state = new ImportedState();
+    keys.forEach(kv -> state.attach(kv.lease(), kv.key()));
+    store.add(state.toMemtable());
+  }
+
+  private void copyAlarmsAndUsers() throws IOException {
+    ImportedState state = new ImportedState();
+    BoltCursor alarms = file.bucket("alarm");
+    while (alarms.next()) {
+      state.add(BackendCodec.alarm(alarms.key()));
+    }
+    List<User> users = new ArrayList<>();
+    BoltCursor userRows = file.bucket("authUsers");
+    while (userRows.next()) {
+      users.add(BackendCodec.user(userRows.value()));
+    }
+    List<Role> roles = new ArrayList<>();
+    BoltCursor roleRows = file.bucket("authRoles");
+    while (roleRows.next()) {
+      roles.add(BackendCodec.role(roleRows.value()));
+    }
+    Map<String, Bytes> auth = readAll(file, "auth");
+    Bytes revision = auth.get("authRevision");
+    long first = AuthState.INITIAL.revision();
+    long authRevision = Math.max(first, revision == null ? 0 : revision.longAt(0));
+    boolean enabled = ENABLED.equals(auth.get("authEnabled"));
+    // A store without users has no row of them, so that all versions of Quorate can read it.
+    if (authRevision > first || enabled || !users.isEmpty() || !roles.isEmpty()) {
+      state.set(AuthState.restore(enabled, authRevision, users, roles));
+    }
+    store.add(state.toMemtable());
+  }
+
+  /** The content of a small bucket whose keys are text. */
+  static Map<String, Bytes> readAll(BoltFile file, String bucket) throws IOException {
+    Map<String, Bytes> values = new TreeMap<>();
+    BoltCursor rows = file.bucket(bucket);
+    while (rows.next()) {
+      values.put(rows.key().utf8(), rows.value());
+    }
+    return values;
+  }
+}

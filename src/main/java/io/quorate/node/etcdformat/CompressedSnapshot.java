@@ -1,0 +1,73 @@
+package io.quorate.node.etcdformat;
+
+import io.quorate.base.Bytes;
+import io.quorate.node.datadir.StoreSource;
+import io.quorate.platform.files.Compression;
+import io.quorate.storage.lmdb.BadSnapshotException;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
+import java.util.zip.ZipFile;
+
+/**
+ * A snapshot of etcd in a file of gzip, or as the only file of a zip archive, as k3s writes it. Its
+ * pages are read in any order, so it is unpacked first: into the new store's directory, which only
+ * the owner can read, and which a failure removes. The digest is that of the unpacked file.
+ *
+ * @param snapshot the compressed file
+ * @param compression {@code GZIP} or {@code ZIP}
+ */
+record CompressedSnapshot(EtcdSnapshot snapshot, Compression compression)
+    implements StoreSource.Opened {
+  private static final String UNPACKED = "unpacked.db";
+  private static final int BUFFER_BYTES = 1 << 16;
+
+  @Override
+  public Bytes writeTo(Path dir, StoreSource.Progress progress) throws IOException {
+    Path unpacked = dir.resolve(UNPACKED);
+    try {
+      unpack(unpacked);
+      try (StoreSource.Opened plain =
+          new EtcdSnapshot(unpacked, snapshot.skipHashCheck()).openPlain()) {
+        return plain.writeTo(dir, progress);
+      }
+    } catch (ZipException | EOFException e) {
+      throw new BadSnapshotException("cannot unpack " + snapshot.path() + ": " + e.getMessage());
+    } catch (BadSnapshotException e) {
+      throw new BadSnapshotException(
+          String.valueOf(e.getMessage())
+              .replace(unpacked.toString(), "the content of " + snapshot.path()));
+    } finally {
+      Files.deleteIfExists(unpacked);
+    }
+  }
+
+  private void unpack(Path to) throws IOException {
+    if (compression == Compression.GZIP) {
+      try (InputStream packed = Files.newInputStream(snapshot.path());
+          InputStream in = new GZIPInputStream(packed, BUFFER_BYTES)) {
+        Files.copy(in, to);
+      }
+      return;
+    }
+    try (ZipFile archive = new ZipFile(snapshot.path().toFile())) {
+      List<? extends ZipEntry> files =
+          archive.stream().filter(entry -> !entry.isDirectory()).toList();
+      if (files.size() != 1) {
+        throw new ZipException("it holds " + files.size() + " files, not one snapshot");
+      }
+      Files.copy(archive.getInputStream(files.get(0)), to);
+    }
+  }
+
+  @Override
+  public void close() {
+    // Nothing is open between calls.
+  }
+}

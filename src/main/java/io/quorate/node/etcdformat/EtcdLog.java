@@ -1,0 +1,258 @@
+package io.quorate.node.etcdformat;
+
+import io.quorate.base.Bytes;
+import io.quorate.storage.lmdb.BadSnapshotException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The write-ahead log of a stopped member of etcd, locked against its start. It may hold an index
+ * several times, since a leader replaces what others did not commit. So a first pass finds out
+ * which entries are valid, and {@link #replay} passes on only these, in bounded memory.
+ */
+final class EtcdLog implements AutoCloseable {
+  /** The numbers in the name of a file are that of the file, and the index of its first entry. */
+  private static final Pattern NAME = Pattern.compile("[0-9a-f]{16}-([0-9a-f]{16})\\.wal");
+
+  private static final int NORMAL = 0;
+
+  /**
+   * An entry.
+   *
+   * @param normal whether it is a request, and not a change of members
+   */
+  record Entry(long term, long index, boolean normal, Bytes data) {
+    static Entry decode(Bytes message) throws IOException {
+      long type = 0;
+      long term = 0;
+      long index = 0;
+      Bytes data = Bytes.EMPTY;
+      Fields fields = new Fields(message);
+      while (fields.next()) {
+        switch (fields.number()) {
+          case 1 -> type = fields.varint();
+          case 2 -> term = fields.varint();
+          case 3 -> index = fields.varint();
+          case 4 -> data = fields.bytes();
+          default -> fields.skip();
+        }
+      }
+      return new Entry(term, index, type == NORMAL, data);
+    }
+  }
+
+  /** Receives entries. */
+  interface Sink {
+    /** The next entry. */
+    void take(Entry entry) throws IOException;
+  }
+
+  /**
+   * Valid entries that follow each other in the files.
+   *
+   * @param firstIndex the index of the first one
+   * @param firstOrdinal how many entries are before it in the files
+   */
+  private record Run(long firstIndex, long firstOrdinal) {}
+
+  private final List<Path> files;
+  private final FileChannel last;
+  private final long applied;
+  private final List<Run> runs = new ArrayList<>();
+  private long member;
+  private long lastIndex;
+  private long committed;
+  private long appliedTerm;
+  private boolean membersChange;
+
+  /** The first snapshot that the log names and the store does not contain. */
+  private long missingSnapshot = Long.MAX_VALUE;
+
+  private EtcdLog(List<Path> files, FileChannel last, long applied) {
+    this.files = files;
+    this.last = last;
+    this.applied = applied;
+  }
+
+  /**
+   * Opens the log in {@code dir}.
+   *
+   * @param applied the last entry that the store contains
+   * @throws BadSnapshotException if it is damaged, does not continue the store, or a process of
+   *     etcd uses it
+   */
+  static EtcdLog open(Path dir, long applied) throws IOException {
+    List<Path> files = filesAfter(dir, applied);
+    Path tail = files.get(files.size() - 1);
+    FileChannel channel = FileChannel.open(tail, StandardOpenOption.READ);
+    EtcdLog log = new EtcdLog(files, channel, applied);
+    try {
+      // etcd holds an exclusive lock of the same kind while it runs.
+      @Nullable FileLock lock = channel.tryLock(0, Long.MAX_VALUE, true);
+      if (lock == null) {
+        throw new BadSnapshotException("a running etcd uses " + dir);
+      }
+      log.scan();
+      log.checkContinuesStore();
+      return log;
+    } catch (IOException e) {
+      channel.close();
+      throw e;
+    }
+  }
+
+  private static List<Path> filesAfter(Path dir, long applied) throws IOException {
+    List<Path> files = new ArrayList<>();
+    try (Stream<Path> all = Files.notExists(dir) ? Stream.empty() : Files.list(dir)) {
+      for (Path file : all.sorted().toList()) {
+        Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
+        if (name.matches()) {
+          if (Long.parseUnsignedLong(name.group(1), 16) <= applied) {
+            files.clear();
+          }
+          files.add(file);
+        }
+      }
+    }
+    if (files.isEmpty()) {
+      throw new BadSnapshotException(
+          "there is no etcd WAL in " + dir + ": pass the --wal-dir that etcd ran with");
+    }
+    return files;
+  }
+
+  private void scan() throws IOException {
+    long ordinal = 0;
+    try (WalReader records = new WalReader(files, last)) {
+      while (records.next()) {
+        switch (records.type()) {
+          case WalReader.METADATA -> member = number(records.data(), 1);
+          case WalReader.STATE -> committed = number(records.data(), 3);
+          case WalReader.ENTRY -> add(Entry.decode(records.data()), ordinal++);
+          case WalReader.SNAPSHOT ->
+              addSnapshot(number(records.data(), 1), number(records.data(), 2));
+          default -> {}
+        }
+      }
+    }
+  }
+
+  private static long number(Bytes message, int field) throws IOException {
+    long number = 0;
+    Fields fields = new Fields(message);
+    while (fields.next()) {
+      if (fields.number() == field) {
+        number = fields.varint();
+      } else {
+        fields.skip();
+      }
+    }
+    return number;
+  }
+
+  private void addSnapshot(long index, long term) {
+    if (index == applied) {
+      appliedTerm = term;
+    }
+    if (index > applied) {
+      missingSnapshot = Math.min(missingSnapshot, index);
+    }
+  }
+
+  /**
+   * A member that ends while it installs the snapshot of a leader still has its former store, and
+   * entries that the snapshot replaces. As in etcd, a snapshot counts once it is committed.
+   */
+  private void checkContinuesStore() throws BadSnapshotException {
+    boolean hasGap = lastIndex > applied && runs.get(0).firstIndex() > applied + 1;
+    if (hasGap || missingSnapshot <= committed || committed > Math.max(applied, lastIndex)) {
+      throw new BadSnapshotException(
+          "the etcd store ends at entry %d, and its log does not continue there: %s"
+              .formatted(applied, "start and stop etcd once"));
+    }
+  }
+
+  private void add(Entry entry, long ordinal) {
+    // A gap follows the snapshot of a leader.
+    if (runs.isEmpty() || entry.index() > lastIndex + 1) {
+      runs.clear();
+      runs.add(new Run(entry.index(), ordinal));
+    } else if (entry.index() <= lastIndex) {
+      runs.removeIf(run -> run.firstIndex() >= entry.index());
+      runs.add(new Run(entry.index(), ordinal));
+    }
+    if (entry.index() <= applied) {
+      appliedTerm = entry.index() == applied ? entry.term() : 0;
+    }
+    lastIndex = entry.index();
+    membersChange |= !entry.normal() && entry.index() > applied;
+  }
+
+  /**
+   * The last entry that is certainly committed.
+   *
+   * @param alone whether the member had the only vote before these entries; then it commits all of
+   *     its log at its next start
+   */
+  long committed(boolean alone) {
+    return alone && !membersChange ? lastIndex : Math.min(committed, lastIndex);
+  }
+
+  /** The last entry, committed or not; 0 if there is none. */
+  long lastIndex() {
+    return lastIndex;
+  }
+
+  /** The term that the log has for the last entry of the store; 0 if it has none. */
+  long appliedTerm() {
+    return appliedTerm;
+  }
+
+  /** The id of the member that wrote the log. */
+  long member() {
+    return member;
+  }
+
+  /** Passes the entries up to {@code to} that are not applied yet to {@code sink}. */
+  void replay(long to, Sink sink) throws IOException {
+    long ordinal = 0;
+    long next = applied + 1;
+    try (WalReader records = new WalReader(files, last)) {
+      while (next <= to && records.next()) {
+        if (records.type() == WalReader.ENTRY) {
+          Entry entry = Entry.decode(records.data());
+          if (entry.index() == next && isValid(entry.index(), ordinal)) {
+            sink.take(entry);
+            next++;
+          }
+          ordinal++;
+        }
+      }
+    }
+  }
+
+  private boolean isValid(long index, long ordinal) {
+    for (int i = runs.size() - 1; i >= 0; i--) {
+      Run run = runs.get(i);
+      if (run.firstIndex() <= index) {
+        return ordinal == run.firstOrdinal() + index - run.firstIndex();
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public void close() throws IOException {
+    last.close();
+  }
+}

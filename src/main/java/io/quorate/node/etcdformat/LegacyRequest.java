@@ -1,0 +1,32 @@
+package io.quorate.node.etcdformat;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.base.Bytes;
+
+/** Requests in the log of etcd 3.5 and older that changed its store of version 2. */
+final class LegacyRequest {
+  private LegacyRequest() {}
+
+  /**
+   * Whether {@code entry} sets the cluster version or the attributes of a member. Nothing else may
+   * be skipped.
+   */
+  static boolean isOfMetadata(Bytes entry) {
+    String method = "";
+    String path = "";
+    try {
+      Fields fields = new Fields(entry);
+      while (fields.next()) {
+        switch (fields.number()) {
+          case 2 -> method = fields.bytes().utf8();
+          case 3 -> path = fields.bytes().utf8();
+          default -> fields.skip();
+        }
+      }
+    } catch (InvalidProtocolBufferException e) {
+      return false;
+    }
+    return method.equals("PUT")
+        && path.endsWith(path.contains("/members/") ? "/attributes" : "/version");
+  }
+}

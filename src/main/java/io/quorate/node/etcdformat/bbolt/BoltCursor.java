@@ -1,0 +1,88 @@
+package io.quorate.node.etcdformat.bbolt;
+
+import io.quorate.base.Bytes;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Iterates over the elements of a bucket, by key. Keys must ascend from above the empty one, and
+ * only the root may have no elements: so damaged pages that form a cycle are found. Not
+ * thread-safe.
+ */
+public final class BoltCursor {
+  /** The most levels of a tree; each page of a branch has at least two children. */
+  private static final int LEVELS_MAX = 64;
+
+  /** A page on the way from the root, and the index of its present element. */
+  private static final class Step {
+    private final BoltPage page;
+    private int index = -1;
+
+    Step(BoltPage page) {
+      this.page = page;
+    }
+  }
+
+  private final BoltFile file;
+  private final Deque<Step> steps = new ArrayDeque<>();
+  private Bytes key = Bytes.EMPTY;
+
+  BoltCursor(BoltFile file, BoltPage root) {
+    this.file = file;
+    steps.push(new Step(root));
+  }
+
+  /**
+   * Moves to the next element, at first to the first one; false at the end.
+   *
+   * @throws BoltException if the file is damaged
+   */
+  public boolean next() throws IOException {
+    while (!steps.isEmpty()) {
+      Step step = steps.peek();
+      step.index++;
+      if (step.index == step.page.count()) {
+        steps.pop();
+      } else if (step.page.isLeaf()) {
+        advance(step);
+        return true;
+      } else {
+        descend(step);
+      }
+    }
+    return false;
+  }
+
+  private void advance(Step step) throws BoltException {
+    Bytes next = step.page.key(step.index);
+    if (key.compareTo(next) >= 0) {
+      throw step.page.damaged("its keys do not ascend");
+    }
+    key = next;
+  }
+
+  private void descend(Step step) throws IOException {
+    BoltPage child = file.page(step.page.child(step.index));
+    if (child.count() == 0 || steps.size() == LEVELS_MAX) {
+      throw step.page.damaged("its children do not form a tree");
+    }
+    steps.push(new Step(child));
+  }
+
+  /** The key of the present element. */
+  public Bytes key() {
+    return key;
+  }
+
+  /** The value of the present element. */
+  public Bytes value() throws BoltException {
+    Step leaf = steps.element();
+    return leaf.page.value(leaf.index);
+  }
+
+  boolean isBucket() {
+    Step leaf = steps.element();
+    return leaf.page.isBucket(leaf.index);
+  }
+}

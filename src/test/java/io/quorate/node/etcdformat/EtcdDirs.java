@@ -1,0 +1,89 @@
+package io.quorate.node.etcdformat;
+
+import io.quorate.base.ByteWriter;
+import io.quorate.base.Bytes;
+import io.quorate.node.etcdformat.bbolt.BoltWriter;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Writes data directories of etcd in states that are hard to catch a real member in. */
+final class EtcdDirs {
+  private final SortedMap<String, SortedMap<Bytes, Bytes>> buckets = new TreeMap<>();
+  private final ByteArrayOutputStream log = new ByteArrayOutputStream();
+  private int checksum;
+
+  /** The log of member {@code self}, and a store at entry 1 with these voters. */
+  EtcdDirs(long self, long... voters) {
+    buckets.put("key", new TreeMap<>());
+    row("meta", Bytes.utf8("consistent_index"), Bytes.ofLong(1));
+    for (long voter : voters) {
+      row("members", Bytes.utf8(Long.toHexString(voter)), Bytes.utf8("{}"));
+    }
+    record(WalReader.METADATA, new ByteWriter(8).put(0x08).putVarLong(self));
+    entry(1, Bytes.EMPTY);
+  }
+
+  /** A message whose field {@code number} is {@code content}. */
+  static Bytes field(int number, byte[] content) {
+    return new ByteWriter(64).putVarLong(number << 3 | 2).putBytes(Bytes.wrap(content)).toBytes();
+  }
+
+  EtcdDirs row(String bucket, Bytes key, Bytes value) {
+    buckets.computeIfAbsent(bucket, name -> new TreeMap<>()).put(key, value);
+    return this;
+  }
+
+  EtcdDirs without(String bucket) {
+    buckets.remove(bucket);
+    return this;
+  }
+
+  EtcdDirs entry(long index, Bytes request) {
+    ByteWriter entry = new ByteWriter(64).put(0x10).put(1).put(0x18).putVarLong(index);
+    return record(WalReader.ENTRY, entry.put(0x22).putBytes(request));
+  }
+
+  EtcdDirs commit(long index) {
+    return record(WalReader.STATE, new ByteWriter(8).put(0x18).putVarLong(index));
+  }
+
+  EtcdDirs snapshot(long index) {
+    return record(WalReader.SNAPSHOT, new ByteWriter(8).put(0x08).putVarLong(index));
+  }
+
+  private EtcdDirs record(int type, ByteWriter data) {
+    checksum = SeededCrc.update(checksum, data.toBytes());
+    ByteWriter message = new ByteWriter(64).put(0x08).put(type).put(0x10);
+    message.putVarLong(Integer.toUnsignedLong(checksum)).put(0x1a).putBytes(data.toBytes());
+    log.writeBytes(Bytes.ofLong(Long.reverseBytes(message.size())).unsafeArray());
+    log.writeBytes(message.toBytes().unsafeArray());
+    return this;
+  }
+
+  /** Writes a new data directory in {@code parent}. */
+  Path write(Path parent) throws IOException {
+    Path root = Files.createTempDirectory(parent, "etcd");
+    Path wal = Files.createDirectories(root.resolve("member/wal"));
+    Files.write(wal.resolve("0000000000000000-0000000000000000.wal"), log.toByteArray());
+    Path db = Files.createDirectories(root.resolve("member/snap")).resolve("db");
+    try (FileChannel file =
+        FileChannel.open(db, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+      BoltWriter out = new BoltWriter(file);
+      for (Map.Entry<String, SortedMap<Bytes, Bytes>> bucket : buckets.entrySet()) {
+        out.begin(bucket.getKey());
+        for (Map.Entry<Bytes, Bytes> row : bucket.getValue().entrySet()) {
+          out.put(row.getKey(), row.getValue());
+        }
+      }
+      out.finish();
+    }
+    return root;
+  }
+}
