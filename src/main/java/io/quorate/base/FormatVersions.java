@@ -82,6 +82,9 @@ public final class FormatVersions {
   /** A file of the undo history. Earlier releases ignore these files. */
   public static final int UNDO = 1;
 
+  /** The status of a member that takes over from etcd, in its directory and between members. */
+  public static final int TAKEOVER = 1;
+
   /**
    * The first release of Quorate that reads all of these. Data directories and stores in a later
    * version than the first name it, so that an earlier release can say which one to start.

@@ -65,6 +65,7 @@ record NodeRequestHandler(
             case OFFER -> offered(from, request);
             case READ_REPLICA -> CompletableFuture.completedFuture(readReplica());
             case DISK_ROOM -> CompletableFuture.completedFuture(diskRoom());
+            case TAKEOVER, TAKEOVER_CHUNK -> CompletableFuture.completedFuture(Bytes.EMPTY);
             case SERVING ->
                 isDisabled()
                     ? CompletableFuture.failedFuture(EtcdError.UNHEALTHY.exception())

@@ -10,8 +10,10 @@ import io.quorate.node.Node;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.MemberIdentity;
+import io.quorate.node.takeover.Takeover;
 import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.config.TlsFlags;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +37,17 @@ final class NodeFlags {
         new NodeSettings.Peers(endpoints(config), tls),
         config.elections(),
         config.membership());
+  }
+
+  static Takeover.Settings takeover(ServerConfig config, Config overrides) throws StartException {
+    return new Takeover.Settings(
+        config.dataDir(),
+        config.storage().walDir(),
+        config.name(),
+        config.bootstrap().forceNew(),
+        config.bootstrap().initialCluster().size() > 1,
+        new NodeSettings.Peers(endpoints(config), TlsFlags.openPeers(config)),
+        overrides);
   }
 
   /** Adds what the flags say about the Raft log. */

@@ -7,9 +7,11 @@ import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
 import io.quorate.node.datadir.DataDirLayout;
 import io.quorate.node.datadir.MemberIdentity;
+import io.quorate.node.datadir.TakeoverDir;
 import io.quorate.node.integrity.QuarantinedException;
 import io.quorate.node.integrity.RebuildException;
 import io.quorate.node.members.MemberGoneException;
+import io.quorate.node.takeover.Takeover;
 import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.pekko.ApplicationConf;
 import io.quorate.platform.process.PlatformText;
@@ -147,6 +149,13 @@ public final class Serve {
     LOG.atInfo().addKeyValue("args", Secrets.hide(args)).log("running");
     Config overrides = ApplicationConf.load();
     ServerConfig config = resolver.resolve();
+    if (TakeoverDir.isDue(config.dataDir())) {
+      try {
+        Takeover.run(NodeFlags.takeover(config, overrides), context.stop());
+      } catch (CancellationException cancelled) {
+        return stopped(Optional.empty(), context.stop().toCompletableFuture().join());
+      }
+    }
     if (!DataDirLayout.isInitialized(config.dataDir())) {
       config.checkInitialCluster();
     }

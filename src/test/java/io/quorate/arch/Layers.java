@@ -287,7 +287,13 @@ final class Layers {
           Map.entry(
               "server",
               with(
-                  with(BELOW_NODE, "platform.process", "flags", "node", "node.fleet"),
+                  with(
+                      BELOW_NODE,
+                      "platform.process",
+                      "flags",
+                      "node",
+                      "node.fleet",
+                      "node.takeover"),
                   SERVER_PACKAGES.toArray(String[]::new))),
           // Members within the JVM of another program, and in its tests.
           Map.entry("platform.isolation", Set.of()),
@@ -397,6 +403,7 @@ final class Layers {
                   "node.etcdformat.bbolt",
                   "node.datadir",
                   "node.commands")),
+          Map.entry("node.takeover", with(BELOW_NODE, "node", "node.datadir", "node.etcdformat")),
           // The files of stopped members.
           Map.entry(
               "tools.offline",

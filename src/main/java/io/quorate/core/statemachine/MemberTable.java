@@ -48,9 +48,12 @@ final class MemberTable {
     disk.get(SystemTable.META, INCARNATION).ifPresent(value -> incarnation = value.longAt(0));
   }
 
-  /** Removes the incarnation of another cluster from {@code store}. */
-  static void clearIncarnation(KvStore store) {
-    store.putTable(SystemTable.META, INCARNATION, null);
+  /** Replaces the incarnation of another cluster in {@code store}. */
+  static void setIncarnation(KvStore store, long incarnation) {
+    store.putTable(
+        SystemTable.META,
+        INCARNATION,
+        incarnation == Incarnation.UNKNOWN ? null : Bytes.ofLong(incarnation));
   }
 
   /** The incarnation of the cluster. Once it is known, it never changes. */

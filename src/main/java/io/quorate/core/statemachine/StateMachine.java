@@ -135,12 +135,17 @@ public final class StateMachine {
    * store that was restored, it replaces what belonged to the former cluster.
    */
   public static Memtable bootstrapMemtable(Collection<ClusterMember> members) {
+    return bootstrapMemtable(members, Incarnation.UNKNOWN);
+  }
+
+  /** The same for a cluster whose members have agreed on their incarnation beforehand. */
+  public static Memtable bootstrapMemtable(Collection<ClusterMember> members, long incarnation) {
     KvStore empty = emptyStore();
     for (ClusterMember member : members) {
       empty.putTable(SystemTable.MEMBER, Bytes.ofLong(member.id()), member.encode());
     }
     VersionTable.clear(empty);
-    MemberTable.clearIncarnation(empty);
+    MemberTable.setIncarnation(empty, incarnation);
     return empty.switchMemtable();
   }
 

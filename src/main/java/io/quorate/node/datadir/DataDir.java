@@ -37,6 +37,7 @@ import org.slf4j.Logger;
  *   member/restored       left by a restore, until the member creates its log
  *   member/force-new      makes the next start continue the cluster alone
  *   member/damaged/       identity, journal and store of before the member was replaced
+ *   member/etcd/          the files of etcd; see {@link TakeoverDir}
  *   fixtures/             self-signed certificates and their keys
  * </pre>
  *
@@ -45,8 +46,8 @@ import org.slf4j.Logger;
  */
 public final class DataDir implements AutoCloseable {
   private static final Logger LOG = FieldLogger.of(DataDir.class);
-  private static final String LOCK = "lock";
-  private static final String JOURNAL = "journal";
+  static final String LOCK = "lock";
+  static final String JOURNAL = "journal";
   static final String STORE = "store";
   private static final String DAMAGED = "damaged";
   private static final String UNUSED = "unused";
@@ -320,6 +321,10 @@ public final class DataDir implements AutoCloseable {
     if (names.contains(DataDirLayout.IDENTITY)) {
       IdentityFile.read(member.resolve(DataDirLayout.IDENTITY));
       return;
+    }
+    if (new TakeoverDir(root, Optional.empty()).isCommitted()) {
+      throw new DataDirException(
+          "the takeover of " + root + " was interrupted: run \"quorate serve\" to finish it");
     }
     if (unfinishedAside(member).isPresent()) {
       return;

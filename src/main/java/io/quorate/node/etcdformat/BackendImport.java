@@ -99,7 +99,7 @@ final class BackendImport {
     return new Position(index == null ? 0 : index.longAt(0), term == null ? 0 : term.longAt(0));
   }
 
-  private static void checkVersion(@Nullable Bytes version) throws BoltException {
+  static void checkVersion(@Nullable Bytes version) throws BoltException {
     ClusterVersion found = version == null ? null : ClusterVersion.parse(version.utf8());
     if (found != null && found.compareTo(ClusterVersion.SUPPORTED) > 0) {
       throw new BoltException(
@@ -108,7 +108,7 @@ final class BackendImport {
     }
   }
 
-  private static long compactRevision(@Nullable Bytes revision) {
+  static long compactRevision(@Nullable Bytes revision) {
     return revision == null ? KvStore.NEVER_COMPACTED : RevisionKey.decode(revision).main();
   }
 
@@ -175,6 +175,19 @@ final class BackendImport {
     while (alarms.next()) {
       state.add(BackendCodec.alarm(alarms.key()));
     }
+    AuthState auth = authIn(file);
+    // A store without users has no row of them, so that all versions of Quorate can read it.
+    if (auth.revision() > AuthState.INITIAL.revision()
+        || auth.isEnabled()
+        || !auth.users().isEmpty()
+        || !auth.roles().isEmpty()) {
+      state.set(auth);
+    }
+    store.add(state.toMemtable());
+  }
+
+  /** The users and roles in {@code file}. */
+  static AuthState authIn(BoltFile file) throws IOException {
     List<User> users = new ArrayList<>();
     BoltCursor userRows = file.bucket("authUsers");
     while (userRows.next()) {
@@ -190,11 +203,7 @@ final class BackendImport {
     long first = AuthState.INITIAL.revision();
     long authRevision = Math.max(first, revision == null ? 0 : revision.longAt(0));
     boolean enabled = ENABLED.equals(auth.get("authEnabled"));
-    // A store without users has no row of them, so that all versions of Quorate can read it.
-    if (authRevision > first || enabled || !users.isEmpty() || !roles.isEmpty()) {
-      state.set(AuthState.restore(enabled, authRevision, users, roles));
-    }
-    store.add(state.toMemtable());
+    return AuthState.restore(enabled, authRevision, users, roles);
   }
 
   /** The content of a small bucket whose keys are text. */

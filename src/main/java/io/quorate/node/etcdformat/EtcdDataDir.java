@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * The data directory of a stopped member of etcd 3.5, 3.6 or 3.7, as the source of a member's
@@ -37,6 +38,18 @@ public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> war
 
   @Override
   public Opened open(Progress progress) throws IOException {
+    OpenDir dir = openFiles();
+    long imported = Math.max(dir.applied().index(), dir.committed());
+    if (dir.log().lastIndex() > imported) {
+      warnings.accept(
+          StoppedStore.leftOut(
+              imported + 1, dir.log().lastIndex(), MemberIdentity.hex(dir.log().member())));
+    }
+    return dir;
+  }
+
+  /** Opens the store and the log, and checks that they belong together. */
+  OpenDir openFiles() throws IOException {
     Path db = path.resolve("member").resolve("snap").resolve("db");
     if (Files.notExists(db)) {
       throw new BadSnapshotException(path + " is not an etcd data directory: it has no " + db);
@@ -50,13 +63,17 @@ public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> war
         throw e;
       }
     } catch (BoltException e) {
-      throw new BadSnapshotException(String.valueOf(e.getMessage()));
+      throw new BadSnapshotException(
+          e.getMessage()
+              + (Files.notExists(db.resolveSibling("../wal"))
+                  ? "; for a snapshot, remove the directory and run \"quorate utl snapshot restore\""
+                  : ""));
     } catch (FileSystemException e) {
       throw new BadSnapshotException("cannot read " + e.getFile() + ": " + FileErrors.reason(e));
     }
   }
 
-  private Opened openLog(Path db, BoltFile store) throws IOException {
+  private OpenDir openLog(Path db, BoltFile store) throws IOException {
     BackendImport.Position position = BackendImport.positionIn(store);
     long applied = position.index();
     Map<String, Bytes> members = BackendImport.readAll(store, "members");
@@ -79,14 +96,16 @@ public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> war
     }
     members.values().removeIf(member -> member.utf8().contains("\"isLearner\":true"));
     long committed = log.committed(members.keySet().equals(Set.of(self)));
-    long imported = Math.max(applied, committed);
-    if (log.lastIndex() > imported) {
-      warnings.accept(StoppedStore.leftOut(imported + 1, log.lastIndex(), self));
-    }
-    return new OpenDir(path, db, store, log, committed);
+    return new OpenDir(path, db, store, position, log, committed);
   }
 
-  private record OpenDir(Path path, Path db, BoltFile store, EtcdLog log, long committed)
+  record OpenDir(
+      Path path,
+      Path db,
+      BoltFile store,
+      BackendImport.Position applied,
+      EtcdLog log,
+      long committed)
       implements Opened {
     @Override
     public Bytes writeTo(Path dir, Progress progress) throws IOException {
@@ -95,21 +114,22 @@ public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> war
       try (SnapshotFile whole = SnapshotFile.open(db)) {
         digest = whole.digest(false, read -> progress.copied(read, 2 * bytes));
       }
-      try {
-        try (StoreBuilder builder = new StoreBuilder(dir, InitialStore.MAP_BYTES)) {
-          new BackendImport(store, builder, read -> progress.copied(bytes + read, 2 * bytes)).run();
-        }
-        applyLog(dir);
-      } catch (BoltException | InvalidProtocolBufferException | IllegalArgumentException e) {
-        throw new BadSnapshotException("cannot import " + path + ": " + e.getMessage());
-      }
+      build(dir, committed, read -> progress.copied(bytes + read, 2 * bytes));
       return new ByteWriter(64).putRaw(digest).putLong(committed).toBytes();
     }
 
-    private void applyLog(Path dir) throws IOException {
-      try (StoppedStore target = StoppedStore.open(dir)) {
-        log.replay(committed, entry -> target.apply(machine -> apply(machine, entry)));
-        target.checkpoint();
+    /** Writes the store with the entries up to {@code index} to {@code dir}. */
+    void build(Path dir, long index, LongConsumer progress) throws IOException {
+      try {
+        try (StoreBuilder builder = new StoreBuilder(dir, InitialStore.MAP_BYTES)) {
+          new BackendImport(store, builder, progress).run();
+        }
+        try (StoppedStore target = StoppedStore.open(dir)) {
+          log.replay(index, entry -> target.apply(machine -> apply(machine, entry)));
+          target.checkpoint();
+        }
+      } catch (BoltException | InvalidProtocolBufferException | IllegalArgumentException e) {
+        throw new BadSnapshotException("cannot import " + path + ": " + e.getMessage());
       }
     }
 

@@ -70,6 +70,9 @@ final class EtcdLog implements AutoCloseable {
   private final long applied;
   private final List<Run> runs = new ArrayList<>();
   private long member;
+  private long cluster;
+  private long term;
+  private long lastTerm;
   private long lastIndex;
   private long committed;
   private long appliedTerm;
@@ -136,8 +139,14 @@ final class EtcdLog implements AutoCloseable {
     try (WalReader records = new WalReader(files, last)) {
       while (records.next()) {
         switch (records.type()) {
-          case WalReader.METADATA -> member = number(records.data(), 1);
-          case WalReader.STATE -> committed = number(records.data(), 3);
+          case WalReader.METADATA -> {
+            member = number(records.data(), 1);
+            cluster = number(records.data(), 2);
+          }
+          case WalReader.STATE -> {
+            term = number(records.data(), 1);
+            committed = number(records.data(), 3);
+          }
           case WalReader.ENTRY -> add(Entry.decode(records.data()), ordinal++);
           case WalReader.SNAPSHOT ->
               addSnapshot(number(records.data(), 1), number(records.data(), 2));
@@ -160,9 +169,9 @@ final class EtcdLog implements AutoCloseable {
     return number;
   }
 
-  private void addSnapshot(long index, long term) {
+  private void addSnapshot(long index, long ofTerm) {
     if (index == applied) {
-      appliedTerm = term;
+      appliedTerm = ofTerm;
     }
     if (index > applied) {
       missingSnapshot = Math.min(missingSnapshot, index);
@@ -195,6 +204,7 @@ final class EtcdLog implements AutoCloseable {
       appliedTerm = entry.index() == applied ? entry.term() : 0;
     }
     lastIndex = entry.index();
+    lastTerm = entry.term();
     membersChange |= !entry.normal() && entry.index() > applied;
   }
 
@@ -221,6 +231,41 @@ final class EtcdLog implements AutoCloseable {
   /** The id of the member that wrote the log. */
   long member() {
     return member;
+  }
+
+  long cluster() {
+    return cluster;
+  }
+
+  /** The latest term that the member has seen. */
+  long term() {
+    return term;
+  }
+
+  /** The term of the last entry. */
+  long lastTerm() {
+    return lastTerm;
+  }
+
+  /** Whether an entry that the store does not contain changes the membership. */
+  boolean changesMembers() {
+    return membersChange;
+  }
+
+  /** Whether an entry after {@code index}, applied or not, writes a key of the v2 API. */
+  boolean writesV2KeyAfter(long index) throws IOException {
+    try (WalReader records =
+        new WalReader(filesAfter(files.get(0).resolveSibling(""), index), last)) {
+      while (records.next()) {
+        if (records.type() == WalReader.ENTRY) {
+          Entry entry = Entry.decode(records.data());
+          if (entry.index() > index && entry.normal() && LegacyRequest.writesKey(entry.data())) {
+            return true;
+          }
+        }
+      }
+    }
+    return false;
   }
 
   /** Passes the entries up to {@code to} that are not applied yet to {@code sink}. */

@@ -12,6 +12,16 @@ final class LegacyRequest {
    * be skipped.
    */
   static boolean isOfMetadata(Bytes entry) {
+    return methodAndPath(entry).matches("PUT .*(/members/.*/attributes|/version)")
+        && !writesKey(entry);
+  }
+
+  /** Whether {@code entry} stores a key of a client. */
+  static boolean writesKey(Bytes entry) {
+    return methodAndPath(entry).matches("(?s)(PUT|POST) /1(/.*)?");
+  }
+
+  private static String methodAndPath(Bytes entry) {
     String method = "";
     String path = "";
     try {
@@ -24,9 +34,8 @@ final class LegacyRequest {
         }
       }
     } catch (InvalidProtocolBufferException e) {
-      return false;
+      return "";
     }
-    return method.equals("PUT")
-        && path.endsWith(path.contains("/members/") ? "/attributes" : "/version");
+    return method + " " + path;
   }
 }

@@ -59,7 +59,11 @@ public enum PeerRequest implements CodedEnum {
   /** Asks whether the disks of the member have room. */
   DISK_ROOM(40),
   /** Is answered after a linearizable read, unless the member waits for space or a repair. */
-  SERVING(41);
+  SERVING(41),
+  /** The status of a process that takes over from etcd; a running member returns none. */
+  TAKEOVER(50),
+  /** A part of the store that such a process has converted. */
+  TAKEOVER_CHUNK(51);
 
   /** Answers requests of other members. */
   public interface Handler {
@@ -102,7 +106,7 @@ public enum PeerRequest implements CodedEnum {
   }
 
   /** The result that {@code response} carries; throws the error that it carries instead. */
-  static Bytes unwrap(Bytes response) {
+  public static Bytes unwrap(Bytes response) {
     ByteReader in = new ByteReader(response);
     if (in.get() == 0) {
       return response.slice(1, response.size());

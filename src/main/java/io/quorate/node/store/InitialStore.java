@@ -36,12 +36,13 @@ public final class InitialStore {
     disk.writeCheckpoint(
         StateMachine.bootstrapMemtable(members),
         new StoreMeta(
-            index, term, KvStore.FIRST_REVISION, KvStore.NEVER_COMPACTED, 0, voters(members)));
+            index, term, KvStore.FIRST_REVISION, KvStore.NEVER_COMPACTED, 0, membership(members)));
   }
 
-  static Membership voters(Collection<ClusterMember> members) {
-    TreeSet<Long> ids = new TreeSet<>();
-    members.forEach(member -> ids.add(member.id()));
-    return Membership.of(ids);
+  static Membership membership(Collection<ClusterMember> members) {
+    TreeSet<Long> voters = new TreeSet<>();
+    TreeSet<Long> learners = new TreeSet<>();
+    members.forEach(member -> (member.learner() ? learners : voters).add(member.id()));
+    return new Membership(voters, new TreeSet<>(), learners, new TreeSet<>(), false);
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.node.store;
 
+import io.quorate.base.Incarnation;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.StateMachine;
 import io.quorate.core.statemachine.StoreMeta;
@@ -41,6 +42,21 @@ public final class RestoredStore {
    */
   public static void bootstrap(Path dir, Collection<ClusterMember> members, long bump)
       throws IOException {
+    write(dir, members, bump, BOOTSTRAP_TERM, Incarnation.UNKNOWN);
+  }
+
+  /**
+   * Like {@link #bootstrap}, for a cluster that keeps its ID. Clients such as Patroni take a member
+   * for stale if its term is below the last {@code term} of that cluster.
+   */
+  public static void continueCluster(
+      Path dir, Collection<ClusterMember> members, long term, long incarnation) throws IOException {
+    write(dir, members, 0, Math.max(BOOTSTRAP_TERM, term), incarnation);
+  }
+
+  private static void write(
+      Path dir, Collection<ClusterMember> members, long bump, long term, long incarnation)
+      throws IOException {
     try (LmdbStore disk = new LmdbStore(dir, InitialStore.MAP_BYTES)) {
       StoreMeta before = disk.meta();
       if (before == null) {
@@ -52,14 +68,14 @@ public final class RestoredStore {
       }
       long revision = before.revision() + bump;
       disk.replaceMembership(
-          StateMachine.bootstrapMemtable(members),
+          StateMachine.bootstrapMemtable(members, incarnation),
           new StoreMeta(
               RaftRecovery.BOOTSTRAP_INDEX,
-              BOOTSTRAP_TERM,
+              term,
               revision,
               bump > 0 ? revision : before.compacted(),
               0,
-              InitialStore.voters(members)));
+              InitialStore.membership(members)));
     }
   }
 }

@@ -12,6 +12,7 @@ import io.quorate.net.discovery.PekkoDiscovery;
 import io.quorate.net.discovery.SrvDiscovery;
 import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.datadir.DataDirLayout;
+import io.quorate.node.datadir.TakeoverDir;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -113,7 +114,7 @@ public final class InitialCluster {
       throws ConfigException {
     String text = values.text(Flag.INITIAL_CLUSTER);
     boolean preset = text.equals(Flag.INITIAL_CLUSTER.defaultValue());
-    if (isSearched() && !DataDirLayout.isInitialized(dataDir)) {
+    if (isSearched() && !DataDirLayout.isInitialized(dataDir) && !TakeoverDir.isDue(dataDir)) {
       return parsed(discover(name, advertised));
     }
     if (discovers() || (preset && !name.equals(DEFAULT_NAME))) {

@@ -83,6 +83,11 @@ public final class LmdbStore implements AutoCloseable {
     return GenerationDirs.createFirst(dir);
   }
 
+  /** Makes the file of {@link #createFirst} the store in {@code dir}, durably. */
+  public static void useFirst(Path dir) throws IOException {
+    GenerationDirs.makeCurrent(dir, createFirst(dir).resolveSibling(""));
+  }
+
   /** Whether {@code dir} has no file of any generation, and no store in quarantine. */
   public static boolean isLost(Path dir) throws IOException {
     return GenerationDirs.isLost(dir);
@@ -92,7 +97,7 @@ public final class LmdbStore implements AutoCloseable {
   public static void relink(Path dir, Path file) throws IOException {
     Path link = createFirst(dir);
     // The link comes last, so that a crash leaves the store either lost or complete.
-    GenerationDirs.makeCurrent(dir, link.resolveSibling(""));
+    useFirst(dir);
     DurableFile.syncName(Files.createLink(link, file));
     DurableFile.syncName(dir);
   }

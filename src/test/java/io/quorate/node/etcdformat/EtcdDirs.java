@@ -14,47 +14,62 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Writes data directories of etcd in states that are hard to catch a real member in. */
-final class EtcdDirs {
+public final class EtcdDirs {
+  public static final long CLUSTER = 0xc1;
+
   private final SortedMap<String, SortedMap<Bytes, Bytes>> buckets = new TreeMap<>();
   private final ByteArrayOutputStream log = new ByteArrayOutputStream();
   private int checksum;
 
   /** The log of member {@code self}, and a store at entry 1 with these voters. */
-  EtcdDirs(long self, long... voters) {
+  public EtcdDirs(long self, long... voters) {
     buckets.put("key", new TreeMap<>());
     row("meta", Bytes.utf8("consistent_index"), Bytes.ofLong(1));
     for (long voter : voters) {
       row("members", Bytes.utf8(Long.toHexString(voter)), Bytes.utf8("{}"));
     }
-    record(WalReader.METADATA, new ByteWriter(8).put(0x08).putVarLong(self));
+    record(
+        WalReader.METADATA,
+        new ByteWriter(8).put(0x08).putVarLong(self).put(0x10).putVarLong(CLUSTER));
     entry(1, Bytes.EMPTY);
   }
 
   /** A message whose field {@code number} is {@code content}. */
-  static Bytes field(int number, byte[] content) {
+  public static Bytes field(int number, byte[] content) {
     return new ByteWriter(64).putVarLong(number << 3 | 2).putBytes(Bytes.wrap(content)).toBytes();
   }
 
-  EtcdDirs row(String bucket, Bytes key, Bytes value) {
+  public EtcdDirs row(String bucket, Bytes key, Bytes value) {
     buckets.computeIfAbsent(bucket, name -> new TreeMap<>()).put(key, value);
     return this;
   }
 
-  EtcdDirs without(String bucket) {
+  public EtcdDirs without(String bucket) {
     buckets.remove(bucket);
     return this;
   }
 
-  EtcdDirs entry(long index, Bytes request) {
-    ByteWriter entry = new ByteWriter(64).put(0x10).put(1).put(0x18).putVarLong(index);
+  public EtcdDirs entry(long index, Bytes request) {
+    return entry(1, index, true, request);
+  }
+
+  public EtcdDirs entry(long term, long index, boolean isNormal, Bytes request) {
+    ByteWriter entry =
+        new ByteWriter(64)
+            .put(0x08)
+            .put(!isNormal)
+            .put(0x10)
+            .putVarLong(term)
+            .put(0x18)
+            .putVarLong(index);
     return record(WalReader.ENTRY, entry.put(0x22).putBytes(request));
   }
 
-  EtcdDirs commit(long index) {
+  public EtcdDirs commit(long index) {
     return record(WalReader.STATE, new ByteWriter(8).put(0x18).putVarLong(index));
   }
 
-  EtcdDirs snapshot(long index) {
+  public EtcdDirs snapshot(long index) {
     return record(WalReader.SNAPSHOT, new ByteWriter(8).put(0x08).putVarLong(index));
   }
 
@@ -68,7 +83,7 @@ final class EtcdDirs {
   }
 
   /** Writes a new data directory in {@code parent}. */
-  Path write(Path parent) throws IOException {
+  public Path write(Path parent) throws IOException {
     Path root = Files.createTempDirectory(parent, "etcd");
     Path wal = Files.createDirectories(root.resolve("member/wal"));
     Files.write(wal.resolve("0000000000000000-0000000000000000.wal"), log.toByteArray());

@@ -54,6 +54,19 @@ public final class BoltCursor {
     return false;
   }
 
+  /** Descends from the root to the last element; returns its key, or none. */
+  Bytes lastKey() throws IOException {
+    while (!steps.isEmpty() && steps.element().page.count() > 0) {
+      Step step = steps.element();
+      step.index = step.page.count() - 1;
+      if (step.page.isLeaf()) {
+        return step.page.key(step.index);
+      }
+      descend(step);
+    }
+    return Bytes.EMPTY;
+  }
+
   private void advance(Step step) throws BoltException {
     Bytes next = step.page.key(step.index);
     if (key.compareTo(next) >= 0) {

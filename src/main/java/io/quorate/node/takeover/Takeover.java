@@ -1,0 +1,191 @@
+package io.quorate.node.takeover;
+
+import com.typesafe.config.Config;
+import io.quorate.node.config.NodeSettings;
+import io.quorate.node.datadir.DataDir;
+import io.quorate.node.datadir.DataDirException;
+import io.quorate.node.datadir.DataDirLayout;
+import io.quorate.node.datadir.MemberIdentity;
+import io.quorate.node.datadir.TakeoverDir;
+import io.quorate.node.etcdformat.EtcdState;
+import io.quorate.node.etcdformat.StoppedEtcd;
+import io.quorate.node.members.MembersClient;
+import io.quorate.platform.files.FileErrors;
+import io.quorate.platform.files.Volume;
+import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.pekko.TemporarySystem;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+
+/** Turns etcd's data directory into that of a member with the same IDs; see {@link NextStep}. */
+public final class Takeover {
+  private static final Duration ASK_EVERY = Duration.ofMillis(250);
+  private static final Duration LOG_EVERY = Duration.ofSeconds(5);
+
+  /** The converted store and its temporary files, in percent of etcd's store. */
+  private static final int SPACE_PERCENT = 150;
+
+  private static final Logger LOG = FieldLogger.of(Takeover.class);
+
+  /**
+   * The flags that a takeover needs.
+   *
+   * @param isAlone whether {@code --force-new-cluster} drops the other members
+   * @param expectsOthers whether {@code --initial-cluster} has several members
+   */
+  public record Settings(
+      Path dataDir,
+      Optional<Path> walDir,
+      String name,
+      boolean isAlone,
+      boolean expectsOthers,
+      NodeSettings.Peers peers,
+      Config overrides) {}
+
+  private final Settings settings;
+  private final CompletionStage<?> stop;
+  private String logged = "";
+  private long loggedNanos;
+
+  private Takeover(Settings settings, CompletionStage<?> stop) {
+    this.settings = settings;
+    this.stop = stop;
+  }
+
+  /**
+   * Blocks until the directory is Quorate's, for as long as other members are missing.
+   *
+   * @throws DataDirException with the reason in one line
+   * @throws CancellationException if {@code stop} completes first
+   */
+  public static void run(Settings settings, CompletionStage<?> stop) throws DataDirException {
+    try (TakeoverDir dir = new TakeoverDir(settings.dataDir(), settings.walDir())) {
+      if (!dir.isCommitted()) {
+        new Takeover(settings, stop).prepareAndCommit(dir);
+      }
+      List<Path> aside = dir.finish();
+      LOG.atWarn()
+          .addKeyValue("etcd-files", aside)
+          .log("took over from etcd; its files are set aside, and are no longer used");
+    } catch (CancellationException e) {
+      throw e;
+    } catch (IOException | RuntimeException e) {
+      String reason =
+          e instanceof FileSystemException file
+              ? file.getFile() + ": " + FileErrors.reason(file)
+              : e.getMessage();
+      throw new DataDirException(
+          "cannot take over etcd's data directory " + settings.dataDir() + ": " + reason);
+    }
+  }
+
+  private void prepareAndCommit(TakeoverDir dir) throws IOException {
+    try (StoppedEtcd etcd =
+        StoppedEtcd.open(settings.dataDir(), settings.walDir(), settings.isAlone())) {
+      checkRestoredAlone(etcd.state());
+      dir.checkMovable();
+      PreparedStore store = new PreparedStore(dir, etcd);
+      if (store.status().prepared().isEmpty()) {
+        checkSpace(etcd.storeBytes());
+      }
+      try (TemporarySystem system = MembersClient.temporarySystem(settings.overrides());
+          TakeoverPeers peers = new TakeoverPeers(system.get(), settings.peers(), store, stop)) {
+        while (!step(store, peers, etcd.storeBytes())) {
+          LockSupport.parkNanos(ASK_EVERY.toNanos());
+        }
+      } finally {
+        store.discardIncomplete();
+      }
+      dir.commit(owner(etcd.state()));
+    }
+  }
+
+  /** Members that were each restored without flags would each serve a cluster of their own. */
+  private void checkRestoredAlone(EtcdState etcd) throws IOException {
+    if (etcd.term() == 1
+        && etcd.members().size() == 1
+        && settings.expectsOthers()
+        && !settings.isAlone()) {
+      throw new IOException(
+          "it was restored as a single-member cluster, but --initial-cluster has several members:"
+              + " restore it with the flags of this member, or pass --force-new-cluster");
+    }
+  }
+
+  private void checkSpace(long storeBytes) throws IOException {
+    long missing =
+        storeBytes * SPACE_PERCENT / 100
+            - Volume.of(settings.dataDir().resolve(DataDirLayout.MEMBER)).spareBytes();
+    if (missing > 0) {
+      throw new IOException(
+          "the disk needs "
+              + ((missing >> 20) + 1)
+              + " MiB more: free that, or run etcdutl defrag");
+    }
+  }
+
+  /** Returns whether to commit. */
+  private boolean step(PreparedStore store, TakeoverPeers peers, long etcdBytes)
+      throws IOException {
+    NextStep next = NextStep.of(store.status(), peers.statuses());
+    checkStop();
+    if (next instanceof NextStep.Refuse refuse) {
+      throw new IOException(refuse.reason());
+    } else if (next instanceof NextStep.Convert convert) {
+      store.convert(convert.term(), bytes -> progress("converting etcd's data", bytes, etcdBytes));
+    } else if (next instanceof NextStep.Copy copy) {
+      store.copy(
+          copy.store(),
+          offset -> {
+            progress("copying the converted store", offset, copy.store().bytes());
+            return peers.chunk(copy.from(), copy.store().incarnation(), offset);
+          });
+    } else if (next instanceof NextStep.Wait wait && isTimeToLog("waiting")) {
+      LOG.atWarn()
+          .addKeyValue("reason", wait.reason())
+          .log("waiting to take over from etcd, whose files are unchanged");
+    }
+    return next instanceof NextStep.Commit;
+  }
+
+  private void progress(String message, long bytes, long total) {
+    checkStop();
+    if (isTimeToLog(message)) {
+      LOG.atInfo().addKeyValue("bytes", bytes).addKeyValue("total-bytes", total).log(message);
+    }
+  }
+
+  private boolean isTimeToLog(String activity) {
+    long now = System.nanoTime();
+    if (activity.equals(logged) && now - loggedNanos < LOG_EVERY.toNanos()) {
+      return false;
+    }
+    logged = activity;
+    loggedNanos = now;
+    return true;
+  }
+
+  private void checkStop() {
+    if (stop.toCompletableFuture().isDone()) {
+      throw new CancellationException();
+    }
+  }
+
+  private DataDir.Owner owner(EtcdState etcd) {
+    return new DataDir.Owner(
+        new MemberIdentity(etcd.clusterId(), etcd.memberId(), settings.name()),
+        etcd.members().stream()
+            .map(
+                member ->
+                    new MemberIdentity.InitialMember(member.id(), member.name(), member.peerUrls()))
+            .toList());
+  }
+}
