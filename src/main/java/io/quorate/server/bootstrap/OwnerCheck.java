@@ -16,6 +16,7 @@ import io.quorate.server.config.ServerConfig;
  *
  * <p>Both may differ at the first start of a cluster of one, which is what a restore without flags
  * makes. But not if the flags expect other members: each of them would become a cluster of its own.
+ * Both may also differ for a member that is forced to continue alone.
  */
 final class OwnerCheck {
   private OwnerCheck() {}
@@ -31,10 +32,11 @@ final class OwnerCheck {
     String refusal =
         "data directory %s belongs to member %s, not to %s"
             .formatted(dataDir.root(), shown(stored), shown(fromFlags));
-    if (!isSole(owner) || !dataDir.isUnused()) {
+    boolean isForced = StartMode.isForced(config, dataDir);
+    if (!isForced && !(isSole(owner) && dataDir.isUnused())) {
       throw new StartException(refusal);
     }
-    if (expectsOthers(config.bootstrap())) {
+    if (!isForced && expectsOthers(config.bootstrap())) {
       throw new StartException(
           refusal
               + "; it was restored as a single-member cluster: restore it with the --name,"
@@ -52,7 +54,7 @@ final class OwnerCheck {
   }
 
   private static boolean expectsOthers(ServerConfig.Bootstrap flags) {
-    return !flags.forceNew() && (flags.initialCluster().size() > 1 || flags.discovers());
+    return flags.initialCluster().size() > 1 || flags.discovers();
   }
 
   private static String shown(MemberIdentity identity) {

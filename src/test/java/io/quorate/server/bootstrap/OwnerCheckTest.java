@@ -87,6 +87,13 @@ class OwnerCheckTest {
   }
 
   @Test
+  void aForcedMemberKeepsItsNewNameWithoutTheFlag() throws Exception {
+    restore("--name=a", "--initial-advertise-peer-urls=" + A, BOTH);
+    check("b", B, "--force-new-cluster");
+    check("b", B);
+  }
+
+  @Test
   void aMemberOfSeveralIsRefusedOnlyIfNameAndIdBothDiffer() throws Exception {
     restore("--name=a", "--initial-advertise-peer-urls=" + A, BOTH);
     check("renamed", A);
