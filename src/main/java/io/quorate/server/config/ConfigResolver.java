@@ -9,6 +9,7 @@ import io.quorate.flags.FlagSyntax;
 import io.quorate.flags.FlagValues;
 import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.config.NodeSettings;
+import io.quorate.node.datadir.DefaultDataDir;
 import io.quorate.platform.log.FieldLogger;
 import io.quorate.server.config.ConfigException.Kind;
 import io.quorate.server.config.ServerConfig.LogFormat;
@@ -183,7 +184,24 @@ public final class ConfigResolver {
 
   private Path dataDir(String name) throws ConfigException {
     String given = values.text(Flag.DATA_DIR);
-    return path(Flag.DATA_DIR, given.isEmpty() ? name + ".quorate" : given);
+    // Also refuses a name that cannot be part of a path.
+    Path named = path(Flag.DATA_DIR, given.isEmpty() ? name : given);
+    if (!given.isEmpty()) {
+      return named;
+    }
+    DefaultDataDir dir = DefaultDataDir.of(workingDir, name);
+    if (dir.hasStaleLink()) {
+      throw ConfigException.start(
+          "%s links to a data directory of etcd: remove the link, or pass --data-dir to use it"
+              .formatted(dir.ofQuorate()));
+    }
+    if (dir.ignoresData()) {
+      LOG.atWarn()
+          .addKeyValue("data-dir", dir.path())
+          .addKeyValue("ignored", dir.ofEtcd())
+          .log("ignoring the default data directory of etcd; pass --data-dir to use it");
+    }
+    return dir.path().normalize();
   }
 
   private Path path(Flag flag, String text) throws ConfigException {

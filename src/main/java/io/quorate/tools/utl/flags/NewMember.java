@@ -1,12 +1,14 @@
 package io.quorate.tools.utl.flags;
 
 import io.quorate.node.datadir.DataDirException;
+import io.quorate.node.datadir.DefaultDataDir;
 import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.datadir.SnapshotRestore;
 import io.quorate.node.datadir.StoreSource;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import io.quorate.tools.cli.ProgressBar;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -20,7 +22,7 @@ public final class NewMember {
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "must not exist, or be empty; default NAME.quorate")
+      description = "must not exist, or be empty; default NAME.quorate, as etcdutl NAME.etcd")
   private String dataDir = "";
 
   @Option(
@@ -98,6 +100,18 @@ public final class NewMember {
       description = "accepted without effect")
   private String mapSize = "";
 
+  private DefaultDataDir defaultDir() {
+    return DefaultDataDir.of(Path.of(""), name);
+  }
+
+  private void linkOtherName(PrintWriter err) {
+    try {
+      defaultDir().linkOtherName();
+    } catch (IOException e) {
+      err.println("Warning: cannot link the directory's other name: " + e.getMessage());
+    }
+  }
+
   /** The value of {@code --wal-dir}. */
   public Optional<Path> walDir() {
     return walDir.isEmpty() ? Optional.empty() : Optional.of(Path.of(walDir));
@@ -125,7 +139,7 @@ public final class NewMember {
           Exit.BAD_ARGUMENTS, "--mark-compacted required if --revision-bump > 0");
     }
     ProgressBar bar = ProgressBar.of(err, what);
-    Path dir = Path.of(dataDir.isEmpty() ? name + ".quorate" : dataDir);
+    Path dir = dataDir.isEmpty() ? defaultDir().path() : Path.of(dataDir);
     try {
       MemberIdentity identity =
           SnapshotRestore.restore(
@@ -143,6 +157,9 @@ public final class NewMember {
               + MemberIdentity.hex(identity.clusterId())
               + " in "
               + dir);
+      if (dataDir.isEmpty()) {
+        linkOtherName(err);
+      }
       err.flush();
     } catch (DataDirException e) {
       bar.end();
