@@ -29,7 +29,7 @@ set -- --name="$pod" --data-dir="$data" --initial-cluster="$pod=$url" \
 if [ -z "$file" ]; then
   quorate utl backup restore --target="$claim" --work-dir="${data%/*}" "$@"
 else
-  # The second command takes a snapshot of etcd.
+  # Images up to 0.3.0 need the second command for etcd's format.
   quorate utl snapshot restore "$claim/$file" "$@" || quorate utl import "$claim/$file" "$@"
 fi
 mv "$mark.part" "$mark"

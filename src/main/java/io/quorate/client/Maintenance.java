@@ -360,6 +360,15 @@ public final class Maintenance {
    * the parts then; the next subscriber starts from the beginning.
    */
   public Publisher<Bytes> snapshot() {
-    return subscriber -> new SnapshotSubscription(subscriber, channel).start();
+    return subscriber -> new SnapshotSubscription(subscriber, channel, RpcMethods.SNAPSHOT).start();
+  }
+
+  /**
+   * Like {@link #snapshot}, but a member of Quorate sends the file of its store as it is, even with
+   * damaged rows. Quorate restores it faster, and etcd's programs cannot read it.
+   */
+  public Publisher<Bytes> nativeSnapshot() {
+    return subscriber ->
+        new SnapshotSubscription(subscriber, channel, RpcMethods.NATIVE_SNAPSHOT).start();
   }
 }

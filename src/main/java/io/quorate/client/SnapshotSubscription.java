@@ -7,7 +7,7 @@ import io.quorate.client.wire.Backoff;
 import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.GrpcStream;
 import io.quorate.client.wire.RetryDecision;
-import io.quorate.client.wire.RpcMethods;
+import io.quorate.client.wire.RpcMethod;
 import io.quorate.proto.etcd.SnapshotRequest;
 import io.quorate.proto.etcd.SnapshotResponse;
 import java.util.Optional;
@@ -38,6 +38,7 @@ final class SnapshotSubscription extends BufferedSubscription<Bytes>
   private static final Backoff REOPEN_BACKOFF = new Backoff(20, 500);
 
   private final GrpcChannel channel;
+  private final RpcMethod<SnapshotRequest, SnapshotResponse> method;
   private final long checkMillis;
   private final SnapshotVerifier verifier = new SnapshotVerifier();
   private @Nullable GrpcStream<SnapshotRequest, SnapshotResponse> stream;
@@ -48,9 +49,13 @@ final class SnapshotSubscription extends BufferedSubscription<Bytes>
   private String lastFailure = "";
   private Optional<Future<?>> nextCheck = Optional.empty();
 
-  SnapshotSubscription(Subscriber<? super Bytes> subscriber, GrpcChannel channel) {
+  SnapshotSubscription(
+      Subscriber<? super Bytes> subscriber,
+      GrpcChannel channel,
+      RpcMethod<SnapshotRequest, SnapshotResponse> method) {
     super(subscriber);
     this.channel = channel;
+    this.method = method;
     this.checkMillis = Math.max(CHECK_MILLIS_MIN, Math.min(CHECK_MILLIS_MAX, channel.callMillis()));
   }
 
@@ -87,7 +92,7 @@ final class SnapshotSubscription extends BufferedSubscription<Bytes>
   private void openStream() {
     if (isActive()) {
       GrpcStream<SnapshotRequest, SnapshotResponse> opening =
-          channel.stream(RpcMethods.SNAPSHOT, new Receiver());
+          channel.stream(method, new Receiver());
       stream = opening;
       channel.open(opening);
     }

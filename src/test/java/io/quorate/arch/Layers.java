@@ -182,6 +182,7 @@ final class Layers {
                   BELOW_NODE,
                   "node",
                   "node.commands",
+                  "node.etcdformat",
                   "proto",
                   "net.grpc",
                   "server.login",

@@ -10,7 +10,7 @@ import io.quorate.client.Client;
 import io.quorate.client.Interval;
 import io.quorate.client.Leases;
 import io.quorate.node.datadir.SnapshotRestore;
-import io.quorate.node.datadir.SnapshotSource;
+import io.quorate.node.etcdformat.AnySnapshot;
 import io.quorate.tools.ctl.CtlRun;
 import io.quorate.tools.utl.UtlRun;
 import java.io.IOException;
@@ -117,7 +117,7 @@ class ReleasedDataTest {
     Path restored = dir.resolve("restored");
     SnapshotRestore.restore(
         new SnapshotRestore.Request(
-            new SnapshotSource(dir.resolve("backup.db"), false),
+            new AnySnapshot(dir.resolve("backup.db"), false),
             restored,
             new SnapshotRestore.ClusterFlags("m1", "m1=http://h:1", "t", "http://h:1"),
             0),

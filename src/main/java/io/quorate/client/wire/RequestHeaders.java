@@ -32,6 +32,9 @@ final class RequestHeaders {
       token = authToken;
       cached.clear();
     }
+    if (!method.metadata().isEmpty()) {
+      return make(method);
+    }
     Http2Headers known = cached.get(method.name());
     if (known == null) {
       known = make(method);
@@ -50,9 +53,7 @@ final class RequestHeaders {
                 "trailers",
                 "user-agent",
                 "quorate-client"));
-    if (method.requiresLeader()) {
-      more.addAll(List.of("hasleader", "true"));
-    }
+    more.addAll(method.metadata());
     if (token != null && !token.equals(AuthTokens.NONE)) {
       more.addAll(List.of("token", token));
     }

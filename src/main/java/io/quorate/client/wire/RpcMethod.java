@@ -3,6 +3,7 @@ package io.quorate.client.wire;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import java.util.List;
 
 /**
  * A method of the gRPC API, and whether it may be retried.
@@ -10,12 +11,12 @@ import com.google.protobuf.Parser;
  * @param name the full name, such as {@code etcdserverpb.KV/Range}
  * @param responseParser parses its responses
  * @param idempotency whether a request may be sent again when its outcome is unknown
- * @param requiresLeader whether a member ends the stream when it loses its leader
+ * @param metadata the names and values of the headers of each call, in turn
  * @param <Q> the type of requests
  * @param <A> the type of responses
  */
 public record RpcMethod<Q extends MessageLite, A extends MessageLite>(
-    String name, Parser<A> responseParser, Idempotency idempotency, boolean requiresLeader) {
+    String name, Parser<A> responseParser, Idempotency idempotency, List<String> metadata) {
 
   /** What a second copy of a request would do, and which members may serve it. */
   public enum Idempotency {
@@ -42,17 +43,22 @@ public record RpcMethod<Q extends MessageLite, A extends MessageLite>(
   /** Creates a method that does not require a leader. */
   static <Q extends MessageLite, A extends MessageLite> RpcMethod<Q, A> of(
       String name, Idempotency idempotency, Parser<A> responseParser) {
-    return new RpcMethod<>(name, responseParser, idempotency, false);
+    return new RpcMethod<>(name, responseParser, idempotency, List.of());
   }
 
   /** Returns a copy with another idempotency. */
   public RpcMethod<Q, A> with(Idempotency other) {
-    return new RpcMethod<>(name, responseParser, other, requiresLeader);
+    return new RpcMethod<>(name, responseParser, other, metadata);
   }
 
   /** Returns a copy whose streams end when the member loses its leader. */
   RpcMethod<Q, A> requiringLeader() {
-    return new RpcMethod<>(name, responseParser, idempotency, true);
+    return withMetadata("hasleader", "true");
+  }
+
+  /** Returns a copy with this metadata instead. */
+  RpcMethod<Q, A> withMetadata(String key, String value) {
+    return new RpcMethod<>(name, responseParser, idempotency, List.of(key, value));
   }
 
   /** Whether a lease, or somebody who waits for its end, may depend on a prompt call. */

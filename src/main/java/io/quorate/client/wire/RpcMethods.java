@@ -201,7 +201,10 @@ public final class RpcMethods {
   public static final RpcMethod<SnapshotRequest, SnapshotResponse> SNAPSHOT =
       RpcMethods.<SnapshotRequest, SnapshotResponse>read(
               "Maintenance/Snapshot", SnapshotResponse.parser())
-          .with(Idempotency.ANY_ENDPOINT);
+          .with(Idempotency.ANY_ENDPOINT)
+          .withMetadata("quorate-snapshot-format", "etcd");
+  public static final RpcMethod<SnapshotRequest, SnapshotResponse> NATIVE_SNAPSHOT =
+      SNAPSHOT.withMetadata("quorate-snapshot-format", "native");
   public static final RpcMethod<ProofRequest, ProofResponse> PROOF =
       RpcMethod.of("quoratepb.Backup/Proof", Idempotency.IDEMPOTENT, ProofResponse.parser());
   public static final RpcMethod<ChildrenRequest, ChildrenResponse> CHILDREN =

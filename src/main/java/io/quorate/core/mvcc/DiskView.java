@@ -138,6 +138,16 @@ public interface DiskView extends AutoCloseable {
     /** The row under the cursor; without its value when {@code withValue} is false. */
     RevisionRow row(boolean withValue);
 
+    /** Like {@link #next}, for a scan that reads no rows. */
+    default boolean skim() {
+      return next();
+    }
+
+    /** At least the size of what {@link MvccKeyValue#writeTo} writes for this row, in bytes. */
+    default int encodedBytesMax() {
+      return row().kv().encodeInPieces().stream().mapToInt(Bytes::size).sum();
+    }
+
     /** The row under the cursor, with its value. */
     default RevisionRow row() {
       return row(true);

@@ -3,6 +3,7 @@ package io.quorate.core.mvcc;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.Heap;
+import java.util.List;
 
 /**
  * One key at one revision, as etcd's {@code mvccpb.KeyValue}. A tombstone has only {@code key} and
@@ -44,6 +45,21 @@ public record MvccKeyValue(
 
   /** Writes this as etcd does, as a message {@code mvccpb.KeyValue}. */
   public void writeTo(ByteWriter out) {
+    writeHead(out);
+    putNumber(out.putRaw(value), 0x30, lease);
+  }
+
+  /** What {@link #writeTo} writes, without a copy of the value. */
+  public List<Bytes> encodeInPieces() {
+    ByteWriter out = new ByteWriter(64 + key.size());
+    writeHead(out);
+    Bytes head = out.toBytes();
+    out.clear();
+    putNumber(out, 0x30, lease);
+    return List.of(head, value, out.toBytes());
+  }
+
+  private void writeHead(ByteWriter out) {
     out.put(0x0a).putBytes(key);
     if (isTombstone()) {
       return;
@@ -52,9 +68,8 @@ public record MvccKeyValue(
     putNumber(out, 0x18, modRevision);
     putNumber(out, 0x20, version);
     if (!value.isEmpty()) {
-      out.put(0x2a).putBytes(value);
+      out.put(0x2a).putVarLong(value.size());
     }
-    putNumber(out, 0x30, lease);
   }
 
   private static void putNumber(ByteWriter out, int tag, long number) {

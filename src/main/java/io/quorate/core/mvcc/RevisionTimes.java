@@ -6,6 +6,9 @@ import io.quorate.base.Bytes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,6 +126,22 @@ public final class RevisionTimes {
     }
     store.activeMemtable().putTime(Bytes.ofLong(NEWEST), next, unixSeconds, since);
     removeCompacted(store);
+  }
+
+  /**
+   * What replaces a row in a copy that ends at {@code revision}. etcd may add revisions to the
+   * copy, and these must not get the newest time.
+   */
+  public static SortedMap<Bytes, Bytes> endedAt(long revision, Bytes key, Bytes value) {
+    SortedMap<Bytes, Bytes> rows = new TreeMap<>(Map.of(key, value));
+    Row row = Row.decode(value);
+    if (key.longAt(0) == NEWEST && row.unixSeconds != UNKNOWN) {
+      rows.put(key, new Row(revision + 1, UNKNOWN, NEWEST, null).encode());
+      if (row.first <= revision) {
+        rows.put(Bytes.ofLong(revision), value);
+      }
+    }
+    return rows;
   }
 
   private static void removeCompacted(KvStore store) {

@@ -26,9 +26,14 @@ public final class ImportedState {
     leases.attach(lease, key);
   }
 
-  /** Adds an alarm, which stays until an operator disarms it. */
-  public void add(Alarm alarm) {
-    store.putTable(SystemTable.ALARM, alarm.key(), new ByteWriter(1).put(false).toBytes());
+  /** Adds an alarm, which stays until an operator disarms it unless the quota raised it. */
+  public void add(Alarm alarm, boolean byQuota) {
+    store.putTable(SystemTable.ALARM, alarm.key(), new ByteWriter(1).put(byQuota).toBytes());
+  }
+
+  /** Adds a row of the times of revisions. */
+  public void addTime(Bytes key, Bytes row) {
+    store.putTable(SystemTable.TIME, key, row);
   }
 
   /** Sets the users and roles. */

@@ -16,7 +16,8 @@ public record ReplicatedLease(long id, long ttl, long remainingTtl) {
     return new ByteWriter(24).putVarLong(ttl).putVarLong(remainingTtl).toBytes();
   }
 
-  static ReplicatedLease decode(long id, Bytes bytes) {
+  /** Decodes the row of lease {@code id}. */
+  public static ReplicatedLease decode(long id, Bytes bytes) {
     ByteReader in = new ByteReader(bytes);
     return new ReplicatedLease(id, in.getVarLong(), in.getVarLong());
   }

@@ -24,6 +24,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -152,6 +153,13 @@ public final class StateMachine {
   /** The users and roles on {@code disk}, for readers of a store that has no state machine yet. */
   public static AuthState authOn(DiskView disk) {
     return AuthTable.read(disk);
+  }
+
+  /** Passes each alarm on {@code disk} to {@code visitor}, and whether the quota raised it. */
+  public static void alarmsOn(DiskView disk, BiConsumer<Alarm, Boolean> visitor) {
+    AlarmTable table = new AlarmTable(disk, emptyStore());
+    List<Alarm> byQuota = table.byQuota();
+    table.all().forEach(alarm -> visitor.accept(alarm, byQuota.contains(alarm)));
   }
 
   /** The {@link Incarnation} on {@code disk}, for a member that has no state machine yet. */

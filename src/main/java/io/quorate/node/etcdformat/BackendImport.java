@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * revision. The members of the former cluster stay behind.
  */
 final class BackendImport {
-  /** The most rows of attached keys that are written at once. */
-  private static final int ATTACHED_KEYS_MAX = 20_000;
+  /** The most rows of attached keys or of times that are written at once. */
+  private static final int BATCH_ROWS_MAX = 20_000;
 
   /**
    * How much of etcd's log a store contains.
@@ -65,14 +65,11 @@ final class BackendImport {
    * @throws BoltException if the file is damaged, of a newer version, or written meanwhile
    */
   void run() throws IOException {
-    if (!file.hasBucket("key") || !file.hasBucket("meta")) {
-      throw new BoltException("it is a bbolt file, but lacks the buckets of etcd");
-    }
-    Map<String, Bytes> meta = readAll(file, "meta");
-    checkVersion(meta.get("storageVersion"));
+    Map<String, Bytes> meta = checkedMeta(file);
     long finished = compactRevision(meta.get("finishedCompactRev"));
     long compacted = Math.max(finished, compactRevision(meta.get("scheduledCompactRev")));
     long revision = Math.max(copyRevisions(), Math.max(KvStore.FIRST_REVISION, compacted));
+    copyTimes();
     copyLeases();
     copyAlarmsAndUsers();
     file.checkUnchanged();
@@ -86,6 +83,16 @@ final class BackendImport {
             0,
             Membership.of(new TreeSet<>())),
         finished);
+  }
+
+  /** Bucket {@code meta}, if {@code file} is a store of a supported version of etcd. */
+  static Map<String, Bytes> checkedMeta(BoltFile file) throws IOException {
+    if (!file.hasBucket("key") || !file.hasBucket("meta")) {
+      throw new BoltException("it is a bbolt file, but lacks the buckets of etcd");
+    }
+    Map<String, Bytes> meta = readAll(file, "meta");
+    checkVersion(meta.get("storageVersion"));
+    return meta;
   }
 
   /** How much of the log {@code file} contains. */
@@ -132,6 +139,17 @@ final class BackendImport {
     return newest;
   }
 
+  private void copyTimes() throws IOException {
+    BoltCursor times = file.bucket(BackendExport.TIMES);
+    for (boolean more = times.next(); more; ) {
+      ImportedState state = new ImportedState();
+      for (int rows = 0; more && rows < BATCH_ROWS_MAX; rows++, more = times.next()) {
+        state.addTime(times.key(), times.value());
+      }
+      store.add(state.toMemtable());
+    }
+  }
+
   private void copyLeases() throws IOException {
     Set<Long> ids = new HashSet<>();
     ImportedState state = new ImportedState();
@@ -154,7 +172,7 @@ final class BackendImport {
         kv -> {
           if (leases.contains(kv.lease())) {
             attached.add(kv);
-            if (attached.size() == ATTACHED_KEYS_MAX) {
+            if (attached.size() == BATCH_ROWS_MAX) {
               attach(attached);
               attached.clear();
             }
@@ -173,7 +191,7 @@ final class BackendImport {
     ImportedState state = new ImportedState();
     BoltCursor alarms = file.bucket("alarm");
     while (alarms.next()) {
-      state.add(BackendCodec.alarm(alarms.key()));
+      state.add(BackendCodec.alarm(alarms.key()), alarms.value().equals(BackendExport.BY_QUOTA));
     }
     AuthState auth = authIn(file);
     // A store without users has no row of them, so that all versions of Quorate can read it.

@@ -16,14 +16,14 @@ import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 
 /**
- * A snapshot of etcd in a file of gzip, or as the only file of a zip archive, as k3s writes it. Its
- * pages are read in any order, so it is unpacked first: into the new store's directory, which only
- * the owner can read, and which a failure removes. The digest is that of the unpacked file.
+ * A snapshot in a file of gzip, or as the only file of a zip archive, as k3s writes it. Its pages
+ * are read in any order, so it is unpacked first: into the new store's directory, which only the
+ * owner can read, and which a failure removes. The digest is that of the unpacked file.
  *
  * @param snapshot the compressed file
  * @param compression {@code GZIP} or {@code ZIP}
  */
-record CompressedSnapshot(EtcdSnapshot snapshot, Compression compression)
+record CompressedSnapshot(AnySnapshot snapshot, Compression compression)
     implements StoreSource.Opened {
   private static final String UNPACKED = "unpacked.db";
   private static final int BUFFER_BYTES = 1 << 16;
@@ -33,8 +33,7 @@ record CompressedSnapshot(EtcdSnapshot snapshot, Compression compression)
     Path unpacked = dir.resolve(UNPACKED);
     try {
       unpack(unpacked);
-      try (StoreSource.Opened plain =
-          new EtcdSnapshot(unpacked, snapshot.skipHashCheck()).openPlain()) {
+      try (StoreSource.Opened plain = snapshot.plain(unpacked).open(progress)) {
         return plain.writeTo(dir, progress);
       }
     } catch (ZipException | EOFException e) {
@@ -42,6 +41,7 @@ record CompressedSnapshot(EtcdSnapshot snapshot, Compression compression)
     } catch (BadSnapshotException e) {
       throw new BadSnapshotException(
           String.valueOf(e.getMessage())
+              .replace("snapshot " + unpacked, unpacked.toString())
               .replace(unpacked.toString(), "the content of " + snapshot.path()));
     } finally {
       Files.deleteIfExists(unpacked);

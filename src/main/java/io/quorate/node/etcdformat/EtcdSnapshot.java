@@ -6,7 +6,6 @@ import io.quorate.node.datadir.StoreSource;
 import io.quorate.node.etcdformat.bbolt.BoltException;
 import io.quorate.node.etcdformat.bbolt.BoltFile;
 import io.quorate.node.store.InitialStore;
-import io.quorate.platform.files.Compression;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import io.quorate.storage.lmdb.SnapshotFile;
 import io.quorate.storage.lmdb.StoreBuilder;
@@ -16,20 +15,12 @@ import java.nio.file.Path;
 /**
  * A snapshot file of etcd 3.5, 3.6 or 3.7, as the source of a member's store.
  *
- * @param path the file, which may be compressed with gzip or zip
+ * @param path the file
  * @param skipHashCheck whether to accept a file with a missing or wrong hash
  */
 public record EtcdSnapshot(Path path, boolean skipHashCheck) implements StoreSource {
   @Override
   public Opened open(Progress progress) throws IOException {
-    Compression compression = Compression.of(path).orElse(null);
-    return compression == Compression.GZIP || compression == Compression.ZIP
-        ? new CompressedSnapshot(this, compression)
-        : openPlain();
-  }
-
-  /** Opens a file that is not compressed. */
-  Opened openPlain() throws IOException {
     SnapshotFile file = SnapshotFile.open(path);
     try {
       file.checkHasDigest(skipHashCheck);

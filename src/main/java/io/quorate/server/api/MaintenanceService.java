@@ -129,8 +129,16 @@ record MaintenanceService(
         snapshotThrottle.get(),
         () -> authenticator.requester(call.context()).checkRoot(state.auth()),
         metrics::snapshotSent,
-        storageVersion(),
+        new SnapshotParts.Format(wantsEtcdFormat(), storageVersion(), ahead::reserve),
         SnapshotParts.STALL_MAX);
+  }
+
+  /** Up to 0.3.0, Quorate's client names no format, and its tools read only that of the store. */
+  private boolean wantsEtcdFormat() {
+    String format = call.context().metadata("quorate-snapshot-format");
+    return format == null
+        ? !"quorate-client".equals(call.context().metadata("user-agent"))
+        : !format.equals("native");
   }
 
   /** Quorate's storage follows the cluster version at once. */

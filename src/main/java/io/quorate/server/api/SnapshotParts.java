@@ -4,8 +4,10 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.base.Sha256;
+import io.quorate.node.etcdformat.BackendExport;
 import io.quorate.node.threads.BulkWorkThrottle;
 import io.quorate.proto.etcd.SnapshotResponse;
+import io.quorate.storage.lmdb.CorruptStoreException;
 import io.quorate.storage.lmdb.SnapshotPages;
 import java.io.IOException;
 import java.security.MessageDigest;
@@ -19,11 +21,14 @@ import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The responses of a Snapshot call. It forces a checkpoint, so that the snapshot contains every
  * applied write. Then it reads the store in parts, with pauses, and appends their SHA-256. The
  * snapshot is closed when the stream stops for any reason.
+ *
+ * <p>The parts are either the pages of the store, or its rows in etcd's format.
  */
 final class SnapshotParts {
   private static final int PART_BYTES = 32 * 1024;
@@ -34,14 +39,28 @@ final class SnapshotParts {
   /** A snapshot keeps the store from reusing pages, so a client may not pause for longer. */
   static final Duration STALL_MAX = Duration.ofMinutes(2);
 
+  /** The result of a step that has nothing to send yet. */
+  private static final Optional<SnapshotResponse> NO_PART =
+      Optional.of(SnapshotResponse.getDefaultInstance());
+
+  /**
+   * What to send.
+   *
+   * @param ofEtcd whether the file has etcd's format
+   * @param version the storage version
+   * @param reserveHeap reserves bytes beyond {@link #HEAP_BYTES}, or throws
+   */
+  record Format(boolean ofEtcd, String version, LongConsumer reserveHeap) {}
+
   private final SnapshotPages pages;
-  private final String version;
+  private final Format format;
   private final MessageDigest digest = Sha256.create();
+  private @Nullable BackendExport export;
   private boolean digestSent;
 
-  private SnapshotParts(SnapshotPages pages, String version) {
+  private SnapshotParts(SnapshotPages pages, Format format) {
     this.pages = pages;
-    this.version = version;
+    this.format = format;
   }
 
   /**
@@ -56,14 +75,14 @@ final class SnapshotParts {
       BulkWorkThrottle throttle,
       Runnable permission,
       LongConsumer onSent,
-      String version,
+      Format format,
       Duration stallMax) {
     long startNanos = System.nanoTime();
     return Source.<SnapshotResponse, SnapshotParts>unfoldResourceAsync(
             () ->
                 openSnapshot
                     .get()
-                    .thenApply(pages -> new SnapshotParts(permitted(pages, permission), version)),
+                    .thenApply(pages -> new SnapshotParts(permitted(pages, permission), format)),
             parts -> throttle.run(parts::next),
             parts -> {
               if (parts.close()) {
@@ -71,6 +90,7 @@ final class SnapshotParts {
               }
               return CompletableFuture.completedFuture(Done.getInstance());
             })
+        .filterNot(part -> part.getBlob().isEmpty())
         .backpressureTimeout(stallMax)
         .mapError(
             TimeoutException.class,
@@ -95,26 +115,49 @@ final class SnapshotParts {
   }
 
   private synchronized Optional<SnapshotResponse> next() {
-    if (digestSent) {
+    if (digestSent || !pages.isOpen()) {
       return Optional.empty();
     }
-    digestSent = pages.remaining() == 0;
-    byte[] part = digestSent ? digest.digest() : read();
-    return Optional.of(
-        SnapshotResponse.newBuilder()
-            .setRemainingBytes(pages.remaining())
-            .setBlob(UnsafeByteOperations.unsafeWrap(part))
-            .setVersion(version)
-            .build());
+    try {
+      if (format.ofEtcd() && export == null) {
+        export = new BackendExport(pages.rows(), format.reserveHeap());
+      }
+      if (export != null && !export.prepare()) {
+        return NO_PART;
+      }
+      digestSent = remaining() == 0;
+      byte[] part = digestSent ? digest.digest() : read();
+      return Optional.of(
+          SnapshotResponse.newBuilder()
+              .setRemainingBytes(remaining())
+              .setBlob(UnsafeByteOperations.unsafeWrap(part))
+              .setVersion(format.version())
+              .build());
+    } catch (CorruptStoreException e) {
+      throw failed(
+          "integrity check failed: "
+              + e.getMessage()
+              + "; save from another member, or to a new file with"
+              + " \"quorate utl snapshot save --skip-row-check\"");
+    } catch (IOException e) {
+      throw failed(String.valueOf(e.getMessage()));
+    }
   }
 
-  private byte[] read() {
-    byte[] part = new byte[(int) Math.min(PART_BYTES, pages.remaining())];
-    try {
+  private static EtcdException failed(String why) {
+    return new EtcdException(EtcdError.Code.UNKNOWN, "etcdserver: snapshot failed: " + why);
+  }
+
+  private long remaining() {
+    return export == null ? pages.remaining() : export.remaining();
+  }
+
+  private byte[] read() throws IOException {
+    byte[] part = new byte[(int) Math.min(PART_BYTES, remaining())];
+    if (export == null) {
       pages.read(part);
-    } catch (IOException e) {
-      throw new EtcdException(
-          EtcdError.Code.UNKNOWN, "etcdserver: snapshot failed: " + e.getMessage());
+    } else {
+      export.read(part);
     }
     digest.update(part);
     return part;
@@ -122,6 +165,9 @@ final class SnapshotParts {
 
   /** Closes the snapshot; returns whether all of it was read. */
   private synchronized boolean close() {
+    if (export != null) {
+      export.close();
+    }
     pages.close();
     return digestSent;
   }

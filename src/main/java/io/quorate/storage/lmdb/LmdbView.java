@@ -36,10 +36,19 @@ final class LmdbView implements DiskView {
 
   /** A view whose scans tell by {@code nanoTime} whether they wait for the device. */
   LmdbView(LmdbGeneration generation, ReadAhead.Kernel kernel, LongSupplier nanoTime) {
+    this(generation, kernel, nanoTime, generation.env().txnRead());
+  }
+
+  /** A view of a transaction that belongs to the caller, who must not close the view. */
+  LmdbView(
+      LmdbGeneration generation,
+      ReadAhead.Kernel kernel,
+      LongSupplier nanoTime,
+      Txn<ByteBuffer> txn) {
     this.generation = generation;
     this.kernel = kernel;
     this.nanoTime = nanoTime;
-    this.txn = generation.env().txnRead();
+    this.txn = txn;
   }
 
   void renew() {
@@ -270,10 +279,26 @@ final class LmdbView implements DiskView {
 
     @Override
     public boolean next() {
+      return advance(Integer.MAX_VALUE);
+    }
+
+    /** Larger rows have pages of their own, which stay on disk. */
+    @Override
+    public boolean skim() {
+      return advance(generation.pageBytes() / 2);
+    }
+
+    /** The fields that only a row has take at least 8 bytes, and protobuf adds at most as many. */
+    @Override
+    public int encodedBytesMax() {
+      return cursor.val().remaining();
+    }
+
+    private boolean advance(int readAheadRowBytesMax) {
       boolean found =
           started ? cursor.next() : cursor.get(keys.ofRevision(from), GetOp.MDB_SET_RANGE);
       started = true;
-      if (found) {
+      if (found && cursor.val().remaining() <= readAheadRowBytesMax) {
         ahead.reached(cursor.key(), cursor.val());
       }
       return found;

@@ -24,9 +24,10 @@ import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
 
 /**
- * A snapshot file, in the format that the Snapshot API sends: LMDB's file, padded with zeros to a
- * multiple of 512 bytes, followed by the SHA-256 of all that. A plain copy of LMDB's file, from the
- * directory of a stopped member, is accepted as well; its integrity cannot be verified.
+ * A snapshot file, as the Snapshot API sends it: a file of LMDB or of etcd's bbolt, padded with
+ * zeros to a multiple of 512 bytes, followed by the SHA-256 of all that. A plain copy of LMDB's
+ * file, from the directory of a stopped member, is accepted as well; its integrity cannot be
+ * verified.
  *
  * <p>LMDB does not validate its file, and one that is too short would crash the process. So {@link
  * #checkFormat} comes before LMDB opens the file. Not thread-safe; blocks.
@@ -50,8 +51,9 @@ public final class SnapshotFile implements AutoCloseable {
    * @param revision the newest revision
    * @param keys the number of keys at that revision
    * @param bytes the size of the store, without the digest after it
+   * @param version the storage version; empty if the file names none
    */
-  public record SnapshotStatus(long hash, long revision, long keys, long bytes) {}
+  public record SnapshotStatus(long hash, long revision, long keys, long bytes, String version) {}
 
   private interface Sink {
     void take(ByteBuffer bytes) throws IOException;
@@ -83,9 +85,9 @@ public final class SnapshotFile implements AutoCloseable {
     Optional<Compression> compression = Compression.of(path);
     if (compression.isPresent()) {
       throw new BadSnapshotException(
-          "snapshot %s is compressed with %s: unpack it first; \"quorate utl import\" takes a"
+          "snapshot %s is compressed with %s: unpack it first; only a restore unpacks"
                   .formatted(path, compression.get())
-              + " snapshot of etcd, also with gzip or zip");
+              + " gzip and zip itself");
     }
     try {
       SnapshotFile file = new SnapshotFile(path, FileChannel.open(path, StandardOpenOption.READ));
@@ -139,7 +141,6 @@ public final class SnapshotFile implements AutoCloseable {
    * @throws BadSnapshotException when it is not
    */
   public void checkFormat() throws IOException {
-    checkNotOfEtcd();
     MetaPage first = readMetaPage(0);
     int pageBytes = first.pageBytes();
     if (first.magic() != MetaPage.MAGIC
@@ -176,9 +177,8 @@ public final class SnapshotFile implements AutoCloseable {
     }
   }
 
-  /** Does {@link #checkHasDigest} and {@link #checkFormat}, but names a file of etcd first. */
+  /** Does {@link #checkHasDigest} and {@link #checkFormat}. */
   public void checkRestorable(boolean skipHashCheck) throws IOException {
-    checkNotOfEtcd();
     checkHasDigest(skipHashCheck);
     checkFormat();
   }
@@ -188,18 +188,8 @@ public final class SnapshotFile implements AutoCloseable {
     return readMetaPage(0).magic() == BBOLT_MAGIC;
   }
 
-  private void checkNotOfEtcd() throws IOException {
-    if (isOfEtcd()) {
-      throw new BadSnapshotException(
-          "snapshot "
-              + path
-              + " is an etcd (bbolt) snapshot, not a Quorate snapshot: convert it with"
-              + " \"quorate utl import\"");
-    }
-  }
-
   private BadSnapshotException foreign() {
-    return new BadSnapshotException("snapshot " + path + " is not a Quorate snapshot");
+    return new BadSnapshotException("snapshot " + path + " is not a snapshot of Quorate or etcd");
   }
 
   private MetaPage readMetaPage(long at) throws IOException {

@@ -2,6 +2,7 @@ package io.quorate.storage.lmdb;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
+import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.platform.files.UncachedFile;
@@ -106,6 +107,11 @@ public final class SnapshotPages implements AutoCloseable {
     ByteBuffer key = new LmdbKeys().ofTable(SystemTable.META, MetaRows.STATE);
     ByteBuffer state = generation.systemTables().get(transaction, key);
     return state != null && StoreMeta.isUnfinished(Bytes.copyOf(state));
+  }
+
+  /** The rows of the same commit. The view ends with this snapshot, and must not be closed. */
+  public DiskView rows() {
+    return new LmdbView(generation, Madvise::willNeed, System::nanoTime, transaction);
   }
 
   /** The bytes that are left to read. */

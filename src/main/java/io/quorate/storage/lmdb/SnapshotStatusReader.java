@@ -3,6 +3,7 @@ package io.quorate.storage.lmdb;
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.DiskView.KeyCursor;
 import io.quorate.core.mvcc.SystemTable;
+import io.quorate.core.statemachine.ClusterVersion;
 import io.quorate.core.statemachine.StoreMeta;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -55,7 +56,8 @@ final class SnapshotStatusReader implements AutoCloseable {
         (state, view) -> {
           long hash = hash(progress);
           ChecksumVerifier.rows(generation, view);
-          return new SnapshotFile.SnapshotStatus(hash, state.revision(), countKeys(view), bytes);
+          return new SnapshotFile.SnapshotStatus(
+              hash, state.revision(), countKeys(view), bytes, ClusterVersion.SUPPORTED.withPatch());
         });
   }
 

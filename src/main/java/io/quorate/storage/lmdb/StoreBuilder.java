@@ -118,6 +118,7 @@ public final class StoreBuilder implements AutoCloseable {
       throw failed(e);
     }
     DurableFile.syncDirectory(generation.dir());
+    GenerationDirs.makeCurrent(dir, generation.dir());
   }
 
   private void write(LmdbGeneration.Change<RuntimeException> change) throws IOException {

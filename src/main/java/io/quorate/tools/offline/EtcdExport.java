@@ -1,31 +1,39 @@
 package io.quorate.tools.offline;
 
-import io.quorate.base.Bytes;
+import io.quorate.base.Sha256;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.node.datadir.DataDirException;
 import io.quorate.node.datadir.StoreSource;
+import io.quorate.node.etcdformat.AnySnapshot;
 import io.quorate.node.etcdformat.BackendExport;
-import io.quorate.node.etcdformat.bbolt.BoltWriter;
 import io.quorate.node.store.StoppedStore;
 import io.quorate.platform.files.DurableFile;
 import io.quorate.platform.files.FileErrors;
+import io.quorate.platform.files.SteadyOutput;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import io.quorate.storage.lmdb.CorruptStoreException;
 import io.quorate.storage.lmdb.SnapshotFile;
+import java.io.DataInputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.MessageDigest;
 import java.util.function.Consumer;
 
 /**
- * Writes a snapshot file that {@code etcdutl snapshot restore} takes, from a snapshot file of
- * Quorate or the data directory of a stopped member. It writes to a file with the suffix {@code
- * .part}, which gets its name at the end.
+ * Writes a snapshot file that {@code etcdutl snapshot restore} takes, from a snapshot file in
+ * either format or the data directory of a stopped member. It writes to a file with the suffix
+ * {@code .part}, which gets its name at the end.
  */
 public final class EtcdExport {
+  private static final int WRITE_BYTES = 1 << 20;
+
+  private interface Content {
+    void read(byte[] part) throws IOException;
+  }
+
   private final Path source;
   private final boolean skipHashCheck;
   private final Path file;
@@ -36,7 +44,7 @@ public final class EtcdExport {
    * @param skipHashCheck whether to accept a snapshot with a missing or wrong hash; every row is
    *     checked in any case
    * @param file the file to create
-   * @param progress receives the progress; its total is 0 for a data directory
+   * @param progress receives the progress
    */
   public EtcdExport(Path source, boolean skipHashCheck, Path file, StoreSource.Progress progress) {
     this.source = source;
@@ -84,7 +92,15 @@ public final class EtcdExport {
 
   private void exportSnapshot() throws IOException {
     try (SnapshotFile snapshot = SnapshotFile.open(source)) {
-      snapshot.checkRestorable(skipHashCheck);
+      snapshot.checkHasDigest(skipHashCheck);
+      if (snapshot.isOfEtcd()) {
+        new AnySnapshot(source, skipHashCheck).status(progress);
+        try (DataInputStream in = new DataInputStream(Files.newInputStream(source))) {
+          write(snapshot.storeBytes(), in::readFully, 2 * snapshot.storeBytes());
+        }
+        return;
+      }
+      snapshot.checkFormat();
       long bytes = snapshot.storeBytes();
       snapshot.digest(!skipHashCheck, read -> progress.copied(read, 2 * bytes));
       try (DiskView disk = snapshot.openView()) {
@@ -94,16 +110,31 @@ public final class EtcdExport {
   }
 
   /**
-   * @param checked how many bytes of the source were read before, and will be again
+   * @param checked how many bytes of the source were read before
    */
   private void write(DiskView disk, long checked) throws IOException {
+    try (BackendExport export = new BackendExport(disk, heapBytes -> {})) {
+      while (!export.prepare()) {
+        // Only a member pauses between the steps.
+      }
+      write(export.remaining(), export::read, checked);
+    }
+  }
+
+  private void write(long bytes, Content content, long checked) throws IOException {
     Path part = part();
     Files.deleteIfExists(part);
     try (FileChannel to = DurableFile.createPrivate(part)) {
-      new BackendExport(
-              disk, new BoltWriter(to), written -> progress.copied(checked + written, 2 * checked))
-          .run();
-      append(to, digest(part));
+      MessageDigest digest = Sha256.create();
+      SteadyOutput out = new SteadyOutput(to);
+      for (long at = 0; at < bytes; at += WRITE_BYTES) {
+        byte[] block = new byte[(int) Math.min(WRITE_BYTES, bytes - at)];
+        content.read(block);
+        digest.update(block);
+        out.write(block);
+        progress.copied(checked + at + block.length, checked + bytes);
+      }
+      out.write(digest.digest());
       to.force(true);
       Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
       DurableFile.syncName(file);
@@ -114,20 +145,5 @@ public final class EtcdExport {
 
   private Path part() {
     return file.resolveSibling(file.getFileName() + DurableFile.PART);
-  }
-
-  /** Reads the file again: its first pages were written last. */
-  private static Bytes digest(Path part) throws IOException {
-    try (SnapshotFile whole = SnapshotFile.open(part)) {
-      return whole.digest(false, bytes -> {});
-    }
-  }
-
-  private static void append(FileChannel to, Bytes digest) throws IOException {
-    ByteBuffer left = ByteBuffer.wrap(digest.unsafeArray());
-    to.position(to.size());
-    while (left.hasRemaining()) {
-      to.write(left);
-    }
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.tools.offline;
 
 import io.quorate.node.datadir.DataDirException;
+import io.quorate.node.etcdformat.AnySnapshot;
 import io.quorate.storage.journal.LogContent;
 import io.quorate.storage.journal.LogFiles;
 import io.quorate.storage.lmdb.SnapshotFile;
@@ -75,9 +76,7 @@ public record Verification(List<String> found, List<String> damage) {
    */
   public static Verification ofSnapshot(Path path) throws IOException {
     try (SnapshotFile file = SnapshotFile.open(path)) {
-      file.checkFormat();
-      file.verify(bytes -> {});
-      SnapshotFile.SnapshotStatus status = file.status(bytes -> {});
+      SnapshotFile.SnapshotStatus status = new AnySnapshot(path, false).status((read, all) -> {});
       return new Verification(
           List.of(
               "snapshot: revision %d, %d keys%s"

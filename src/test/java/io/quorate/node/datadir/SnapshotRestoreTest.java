@@ -211,15 +211,6 @@ class SnapshotRestoreTest {
     altered[good.length / 2] ^= 1;
     Path wrong = Files.write(temp.resolve("wrong.db"), altered);
     refused(request(wrong, "a", 0), "expected sha256 \\[.*], got \\[.*]");
-    byte[] foreign = good.clone();
-    foreign[16] = (byte) 0xED;
-    foreign[17] = (byte) 0xDA;
-    foreign[18] = 0x0C;
-    foreign[19] = (byte) 0xED;
-    Path etcd = Files.write(temp.resolve("etcd.db"), foreign);
-    refused(
-        request(etcd, "a", 0),
-        "snapshot .* is an etcd \\(bbolt\\) snapshot, not a Quorate snapshot: .*");
   }
 
   @Test

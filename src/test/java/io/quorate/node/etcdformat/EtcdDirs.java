@@ -2,14 +2,11 @@ package io.quorate.node.etcdformat;
 
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
-import io.quorate.node.etcdformat.bbolt.BoltWriter;
+import io.quorate.node.etcdformat.bbolt.EtcdFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -88,17 +85,7 @@ public final class EtcdDirs {
     Path wal = Files.createDirectories(root.resolve("member/wal"));
     Files.write(wal.resolve("0000000000000000-0000000000000000.wal"), log.toByteArray());
     Path db = Files.createDirectories(root.resolve("member/snap")).resolve("db");
-    try (FileChannel file =
-        FileChannel.open(db, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      BoltWriter out = new BoltWriter(file);
-      for (Map.Entry<String, SortedMap<Bytes, Bytes>> bucket : buckets.entrySet()) {
-        out.begin(bucket.getKey());
-        for (Map.Entry<Bytes, Bytes> row : bucket.getValue().entrySet()) {
-          out.put(row.getKey(), row.getValue());
-        }
-      }
-      out.finish();
-    }
+    EtcdFiles.write(db, buckets);
     return root;
   }
 }

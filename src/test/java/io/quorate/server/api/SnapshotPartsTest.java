@@ -8,6 +8,7 @@ import io.quorate.base.EtcdError;
 import io.quorate.node.threads.BulkWorkThrottle;
 import io.quorate.proto.etcd.SnapshotResponse;
 import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.SnapshotFixtures;
 import io.quorate.storage.lmdb.SnapshotPages;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,12 +33,14 @@ class SnapshotPartsTest {
 
   private final CompletableFuture<SnapshotPages> opened = new CompletableFuture<>();
   private final CompletableFuture<Void> requested = new CompletableFuture<>();
+  private SnapshotParts.Format format = new SnapshotParts.Format(true, "3.7", bytes -> {});
   private LmdbStore store;
   private SnapshotPages pages;
 
   @BeforeEach
   void open(@TempDir Path folder) throws IOException {
-    store = new LmdbStore(folder, 1 << 30);
+    SnapshotFixtures.save(folder.resolve("store"), folder.resolve("db"));
+    store = new LmdbStore(folder.resolve("store"), 1 << 30);
     pages = store.openSnapshot();
   }
 
@@ -62,7 +65,7 @@ class SnapshotPartsTest {
         throttle,
         permission,
         nanos -> {},
-        "3.7",
+        format,
         stallMax);
   }
 
@@ -94,6 +97,21 @@ class SnapshotPartsTest {
     assertThatThrownBy(
             () -> parts.runWith(Sink.ignore(), KIT.system()).toCompletableFuture().join())
         .hasMessageContaining("stopped reading the snapshot");
+  }
+
+  @Test
+  void ifTheHeapHasNoRoom() {
+    opened.complete(pages);
+    format =
+        new SnapshotParts.Format(
+            true,
+            "3.7",
+            bytes -> {
+              throw EtcdError.REQUEST_TOO_MANY_REQUESTS.exception();
+            });
+    assertThatThrownBy(
+            () -> parts(() -> {}).runWith(Sink.head(), KIT.system()).toCompletableFuture().join())
+        .hasRootCauseMessage(EtcdError.REQUEST_TOO_MANY_REQUESTS.text());
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.quorate.base.WaitLimit;
 import io.quorate.net.grpc.TestCall;
+import io.quorate.node.etcdformat.bbolt.EtcdFiles;
 import io.quorate.platform.threads.Daemons;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.DefragmentRequest;
@@ -121,12 +122,15 @@ class SmallVolumeIT {
   }
 
   @Test
-  void aWriterAtFullSpeedLeavesRoomToDeleteCompactAndDefragment() throws IOException {
+  void aWriterAtFullSpeedLeavesRoomToDeleteCompactAndDefragment() throws Exception {
     ServerProcess server = start(1, 200);
     BulkData data = new BulkData("/a/", 4_000, 0, 50_000, 0);
     try (EtcdClient client = new EtcdClient(server.endpoint())) {
       assertThatThrownBy(() -> data.write(client)).hasMessageContaining("database space exceeded");
       assertThat(data.countAt(server)).isGreaterThan(500);
+      Path saved = folder.resolve("saved.db");
+      assertThat(ctl(server, "snapshot", "save", saved.toString())).contains("Snapshot saved");
+      assertThat(EtcdFiles.bucket(saved, "key")).hasSize((int) data.countAt(server));
       DeleteRangeRequest all =
           DeleteRangeRequest.newBuilder().setKey(data.from()).setRangeEnd(data.end()).build();
       long revision = client.call(EtcdClient.DELETE, all).getHeader().getRevision();

@@ -149,11 +149,11 @@ class SnapshotFileTest {
     assertThatThrownBy(() -> read(tiny)).hasMessage("seek " + tiny + ": invalid argument");
     Path zeros = SnapshotFixtures.withDigest(dir.resolve("z"), new byte[16384]);
     assertThatThrownBy(() -> read(zeros))
-        .hasMessage("snapshot " + zeros + " is not a Quorate snapshot");
+        .hasMessage("snapshot " + zeros + " is not a snapshot of Quorate or etcd");
     byte[] text = "hello, world\n".repeat(1000).getBytes(StandardCharsets.UTF_8);
     Path any = other(text);
     assertThatThrownBy(() -> read(any))
-        .hasMessage("snapshot " + any + " is not a Quorate snapshot");
+        .hasMessage("snapshot " + any + " is not a snapshot of Quorate or etcd");
   }
 
   private byte[] withInt(int at, int value) throws IOException {
@@ -164,11 +164,6 @@ class SnapshotFileTest {
 
   @Test
   void namesTheFormatOfForeignSnapshots() throws IOException {
-    // The magic number of bbolt is at the same offset as that of LMDB.
-    Path etcd = SnapshotFixtures.withDigest(dir.resolve("e"), withInt(16, 0xED0CDAED));
-    assertThatThrownBy(() -> read(etcd))
-        .hasMessageStartingWith(
-            "snapshot " + etcd + " is an etcd (bbolt) snapshot, not a Quorate snapshot");
     Path later = SnapshotFixtures.withDigest(dir.resolve("l"), withInt(20, 2));
     assertThatThrownBy(() -> read(later))
         .hasMessage(

@@ -78,7 +78,10 @@ abstract class BackupFixture {
         note -> {});
   }
 
+  /** Saves the native format, which a base has. */
   void save(Path file) {
-    assertThat(run("snapshot", "save", file.toString(), "--endpoints=" + endpoint)).isZero();
+    assertThat(
+            run("snapshot", "save", file.toString(), "--endpoints=" + endpoint, "--skip-row-check"))
+        .isZero();
   }
 }

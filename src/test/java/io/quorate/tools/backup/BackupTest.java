@@ -75,7 +75,9 @@ class BackupTest extends BackupFixture {
   /** The store of the running member, as a snapshot has it. */
   private Path source() throws IOException {
     Path file = temp.resolve("source.db");
-    assertThat(run("snapshot", "save", file.toString(), "--endpoints=" + endpoint)).isZero();
+    assertThat(
+            run("snapshot", "save", file.toString(), "--endpoints=" + endpoint, "--skip-row-check"))
+        .isZero();
     Path store = Files.createDirectory(temp.resolve("source"));
     try (SnapshotFile snapshot = SnapshotFile.open(file)) {
       snapshot.copyTo(store, true, bytes -> {});

@@ -76,19 +76,6 @@ class ExportCommandTest extends UtlFixture {
     refused(1, snapshot + " already exists", "export", snapshot, snapshot);
     refused(1, "open .*/none: no such file or directory", "export", dir.resolve("none"), file);
     refused(1, "stat " + dir + "/member/identity: no such file or directory", "export", dir, file);
-    refused(
-        1,
-        "snapshot .* is an etcd \\(bbolt\\) snapshot, not a Quorate snapshot: .*",
-        "export",
-        EtcdFiles.unpack(dir, "3.7.db"),
-        file);
-    refused(
-        1,
-        ".* is not an etcd \\(bbolt\\) store",
-        "import",
-        snapshot,
-        "--data-dir",
-        dir.resolve("data"));
     assertThat(file).doesNotExist();
     assertThat(dir.resolve("data")).doesNotExist();
     assertThat(dir.resolve("new.db.part")).doesNotExist();
@@ -106,7 +93,7 @@ class ExportCommandTest extends UtlFixture {
     List<String> names = List.of("\uff46", "\ud83d\ude00");
     ImportedState state = new ImportedState();
     for (String id : List.of("10276657743932975437", "10501334649042878790")) {
-      state.add(new Alarm(Long.parseUnsignedLong(id), Alarm.Type.NOSPACE));
+      state.add(new Alarm(Long.parseUnsignedLong(id), Alarm.Type.NOSPACE), false);
     }
     state.add(new ReplicatedLease(-5, 60, 0));
     state.add(new ReplicatedLease(5, 60, 0));
@@ -173,7 +160,7 @@ class ExportCommandTest extends UtlFixture {
     Files.write(gzip, Arrays.copyOf(Files.readAllBytes(gzip), 500));
     refused(1, "cannot unpack " + gzip + ": .*", "import", gzip, data);
     Path other = Files.write(dir.resolve("other"), new byte[4096 + EtcdFiles.DIGEST_BYTES]);
-    refused(1, "the content of " + gzip + " is not an etcd .*", "import", gzip(other), data);
+    refused(1, "the content of " + gzip + " is not a .*", "import", gzip(other), data);
     Files.write(other, HexFormat.of().parseHex("28b52ffd0000"));
     refused(1, ".* is compressed with zstd: unpack it first.*", "import", other, data);
     assertThat(dir.resolve("data")).doesNotExist();
@@ -202,20 +189,46 @@ class ExportCommandTest extends UtlFixture {
   }
 
   @Test
-  void everyRefusalOfFilesOfEtcdNamesImport() throws Exception {
-    Path etcd = etcdDir("etcd/member/wal");
-    Path snapshot = EtcdFiles.unpack(dir, "3.7.db");
-    String named = ".*\"quorate utl import\".*";
-    for (Path path : List.of(etcd, etcd.resolve("member/snap/db"), snapshot, gzip(snapshot))) {
-      refused(1, named, "verify", path);
-      refused(1, named, "hashkv", path);
-      refused(1, named, "dump", "store", path);
-      refused(1, named, "export", path, dir.resolve("new.db"));
-      if (path != etcd) {
-        refused(1, named, "snapshot", "status", path);
-        refused(1, named, "snapshot", "restore", path, "--data-dir", dir.resolve("data"));
+  void everyReaderTakesBothFormats() throws Exception {
+    Path own = SnapshotFixtures.save(dir.resolve("store"), dir.resolve("s.db"));
+    Path etcd = dir.resolve("etcd.db");
+    assertThat(run("export", own, etcd)).isZero();
+    String hash = output("hashkv", own);
+    for (Path file : List.of(own, etcd)) {
+      assertThat(output("hashkv", file)).isEqualTo(hash);
+      assertThat(output("snapshot", "status", file)).contains(", 7, 3, ");
+      assertThat(output("verify", file)).contains("revision 7, 3 keys");
+      assertThat(output("dump", "store", file)).contains("soon");
+      output("export", file, file + ".again");
+      assertThat(Path.of(file + ".again")).hasSameBinaryContentAs(etcd);
+      output("snapshot", "restore", file, "--data-dir", file + "0");
+      output("snapshot", "restore", gzip(file), "--data-dir", file + "1");
+      output("import", file, "--data-dir", file + "2");
+      for (int i = 0; i < 3; i++) {
+        assertThat(output("hashkv", file + "" + i)).isEqualTo(hash);
       }
     }
+    byte[] altered = Files.readAllBytes(etcd);
+    altered[altered.length / 2] ^= 1;
+    Files.write(etcd, altered);
+    refused(1, "expected sha256 .*", "snapshot", "status", etcd);
+    refused(1, "expected sha256 .*", "hashkv", etcd);
+    refused(1, "expected sha256 .*", "export", etcd, dir.resolve("new.db"));
+  }
+
+  private String output(Object... args) {
+    assertThat(run(args)).as(err.toString()).isZero();
+    return out.toString();
+  }
+
+  @Test
+  void everyRefusalOfADirectoryOfEtcdNamesImport() throws Exception {
+    Path etcd = etcdDir("etcd/member/wal");
+    String named = ".*\"quorate utl import\".*";
+    refused(1, named, "verify", etcd);
+    refused(1, named, "hashkv", etcd);
+    refused(1, named, "dump", "store", etcd);
+    refused(1, named, "export", etcd, dir.resolve("new.db"));
     refused(1, named, "repair", etcd);
     refused(1, named, "dump", "log", etcd);
     refused(1, named, "defrag", "--data-dir", etcd);

@@ -105,6 +105,11 @@ public final class BoltFile implements AutoCloseable {
     }
   }
 
+  /** A cursor whose keys are the names of the buckets. */
+  public BoltCursor buckets() throws IOException {
+    return new BoltCursor(this, page(meta.root()));
+  }
+
   /** Whether there is a bucket {@code name}. */
   public boolean hasBucket(String name) throws IOException {
     return find(new BoltCursor(this, page(meta.root())), name);

@@ -22,24 +22,28 @@ final class BoltTree {
 
   private static final int CHILDREN_MIN = 2;
 
+  /** A leaf continues on another page while more than its size divided by this would be unused. */
+  private static final int UNUSED_DIVISOR = 16;
+
   /** Writes pages, one after the other. */
   interface Pages {
     /** The number of the next page. */
     long next();
 
-    /** Appends pages, complete and in order. */
-    void append(ByteBuffer pages) throws IOException;
+    /** Appends {@code count} pages, which hold {@code content} and then zeros. */
+    void append(int count, List<Bytes> content);
   }
 
   /**
    * An element of a node.
    *
+   * @param room the bytes that are set aside for the value
    * @param flags those of a leaf's element
    * @param child the page below, in a branch
    */
-  private record Element(Bytes key, Bytes value, int flags, long child) {
+  private record Element(Bytes key, List<Bytes> value, int room, int flags, long child) {
     int bytes() {
-      return BoltPage.ELEMENT_BYTES + key.size() + value.size();
+      return BoltPage.ELEMENT_BYTES + key.size() + key.size() % 2 + room;
     }
   }
 
@@ -71,23 +75,24 @@ final class BoltTree {
   }
 
   /** Adds an element, whose key is above all present ones. */
-  void add(Bytes key, Bytes value, int flags) throws IOException {
+  void add(Bytes key, List<Bytes> value, int room, int flags) throws IOException {
     Check.that(last.compareTo(key) < 0, "key %s follows %s", key, last);
     if (key.size() > KEY_BYTES_MAX) {
       throw new BoltException(
           "a name has %d bytes, but etcd stores at most %d".formatted(key.size(), KEY_BYTES_MAX));
     }
     last = key;
-    add(0, new Element(key, value, flags, 0));
+    add(0, new Element(key, value, room, flags, 0));
   }
 
-  private void add(int level, Element element) throws IOException {
+  private void add(int level, Element element) {
     if (level == levels.size()) {
       levels.add(new Node());
     }
     Node node = levels.get(level);
+    int unused = Math.floorMod(-node.bytes, pageBytes);
     boolean isFull = node.bytes + element.bytes() > pageBytes;
-    if (isFull && level == 0 && !node.elements.isEmpty()) {
+    if (level == 0 && element.bytes() > unused && unused <= node.bytes / UNUSED_DIVISOR) {
       end(level);
     } else if (isFull && level > 0 && node.elements.size() > CHILDREN_MIN) {
       Element passed = node.removeLast();
@@ -98,10 +103,10 @@ final class BoltTree {
   }
 
   /** Writes the node of {@code level}, and adds it to the level above. */
-  private void end(int level) throws IOException {
+  private void end(int level) {
     Node node = levels.set(level, new Node());
     long page = write(node, level == 0);
-    add(level + 1, new Element(node.elements.get(0).key(), Bytes.EMPTY, 0, page));
+    add(level + 1, new Element(node.elements.get(0).key(), List.of(), 0, 0, page));
   }
 
   /** Whether there is no element. */
@@ -110,7 +115,7 @@ final class BoltTree {
   }
 
   /** Writes the rest; returns the root page. */
-  long finish() throws IOException {
+  long finish() {
     int level = 0;
     while (level < levels.size() - 1) {
       end(level);
@@ -119,27 +124,33 @@ final class BoltTree {
     return write(levels.get(level), level == 0);
   }
 
-  private long write(Node node, boolean leaf) throws IOException {
+  private long write(Node node, boolean leaf) {
     int count = (node.bytes + pageBytes - 1) / pageBytes;
     long page = pages.next();
-    ByteBuffer out = ByteBuffer.allocate(count * pageBytes).order(ByteOrder.LITTLE_ENDIAN);
-    int flags = leaf ? BoltPage.LEAF : BoltPage.BRANCH;
-    BoltPage.putHeader(out, page, flags, node.elements.size(), count - 1);
     int at = BoltPage.HEADER_BYTES + node.elements.size() * BoltPage.ELEMENT_BYTES;
+    ByteBuffer head = ByteBuffer.allocate(at).order(ByteOrder.LITTLE_ENDIAN);
+    int flags = leaf ? BoltPage.LEAF : BoltPage.BRANCH;
+    BoltPage.putHeader(head, page, flags, node.elements.size(), count - 1);
+    List<Bytes> content = new ArrayList<>();
     for (Element element : node.elements) {
-      int position = at - out.position();
-      if (leaf) {
-        out.putInt(element.flags()).putInt(position);
-        out.putInt(element.key().size()).putInt(element.value().size());
-      } else {
-        out.putInt(position).putInt(element.key().size()).putLong(element.child());
+      int valueBytes = 0;
+      content.add(element.key());
+      for (Bytes piece : element.value()) {
+        content.add(piece);
+        valueBytes += piece.size();
       }
-      at += element.key().size() + element.value().size();
+      Check.that(valueBytes <= element.room(), "the value of %s exceeds its room", element.key());
+      int position = at - head.position();
+      if (leaf) {
+        head.putInt(element.flags()).putInt(position);
+        head.putInt(element.key().size()).putInt(valueBytes);
+      } else {
+        head.putInt(position).putInt(element.key().size()).putLong(element.child());
+      }
+      at += element.key().size() + valueBytes;
     }
-    for (Element element : node.elements) {
-      out.put(element.key().unsafeArray()).put(element.value().unsafeArray());
-    }
-    pages.append(out.rewind());
+    content.add(0, Bytes.wrap(head.array()));
+    pages.append(count, content);
     return page;
   }
 }

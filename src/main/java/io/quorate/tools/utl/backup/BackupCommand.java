@@ -166,7 +166,7 @@ public final class BackupCommand implements Callable<Integer> {
 
   private void save(Client client, Path file) throws BackupException {
     try {
-      SnapshotSave.save(client.maintenance().snapshot(), file, member.timeout(), bytes -> {});
+      SnapshotSave.save(client.maintenance().nativeSnapshot(), file, member.timeout(), bytes -> {});
     } catch (CommandException e) {
       throw new BackupException(String.valueOf(e.getMessage()), e);
     }

@@ -1,8 +1,7 @@
 package io.quorate.tools.utl.backup;
 
-import io.quorate.node.datadir.SnapshotSource;
 import io.quorate.node.datadir.StoreSource;
-import io.quorate.node.etcdformat.EtcdSnapshot;
+import io.quorate.node.etcdformat.AnySnapshot;
 import io.quorate.platform.files.Compression;
 import io.quorate.storage.lmdb.SnapshotFile;
 import io.quorate.tools.backup.BackupException;
@@ -96,12 +95,10 @@ public final class BackupReader {
 
   private static StoreSource sourceOf(Path path) throws IOException {
     if (Compression.of(path).isPresent()) {
-      return new EtcdSnapshot(path, false);
+      return new AnySnapshot(path, false);
     }
     try (SnapshotFile file = SnapshotFile.open(path)) {
-      return file.isOfEtcd()
-          ? new EtcdSnapshot(path, !file.hasDigest())
-          : new SnapshotSource(path, !file.hasDigest());
+      return new AnySnapshot(path, !file.hasDigest());
     }
   }
 

@@ -19,12 +19,17 @@ public final class RowCheck {
       description = "accept a store with damaged rows, to salvage the others")
   private boolean skip;
 
-  /** The snapshot in {@code path}, for a restore. */
+  /** Whether damaged rows are accepted. */
+  public boolean isSkipped() {
+    return skip;
+  }
+
+  /** The base of a backup in {@code path}, for a restore. */
   public SnapshotSource source(Path path, boolean skipHashCheck) {
     return new SnapshotSource(path, skipHashCheck, skip);
   }
 
-  /** Verifies a snapshot that was just received. The rows of etcd have no checksums. */
+  /** Verifies a snapshot that was just received. In etcd's format, the member did that. */
   public void verify(Path path) {
     if (skip) {
       return;

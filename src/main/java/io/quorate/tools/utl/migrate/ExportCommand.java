@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
       "Writes a snapshot file for etcd.",
       "\"etcdutl snapshot restore\" accepts it, with all revisions, leases, alarms, users"
           + " and roles.",
-      "SOURCE is a Quorate snapshot file, or the data directory of a stopped member.",
+      "SOURCE is any snapshot file, or the data directory of a stopped member.",
       ""
     })
 public final class ExportCommand implements Callable<Integer> {

@@ -1,7 +1,7 @@
 package io.quorate.tools.utl.migrate;
 
+import io.quorate.node.etcdformat.AnySnapshot;
 import io.quorate.node.etcdformat.EtcdDataDir;
-import io.quorate.node.etcdformat.EtcdSnapshot;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import io.quorate.tools.utl.flags.NewMember;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = {
       "Creates the data directory of a member from an etcd store.",
-      "SOURCE is a snapshot of etcd 3.5, 3.6 or 3.7, which may be compressed with gzip or zip, or",
+      "SOURCE is a snapshot of Quorate or etcd 3.5 to 3.7, also compressed with gzip or zip, or",
       "the data directory of a stopped member. The new cluster has all of its revisions, leases,",
       "alarms, users and roles. Run it for each member with the same source, and with the flags",
       "that the member will start with.",
@@ -54,7 +54,7 @@ public final class ImportCommand implements Callable<Integer> {
           "importing",
           err);
     } else {
-      member.create(path, EtcdSnapshot::new, "importing", err);
+      member.create(path, AnySnapshot::new, "importing", err);
     }
     return 0;
   }

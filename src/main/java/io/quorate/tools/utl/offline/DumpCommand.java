@@ -62,7 +62,9 @@ public final class DumpCommand implements Callable<Integer> {
     Dump dump = new Dump(out, parsedFormat(), isDecoded);
     try {
       if (what.equals("store") && !Files.isDirectory(path)) {
-        dump.store(path);
+        try (NativeFile file = NativeFile.of(path)) {
+          dump.store(file.path());
+        }
       } else {
         dumpMember(dump, what, path);
       }

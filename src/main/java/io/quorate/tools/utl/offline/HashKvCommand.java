@@ -67,7 +67,9 @@ public final class HashKvCommand implements Callable<Integer> {
 
   private KeyValueHash hash(Path path, long revision) throws IOException, DataDirException {
     if (!Files.isDirectory(path)) {
-      return StoreHash.of(path, revision);
+      try (NativeFile file = NativeFile.of(path)) {
+        return StoreHash.of(file.path(), revision);
+      }
     }
     try (MemberFiles member = MemberFiles.open(path)) {
       KeyValueHash hash = StoreHash.of(member.storeFile(), revision);

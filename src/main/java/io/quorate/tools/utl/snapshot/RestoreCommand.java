@@ -1,5 +1,6 @@
 package io.quorate.tools.utl.snapshot;
 
+import io.quorate.node.etcdformat.AnySnapshot;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import io.quorate.tools.utl.flags.NewMember;
@@ -42,7 +43,11 @@ final class RestoreCommand implements Callable<Integer> {
       throw new CommandException(
           Exit.BAD_ARGUMENTS, "snapshot restore requires exactly one argument");
     }
-    member.create(Path.of(files.get(0)), rows::source, "restoring", spec.commandLine().getErr());
+    member.create(
+        Path.of(files.get(0)),
+        (file, skipHashCheck) -> new AnySnapshot(file, skipHashCheck, rows.isSkipped()),
+        "restoring",
+        spec.commandLine().getErr());
     return 0;
   }
 }

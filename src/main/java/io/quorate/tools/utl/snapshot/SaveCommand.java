@@ -72,15 +72,20 @@ final class SaveCommand implements Callable<Integer> {
     PrintWriter err = spec.commandLine().getErr();
     ProgressBar bar = ProgressBar.of(err, "saving");
     try (Client statusClient = member.open(STATUS_TIMEOUT);
-        // The member copies its store before it sends the first chunk, which can take long.
+        // The member measures its store before it sends the first chunk, which can take long.
         Client client = member.open(limit)) {
       long total = storeBytes(statusClient);
       SnapshotSave.save(
-          client.maintenance().snapshot(),
+          rows.isSkipped()
+              ? client.maintenance().nativeSnapshot()
+              : client.maintenance().snapshot(),
           file,
           limit,
           bytes -> bar.show(bytes, total),
           rows::verify);
+    } catch (CommandException e) {
+      // Damage has one exit status, whether the member or this command finds it.
+      throw String.valueOf(e.getMessage()).contains("integrity check") ? e.with(Exit.ERROR) : e;
     } finally {
       bar.end();
     }

@@ -1,6 +1,6 @@
 package io.quorate.tools.utl.snapshot;
 
-import io.quorate.core.statemachine.ClusterVersion;
+import io.quorate.node.etcdformat.AnySnapshot;
 import io.quorate.storage.lmdb.SnapshotFile;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
@@ -47,14 +47,11 @@ final class StatusCommand implements Callable<Integer> {
     StatusText.check(format);
     PrintWriter err = spec.commandLine().getErr();
     ProgressBar bar = ProgressBar.of(err, "reading");
-    try (SnapshotFile file = SnapshotFile.open(path)) {
-      file.checkFormat();
-      file.verify(bytes -> bar.show(bytes, 2 * file.storeBytes()));
-      SnapshotFile.SnapshotStatus facts =
-          file.status(bytes -> bar.show(file.storeBytes() + bytes, 2 * file.storeBytes()));
+    try {
+      SnapshotFile.SnapshotStatus facts = new AnySnapshot(path, false).status(bar::show);
       bar.end();
       PrintWriter out = spec.commandLine().getOut();
-      out.println(StatusText.of(facts, ClusterVersion.SUPPORTED.withPatch(), format));
+      out.println(StatusText.of(facts, format));
       out.flush();
       return 0;
     } catch (IOException e) {

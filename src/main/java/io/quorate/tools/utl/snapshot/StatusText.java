@@ -17,9 +17,9 @@ final class StatusText {
    * Formats {@code facts}, without a final line feed.
    *
    * @param format {@code simple}, {@code json}, {@code fields} or {@code table}
-   * @param version the storage version
    */
-  static String of(SnapshotFile.SnapshotStatus facts, String version, String format) {
+  static String of(SnapshotFile.SnapshotStatus facts, String format) {
+    String version = facts.version();
     List<String> row =
         List.of(
             Long.toHexString(facts.hash()),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.base.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -18,10 +19,13 @@ class BoltTreeTest {
   /** Small, so that few elements make many levels. */
   private static final int PAGE_BYTES = 128;
 
+  /** Fills a leaf that has a key of 8 bytes. */
+  private static final int LEAF_ROOM = PAGE_BYTES - 40;
+
   private static final int ELEMENTS_MAX = 200;
 
   private static final class MemoryPages implements BoltTree.Pages {
-    private final TreeMap<Long, BoltPage> unvisited = new TreeMap<>();
+    private final TreeMap<Long, ByteBuffer> unvisited = new TreeMap<>();
     private long next = 2;
 
     @Override
@@ -30,17 +34,20 @@ class BoltTreeTest {
     }
 
     @Override
-    public void append(ByteBuffer pages) throws IOException {
+    public void append(int count, List<Bytes> content) {
+      ByteBuffer pages = ByteBuffer.allocate(count * PAGE_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+      content.forEach(piece -> pages.put(piece.unsafeArray()));
+      pages.rewind();
       assertThat(BoltPage.idIn(pages)).isEqualTo(next);
       assertThat((BoltPage.moreIn(pages) + 1) * PAGE_BYTES).isEqualTo(pages.remaining());
-      unvisited.put(next, new BoltPage(next, pages));
+      unvisited.put(next, pages);
       next += pages.remaining() / PAGE_BYTES;
     }
 
     /** Adds the keys below page {@code id} to {@code keys}, and returns its height. */
     int visit(long id, List<Bytes> keys) throws IOException {
-      BoltPage page = unvisited.remove(id);
-      assertThat(page).as("a page has one parent").isNotNull();
+      assertThat(unvisited).as("a page has one parent").containsKey(id);
+      BoltPage page = new BoltPage(id, unvisited.remove(id));
       assertThat(page.count()).as("elements").isGreaterThanOrEqualTo(page.isLeaf() ? 1 : 2);
       int height = 0;
       for (int i = 0; i < page.count(); i++) {
@@ -64,7 +71,7 @@ class BoltTreeTest {
     List<Bytes> keys = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       keys.add(Bytes.ofLong(i).concat(Bytes.wrap(new byte[extraBytes.getAsInt()])));
-      tree.add(keys.get(i), Bytes.wrap(new byte[PAGE_BYTES / 2]), 0);
+      tree.add(keys.get(i), List.of(Bytes.wrap(new byte[PAGE_BYTES / 2])), LEAF_ROOM, 0);
     }
     List<Bytes> found = new ArrayList<>();
     int height = pages.visit(tree.finish(), found);

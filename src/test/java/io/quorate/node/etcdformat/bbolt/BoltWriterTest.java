@@ -1,14 +1,10 @@
 package io.quorate.node.etcdformat.bbolt;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
-import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -33,14 +29,6 @@ class BoltWriterTest {
     return elements;
   }
 
-  private static void put(BoltWriter writer, String bucket, Map<Bytes, Bytes> elements)
-      throws IOException {
-    writer.begin(bucket);
-    for (Map.Entry<Bytes, Bytes> element : elements.entrySet()) {
-      writer.put(element.getKey(), element.getValue());
-    }
-  }
-
   @Test
   void readsBackWhatItWrites() throws Exception {
     Random random = new Random(25);
@@ -48,15 +36,7 @@ class BoltWriterTest {
     buckets.put("large", random(random, ELEMENTS, 10_000));
     buckets.put("one", random(random, 1, 20));
     buckets.put("empty", new TreeMap<>());
-    Path file = dir.resolve("db");
-    try (FileChannel to =
-        FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      BoltWriter writer = new BoltWriter(to);
-      for (String bucket : buckets.descendingKeySet()) {
-        put(writer, bucket, buckets.get(bucket));
-      }
-      writer.finish();
-    }
+    Path file = EtcdFiles.write(dir.resolve("db"), buckets.descendingMap());
     try (BoltFile read = BoltFile.open(file, Files.size(file))) {
       assertThat(read.pagesBytes()).isEqualTo(Files.size(file));
       for (String bucket : buckets.keySet()) {
@@ -71,14 +51,12 @@ class BoltWriterTest {
   }
 
   @Test
-  void anUnfinishedFileIsNoneOfBbolt() throws Exception {
-    Path file = dir.resolve("db");
-    try (FileChannel to =
-        FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      put(new BoltWriter(to), "large", random(new Random(25), ELEMENTS, 20));
+  void valuesOfALittleMoreThanAPageWasteLittle() throws Exception {
+    TreeMap<Bytes, Bytes> rows = new TreeMap<>();
+    for (int i = 0; i < 200; i++) {
+      rows.put(Bytes.ofLong(i), Bytes.wrap(new byte[4200]));
     }
-    assertThatThrownBy(() -> BoltFile.open(file, Files.size(file)))
-        .isInstanceOf(BoltException.class)
-        .hasMessageContaining("is not an etcd (bbolt) store");
+    assertThat(Files.size(EtcdFiles.write(dir.resolve("db"), Map.of("key", rows))))
+        .isLessThan(200 * 4700);
   }
 }

@@ -1,11 +1,14 @@
 package io.quorate.node.etcdformat.bbolt;
 
+import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.zip.GZIPInputStream;
 
@@ -25,6 +28,26 @@ public final class EtcdFiles {
       Files.copy(packed, file);
     }
     return file;
+  }
+
+  /** Writes a file of bbolt, without a digest. */
+  public static Path write(Path file, Map<String, ? extends SortedMap<Bytes, Bytes>> buckets)
+      throws IOException {
+    ByteWriter pages = new ByteWriter(4096);
+    BoltWriter out =
+        new BoltWriter(
+            (bytes, content) -> {
+              int end = pages.size() + bytes;
+              content.forEach(pages::putRaw);
+              pages.putRaw(Bytes.wrap(new byte[end - pages.size()]));
+            });
+    for (var bucket : buckets.entrySet()) {
+      out.begin(bucket.getKey());
+      for (Map.Entry<Bytes, Bytes> row : bucket.getValue().entrySet()) {
+        out.put(row.getKey(), row.getValue());
+      }
+    }
+    return Files.write(file, out.finish().concat(pages.toBytes()).unsafeArray());
   }
 
   /** The content of a bucket of a snapshot. */

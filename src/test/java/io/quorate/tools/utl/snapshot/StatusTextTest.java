@@ -10,10 +10,10 @@ import org.junit.jupiter.api.Test;
 
 /** Expected texts were recorded from etcdutl 3.7.3. */
 class StatusTextTest {
-  private static final SnapshotStatus FACTS = new SnapshotStatus(0xbc136813L, 5, 1, 20480);
+  private static final SnapshotStatus FACTS = new SnapshotStatus(0xbc136813L, 5, 1, 20480, "3.7.0");
 
   private static String text(String format) {
-    return StatusText.of(FACTS, "3.7.0", format);
+    return StatusText.of(FACTS, format);
   }
 
   @Test
