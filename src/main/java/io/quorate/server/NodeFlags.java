@@ -10,10 +10,8 @@ import io.quorate.node.Node;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.MemberIdentity;
-import io.quorate.node.takeover.Takeover;
 import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.config.TlsFlags;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -39,17 +37,6 @@ final class NodeFlags {
         config.membership());
   }
 
-  static Takeover.Settings takeover(ServerConfig config, Config overrides) throws StartException {
-    return new Takeover.Settings(
-        config.dataDir(),
-        config.storage().walDir(),
-        config.name(),
-        config.bootstrap().forceNew(),
-        config.bootstrap().initialCluster().size() > 1,
-        new NodeSettings.Peers(endpoints(config), TlsFlags.openPeers(config)),
-        overrides);
-  }
-
   /** Adds what the flags say about the Raft log. */
   static Config raftLogSettings(ServerConfig config, Config overrides) {
     return config.storage().syncsLog()
@@ -57,7 +44,7 @@ final class NodeFlags {
         : ConfigFactory.parseMap(Map.of("quorate.journal.sync", false)).withFallback(overrides);
   }
 
-  private static List<PeerTransport.Endpoint> endpoints(ServerConfig config) {
+  static List<PeerTransport.Endpoint> endpoints(ServerConfig config) {
     boolean reusePort = config.connections().reusePort();
     return config.urls().listenPeer().stream()
         .map(url -> new PeerTransport.Endpoint(url.address(), url.isTls(), reusePort))

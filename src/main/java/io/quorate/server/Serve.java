@@ -11,7 +11,6 @@ import io.quorate.node.datadir.TakeoverDir;
 import io.quorate.node.integrity.QuarantinedException;
 import io.quorate.node.integrity.RebuildException;
 import io.quorate.node.members.MemberGoneException;
-import io.quorate.node.takeover.Takeover;
 import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.pekko.ApplicationConf;
 import io.quorate.platform.process.PlatformText;
@@ -149,9 +148,12 @@ public final class Serve {
     LOG.atInfo().addKeyValue("args", Secrets.hide(args)).log("running");
     Config overrides = ApplicationConf.load();
     ServerConfig config = resolver.resolve();
+    if (config.storage().locksMemory()) {
+      MemoryLock.lock();
+    }
     if (TakeoverDir.isDue(config.dataDir())) {
       try {
-        Takeover.run(NodeFlags.takeover(config, overrides), context.stop());
+        TakeoverStart.run(config, overrides, context.stop());
       } catch (CancellationException cancelled) {
         return stopped(Optional.empty(), context.stop().toCompletableFuture().join());
       }
@@ -159,9 +161,7 @@ public final class Serve {
     if (!DataDirLayout.isInitialized(config.dataDir())) {
       config.checkInitialCluster();
     }
-    if (config.storage().locksMemory()) {
-      MemoryLock.lock();
-    }
+
     try (DataDir dataDir = DataDir.open(config.dataDir())) {
       StartMode mode = StartMode.of(config, dataDir);
       logStart(config, mode);

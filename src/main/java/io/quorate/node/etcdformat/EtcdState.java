@@ -23,6 +23,10 @@ public record EtcdState(
     LogEnd last,
     long applied,
     long revision) {
+  /** What to do about members whose histories differ. */
+  public static final String REMEDY =
+      "restore all members from one snapshot, or run etcd and replace the outdated ones";
+
   /** The last entry of a log. The greater log is the more up-to-date one, as in a Raft election. */
   public record LogEnd(long term, long index) implements Comparable<LogEnd> {
     @Override
@@ -33,7 +37,18 @@ public record EtcdState(
 
   /** Whether the stores cannot have one history, as after restores of different snapshots. */
   public boolean contradicts(EtcdState other) {
-    return applied == other.applied && revision != other.revision;
+    return isAheadOf(other) || other.isAheadOf(this);
+  }
+
+  /** Whether this has applied what the other would have to have as well, but has not. */
+  private boolean isAheadOf(EtcdState other) {
+    return (applied <= other.applied && revision > other.revision)
+        || (last.compareTo(other.last) <= 0 && applied > other.last.index);
+  }
+
+  /** Whether the member has seen no election, as after a restore. */
+  public boolean isUnused() {
+    return term == 1;
   }
 
   /** Writes this for {@link #read}. */

@@ -8,11 +8,11 @@ final class LegacyRequest {
   private LegacyRequest() {}
 
   /**
-   * Whether {@code entry} sets the cluster version or the attributes of a member. Nothing else may
-   * be skipped.
+   * Whether {@code entry} only reads, or sets the cluster version or the attributes of a member.
+   * Nothing else may be skipped.
    */
   static boolean isOfMetadata(Bytes entry) {
-    return methodAndPath(entry).matches("PUT .*(/members/.*/attributes|/version)")
+    return methodAndPath(entry).matches("(QGET|SYNC) .*|PUT .*(/members/.*/attributes|/version)")
         && !writesKey(entry);
   }
 

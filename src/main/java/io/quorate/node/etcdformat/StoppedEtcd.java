@@ -5,23 +5,29 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.base.Bytes;
 import io.quorate.base.Heap;
 import io.quorate.core.auth.AuthHeap;
+import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.mvcc.Revision;
+import io.quorate.core.mvcc.RevisionRow;
+import io.quorate.core.statemachine.Alarm;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.etcdformat.bbolt.BoltCursor;
 import io.quorate.node.etcdformat.bbolt.BoltFile;
+import io.quorate.storage.lmdb.SnapshotFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +37,8 @@ public final class StoppedEtcd implements AutoCloseable {
   private static final long V2_BYTES_MAX = 16 << 20;
 
   private static final Pattern V2_SNAPSHOT = Pattern.compile("[0-9a-f]{16}-[0-9a-f]{16}\\.snap");
+
+  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final EtcdDataDir.OpenDir files;
   private final EtcdState state;
@@ -54,9 +62,18 @@ public final class StoppedEtcd implements AutoCloseable {
       checkVersion(files, meta.get("storageVersion"));
       checkHeap(files.store());
       if (files.log().changesMembers() && !isAlone) {
-        throw new IOException("a change of membership is pending: run etcd until it is applied");
+        throw new IOException(
+            "a change of membership is pending: start etcd and stop it gracefully");
       }
-      return new StoppedEtcd(files, state(files, meta, isAlone));
+      Map<Long, Boolean> votes = votes(meta.getOrDefault("confState", Bytes.EMPTY));
+      EtcdState state = state(files, meta, members(files.store(), votes), isAlone);
+      if (!isAlone && !meta.containsKey("storageVersion")) {
+        checkMemberRows(state, votes.keySet());
+      }
+      if (state.members().size() > 1) {
+        checkAlarms(files.store());
+      }
+      return new StoppedEtcd(files, state);
     } catch (IOException | RuntimeException e) {
       files.close();
       throw e;
@@ -111,10 +128,12 @@ public final class StoppedEtcd implements AutoCloseable {
   }
 
   private static EtcdState state(
-      EtcdDataDir.OpenDir files, Map<String, Bytes> meta, boolean isAlone) throws IOException {
+      EtcdDataDir.OpenDir files,
+      Map<String, Bytes> meta,
+      List<ClusterMember> members,
+      boolean isAlone)
+      throws IOException {
     EtcdLog log = files.log();
-    List<ClusterMember> members =
-        members(files.store(), meta.getOrDefault("confState", Bytes.EMPTY));
     ClusterMember self =
         members.stream()
             .filter(member -> member.id() == log.member())
@@ -129,10 +148,10 @@ public final class StoppedEtcd implements AutoCloseable {
             List.of(
                 new EtcdState.LogEnd(files.applied().term(), files.applied().index()),
                 new EtcdState.LogEnd(log.lastTerm(), log.lastIndex())));
-    Bytes newest = files.store().lastKey("key");
+    BoltCursor rows = files.store().bucket("key");
     long revision =
         Math.max(
-            newest.isEmpty() ? 1 : RevisionKey.decode(newest).main(),
+            rows.last() ? RevisionKey.decode(rows.key()).main() : 1,
             BackendImport.compactRevision(meta.get("scheduledCompactRev")));
     return new EtcdState(
         log.cluster(),
@@ -146,15 +165,41 @@ public final class StoppedEtcd implements AutoCloseable {
         revision);
   }
 
-  private static List<ClusterMember> members(BoltFile store, Bytes confState) throws IOException {
-    ObjectMapper json = new ObjectMapper();
-    // Before 3.5.20, etcd left a promoted learner marked as a learner in its row.
-    Set<Long> voters = new HashSet<>();
-    json.readTree(confState.utf8()).path("voters").forEach(id -> voters.add(id.longValue()));
+  /** The members in Raft's configuration, and whether each votes. A restore leaves it outdated. */
+  private static Map<Long, Boolean> votes(Bytes confState) throws IOException {
+    JsonNode state = JSON.readTree(confState.utf8());
+    Map<Long, Boolean> votes = new HashMap<>();
+    state.path("learners").forEach(id -> votes.put(id.longValue(), false));
+    state.path("voters").forEach(id -> votes.put(id.longValue(), true));
+    return votes;
+  }
+
+  /** etcd 3.5 does not read these rows, so they may be wrong. */
+  private static void checkMemberRows(EtcdState state, Set<Long> ofRaft) throws IOException {
+    Set<Long> rows = state.members().stream().map(ClusterMember::id).collect(Collectors.toSet());
+    if (!state.isUnused() && ofRaft.contains(state.memberId()) && !ofRaft.equals(rows)) {
+      throw new IOException(
+          "its two member lists differ: upgrade to etcd 3.6, or restore a snapshot");
+    }
+  }
+
+  /** The data of a corrupt member must not replace that of the others. */
+  private static void checkAlarms(BoltFile store) throws IOException {
+    for (BoltCursor rows = store.bucket("alarm"); rows.next(); ) {
+      if (BackendCodec.alarm(rows.key()).type() == Alarm.Type.CORRUPT) {
+        throw new IOException(
+            "the cluster has a CORRUPT alarm: run etcd, replace the corrupt member, and disarm it");
+      }
+    }
+  }
+
+  /** Before 3.5.20, etcd left a promoted learner marked as a learner in its row. */
+  private static List<ClusterMember> members(BoltFile store, Map<Long, Boolean> votes)
+      throws IOException {
     List<ClusterMember> members = new ArrayList<>();
     for (Map.Entry<String, Bytes> row : BackendImport.readAll(store, "members").entrySet()) {
       long id = Long.parseUnsignedLong(row.getKey(), 16);
-      JsonNode member = json.readTree(row.getValue().utf8());
+      JsonNode member = JSON.readTree(row.getValue().utf8());
       List<String> urls =
           member.path("peerURLs").valueStream().map(JsonNode::asText).sorted().toList();
       members.add(
@@ -163,7 +208,7 @@ public final class StoppedEtcd implements AutoCloseable {
               "",
               urls,
               List.of(),
-              member.path("isLearner").asBoolean() && !voters.contains(id)));
+              member.path("isLearner").asBoolean() && !votes.getOrDefault(id, false)));
     }
     return members;
   }
@@ -185,6 +230,31 @@ public final class StoppedEtcd implements AutoCloseable {
    */
   public void writeTo(Path dir, LongConsumer progress) throws IOException {
     files.build(dir, state.last().index(), progress);
+  }
+
+  /**
+   * Refuses the store in {@code file} if it lacks this member's latest write. A restore keeps the
+   * IDs and restarts the terms, so a directory from before it can seem to be up to date.
+   */
+  public void checkContinuedBy(Path file) throws IOException {
+    BoltCursor rows = files.store().bucket("key");
+    if (!rows.last() || rows.value().isEmpty()) {
+      return;
+    }
+    RevisionKey key = RevisionKey.decode(rows.key());
+    MvccKeyValue latest = BackendCodec.keyValue(rows.value(), key.main(), key.tombstone());
+    try (SnapshotFile copy = SnapshotFile.open(file)) {
+      boolean isContinued =
+          copy.read(
+              (meta, view) -> {
+                RevisionRow row = view.at(new Revision(key.main(), key.sub()));
+                return row == null ? key.main() <= meta.compacted() : row.kv().equals(latest);
+              });
+      if (!isContinued) {
+        throw new IOException(
+            "the member with the latest log has another history: " + EtcdState.REMEDY);
+      }
+    }
   }
 
   @Override

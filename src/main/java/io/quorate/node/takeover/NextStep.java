@@ -2,6 +2,7 @@ package io.quorate.node.takeover;
 
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.node.datadir.MemberIdentity;
+import io.quorate.node.etcdformat.EtcdState;
 import io.quorate.node.takeover.PeerStatus.Absent;
 import io.quorate.node.takeover.PeerStatus.Pending;
 import io.quorate.node.takeover.PeerStatus.Running;
@@ -50,8 +51,7 @@ sealed interface NextStep {
             .isPresent()) {
           return new Commit();
         }
-        missing.add(
-            name + " already runs Quorate, but may lack entries that etcd has written here");
+        missing.add(name + " runs Quorate with an empty directory or with other data");
       } else if (status instanceof Absent absent) {
         missing.add(name + " is down or still runs etcd (" + absent.reason() + ")");
       } else if (status instanceof Pending pending) {
@@ -59,10 +59,9 @@ sealed interface NextStep {
           return new Refuse(
               name + " has another member list: run etcd until all members have caught up");
         }
-        if (pending.etcd().contradicts(self.etcd())) {
-          return new Refuse(
-              name
-                  + " has other data at the same log index: restore all members from one snapshot");
+        if (pending.etcd().contradicts(self.etcd())
+            || pending.etcd().isUnused() != self.etcd().isUnused()) {
+          return new Refuse(name + " has another history: " + EtcdState.REMEDY);
         }
         all.add(pending);
       }

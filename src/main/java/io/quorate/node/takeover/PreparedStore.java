@@ -84,6 +84,7 @@ final class PreparedStore {
     if (!describe(store.incarnation(), store.last()).equals(store)) {
       throw new IOException("the copy of the converted store has a wrong checksum");
     }
+    etcd.checkContinuedBy(file);
     complete(store);
   }
 

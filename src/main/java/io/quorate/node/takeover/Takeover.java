@@ -2,6 +2,7 @@ package io.quorate.node.takeover;
 
 import com.typesafe.config.Config;
 import io.quorate.node.config.NodeSettings;
+import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
 import io.quorate.node.datadir.DataDirException;
 import io.quorate.node.datadir.DataDirLayout;
@@ -30,7 +31,16 @@ public final class Takeover {
   private static final Duration ASK_EVERY = Duration.ofMillis(250);
   private static final Duration LOG_EVERY = Duration.ofSeconds(5);
 
-  /** The converted store and its temporary files, in percent of etcd's store. */
+  /**
+   * How long a member still answers after its commit, so that the others need not wait for its
+   * start.
+   */
+  private static final Duration LINGER = ASK_EVERY.multipliedBy(3);
+
+  /** How much is converted between two checks of the free space. */
+  private static final long SPACE_CHECK_BYTES = 16 << 20;
+
+  /** The converted store in percent of etcd's, if most values are large. Small ones need more. */
   private static final int SPACE_PERCENT = 150;
 
   private static final Logger LOG = FieldLogger.of(Takeover.class);
@@ -39,7 +49,7 @@ public final class Takeover {
    * The flags that a takeover needs.
    *
    * @param isAlone whether {@code --force-new-cluster} drops the other members
-   * @param expectsOthers whether {@code --initial-cluster} has several members
+   * @param expectsOthers whether the flags name or discover other members
    */
   public record Settings(
       Path dataDir,
@@ -50,10 +60,16 @@ public final class Takeover {
       NodeSettings.Peers peers,
       Config overrides) {}
 
+  /** Finds what would prevent the start of the member, while etcd can still return. */
+  public interface Preflight {
+    void check() throws StartException, IOException;
+  }
+
   private final Settings settings;
   private final CompletionStage<?> stop;
   private String logged = "";
   private long loggedNanos;
+  private long checkedStep;
 
   private Takeover(Settings settings, CompletionStage<?> stop) {
     this.settings = settings;
@@ -63,13 +79,14 @@ public final class Takeover {
   /**
    * Blocks until the directory is Quorate's, for as long as other members are missing.
    *
-   * @throws DataDirException with the reason in one line
+   * @throws StartException with the reason in one line
    * @throws CancellationException if {@code stop} completes first
    */
-  public static void run(Settings settings, CompletionStage<?> stop) throws DataDirException {
+  public static void run(Settings settings, Preflight preflight, CompletionStage<?> stop)
+      throws StartException {
     try (TakeoverDir dir = new TakeoverDir(settings.dataDir(), settings.walDir())) {
       if (!dir.isCommitted()) {
-        new Takeover(settings, stop).prepareAndCommit(dir);
+        new Takeover(settings, stop).prepareAndCommit(dir, preflight);
       }
       List<Path> aside = dir.finish();
       LOG.atWarn()
@@ -87,46 +104,50 @@ public final class Takeover {
     }
   }
 
-  private void prepareAndCommit(TakeoverDir dir) throws IOException {
+  private void prepareAndCommit(TakeoverDir dir, Preflight preflight)
+      throws IOException, StartException {
     try (StoppedEtcd etcd =
         StoppedEtcd.open(settings.dataDir(), settings.walDir(), settings.isAlone())) {
       checkRestoredAlone(etcd.state());
       dir.checkMovable();
+      preflight.check();
       PreparedStore store = new PreparedStore(dir, etcd);
       if (store.status().prepared().isEmpty()) {
-        checkSpace(etcd.storeBytes());
+        checkSpace(etcd.storeBytes() * SPACE_PERCENT / 100);
       }
       try (TemporarySystem system = MembersClient.temporarySystem(settings.overrides());
           TakeoverPeers peers = new TakeoverPeers(system.get(), settings.peers(), store, stop)) {
         while (!step(store, peers, etcd.storeBytes())) {
           LockSupport.parkNanos(ASK_EVERY.toNanos());
         }
+        dir.commit(owner(etcd.state()));
+        if (etcd.state().members().size() > 1) {
+          LockSupport.parkNanos(LINGER.toNanos());
+        }
       } finally {
         store.discardIncomplete();
       }
-      dir.commit(owner(etcd.state()));
     }
   }
 
   /** Members that were each restored without flags would each serve a cluster of their own. */
   private void checkRestoredAlone(EtcdState etcd) throws IOException {
-    if (etcd.term() == 1
+    if (etcd.isUnused()
         && etcd.members().size() == 1
         && settings.expectsOthers()
         && !settings.isAlone()) {
       throw new IOException(
-          "it was restored as a single-member cluster, but --initial-cluster has several members:"
+          "it was restored as a single-member cluster, but the flags expect other members:"
               + " restore it with the flags of this member, or pass --force-new-cluster");
     }
   }
 
-  private void checkSpace(long storeBytes) throws IOException {
+  private void checkSpace(long neededBytes) {
     long missing =
-        storeBytes * SPACE_PERCENT / 100
-            - Volume.of(settings.dataDir().resolve(DataDirLayout.MEMBER)).spareBytes();
+        neededBytes - Volume.of(settings.dataDir().resolve(DataDirLayout.MEMBER)).spareBytes();
     if (missing > 0) {
-      throw new IOException(
-          "the disk needs "
+      throw new IllegalStateException(
+          "the disk needs at least "
               + ((missing >> 20) + 1)
               + " MiB more: free that, or run etcdutl defrag");
     }
@@ -151,13 +172,17 @@ public final class Takeover {
     } else if (next instanceof NextStep.Wait wait && isTimeToLog("waiting")) {
       LOG.atWarn()
           .addKeyValue("reason", wait.reason())
-          .log("waiting to take over from etcd, whose files are unchanged");
+          .log("waiting to take over from etcd; the files of this member are unchanged");
     }
     return next instanceof NextStep.Commit;
   }
 
   private void progress(String message, long bytes, long total) {
     checkStop();
+    if (bytes / SPACE_CHECK_BYTES != checkedStep) {
+      checkedStep = bytes / SPACE_CHECK_BYTES;
+      checkSpace(0);
+    }
     if (isTimeToLog(message)) {
       LOG.atInfo().addKeyValue("bytes", bytes).addKeyValue("total-bytes", total).log(message);
     }

@@ -36,7 +36,7 @@ final class OwnerCheck {
     if (!isForced && !(isSole(owner) && dataDir.isUnused())) {
       throw new StartException(refusal);
     }
-    if (!isForced && expectsOthers(config.bootstrap())) {
+    if (!isForced && config.bootstrap().expectsOthers()) {
       throw new StartException(
           refusal
               + "; it was restored as a single-member cluster: restore it with the --name,"
@@ -51,10 +51,6 @@ final class OwnerCheck {
   private static boolean isSole(DataDir.Owner owner) {
     return owner.initialMembers().size() == 1
         && owner.initialMembers().get(0).id() == owner.identity().memberId();
-  }
-
-  private static boolean expectsOthers(ServerConfig.Bootstrap flags) {
-    return flags.initialCluster().size() > 1 || flags.discovers();
   }
 
   private static String shown(MemberIdentity identity) {

@@ -108,7 +108,12 @@ public record ServerConfig(
       boolean forceNew,
       boolean discovers,
       Optional<StatefulSetPods> pods,
-      Optional<RegistrySettings> registry) {}
+      Optional<RegistrySettings> registry) {
+    /** Whether the flags name or discover other members. */
+    public boolean expectsOthers() {
+      return initialCluster.size() > 1 || discovers;
+    }
+  }
 
   /**
    * Settings of connections.

@@ -37,7 +37,9 @@ class NextStepTest {
     for (EtcdState other :
         List.of(
             new EtcdState(7, 2, MEMBERS.subList(0, 2), 1, last, 1, 1),
-            new EtcdState(7, 2, MEMBERS, 1, last, 1, 9))) {
+            new EtcdState(7, 2, MEMBERS, 1, last, 1, 9),
+            new EtcdState(7, 2, MEMBERS, 1, new LogEnd(1, 5), 5, 0),
+            state(2, new LogEnd(4, 9)))) {
       assertThat(
               NextStep.of(
                   pending(state(1, last)), Map.of(2L, pending(other), 3L, pending(state(3, last)))))
@@ -55,7 +57,7 @@ class NextStepTest {
     long stores;
 
     Cluster() {
-      IDS.forEach(id -> disks.put(id, pending(state(id, new LogEnd(1, 1)))));
+      IDS.forEach(id -> disks.put(id, pending(state(id, new LogEnd(2, 1)))));
       IDS.forEach(id -> answers.put(id, new HashMap<>()));
     }
 

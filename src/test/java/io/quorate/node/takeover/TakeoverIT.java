@@ -267,6 +267,11 @@ class TakeoverIT {
     assertThatThrownBy(quorate::start).hasMessageContaining("a running etcd uses");
     etcd.terminate();
 
+    ServerProcess misconfigured =
+        quorate.withFlags(List.of("--auth-token=jwt,pub-key=missing.pem,sign-method=RS256"));
+    assertThatThrownBy(misconfigured::start).hasMessageContaining("missing.pem");
+    assertThat(etcd.dataDir().resolve("member/etcd")).doesNotExist();
+
     Path fence = Files.createFile(etcd.dataDir().resolve("proxy"));
     assertThatThrownBy(etcd::start).hasMessageContaining("invalid datadir");
     Files.delete(fence);

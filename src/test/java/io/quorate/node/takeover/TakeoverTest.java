@@ -6,11 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.typesafe.config.ConfigFactory;
+import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.net.peer.PeerTransport;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.node.config.NodeSettings;
+import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
 import io.quorate.node.datadir.DataDirException;
 import io.quorate.node.datadir.TakeoverDir;
@@ -19,6 +21,7 @@ import io.quorate.node.store.InitialStore;
 import io.quorate.platform.files.FileTrees;
 import io.quorate.platform.freeports.FreePorts;
 import io.quorate.platform.threads.Daemons;
+import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
@@ -82,7 +85,7 @@ class TakeoverTest {
   }
 
   private void run(Path root, int id, boolean isAlone, boolean expectsOthers)
-      throws DataDirException {
+      throws StartException {
     var endpoint =
         new PeerTransport.Endpoint(new InetSocketAddress("127.0.0.1", ports.get(id - 1)), false);
     Takeover.run(
@@ -94,6 +97,7 @@ class TakeoverTest {
             expectsOthers,
             new NodeSettings.Peers(List.of(endpoint), TlsContext.none()),
             ConfigFactory.empty()),
+        () -> {},
         stop);
   }
 
@@ -119,10 +123,11 @@ class TakeoverTest {
                 return root;
               }));
     }
-    Path first = (Path) CompletableFuture.anyOf(runs.toArray(CompletableFuture[]::new)).get();
+    var any = CompletableFuture.anyOf(runs.toArray(CompletableFuture[]::new));
+    await().until(any::isDone);
     stop.complete(null);
     await().until(() -> runs.stream().allMatch(CompletableFuture::isDone));
-    return meta(first);
+    return meta((Path) any.get());
   }
 
   @Test
@@ -152,8 +157,31 @@ class TakeoverTest {
   }
 
   @Test
+  void refusesALaterLogThatLacksTheOwnLatestWrite() {
+    Bytes revision = new ByteWriter(17).putLong(2).put('_').putLong(0).toBytes();
+    List<EtcdDirs> members = new ArrayList<>();
+    for (int id = 1; id <= 2; id++) {
+      KeyValue kv =
+          KeyValue.newBuilder()
+              .setKey(ByteString.copyFromUtf8("k" + id))
+              .setCreateRevision(2)
+              .setModRevision(2)
+              .setVersion(1)
+              .build();
+      members.add(
+          puts(member(id, 2).row("key", revision, Bytes.wrap(kv.toByteArray())), 2 * id, 2, 3));
+    }
+    assertThatThrownBy(() -> takeOver(members))
+        .hasMessageContaining("the latest log has another history");
+  }
+
+  @Test
   void forcedMemberContinuesAlone() throws Exception {
-    Path root = puts(member(2, 3), 2, 2, 3).entry(2, 4, false, Bytes.EMPTY).write(folder);
+    Path root =
+        puts(member(2, 3), 2, 2, 3)
+            .entry(2, 4, false, Bytes.EMPTY)
+            .entry(2, 5, true, Bytes.utf8("\22\4QGET"))
+            .write(folder);
     run(root, 2, true, true);
     assertThat(meta(root).membership().voters()).containsExactly(2L);
     assertThat(meta(root).revision()).isEqualTo(3);
@@ -184,6 +212,13 @@ class TakeoverTest {
     assertRefused(member(2, 1).row("members_removed", Bytes.utf8("2"), Bytes.EMPTY), "was removed");
     assertRefused(member(1, 1).entry(2, Bytes.utf8("\22\3PUT\32\4/1/k")), "keys of the v2 API");
     assertRefused(member(1, 1).write(folder), true, "restored as a single-member cluster");
+
+    assertRefused(
+        member(1, 3).row("alarm", Bytes.utf8("\10\3\20\2"), Bytes.EMPTY), "CORRUPT alarm");
+    assertRefused(
+        puts(member(1, 1), 2, 2, 2)
+            .row("meta", Bytes.utf8("confState"), Bytes.utf8("{\"voters\":[1,2]}")),
+        "member lists differ");
 
     Path root = member(1, 1).write(folder);
     Files.createDirectories(root.resolve("member/etcd/snap"));

@@ -54,17 +54,18 @@ public final class BoltCursor {
     return false;
   }
 
-  /** Descends from the root to the last element; returns its key, or none. */
-  Bytes lastKey() throws IOException {
+  /** Moves a new cursor to the last element; false if there is none. */
+  public boolean last() throws IOException {
     while (!steps.isEmpty() && steps.element().page.count() > 0) {
       Step step = steps.element();
       step.index = step.page.count() - 1;
       if (step.page.isLeaf()) {
-        return step.page.key(step.index);
+        advance(step);
+        return true;
       }
       descend(step);
     }
-    return Bytes.EMPTY;
+    return false;
   }
 
   private void advance(Step step) throws BoltException {

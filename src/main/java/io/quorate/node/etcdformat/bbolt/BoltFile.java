@@ -121,11 +121,6 @@ public final class BoltFile implements AutoCloseable {
     return find(buckets, name) ? new BoltCursor(this, rootOf(buckets.value())) : buckets;
   }
 
-  /** The greatest key of bucket {@code name}; empty if it has none. */
-  public Bytes lastKey(String name) throws IOException {
-    return bucket(name).lastKey();
-  }
-
   private static boolean find(BoltCursor buckets, String name) throws IOException {
     Bytes wanted = Bytes.utf8(name);
     while (buckets.next()) {
