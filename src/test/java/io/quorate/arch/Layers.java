@@ -133,6 +133,7 @@ final class Layers {
               "storage.lmdb",
               Set.of(
                   "base",
+                  "platform.isolation",
                   "platform.files",
                   "core.mvcc",
                   "core.lease",

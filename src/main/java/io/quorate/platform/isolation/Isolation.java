@@ -37,7 +37,7 @@ public final class Isolation {
   }
 
   /**
-   * Runs {@code action} with the context class loader in which Pekko finds its configuration.
+   * Runs {@code action} with the context class loader in which libraries find their resources.
    * Threads that it starts inherit that loader.
    */
   public static <T> T call(Supplier<T> action) {

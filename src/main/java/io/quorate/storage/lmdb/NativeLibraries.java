@@ -1,6 +1,7 @@
 package io.quorate.storage.lmdb;
 
 import io.quorate.platform.files.FileTrees;
+import io.quorate.platform.isolation.Isolation;
 import io.quorate.platform.os.OperatingSystem;
 import java.io.File;
 import java.io.IOException;
@@ -176,7 +177,8 @@ public final class NativeLibraries {
     set(LMDB_DIR, folder.toString());
     set(JFFI_DIR, folder.toString());
     try {
-      Meta.version();
+      // lmdbjava asks the context class loader, which is not ours on the common pool.
+      Isolation.call(Meta::version);
     } finally {
       set(LMDB_DIR, lmdb);
       set(JFFI_DIR, jffi);
