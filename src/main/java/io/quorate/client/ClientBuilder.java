@@ -331,15 +331,17 @@ public final class ClientBuilder {
 
   /** Authenticates as a user. The auth token is renewed whenever a member rejects it. */
   public ClientBuilder user(String name, String password) {
+    Objects.requireNonNull(name, "name");
+    Objects.requireNonNull(password, "password");
     return with(settings.with(new Credentials(name, password))).noting("user");
   }
 
   /**
    * Authenticates with an externally issued token, such as a JSON Web Token. It is never renewed.
-   * An empty one means none.
+   * Surrounding whitespace is ignored, and an empty one means none.
    */
   public ClientBuilder token(String issued) {
-    return new ClientBuilder(settings, target, issued, reporting, called);
+    return new ClientBuilder(settings, target, issued.strip(), reporting, called);
   }
 
   /**

@@ -140,7 +140,7 @@ class AuthIT {
         assertThat(refused.failure()).hasMessageContaining(EtcdError.AUTH_FAILED.text());
       }
       String token = Stages.get(nobody.auth().authenticate("alice", "wonder"));
-      try (Client holder = Client.at(server.clientUrl()).token(token).open()) {
+      try (Client holder = Client.at(server.clientUrl()).token(token + "\n").open()) {
         assertThat(Stages.get(holder.get("jobs/1")).orElseThrow().valueText()).isEqualTo("after");
         assertThat(refusal(holder.get("other"))).isEqualTo(EtcdError.PERMISSION_DENIED);
       }

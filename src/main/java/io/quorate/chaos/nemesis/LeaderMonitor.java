@@ -1,11 +1,14 @@
 package io.quorate.chaos.nemesis;
 
+import io.quorate.base.EtcdError;
 import io.quorate.chaos.cluster.MemberEndpoint;
 import io.quorate.chaos.history.Fact;
 import io.quorate.chaos.workload.HistoryRecorder;
 import io.quorate.client.Client;
+import io.quorate.client.ClientException;
 import io.quorate.client.Maintenance;
 import io.quorate.client.wire.ChannelSettings;
+import io.quorate.platform.threads.Daemons;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -51,6 +54,7 @@ final class LeaderMonitor implements AutoCloseable {
   private final Map<Long, String> names = new ConcurrentHashMap<>();
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final Thread thread;
+  private volatile boolean lacksLogin;
 
   LeaderMonitor(
       Supplier<List<MemberEndpoint>> members,
@@ -59,8 +63,7 @@ final class LeaderMonitor implements AutoCloseable {
     this.login = login;
     this.members = members;
     this.recorder = recorder;
-    this.thread = new Thread(this::pollAll, "chaos-leaders");
-    thread.setDaemon(true);
+    this.thread = Daemons.named("chaos-leaders").newThread(this::pollAll);
     thread.start();
   }
 
@@ -89,10 +92,15 @@ final class LeaderMonitor implements AutoCloseable {
                     .open());
     try {
       Maintenance.Status status = client.maintenance().status().toCompletableFuture().join();
+      lacksLogin = false;
       names.put(status.memberId(), member.name());
       observed(
           member.name(), new MemberStatus(status.memberId(), status.isLearner(), status.raft()));
     } catch (CompletionException silent) {
+      lacksLogin =
+          login.isEmpty()
+              && silent.getCause() instanceof ClientException.Refused refused
+              && refused.error().equals(Optional.of(EtcdError.USER_EMPTY));
       observed.remove(member.name());
     }
   }
@@ -112,6 +120,11 @@ final class LeaderMonitor implements AutoCloseable {
             Map.Entry.comparingByValue(
                 Comparator.comparingLong((MemberStatus each) -> each.raft().term())))
         .map(Map.Entry::getKey);
+  }
+
+  /** Whether the last poll was refused because authentication is enabled. */
+  boolean lacksLogin() {
+    return lacksLogin;
   }
 
   /** Returns the newest commit index that any member has reported. */

@@ -115,8 +115,12 @@ public final class Nemesis implements AutoCloseable {
         context.await(
             HEALTHY_WITHIN,
             () ->
-                context.leaders().areHealthy(names, replicas, index)
-                    && context.recorder().lastWrite() > now);
+                context.leaders().lacksLogin()
+                    || (context.leaders().areHealthy(names, replicas, index)
+                        && context.recorder().lastWrite() > now));
+    if (context.leaders().lacksLogin()) {
+      throw new RecoveryException("authentication is enabled, but the harness has no user");
+    }
     if (!isWell) {
       boolean areWell = context.leaders().areHealthy(names, replicas, index);
       throw new RecoveryException(

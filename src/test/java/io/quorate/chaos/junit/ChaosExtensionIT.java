@@ -270,6 +270,30 @@ class ChaosExtensionIT {
     folder(failed);
   }
 
+  @ChaosTest(members = 1, faults = Kind.RESET_CLIENTS)
+  static class WithAuthentication {
+    @BeforeEach
+    void enable(Chaos chaos) {
+      try (Client client = Client.at(chaos.endpoints()).open()) {
+        get(client.auth().addUser("root", "secret"));
+        get(client.auth().grantRole("root", "root"));
+        get(client.auth().enable());
+      }
+    }
+
+    @Test
+    void waits(Chaos chaos) throws InterruptedException {
+      chaos.awaitFaults(2, WITHIN);
+    }
+  }
+
+  @Test
+  void authenticationIsNamedAsTheObstacle() {
+    Throwable failed = failure(WithAuthentication.class);
+    assertThat(failed).hasMessageStartingWith("authentication is enabled");
+    folder(failed);
+  }
+
   @ChaosTest(members = 1, faults = Kind.TWO_WAY)
   static class NothingToDo {
     @Test
