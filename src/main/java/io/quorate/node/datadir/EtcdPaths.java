@@ -109,7 +109,7 @@ final class EtcdPaths {
     if (store.isPresent() && SnapshotFile.isSaved(store.get())) {
       throw new DataDirException(
           ("a snapshot was copied onto %s, which has overwritten the store: move member away, and"
-                  + " run \"quorate utl snapshot restore\", or \"import\" for a snapshot of etcd")
+                  + " run \"quorate utl snapshot restore\"")
               .formatted(db));
     }
     Files.deleteIfExists(part);

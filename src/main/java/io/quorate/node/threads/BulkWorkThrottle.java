@@ -69,8 +69,17 @@ public final class BulkWorkThrottle {
    * @param requests a number that changes with each request that the member serves
    */
   public static BulkWorkThrottle ofProcessor(LongSupplier requests, MemberThreads threads) {
-    int busyFactor = processorPauseFactor(Runtime.getRuntime().availableProcessors());
+    return ofCpuTime(
+        processorPauseFactor(Runtime.getRuntime().availableProcessors()), requests, threads);
+  }
 
+  /** Like {@link #ofProcessor}, for work that a client waits for: it gets half of a processor. */
+  public static BulkWorkThrottle ofCall(LongSupplier requests, MemberThreads threads) {
+    return ofCpuTime(1, requests, threads);
+  }
+
+  private static BulkWorkThrottle ofCpuTime(
+      int busyFactor, LongSupplier requests, MemberThreads threads) {
     return of(
         () -> IdleProcessors.OF_MACHINE.getAsBoolean() ? 0 : busyFactor,
         Duration.ZERO,

@@ -103,7 +103,10 @@ record MaintenanceService(
                     node.maintenance(),
                     node.readiness(),
                     node.metrics(),
-                    () -> BulkWorkThrottle.ofDiskReads(node::requestCount, node.threads()),
+                    () ->
+                        wantsEtcdFormat(call)
+                            ? BulkWorkThrottle.ofCall(node::requestCount, node.threads())
+                            : BulkWorkThrottle.ofDiskReads(node::requestCount, node.threads()),
                     node.quotaBytes(),
                     authenticator,
                     version,
@@ -129,12 +132,12 @@ record MaintenanceService(
         snapshotThrottle.get(),
         () -> authenticator.requester(call.context()).checkRoot(state.auth()),
         metrics::snapshotSent,
-        new SnapshotParts.Format(wantsEtcdFormat(), storageVersion(), ahead::reserve),
+        new SnapshotParts.Format(wantsEtcdFormat(call), storageVersion(), ahead::reserve),
         SnapshotParts.STALL_MAX);
   }
 
   /** Up to 0.3.0, Quorate's client names no format, and its tools read only that of the store. */
-  private boolean wantsEtcdFormat() {
+  private static boolean wantsEtcdFormat(Call call) {
     String format = call.context().metadata("quorate-snapshot-format");
     return format == null
         ? !"quorate-client".equals(call.context().metadata("user-agent"))
