@@ -66,7 +66,8 @@ public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> war
       throw new BadSnapshotException(
           e.getMessage()
               + (Files.notExists(db.resolveSibling("../wal"))
-                  ? "; for a snapshot, remove the directory and run \"quorate utl snapshot restore\""
+                  ? "; for a snapshot, remove the directory and run"
+                      + " \"quorate utl snapshot restore\""
                   : ""));
     } catch (FileSystemException e) {
       throw new BadSnapshotException("cannot read " + e.getFile() + ": " + FileErrors.reason(e));
