@@ -156,7 +156,6 @@ final class NetworkLoop implements ProxiedConnection.NetworkConditions {
   void close() {
     tasks.add(() -> isClosed = true);
     selector.wakeup();
-    lookups.shutdownNow();
     try {
       thread.join(TimeUnit.SECONDS.toMillis(CALL_SECONDS_MAX));
     } catch (InterruptedException e) {
@@ -360,6 +359,7 @@ final class NetworkLoop implements ProxiedConnection.NetworkConditions {
   }
 
   private void closeAll() {
+    lookups.shutdownNow();
     listeners.forEach(ProxyListener::close);
     List.copyOf(connections).forEach(ProxiedConnection::reset);
     try {
