@@ -180,6 +180,9 @@ final class DiskImage {
     // Something else may have unmounted it already.
     if (mounts(Files.readString(MOUNTS), folder.toRealPath()).contains(folder.toRealPath())) {
       unmount(folder);
+      // Also detaches the copies in other mount namespaces, which would keep the file system alive.
+      Files.delete(folder);
+      Files.createDirectory(folder);
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.platform.process.HostCommand;
+import io.quorate.testkit.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -71,6 +72,23 @@ class FaultyDiskIT {
     assertThat(synced).hasSize(10_000);
     assertThat(unsynced).doesNotExist();
     assertThat(write("after", true)).hasSize(10_000);
+  }
+
+  @Test
+  void powerReturnsAlthoughAnotherNamespaceHasCopiedTheMount() throws Exception {
+    Path synced = write("synced", true);
+    Process other =
+        new ProcessBuilder(
+                Programs.require("unshare").toString(), "-rm", "sh", "-c", "echo; exec cat")
+            .start();
+    try {
+      assertThat(other.getInputStream().read()).isEqualTo('\n');
+      FaultyDisk.cutPower(List.of(disk));
+      disk.restorePower();
+      assertThat(synced).hasBinaryContent(new byte[10_000]);
+    } finally {
+      other.destroyForcibly().waitFor();
+    }
   }
 
   @Test
