@@ -450,6 +450,19 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.2.0</version>
         <executions>
+          <!-- The generator leaves the classes of removed messages behind. -->
+          <execution>
+            <id>old-messages</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <delete dir="${project.build.directory}/protoc/pekko-grpcjava"/>
+              </target>
+            </configuration>
+          </execution>
           <execution>
             <id>messages</id>
             <phase>generate-sources</phase>
@@ -469,6 +482,11 @@
                     <different targetdir="${generated.messages}" ignoreFileTimes="true"/>
                   </fileset>
                 </copy>
+                <delete>
+                  <fileset dir="${generated.messages}" excludes="**/StrictRequest.java">
+                    <present present="srconly" targetdir="${project.build.directory}/protoc/pekko-grpcjava"/>
+                  </fileset>
+                </delete>
               </target>
             </configuration>
           </execution>
