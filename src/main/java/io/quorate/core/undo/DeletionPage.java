@@ -2,12 +2,16 @@ package io.quorate.core.undo;
 
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.KeyRange;
+import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.PageLimits;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
+import io.quorate.core.mvcc.SizedPair;
 import io.quorate.core.mvcc.StoreView;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Revisions that have deleted keys without a lease, newest first.
@@ -22,16 +26,36 @@ public record DeletionPage(List<Item> items, long next) {
    * One revision.
    *
    * @param prefix the key, or what all the keys begin with
+   * @param created the highest create revision of the keys
+   * @param modified their highest mod revision
+   * @param last the last version of a single key, if it was asked for
    */
-  public record Item(long revision, Bytes prefix, long keys) {
+  public record Item(
+      long revision,
+      Bytes prefix,
+      long keys,
+      long created,
+      long modified,
+      @Nullable SizedPair last) {
+    private static Item of(long revision, MvccKeyValue kv, @Nullable SizedPair last) {
+      return new Item(revision, kv.key(), 1, kv.createRevision(), kv.modRevision(), last);
+    }
+
     private Item plus(Item other) {
       int common = Arrays.mismatch(prefix.unsafeArray(), other.prefix.unsafeArray());
-      return new Item(revision, common < 0 ? prefix : prefix.slice(0, common), keys + other.keys);
+      return new Item(
+          revision,
+          common < 0 ? prefix : prefix.slice(0, common),
+          keys + other.keys,
+          Math.max(created, other.created),
+          Math.max(modified, other.modified),
+          null);
     }
   }
 
   /** The page that begins at {@code last}, which is above the compact revision of {@code store}. */
-  public static DeletionPage of(StoreView store, KeyRange keys, long last, PageLimits limits) {
+  public static DeletionPage of(
+      StoreView store, KeyRange keys, long last, PageLimits limits, Predicate<Bytes> withValue) {
     long before = Math.max(Math.max(0, store.compacted()), last - REVISIONS_MAX);
     FirstItems<Long, Item> page = newPage(limits);
     store.forEachRow(
@@ -42,7 +66,10 @@ public record DeletionPage(List<Item> items, long next) {
           if (row.main() <= last && row.isTombstone() && keys.contains(row.key()) && link != null) {
             RevisionRow deleted = store.at(link);
             if (deleted != null && deleted.kv().lease() == 0) {
-              page.add(-row.main(), new Item(row.main(), row.key(), 1), Item::plus);
+              MvccKeyValue kv = deleted.kv();
+              SizedPair pair =
+                  withValue.test(kv.key()) ? new SizedPair(kv, kv.value().size()) : null;
+              page.add(-row.main(), Item.of(row.main(), kv, pair), Item::plus);
             }
           }
           return row.main() <= last;
@@ -51,7 +78,8 @@ public record DeletionPage(List<Item> items, long next) {
   }
 
   /** The page that begins at {@code last}, which is not above the compact revision. */
-  public static DeletionPage of(UndoView undo, KeyRange keys, long last, PageLimits limits) {
+  public static DeletionPage of(
+      UndoView undo, KeyRange keys, long last, PageLimits limits, Predicate<Bytes> withValue) {
     FirstItems<Long, Item> page = newPage(limits);
     for (UndoSegment segment : undo.after(0)) {
       if (segment.span().from().main() <= last && page.admits(-segment.span().to().main())) {
@@ -60,7 +88,11 @@ public record DeletionPage(List<Item> items, long next) {
             keys,
             entry -> {
               if (entry.wasDeleted() && entry.until() <= last) {
-                page.add(-entry.until(), new Item(entry.until(), entry.key(), 1), Item::plus);
+                SizedPair pair =
+                    page.isVacant(-entry.until()) && withValue.test(entry.key())
+                        ? entry.pair(true)
+                        : null;
+                page.add(-entry.until(), Item.of(entry.until(), entry.kv(), pair), Item::plus);
               }
               return true;
             });
@@ -71,6 +103,9 @@ public record DeletionPage(List<Item> items, long next) {
 
   /** By negated revisions, so that the newest come first. */
   private static FirstItems<Long, Item> newPage(PageLimits limits) {
-    return new FirstItems<>(limits, null, item -> item.prefix().size());
+    return new FirstItems<>(
+        limits,
+        null,
+        item -> item.prefix().size() + (item.last() == null ? 0 : item.last().kv().heapBytes()));
   }
 }

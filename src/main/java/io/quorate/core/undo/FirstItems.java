@@ -29,6 +29,11 @@ final class FirstItems<K extends Comparable<K>, V> {
     return next == null || key.compareTo(next) < 0;
   }
 
+  /** Whether an item with {@code key} is admitted, and would be the first one. */
+  boolean isVacant(K key) {
+    return admits(key) && !items.containsKey(key);
+  }
+
   /** Adds an item, or {@code combine} of the present one and it. */
   void add(K key, V item, BinaryOperator<V> combine) {
     if (!admits(key)) {

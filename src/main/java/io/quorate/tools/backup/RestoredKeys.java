@@ -135,7 +135,8 @@ public final class RestoredKeys implements Timeline, AutoCloseable {
   @Override
   public Optional<Long> lastDeletion(Interval keys) {
     KeyRange range = KeyRange.ofRequest(keys.key(), keys.end());
-    LongFunction<DeletionPage> page = from -> DeletionPage.of(store.view(), range, from, PAGE);
+    LongFunction<DeletionPage> page =
+        from -> DeletionPage.of(store.view(), range, from, PAGE, key -> false);
     return Inspector.pages(
             page.apply(last()), it -> it.next() > first(), it -> page.apply(it.next()))
         .flatMap(it -> it.items().stream())

@@ -69,7 +69,7 @@ record KeyReader(
       }
       PastReads past = new PastReads(inspector(true));
       RangeResponse retired = past.range(range(key, revision).build());
-      if (found(retired).isEmpty() && !past.doubts().isEmpty()) {
+      if (found(retired).isEmpty() && !past.omissions().isEmpty()) {
         throw e;
       }
       return retired;

@@ -133,7 +133,7 @@ final class KeyViews {
     }
     if (page.hasReach()) {
       json.integer("firstRevision", page.getReach().getFirstRevision())
-          .labels("warnings", PastReads.doubts(page.getReach()));
+          .labels("warnings", PastReads.omissions(page.getReach()));
     }
     return page.getNext() == 0 ? json : json.integer("next", page.getNext());
   }

@@ -43,7 +43,7 @@ final class Reverts {
 
   /** How far back the history reaches. */
   static Json reach(Cluster cluster, Request request) {
-    return new Json().labels("lines", PastReads.describeReach(cluster.keys().inspector(true)));
+    return new Json().labels("lines", PastReads.describeCoverage(cluster.keys().inspector(true)));
   }
 
   /** The recent deletions under {@code prefix}, each with the scope and revision that undo it. */

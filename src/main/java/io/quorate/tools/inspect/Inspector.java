@@ -12,6 +12,7 @@ import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.proto.own.ChildrenRequest;
 import io.quorate.proto.own.ChildrenResponse;
+import io.quorate.proto.own.Coverage;
 import io.quorate.proto.own.Deletion;
 import io.quorate.proto.own.DeletionsRequest;
 import io.quorate.proto.own.DeletionsResponse;
@@ -20,7 +21,6 @@ import io.quorate.proto.own.HistoryRequest;
 import io.quorate.proto.own.HistoryResponse;
 import io.quorate.proto.own.PastRequest;
 import io.quorate.proto.own.PastResponse;
-import io.quorate.proto.own.Reach;
 import io.quorate.proto.own.RevisionAtRequest;
 import io.quorate.proto.own.RevisionAtResponse;
 import io.quorate.proto.own.SearchRequest;
@@ -105,14 +105,14 @@ public final class Inspector {
         answers.isEmpty()
             ? own
             : callOr(RpcMethods.REVISION_AT, RevisionAtRequest.getDefaultInstance(), etcd -> own);
-    Comparator<Reach> furthest =
-        Comparator.<Reach>comparingLong(
+    Comparator<Coverage> furthest =
+        Comparator.<Coverage>comparingLong(
                 reach ->
                     reach.getGapsList().stream()
                         .mapToLong(Gap::getLast)
                         .max()
                         .orElse(reach.getFirstRevision()))
-            .thenComparingLong(Reach::getFirstRevision);
+            .thenComparingLong(Coverage::getFirstRevision);
     return new Inspector(
         answers.entrySet().stream()
             .filter(each -> each.getValue().join().hasReach())

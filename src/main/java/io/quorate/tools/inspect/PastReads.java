@@ -6,9 +6,9 @@ import io.quorate.client.Interval;
 import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeResponse;
+import io.quorate.proto.own.Coverage;
 import io.quorate.proto.own.KeyChange;
 import io.quorate.proto.own.PastRequest;
-import io.quorate.proto.own.Reach;
 import io.quorate.proto.own.RevisionAtResponse;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -22,7 +22,7 @@ public final class PastReads {
   private static final int KEYS_NAMED_MAX = 20;
 
   private final Inspector inspector;
-  private final Set<String> doubts = new LinkedHashSet<>();
+  private final Set<String> omissions = new LinkedHashSet<>();
   private long lostKeys;
 
   /**
@@ -33,7 +33,7 @@ public final class PastReads {
   }
 
   /** What is missing according to {@code reach}, one line each. */
-  public static List<String> doubts(Reach reach) {
+  public static List<String> omissions(Coverage reach) {
     return Stream.concat(
             reach.getGapsList().stream()
                 .map(
@@ -46,10 +46,11 @@ public final class PastReads {
   }
 
   /** What the answers so far lack, one line each. */
-  public List<String> doubts() {
+  public List<String> omissions() {
     Stream<String> more =
         Stream.of("nor were the values of %d more keys".formatted(lostKeys - KEYS_NAMED_MAX));
-    return Stream.concat(doubts.stream(), more.filter(any -> lostKeys > KEYS_NAMED_MAX)).toList();
+    return Stream.concat(omissions.stream(), more.filter(any -> lostKeys > KEYS_NAMED_MAX))
+        .toList();
   }
 
   /**
@@ -69,7 +70,7 @@ public final class PastReads {
         .past(asked.build())
         .forEach(
             page -> {
-              doubts.addAll(doubts(page.getReach()));
+              omissions.addAll(omissions(page.getReach()));
               response
                   .setHeader(page.getHeader())
                   .setCount(response.getCount() + page.getPairsCount());
@@ -108,7 +109,7 @@ public final class PastReads {
 
   private void noteLost(KeyValue kv) {
     if (++lostKeys <= KEYS_NAMED_MAX) {
-      doubts.add("the value of " + GoText.quote(kv.getKey().toByteArray()) + " was not kept");
+      omissions.add("the value of " + GoText.quote(kv.getKey().toByteArray()) + " was not kept");
     }
   }
 
@@ -158,12 +159,12 @@ public final class PastReads {
             .setKeysOnly(true)
             .setLimit(1)
             .build();
-    Reach reach = inspector.past(oldest).findFirst().orElseThrow().getReach();
-    return doubts(reach.toBuilder().clearGaps().build());
+    Coverage reach = inspector.past(oldest).findFirst().orElseThrow().getReach();
+    return omissions(reach.toBuilder().clearGaps().build());
   }
 
   /** How far back the history reaches, in sentences. */
-  public static List<String> describeReach(Inspector inspector) {
+  public static List<String> describeCoverage(Inspector inspector) {
     RevisionAtResponse found;
     try {
       found = inspector.reach();
@@ -180,7 +181,7 @@ public final class PastReads {
             : ", and its times to " + TimeText.of(found.getFirstUnixSeconds());
     return Stream.concat(
             Stream.of("The history reaches back to revision " + first + time + "."),
-            doubts(found.getReach()).stream().map(doubt -> "Warning: " + doubt + "."))
+            omissions(found.getReach()).stream().map(omission -> "Warning: " + omission + "."))
         .toList();
   }
 }

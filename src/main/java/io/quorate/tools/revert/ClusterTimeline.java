@@ -7,6 +7,7 @@ import io.quorate.client.ClientException;
 import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Range;
+import io.quorate.proto.own.Coverage;
 import io.quorate.proto.own.Deletion;
 import io.quorate.proto.own.DeletionsRequest;
 import io.quorate.proto.own.Gap;
@@ -14,7 +15,6 @@ import io.quorate.proto.own.HistoryRequest;
 import io.quorate.proto.own.HistoryResponse;
 import io.quorate.proto.own.KeyChange;
 import io.quorate.proto.own.PastRequest;
-import io.quorate.proto.own.Reach;
 import io.quorate.tools.inspect.Inspector;
 import io.quorate.tools.inspect.PastReads;
 import java.util.LinkedHashSet;
@@ -118,9 +118,9 @@ public final class ClusterTimeline implements Timeline {
   }
 
   /** What the undo history lacks of keys that have no deletion. */
-  List<String> doubts(Interval keys) {
+  List<String> omissions(Interval keys) {
     return Stream.concat(
-            PastReads.doubts(lastChange(keys.key(), 0).getReach()).stream(),
+            PastReads.omissions(lastChange(keys.key(), 0).getReach()).stream(),
             PastReads.exclusions(inspector(), keys).stream())
         .distinct()
         .toList();
@@ -215,8 +215,9 @@ public final class ClusterTimeline implements Timeline {
     }
 
     @Override
-    public List<String> doubts() {
-      return PastReads.doubts(Reach.newBuilder().addAllGaps(gaps).addAllExcluded(excluded).build());
+    public List<String> omissions() {
+      return PastReads.omissions(
+          Coverage.newBuilder().addAllGaps(gaps).addAllExcluded(excluded).build());
     }
 
     @Override

@@ -23,18 +23,18 @@ public interface KeyState extends AutoCloseable {
   /**
    * Some of {@code keys}, without values: at least those that contain {@code part}.
    *
-   * @param matters whether an excluded prefix is a {@linkplain #doubts doubt}
+   * @param matters whether an excluded prefix is a {@linkplain #omissions doubt}
    */
   default Stream<KeyValue> search(Interval keys, String part, Predicate<Bytes> matters) {
     return read(keys, Range.Parts.KEYS);
   }
 
   /** Why the reads so far may have missed keys, one line each. */
-  default List<String> doubts() {
+  default List<String> omissions() {
     return List.of();
   }
 
-  /** Whether one of the {@linkplain #doubts doubts} concerns {@code key}. */
+  /** Whether one of the {@linkplain #omissions omissions} concerns {@code key}. */
   default boolean mayLack(Bytes key) {
     return false;
   }

@@ -110,7 +110,7 @@ public record KubernetesNamespace(String root, String name) {
   void check(KeyState past, KeyState present, boolean isExact) {
     Optional<KeyValue> then = past.get(key().key());
     Optional<KeyValue> now = present.get(key().key());
-    if (then.map(kv -> kv.version() == KeyState.LOST).orElse(!past.doubts().isEmpty())) {
+    if (then.map(kv -> kv.version() == KeyState.LOST).orElse(!past.omissions().isEmpty())) {
       throw new BadPointException(
           "the undo history lacks namespace %s at revision %d; revert with --backup"
               .formatted(name, past.revision()));

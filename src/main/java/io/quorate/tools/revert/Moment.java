@@ -60,7 +60,7 @@ public record Moment(long revision, List<String> notes, boolean isDoubtful) {
     try (Stream<KeyValue> all = then.read(scope.keys(), Range.Parts.KEYS)) {
       var unused = all.findFirst();
     }
-    return new Moment(revision, notes, isUndone || !then.doubts().isEmpty());
+    return new Moment(revision, notes, isUndone || !then.omissions().isEmpty());
   }
 
   /**
@@ -153,8 +153,8 @@ public record Moment(long revision, List<String> notes, boolean isDoubtful) {
         "the history has no deletion of %s%s; check the name, or give a time or a backup"
             .formatted(
                 what,
-                cluster.doubts(scope.keys()).stream()
-                    .map(doubt -> "; " + doubt)
+                cluster.omissions(scope.keys()).stream()
+                    .map(omission -> "; " + omission)
                     .collect(Collectors.joining())));
   }
 }

@@ -130,15 +130,15 @@ public final class Revert {
   /** What the earlier state lacks, one line each. */
   public List<String> losses() {
     List<String> losses = new ArrayList<>();
-    past.doubts().forEach(doubt -> losses.add(doubt + ", so keys may be missing"));
+    past.omissions().forEach(omission -> losses.add(omission + ", so keys may be missing"));
     if (planned.counts().containsKey(Step.Kind.LOST)) {
       losses.add(
           "the earlier state of %d keys was not kept"
               .formatted(planned.counts().get(Step.Kind.LOST)));
-      if (!previewed.doubts().isEmpty()) {
+      if (!previewed.omissions().isEmpty()) {
         losses.add(
             "revision %d is compacted, and %s; preview the revert again at the present revision"
-                .formatted(previewed.revision(), String.join(", and ", previewed.doubts())));
+                .formatted(previewed.revision(), String.join(", and ", previewed.omissions())));
       }
     }
     return losses;

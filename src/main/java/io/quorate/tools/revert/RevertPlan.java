@@ -92,7 +92,7 @@ final class RevertPlan {
     if (!isExact || (now.lease() != 0 && past.lacksLeases())) {
       return Step.Kind.CREATED;
     }
-    return past.doubts().isEmpty() ? Step.Kind.DELETE : Step.Kind.LOST;
+    return past.omissions().isEmpty() ? Step.Kind.DELETE : Step.Kind.LOST;
   }
 
   private Step.Kind kindOf(KeyValue then, boolean exists) {

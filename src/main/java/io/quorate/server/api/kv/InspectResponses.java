@@ -21,6 +21,7 @@ import io.quorate.node.undo.UndoHistory;
 import io.quorate.proto.etcd.ResponseHeader;
 import io.quorate.proto.own.Child;
 import io.quorate.proto.own.ChildrenResponse;
+import io.quorate.proto.own.Coverage;
 import io.quorate.proto.own.Deletion;
 import io.quorate.proto.own.DeletionsResponse;
 import io.quorate.proto.own.Gap;
@@ -29,7 +30,6 @@ import io.quorate.proto.own.KeyChange;
 import io.quorate.proto.own.KeySummary;
 import io.quorate.proto.own.PastResponse;
 import io.quorate.proto.own.PrefixUsage;
-import io.quorate.proto.own.Reach;
 import io.quorate.proto.own.RevisionAtRequest;
 import io.quorate.proto.own.RevisionAtResponse;
 import io.quorate.proto.own.SearchResponse;
@@ -118,12 +118,15 @@ final class InspectResponses {
   DeletionsResponse deletions(DeletionPage page) {
     DeletionsResponse.Builder response = DeletionsResponse.newBuilder().setHeader(header);
     for (DeletionPage.Item item : page.items()) {
-      response.addDeletions(
+      Deletion.Builder deletion =
           Deletion.newBuilder()
               .setRevision(item.revision())
               .setUnixSeconds(secondsOf(item.revision()))
               .setPrefix(string(item.prefix()))
-              .setKeys(item.keys()));
+              .setKeys(item.keys())
+              .setCreateRevision(item.created())
+              .setModRevision(item.modified());
+      response.addDeletions(item.last() == null ? deletion : deletion.setLast(change(item.last())));
     }
     return response.setNext(page.next()).build();
   }
@@ -149,14 +152,14 @@ final class InspectResponses {
   }
 
   /** What is missing of the changes of {@code keys} above {@code revision}. */
-  static Reach.Builder reach(UndoView undo, long revision, KeyRange keys) {
-    Reach.Builder reach = reach(undo, revision);
+  static Coverage.Builder reach(UndoView undo, long revision, KeyRange keys) {
+    Coverage.Builder reach = reach(undo, revision);
     undo.excludedAfter(revision, keys).forEach(prefix -> reach.addExcluded(string(prefix)));
     return reach;
   }
 
-  private static Reach.Builder reach(UndoView undo, long revision) {
-    Reach.Builder reach = Reach.newBuilder().setFirstRevision(undo.firstRevision());
+  private static Coverage.Builder reach(UndoView undo, long revision) {
+    Coverage.Builder reach = Coverage.newBuilder().setFirstRevision(undo.firstRevision());
     undo.gapsAfter(revision)
         .forEach(gap -> reach.addGaps(Gap.newBuilder().setFirst(gap.first()).setLast(gap.last())));
     return reach;

@@ -56,6 +56,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -213,19 +214,22 @@ public final class InspectService implements Inspect {
   public CompletionStage<DeletionsResponse> deletions(DeletionsRequest request) {
     KeyRange keys = keys(request.getKey(), request.getRangeEnd());
     PageLimits limits = page(request.getLimit());
+    Predicate<Bytes> withValue =
+        under(request.getValuesPrefix()).and(under(request.getNoValuesPrefix()).negate());
     return read(
         keys,
         view -> {
           long at = Math.min(revision(request.getRevision(), view), view.revision());
           if (at > view.compacted()) {
-            DeletionPage page = DeletionPage.of(view, keys, at, limits);
+            DeletionPage page = DeletionPage.of(view, keys, at, limits, withValue);
             return now(
                 responses(view, page.items().stream().map(DeletionPage.Item::revision))
                     .deletions(page));
           }
           InspectResponses responses = responses(view, Stream.empty());
           return withUndo(
-              view, undo -> responses.deletions(DeletionPage.of(undo, keys, at, limits)));
+              view,
+              undo -> responses.deletions(DeletionPage.of(undo, keys, at, limits, withValue)));
         });
   }
 
@@ -328,6 +332,12 @@ public final class InspectService implements Inspect {
 
   private InspectResponses responses(StoreView view, Stream<Long> revisions) {
     return new InspectResponses(header(view.revision()), view, revisions, node.undo());
+  }
+
+  /** Matches no key if {@code prefix} is empty. */
+  private static Predicate<Bytes> under(ByteString prefix) {
+    Bytes start = bytes(prefix);
+    return key -> !start.isEmpty() && key.startsWith(start);
   }
 
   private static long revision(long requested, StoreView view) {

@@ -96,9 +96,9 @@ final class GetCommand {
   /** Fails if the result is not exact. */
   static void endPastReads(Session session, PastReads reads) {
     session.err().line("Read from the undo history, which omits keys with a lease.");
-    if (!reads.doubts().isEmpty()) {
+    if (!reads.omissions().isEmpty()) {
       throw new CommandException(
-          Exit.ERROR, "the result is incomplete: " + String.join("; ", reads.doubts()));
+          Exit.ERROR, "the result is incomplete: " + String.join("; ", reads.omissions()));
     }
   }
 

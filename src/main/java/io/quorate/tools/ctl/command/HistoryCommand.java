@@ -92,7 +92,8 @@ final class HistoryCommand {
       left -= changes.size();
       request.setRevision(page.getNext());
     } while (left > 0 && page.getNext() != 0);
-    PastReads.doubts(page.getReach()).forEach(doubt -> session.err().line("Warning: " + doubt));
+    PastReads.omissions(page.getReach())
+        .forEach(omission -> session.err().line("Warning: " + omission));
     long oldest = page.hasReach() ? page.getReach().getFirstRevision() : page.getCompactRevision();
     if (isJson) {
       json.end(page.toBuilder().clearHeader().clearChanges().build());

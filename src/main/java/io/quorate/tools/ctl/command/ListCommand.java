@@ -126,7 +126,7 @@ final class ListCommand {
     }
     if (request.getWithDeleted()) {
       Interval keys = Interval.prefix(Bytes.wrap(request.getPrefix().toByteArray()));
-      UndoCommands.printReach(session, connection, keys);
+      UndoCommands.printCoverage(session, connection, keys);
     }
     past.ifPresent(reads -> GetCommand.endPastReads(session, reads));
   }

@@ -84,16 +84,16 @@ public final class UndoCommands {
       }
     }
     table.print();
-    printReach(session, connection, keys);
+    printCoverage(session, connection, keys);
   }
 
   /** Says on standard error how far back a list of the deletions of {@code keys} reaches. */
-  public static void printReach(Session session, Connection connection, Interval keys) {
+  public static void printCoverage(Session session, Connection connection, Interval keys) {
     session.out().flush();
-    connection.inspectPast(PastReads::describeReach).forEach(session.err()::line);
+    connection.inspectPast(PastReads::describeCoverage).forEach(session.err()::line);
     connection
         .inspectPast(on -> PastReads.exclusions(on, keys))
-        .forEach(doubt -> session.err().line("Warning: " + doubt + "."));
+        .forEach(omission -> session.err().line("Warning: " + omission + "."));
   }
 
   private static void purge(Session session, List<String> arguments) {
