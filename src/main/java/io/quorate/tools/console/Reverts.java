@@ -43,7 +43,9 @@ final class Reverts {
 
   /** How far back the history reaches. */
   static Json reach(Cluster cluster, Request request) {
-    return new Json().labels("lines", PastReads.describeCoverage(cluster.keys().inspector(true)));
+    Interval keys = Interval.prefix(Bytes.EMPTY);
+    return new Json()
+        .labels("lines", PastReads.describeCoverage(cluster.keys().inspector(true), keys));
   }
 
   /** The recent deletions under {@code prefix}, each with the scope and revision that undo it. */

@@ -5,6 +5,7 @@ import com.google.protobuf.MessageLite;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.client.ClientException;
+import io.quorate.client.Interval;
 import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.RpcMethod;
 import io.quorate.client.wire.RpcMethods;
@@ -32,6 +33,7 @@ import io.quorate.proto.own.UsageResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -150,9 +152,10 @@ public final class Inspector {
                       EtcdError.COMPACTED.code(), EtcdError.COMPACTED.text(), 0);
                 });
     return pages(
-        page.apply(request.getKey()),
-        last -> !last.getNext().isEmpty(),
-        last -> page.apply(last.getNext()));
+            page.apply(request.getKey()),
+            last -> !last.getNext().isEmpty(),
+            last -> page.apply(last.getNext()))
+        .map(it -> it.hasReach() ? it.toBuilder().setReach(distinct(it.getReach())).build() : it);
   }
 
   /** The deletions of some keys, newest first. */
@@ -191,6 +194,36 @@ public final class Inspector {
     return findRevision(0);
   }
 
+  /** What the whole history has of {@code keys}; the default instance for etcd. */
+  public Coverage coverage(Interval keys) {
+    RevisionAtResponse found;
+    try {
+      found = reach();
+    } catch (BadPointException etcd) {
+      return Coverage.getDefaultInstance();
+    }
+    if (!found.hasReach() || found.getReach().getFirstRevision() >= found.getCompactRevision()) {
+      return found.getReach();
+    }
+    // Only a client that may read the keys learns of their prefixes.
+    PastRequest oldest =
+        PastRequest.newBuilder()
+            .setKey(ByteString.copyFrom(keys.key().unsafeArray()))
+            .setRangeEnd(ByteString.copyFrom(keys.end().unsafeArray()))
+            .setRevision(found.getReach().getFirstRevision())
+            .setKeysOnly(true)
+            .setLimit(1)
+            .build();
+    return past(oldest).findFirst().orElseThrow().getReach();
+  }
+
+  /** Without the exclusions that only repeat an eviction for older clients. */
+  private static Coverage distinct(Coverage reach) {
+    List<ByteString> excluded = new ArrayList<>(reach.getExcludedList());
+    reach.getEvictionsList().forEach(eviction -> excluded.remove(eviction.getPrefix()));
+    return reach.toBuilder().clearExcluded().addAllExcluded(excluded).build();
+  }
+
   /** One page of one level of the key tree. */
   public ChildrenResponse children(ChildrenRequest request) {
     return callOr(
@@ -209,10 +242,12 @@ public final class Inspector {
 
   /** One page of the changes of a key, newest first. */
   public HistoryResponse history(HistoryRequest request) {
-    return callOr(
-        RpcMethods.HISTORY,
-        request.toBuilder().setWithUndo(withUndo).build(),
-        same -> HistoryWalk.page(calls, same));
+    HistoryResponse page =
+        callOr(
+            RpcMethods.HISTORY,
+            request.toBuilder().setWithUndo(withUndo).build(),
+            same -> HistoryWalk.page(calls, same));
+    return page.hasReach() ? page.toBuilder().setReach(distinct(page.getReach())).build() : page;
   }
 
   /**

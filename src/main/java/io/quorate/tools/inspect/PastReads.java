@@ -7,9 +7,12 @@ import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.proto.own.Coverage;
+import io.quorate.proto.own.Eviction;
+import io.quorate.proto.own.Gap;
 import io.quorate.proto.own.KeyChange;
 import io.quorate.proto.own.PastRequest;
 import io.quorate.proto.own.RevisionAtResponse;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,6 +23,7 @@ import java.util.stream.Stream;
 /** Answers ranges at compacted revisions, and notes what the answers lack. For one thread. */
 public final class PastReads {
   private static final int KEYS_NAMED_MAX = 20;
+  private static final int EVICTIONS_NAMED_MAX = 5;
 
   private final Inspector inspector;
   private final Set<String> omissions = new LinkedHashSet<>();
@@ -34,15 +38,36 @@ public final class PastReads {
 
   /** What is missing according to {@code reach}, one line each. */
   public static List<String> omissions(Coverage reach) {
+    List<String> lines = new ArrayList<>();
+    for (Gap gap : reach.getGapsList()) {
+      lines.add(
+          "the undo history has a gap from revision %d to %d"
+              .formatted(gap.getFirst(), gap.getLast()));
+    }
+    for (ByteString prefix : reach.getExcludedList()) {
+      lines.add("the undo history excludes " + GoText.quote(prefix.toByteArray()));
+    }
+    evictions(reach).forEach(each -> lines.add("the undo history is shorter for " + each));
+    return lines;
+  }
+
+  /** The prefixes whose history is shortest, each with its beginning, and how many others. */
+  public static List<String> evictions(Coverage reach) {
+    int more = reach.getEvictionsCount() - EVICTIONS_NAMED_MAX;
     return Stream.concat(
-            reach.getGapsList().stream()
-                .map(
-                    gap ->
-                        "the undo history has a gap from revision %d to %d"
-                            .formatted(gap.getFirst(), gap.getLast())),
-            reach.getExcludedList().stream()
-                .map(prefix -> "the undo history excludes " + GoText.quote(prefix.toByteArray())))
+            reach.getEvictionsList().stream()
+                .sorted(Comparator.comparingLong(Eviction::getRevision).reversed())
+                .limit(EVICTIONS_NAMED_MAX)
+                .map(PastReads::describe),
+            Stream.of(more + (more == 1 ? " more prefix" : " more prefixes"))
+                .filter(any -> more > 0))
         .toList();
+  }
+
+  private static String describe(Eviction eviction) {
+    long time = eviction.getUnixSeconds();
+    String start = time == 0 ? "revision " + eviction.getRevision() : TimeText.of(time);
+    return GoText.quote(eviction.getPrefix().toByteArray()) + " (since " + start + ")";
   }
 
   /** What the answers so far lack, one line each. */
@@ -139,49 +164,28 @@ public final class PastReads {
         .thenComparing(byKey);
   }
 
-  /** The excluded prefixes with some of {@code keys}, one line each. */
-  public static List<String> exclusions(Inspector inspector, Interval keys) {
-    RevisionAtResponse found;
-    try {
-      found = inspector.reach();
-    } catch (BadPointException etcd) {
-      return List.of();
-    }
-    if (!found.hasReach() || found.getReach().getFirstRevision() >= found.getCompactRevision()) {
-      return List.of();
-    }
-    // Only a client that may read the keys learns of their prefixes.
-    PastRequest oldest =
-        PastRequest.newBuilder()
-            .setKey(ByteString.copyFrom(keys.key().unsafeArray()))
-            .setRangeEnd(ByteString.copyFrom(keys.end().unsafeArray()))
-            .setRevision(found.getReach().getFirstRevision())
-            .setKeysOnly(true)
-            .setLimit(1)
-            .build();
-    Coverage reach = inspector.past(oldest).findFirst().orElseThrow().getReach();
-    return omissions(reach.toBuilder().clearGaps().build());
-  }
-
-  /** How far back the history reaches, in sentences. */
-  public static List<String> describeCoverage(Inspector inspector) {
+  /** How far back the history of {@code keys} reaches, in sentences. */
+  public static List<String> describeCoverage(Inspector inspector, Interval keys) {
     RevisionAtResponse found;
     try {
       found = inspector.reach();
     } catch (BadPointException etcd) {
       return List.of("The history ends at the last compaction.");
     }
+    Coverage reach = inspector.coverage(keys);
     long first =
-        found.hasReach()
-            ? found.getReach().getFirstRevision()
-            : Math.max(1, found.getCompactRevision());
+        found.hasReach() ? reach.getFirstRevision() : Math.max(1, found.getCompactRevision());
     String time =
         found.getFirstUnixSeconds() == 0
             ? ""
             : ", and its times to " + TimeText.of(found.getFirstUnixSeconds());
-    return Stream.concat(
-            Stream.of("The history reaches back to revision " + first + time + "."),
-            omissions(found.getReach()).stream().map(omission -> "Warning: " + omission + "."))
-        .toList();
+    List<String> lines = new ArrayList<>();
+    lines.add("The history reaches back to revision " + first + time + ".");
+    if (reach.getEvictionsCount() > 0) {
+      lines.add("It is shorter for " + String.join(", ", evictions(reach)) + ".");
+    }
+    omissions(reach.toBuilder().clearEvictions().build())
+        .forEach(omission -> lines.add("Warning: " + omission + "."));
+    return lines;
   }
 }

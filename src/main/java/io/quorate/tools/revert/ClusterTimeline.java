@@ -119,11 +119,7 @@ public final class ClusterTimeline implements Timeline {
 
   /** What the undo history lacks of keys that have no deletion. */
   List<String> omissions(Interval keys) {
-    return Stream.concat(
-            PastReads.omissions(lastChange(keys.key(), 0).getReach()).stream(),
-            PastReads.exclusions(inspector(), keys).stream())
-        .distinct()
-        .toList();
+    return PastReads.omissions(inspector().coverage(keys));
   }
 
   private HistoryResponse lastChange(Bytes key, long revision) {

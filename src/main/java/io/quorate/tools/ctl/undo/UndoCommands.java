@@ -3,15 +3,7 @@ package io.quorate.tools.ctl.undo;
 import io.quorate.base.Bytes;
 import io.quorate.base.RawText;
 import io.quorate.client.Interval;
-import io.quorate.client.wire.GrpcChannel;
-import io.quorate.client.wire.RpcMethods;
-import io.quorate.proto.etcd.MemberListResponse;
-import io.quorate.proto.own.PurgeRequest;
-import io.quorate.proto.own.PurgeResponse;
-import io.quorate.proto.own.RevisionAtRequest;
-import io.quorate.proto.own.RevisionAtResponse;
 import io.quorate.tools.cli.CommandException;
-import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.output.Cells;
 import io.quorate.tools.ctl.output.Columns;
@@ -19,16 +11,11 @@ import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.ctl.text.GoJson;
-import io.quorate.tools.inspect.Inspector;
 import io.quorate.tools.inspect.PastReads;
 import io.quorate.tools.revert.ClusterTimeline;
 import io.quorate.tools.revert.DeletionBurst;
 import java.util.Base64;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 
 /** {@code undo}: what the history has, and its deletion. */
 public final class UndoCommands {
@@ -51,8 +38,7 @@ public final class UndoCommands {
                 UndoCommands::list,
                 Flag.number("limit", "maximum number of rows").by("20"))
             .withKeys()
-        : Command.of(
-            "purge", "Deletes the compacted revisions that the members keep", UndoCommands::purge);
+        : PurgeCommand.command();
   }
 
   private static void list(Session session, List<String> arguments) {
@@ -90,58 +76,6 @@ public final class UndoCommands {
   /** Says on standard error how far back a list of the deletions of {@code keys} reaches. */
   public static void printCoverage(Session session, Connection connection, Interval keys) {
     session.out().flush();
-    connection.inspectPast(PastReads::describeCoverage).forEach(session.err()::line);
-    connection
-        .inspectPast(on -> PastReads.exclusions(on, keys))
-        .forEach(omission -> session.err().line("Warning: " + omission + "."));
-  }
-
-  private static void purge(Session session, List<String> arguments) {
-    if (!arguments.isEmpty()) {
-      throw CommandException.badArguments("undo purge takes no arguments");
-    }
-    Connection connection = session.connect();
-    MemberListResponse members = connection.members();
-    Map<Long, String> left = new LinkedHashMap<>();
-    members
-        .getMembersList()
-        .forEach(member -> left.put(member.getID(), Long.toHexString(member.getID())));
-    Set<String> failures = new LinkedHashSet<>();
-    for (GrpcChannel channel : connection.openEach(members)) {
-      try {
-        RevisionAtRequest probe = RevisionAtRequest.getDefaultInstance();
-        RevisionAtResponse before = connection.call(RpcMethods.REVISION_AT, probe);
-        RevisionAtResponse answer =
-            connection.await(
-                channel.call(RpcMethods.REVISION_AT, probe, it -> it),
-                session.connector().timeout());
-        RevisionAtResponse after = connection.call(RpcMethods.REVISION_AT, probe);
-        if (!Inspector.isOfSameCluster(before, answer, after)) {
-          failures.add(": a client URL leads to another cluster");
-        } else if (left.containsKey(answer.getHeader().getMemberId())) {
-          PurgeResponse done =
-              connection.await(
-                  channel.call(RpcMethods.PURGE, PurgeRequest.getDefaultInstance(), it -> it),
-                  Connection.FOREVER);
-          left.remove(done.getHeader().getMemberId());
-          session
-              .out()
-              .line(
-                  "Purged %s on member %x"
-                      .formatted(Cells.size(done.getBytes()), done.getHeader().getMemberId()));
-        }
-      } catch (CommandException e) {
-        failures.add(": " + e.getMessage());
-      }
-      if (left.isEmpty()) {
-        session
-            .err()
-            .line("Revisions since the last compaction remain; compact first to purge them, too.");
-        return;
-      }
-    }
-    throw new CommandException(
-        Exit.ERROR,
-        "not purged on " + String.join(", ", left.values()) + String.join("", failures));
+    connection.inspectPast(on -> PastReads.describeCoverage(on, keys)).forEach(session.err()::line);
   }
 }
