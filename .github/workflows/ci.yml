@@ -101,7 +101,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [unit, simulation, seeded, clusters, proof, clients, examples, chart, windows]
+        part: [unit, simulation, seeded, clusters, proof, clients, examples, chart, undo, windows]
     steps:
       - uses: actions/checkout@v5
         with:
