@@ -321,6 +321,30 @@ tests:
           - labels: '{alertname="QuorateDiskFull", severity="critical", job="quorate-etcd-a", instance="m2"}'
             value: 1
 
+  - name: evictions fire once for a prefix, even if another member joins in
+    interval: 1m
+    input_series:
+      - series: quorate_undo_eviction_age_seconds{job="quorate-etcd-a", instance="m1", prefix="/registry/pods/*"}
+        values: 600x120
+      - series: quorate_undo_eviction_age_seconds{job="quorate-etcd-a", instance="m2", prefix="/registry/pods/*"}
+        values: _x70 600x50
+      - series: quorate_undo_eviction_age_seconds{job="quorate-etcd-a", instance="m1", prefix="/registry/secrets/*"}
+        values: _x100 60x20
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - labels: '{alertname="QuorateUndoHistoryEvicted", severity="warning", job="quorate-etcd-a"}'
+            value: 1
+      - expr: *firing
+        eval_time: 90m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 110m
+        exp_samples:
+          - labels: '{alertname="QuorateUndoHistoryEvicted", severity="warning", job="quorate-etcd-a"}'
+            value: 1
+
   - name: a heap is not full if a collection empties it
     interval: 1m
     input_series:

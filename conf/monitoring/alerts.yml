@@ -132,6 +132,19 @@ groups:
           summary: Member {{ $labels.instance }} has {{ $value | humanize1024 }}B of free disk space.
           runbook: docs/operate/runbook.md#quoratedisknearlyfull
 
+      # Pods and leases are evicted all day, so only a new prefix fires, for an hour.
+      - alert: QuorateUndoHistoryEvicted
+        expr: |
+          min by (namespace, job, prefix) (quorate_undo_eviction_age_seconds{job=~"quorate-etcd.*"})
+            unless on (namespace, job, prefix)
+          count_over_time(quorate_undo_eviction_age_seconds{job=~"quorate-etcd.*"}[7d] offset 1h)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Cluster {{ $labels.job }} has begun to lose the undo history of {{ $labels.prefix }}.
+          runbook: docs/operate/runbook.md#quorateundohistoryevicted
+
       - alert: QuorateDiskFull
         expr: quorate_disk_full{job=~"quorate-etcd.*"} == 1
         for: 1m

@@ -82,6 +82,9 @@ public final class FormatVersions {
   /** A file of the undo history. Earlier releases ignore these files. */
   public static final int UNDO = 1;
 
+  /** An undo file with evictions. 0.3.0 deletes it and reports a gap, so it can still start. */
+  public static final int UNDO_WITH_EVICTIONS = 2;
+
   /** The status of a member that takes over from etcd, in its directory and between members. */
   public static final int TAKEOVER = 1;
 

@@ -41,7 +41,10 @@ public enum Flag {
   UNDO_RETENTION(
       QUORATE_ONLY, DURATION, "24h", "how long to keep compacted revisions for undo; 0 keeps none"),
   UNDO_MAX_BYTES(
-      QUORATE_ONLY, UINT, "268435456", "maximum disk space of the undo history in bytes"),
+      QUORATE_ONLY,
+      UINT,
+      "268435456",
+      "maximum bytes of the undo history; unless set, large deletions may exceed it"),
   UNDO_EXCLUDE_KEYS(
       QUORATE_ONLY, STRING, "", "comma-separated key prefixes that the undo history leaves out"),
   MAX_TXN_OPS(UINT, "128", "maximum number of operations in a transaction"),

@@ -164,7 +164,7 @@ public final class Node implements MemberFacts {
         parts.heap,
         parts.cluster.peerMetrics(),
         parts.corruption,
-        parts.undo,
+        page -> parts.undo.writeTo(page, state().auth().isEnabled()),
         new SettingsMetrics(parts.settings, parts.diskSpace));
   }
 

@@ -3,15 +3,19 @@ package io.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
+import io.quorate.core.mvcc.KeyHistory;
 import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.PageLimits;
 import io.quorate.core.mvcc.SizedPair;
 import io.quorate.core.statemachine.StateMachineCommand;
+import io.quorate.core.undo.PastListing;
 import io.quorate.core.undo.PastRange;
 import io.quorate.core.undo.Retired;
+import io.quorate.core.undo.UndoView;
 import io.quorate.node.config.UndoSettings;
 import io.quorate.platform.files.Volume;
+import io.quorate.platform.metrics.MetricsText;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -121,6 +125,69 @@ class UndoHistoryTest extends SimulatedCluster {
     }
     assertThat(past(1, "", then))
         .containsExactly("hot0 lost", "ns/config=rarely changed", "ns/object=active");
+  }
+
+  @Test
+  void largeCompactionSkipsOnlyIntermediateVersionsOfTheKeyThatFillsIt() {
+    bootstrap(1);
+    String hot = "/app/locks/alice/hot";
+    put(leader(), hot, "before");
+    compact();
+    put(leader(), "/app/locks/alice/rare", "active");
+    long then = leader().revision();
+    put(leader(), "/app/locks/alice/rare", "terminating");
+    for (int i = 0; i < 36; i++) {
+      put(leader(), hot, "x".repeat(1 << 20));
+    }
+    put(leader(), hot, "last");
+    delete("/app/");
+    compact();
+    long last = leader().revision();
+
+    assertThat(past(1, "", then)).containsExactly(hot + "=before", "/app/locks/alice/rare=active");
+    assertThat(past(1, hot, then + 2)).containsExactly(hot + " lost");
+    assertThat(past(1, hot, last - 1)).containsExactly(hot + "=last");
+    UndoView view = leader().undo().outline(last);
+    assertThat(view.evictedAfter(then, KeyRange.prefix(Bytes.EMPTY)))
+        .containsOnlyKeys(Bytes.utf8(hot));
+    assertThat(
+            PastListing.history(
+                    Bytes.utf8(hot), then + 3, false, PAGE, new KeyHistory(List.of(), 0), view)
+                .changes())
+        .extracting(SizedPair::valueBytes)
+        .containsExactly(Retired.LOST, "before".length());
+    assertThat(metrics(false)).contains("eviction_age_seconds{prefix=\"/app/locks/*\"}");
+    assertThat(metrics(true)).contains("eviction_age_seconds{prefix=\"#").doesNotContain("locks");
+  }
+
+  private String metrics(boolean hidesNames) {
+    MetricsText page = new MetricsText();
+    leader().undo().writeTo(page, hidesNames);
+    return page.toString();
+  }
+
+  @Test
+  void deletionAboveTheBudgetIsCutOnlyByAHardLimit() {
+    assertThat(UndoSettings.DEFAULT.isHardLimit()).isFalse();
+    undo = new UndoSettings(Duration.ofDays(1), 32 << 10, List.of(), false);
+    bootstrap(1);
+    long earlier = retire("other");
+    Random random = new Random(1);
+    for (int i = 0; i < 40; i++) {
+      put(leader(), "big/" + i, new BigInteger(12_000, random).toString(36));
+    }
+    long then = leader().revision();
+    pass(Duration.ofSeconds(20));
+    delete("big/");
+    compact();
+    assertThat(past(1, "", then)).hasSize(40);
+    assertThat(metrics(false)).containsPattern("complete_seconds 2\\d\n");
+
+    undo = new UndoSettings(Duration.ofDays(1), 32 << 10, List.of());
+    restart(1);
+    assertThat(past(1, "", then)).hasSizeBetween(8, 21).allMatch(it -> it.contains("="));
+    assertThat(past(1, "", earlier)).containsExactly("other=v");
+    assertThat(metrics(false)).contains("big/*").containsPattern("complete_seconds [1-9]\n");
   }
 
   @Test

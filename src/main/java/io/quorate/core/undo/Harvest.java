@@ -7,7 +7,7 @@ import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.UnaryOperator;
+import java.util.function.Predicate;
 
 /**
  * The versions that some compacted writes have retired, read before their rows are removed.
@@ -17,12 +17,14 @@ import java.util.function.UnaryOperator;
  */
 public record Harvest(List<Retired> entries, Revision to) {
   /** What an entry takes of the heap besides its key and value, and what reading a row costs. */
-  private static final int ROW_BYTES = 200;
+  public static final int ROW_BYTES = 200;
 
   /**
    * Reads the writes from {@code from} up to revision {@code last}. It ends early after {@code
    * bytesMax}, and before a write that is missing or lacks its predecessor, as in an imported
    * store.
+   *
+   * @param isWanted whether to read the version that a write has retired
    */
   public static Harvest read(
       DiskView disk,
@@ -30,7 +32,7 @@ public record Harvest(List<Retired> entries, Revision to) {
       long last,
       List<Bytes> excluded,
       long bytesMax,
-      UnaryOperator<Retired> haste) {
+      Predicate<RevisionRow> isWanted) {
     List<Retired> entries = new ArrayList<>();
     Revision to = from;
     try (DiskView.RevisionCursor rows = disk.revisions(from)) {
@@ -42,14 +44,16 @@ public record Harvest(List<Retired> entries, Revision to) {
         if (row == null || !row.revision().equals(to) || to.main() > last || bytes >= bytesMax) {
           break;
         }
-        if (row.kv().version() != 1 && excluded.stream().noneMatch(row.key()::startsWith)) {
+        if (row.kv().version() != 1
+            && excluded.stream().noneMatch(row.key()::startsWith)
+            && isWanted.test(row)) {
           Revision link = row.previous();
           RevisionRow previous = link == null ? null : disk.at(link);
           if (previous == null) {
             break;
           }
           if (previous.kv().lease() == 0 && previous.main() < row.main()) {
-            Retired entry = haste.apply(retired(previous.kv(), row));
+            Retired entry = retired(previous.kv(), row);
             entries.add(entry);
             bytes += row.key().size() + (long) entry.valueBytes();
           }

@@ -91,6 +91,9 @@ public final class PastListing {
             long written = entry.kv().modRevision();
             if (entry.wasDeleted()) {
               add.accept(deletion(entry));
+            } else {
+              // Has no effect if the successor was kept.
+              add.accept(Retired.lost(entry.kv(), entry.until(), entry.kv().version() + 1));
             }
             if (written <= revision && page.admits(-written)) {
               add.accept(entry.pair(withValues));

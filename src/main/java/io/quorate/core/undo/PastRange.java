@@ -16,7 +16,8 @@ import java.util.Objects;
 /**
  * One page of the keys as they were at a revision, which may be compacted. A key that existed, but
  * whose value was not kept, has the size {@link Retired#LOST}. Keys that are gone since are missing
- * if they had a lease, or fall into a gap or an excluded prefix. Everything else is exact.
+ * if they had a lease, or fall into a gap, an eviction or an excluded prefix. Everything else is
+ * exact.
  *
  * @param part what a key must contain
  */
@@ -45,11 +46,7 @@ public record PastRange(
       }
       if (kv.modRevision() > revision) {
         // Unless a segment has the earlier version.
-        long created = kv.createRevision();
-        pair =
-            new SizedPair(
-                new MvccKeyValue(kv.key(), created, created, 1, Bytes.EMPTY, kv.lease()),
-                Retired.LOST);
+        pair = Retired.lost(kv, kv.createRevision(), 1);
       } else if (withValues) {
         pair =
             new SizedPair(Objects.requireNonNull(store.get(kv.key(), at)).kv(), pair.valueBytes());
@@ -76,11 +73,17 @@ public record PastRange(
           segment,
           keys,
           entry -> {
-            if (entry.kv().modRevision() <= revision
+            MvccKeyValue kv = entry.kv();
+            if (kv.createRevision() <= revision
                 && revision < entry.until()
                 && page.admits(entry.key())
                 && pattern.endIn(entry.key(), 0) != BytePattern.ABSENT) {
-              page.add(entry.key(), entry.pair(withValues), (first, second) -> second);
+              // A later version proves that the key existed. Older ones follow, and replace it.
+              SizedPair pair =
+                  kv.modRevision() <= revision
+                      ? entry.pair(withValues)
+                      : Retired.lost(kv, kv.createRevision(), 1);
+              page.add(entry.key(), pair, (first, second) -> second);
             }
             return page.admits(entry.key());
           });

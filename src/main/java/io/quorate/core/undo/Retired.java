@@ -5,12 +5,11 @@ import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.SizedPair;
 import java.util.Comparator;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What a key held from the revision {@code kv.modRevision()} up to, but not at, {@code until}. That
- * stays true whatever else is lost. A lost entry stands for one or more versions without their
- * values.
+ * stays true whatever else is lost. A lost entry, which only 0.3.0 creates, stands for one or more
+ * versions without their values.
  *
  * @param kv the pair without its value
  * @param valueBytes the size of the value, or {@link #LOST}
@@ -36,20 +35,11 @@ public record Retired(
     return valueBytes == LOST;
   }
 
-  /** This entry without its value. */
-  Retired lost() {
-    return new Retired(kv, LOST, until, wasDeleted, () -> Bytes.EMPTY);
-  }
-
-  /**
-   * One entry for this and the {@code older} one, if both are lost and adjacent; otherwise null.
-   */
-  public @Nullable Retired joinedWith(Retired older) {
-    boolean isAdjacent =
-        older.until == kv.modRevision() && !older.wasDeleted && older.key().equals(key());
-    return isLost() && older.isLost() && isAdjacent
-        ? new Retired(older.kv, LOST, until, wasDeleted, value)
-        : null;
+  /** Stands for the versions of {@code kv}'s key from {@code revision} on that were not kept. */
+  static SizedPair lost(MvccKeyValue kv, long revision, long version) {
+    return new SizedPair(
+        new MvccKeyValue(kv.key(), kv.createRevision(), revision, version, Bytes.EMPTY, kv.lease()),
+        LOST);
   }
 
   SizedPair pair(boolean withValue) {

@@ -5,6 +5,7 @@ import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionTimes.TimeMark;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /** The versions that a span of writes has retired, except those with a lease. Immutable. */
@@ -15,13 +16,24 @@ public interface UndoSegment {
    * @param times their {@linkplain TimeMark#encode encoded} marks; the first is that of {@code
    *     from}
    * @param excluded the prefixes that were left out
+   * @param evicted the result of {@link Evictions}
    */
-  record Span(Revision from, Revision to, Bytes times, List<Bytes> excluded) {
+  record Span(
+      Revision from, Revision to, Bytes times, List<Bytes> excluded, Map<Bytes, Long> evicted) {
     /** This span and the one that follows it. */
     public Span plus(Span next) {
       List<TimeMark> marks = new ArrayList<>(TimeMark.decode(times));
       marks.addAll(TimeMark.decode(next.times));
-      return new Span(from, next.to, TimeMark.encode(marks), excluded);
+      return new Span(from, next.to, TimeMark.encode(marks), excluded, evicted)
+          .withEvicted(next.evicted);
+    }
+
+    /** This span with further evictions. */
+    public Span withEvicted(Map<Bytes, Long> more) {
+      Evictions all = new Evictions();
+      evicted.forEach(all::add);
+      more.forEach(all::add);
+      return new Span(from, to, times, excluded, all.byPrefix());
     }
   }
 

@@ -79,9 +79,31 @@ public final class UndoView {
             excluded.stream(),
             after(revision).stream().flatMap(each -> each.span().excluded().stream()))
         .filter(prefix -> revision < compacted)
-        .filter(prefix -> keys.contains(prefix) || keys.from().startsWith(prefix))
+        .filter(prefix -> overlaps(prefix, keys))
         .distinct()
         .toList();
+  }
+
+  /** The prefixes with some of {@code keys} that are complete only from a later revision on. */
+  public Map<Bytes, Long> evictedAfter(long revision, KeyRange keys) {
+    Evictions found = new Evictions();
+    for (UndoSegment segment : after(revision)) {
+      segment
+          .span()
+          .evicted()
+          .forEach(
+              (prefix, until) -> {
+                if (revision < Math.min(until, compacted) && overlaps(prefix, keys)) {
+                  found.add(prefix, Math.min(until, compacted));
+                }
+              });
+    }
+    return found.byPrefix();
+  }
+
+  /** Such a prefix reveals no name outside {@code keys}. */
+  private static boolean overlaps(Bytes prefix, KeyRange keys) {
+    return keys.contains(prefix) || keys.from().startsWith(prefix);
   }
 
   /** The segments with writes above {@code revision}, newest first. */

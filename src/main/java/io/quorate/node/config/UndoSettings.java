@@ -12,10 +12,17 @@ import java.util.List;
  *
  * @param retention how long versions are kept after their compaction
  * @param excluded prefixes whose versions are not kept
+ * @param isHardLimit whether {@code bytesMax} also applies to large deletions
  */
-public record UndoSettings(Duration retention, long bytesMax, List<Bytes> excluded) {
+public record UndoSettings(
+    Duration retention, long bytesMax, List<Bytes> excluded, boolean isHardLimit) {
   /** What a member has without flags. */
   public static final UndoSettings DEFAULT = of(new FlagValues());
+
+  /** Settings with a hard limit. */
+  public UndoSettings(Duration retention, long bytesMax, List<Bytes> excluded) {
+    this(retention, bytesMax, excluded, true);
+  }
 
   static UndoSettings of(FlagValues values) {
     long bytes = values.number(Flag.UNDO_MAX_BYTES);
@@ -26,7 +33,8 @@ public record UndoSettings(Duration retention, long bytesMax, List<Bytes> exclud
             .map(String::strip)
             .filter(prefix -> !prefix.isEmpty())
             .map(Bytes::utf8)
-            .toList());
+            .toList(),
+        values.isSet(Flag.UNDO_MAX_BYTES));
   }
 
   /** Whether anything is kept. */

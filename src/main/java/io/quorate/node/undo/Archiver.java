@@ -1,26 +1,25 @@
 package io.quorate.node.undo;
 
-import io.quorate.base.Bytes;
 import io.quorate.base.Heap;
 import io.quorate.core.mvcc.DiskView;
-import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.Revision;
-import io.quorate.core.mvcc.RevisionRow;
+import io.quorate.core.undo.Evictions;
 import io.quorate.core.undo.Harvest;
-import io.quorate.core.undo.Thinning;
 import io.quorate.core.undo.UndoSegment;
 import io.quorate.node.config.UndoSettings;
 import io.quorate.platform.files.DiskSpace;
+import io.quorate.platform.log.FieldLogger;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.MetaRows;
 import io.quorate.storage.undo.UndoBudget;
 import io.quorate.storage.undo.UndoDirectory;
 import io.quorate.storage.undo.UndoFile;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Copies what compactions retire from the store to the files of the history, and keeps these within
@@ -28,22 +27,16 @@ import java.util.Optional;
  * the store meanwhile costs at most a gap. For one thread; blocks.
  */
 final class Archiver {
+  private static final Logger LOG = FieldLogger.of(Archiver.class);
+
   /** What a step holds in the heap. */
   private static final long STEP_BYTES_MAX = Math.min(2L << 20, Heap.MAX_BYTES / 64);
 
-  /** A step adds at most this part of the budget. */
-  private static final int BUDGET_PARTS = 16;
-
-  /** Each file costs two syncs, so a small budget gets small steps only for so long. */
-  private static final Duration SMALL_STEPS_MAX = Duration.ofSeconds(1);
+  /** A step adds this part of the budget, or of a larger compaction: each costs two syncs. */
+  private static final int STEP_PARTS = 16;
 
   /** Files expire at most this part of the retention late. */
   private static final int RETENTION_PARTS = 24;
-
-  /** A compaction that has waited for so long keeps fewer values, and then fewer again. */
-  private static final Duration HASTE_AFTER = Duration.ofSeconds(3);
-
-  private static final Duration RUSH_AFTER = Duration.ofSeconds(15);
 
   private final UndoSettings settings;
   private final LmdbStore store;
@@ -51,6 +44,9 @@ final class Archiver {
   private final DiskSpace space;
   private final CompactedTimes times;
   private final Runnable onProgress;
+  private final UndoBudget budget;
+  private volatile @Nullable CopyPlan plan;
+  private long unreportedRevision = Long.MAX_VALUE;
   private Revision position = Revision.START;
 
   Archiver(
@@ -66,63 +62,77 @@ final class Archiver {
     this.space = space;
     this.times = times;
     this.onProgress = onProgress;
+    long spanSeconds = settings.retention().toSeconds() / RETENTION_PARTS;
+    this.budget = new UndoBudget(directory, settings.bytesMax(), spanSeconds);
   }
 
   /**
    * Copies some of the writes up to revision {@code last}, which a checkpoint has compacted.
    *
-   * @param waited how long that compaction has waited
    * @param now in seconds since 1970
    * @return the revision up to which nothing is left to copy
    */
-  long step(long last, Duration waited, long now) throws IOException {
-    long share = budget() / BUDGET_PARTS;
-    boolean isLate = share > 0 && waited.compareTo(SMALL_STEPS_MAX) > 0;
-    long bytes = isLate ? STEP_BYTES_MAX : Math.min(STEP_BYTES_MAX, share);
+  long step(long last, long now) throws IOException {
     Revision from;
-    Harvest harvest;
     try (DiskView view = store.openView()) {
       from = Collections.max(List.of(position, directory.end(), MetaRows.firstIntact(view)));
-      if (from.main() > last) {
-        return last;
-      }
-      Thinning haste = new Thinning(level(waited), key -> newest(view, key));
+    }
+    long bytesMax = bytesMax();
+    if (from.main() > last || bytesMax == 0) {
+      skipTo(last);
+      return last;
+    }
+    CopyPlan current = planFrom(from, last);
+    long bytes = Math.min(STEP_BYTES_MAX, Math.max(bytesMax, current.bytes()) / STEP_PARTS);
+    Evictions evicted = new Evictions();
+    Harvest harvest;
+    try (DiskView view = store.openView()) {
+      from = Collections.max(List.of(from, MetaRows.firstIntact(view)));
       harvest =
           Harvest.read(
               view,
               from,
-              last,
+              current.last(),
               settings.excluded(),
               bytes,
-              entry -> {
+              row -> {
                 onProgress.run();
-                return haste.apply(entry);
+                return current.admit(row, evicted);
               });
     }
     if (harvest.to().equals(from)) {
-      skipTo(last);
-      return last;
+      skipTo(current.last());
+      return current.last();
     }
-    directory.append(span(from, harvest.to()), harvest.entries(), now);
+    directory.append(
+        span(from, harvest.to()).withEvicted(evicted.byPrefix()), harvest.entries(), now);
     position = harvest.to();
+    plan = position.main() > current.last() ? null : current;
     return position.main() - 1;
   }
 
-  private static Thinning.Level level(Duration waited) {
-    if (waited.compareTo(HASTE_AFTER) < 0) {
-      return Thinning.Level.NONE;
+  private CopyPlan planFrom(Revision from, long last) {
+    CopyPlan current = plan;
+    if (current == null || current.last() < from.main()) {
+      current = CopyPlan.of(store, from, last, settings, onProgress);
+      unreportedRevision = from.main();
     }
-    return waited.compareTo(RUSH_AFTER) < 0
-        ? Thinning.Level.OFTEN_REWRITTEN
-        : Thinning.Level.REWRITTEN;
+    return current;
+  }
+
+  /** The size of what the compaction at hand retires; 0 between compactions. Any thread. */
+  long plannedBytes() {
+    CopyPlan current = plan;
+    return current == null ? 0 : current.bytes();
   }
 
   private UndoSegment.Span span(Revision from, Revision to) {
-    return new UndoSegment.Span(from, to, times.take(from, to), settings.excluded());
+    return new UndoSegment.Span(from, to, times.take(from, to), settings.excluded(), Map.of());
   }
 
   /** Leaves a gap up to revision {@code last}. */
   void skipTo(long last) {
+    plan = null;
     position = Collections.max(List.of(position, directory.end(), Revision.firstOf(last + 1)));
   }
 
@@ -130,7 +140,8 @@ final class Archiver {
   void purge(long compacted, long now) throws IOException {
     skipTo(compacted);
     directory.purge();
-    if (settings.isOn() && compacted > 0 && budget() > 0) {
+    budget.filesDeleted();
+    if (settings.isOn() && compacted > 0 && bytesMax() > 0) {
       directory.append(span(position, position), List.of(), now);
     }
   }
@@ -145,27 +156,37 @@ final class Archiver {
       isExpired = age >= retention || (age < 0 && isExpired);
       if (isExpired) {
         directory.delete(files.get(i));
+        budget.filesDeleted();
       }
     }
   }
 
-  void enforceBudget() throws IOException {
-    long spanSeconds = settings.retention().toSeconds() / RETENTION_PARTS;
-    new UndoBudget(directory, budget(), spanSeconds, this::newest).enforce();
-  }
-
-  private long budget() {
-    return Math.min(settings.bytesMax(), space.expendableBytesMax());
-  }
-
-  private Optional<MvccKeyValue> newest(Bytes key) {
-    onProgress.run();
-    try (DiskView view = store.openView()) {
-      return newest(view, key);
+  /** Does only what cannot wait until the compaction is copied. */
+  void enforceHardLimit() throws IOException {
+    if (directory.bytes() > bytesMax()) {
+      enforce();
     }
   }
 
-  private static Optional<MvccKeyValue> newest(DiskView view, Bytes key) {
-    return Optional.ofNullable(view.newest(key, false)).map(RevisionRow::kv);
+  /** Does nothing while a compaction is being copied. */
+  void enforceBudget() throws IOException {
+    if (plan == null) {
+      enforce();
+    }
+  }
+
+  private void enforce() throws IOException {
+    budget.enforce(bytesMax());
+    if (budget.evictedDeletion() >= unreportedRevision) {
+      unreportedRevision = Long.MAX_VALUE;
+      LOG.atWarn()
+          .addKeyValue("revision", budget.evictedDeletion())
+          .log("deleted keys exceed their share of the undo history");
+    }
+  }
+
+  private long bytesMax() {
+    long room = space.expendableBytesMax();
+    return settings.isHardLimit() ? Math.min(settings.bytesMax(), room) : room;
   }
 }

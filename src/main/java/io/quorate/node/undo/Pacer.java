@@ -48,8 +48,4 @@ final class Pacer {
       beginSlice();
     }
   }
-
-  Duration paused() {
-    return paused;
-  }
 }

@@ -16,7 +16,6 @@ import io.quorate.node.threads.MemberThreads;
 import io.quorate.platform.files.DiskSpace;
 import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.log.FieldLogger;
-import io.quorate.platform.metrics.MetricsSource;
 import io.quorate.platform.metrics.MetricsText;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.undo.UndoDirectory;
@@ -41,7 +40,7 @@ import org.slf4j.Logger;
  * holds back the removal of compacted rows for a bounded time meanwhile. No failure leaves this
  * class, other than through the result of a read. Thread-safe; nothing blocks.
  */
-public final class UndoHistory implements Checkpointer.Archive, MetricsSource {
+public final class UndoHistory implements Checkpointer.Archive {
   private static final Logger LOG = FieldLogger.of(UndoHistory.class);
 
   /** How long a compaction or a read waits at most, and how long without any progress. */
@@ -50,6 +49,9 @@ public final class UndoHistory implements Checkpointer.Archive, MetricsSource {
   private static final Duration STALL_MAX = Duration.ofSeconds(10);
   private static final Duration READ_POLL = Duration.ofMillis(20);
   private static final Duration EXPIRY_INTERVAL_MAX = Duration.ofMinutes(1);
+
+  /** A large compaction waits longer, or the deletion of a whole store would be cut off. */
+  private static final long BYTES_PER_SECOND_MIN = 8L << 20;
 
   /** Nothing expires until the clock has run evenly for so many intervals, in case it is wrong. */
   private static final int STEADY_INTERVALS = 10;
@@ -146,8 +148,9 @@ public final class UndoHistory implements Checkpointer.Archive, MetricsSource {
 
   @Override
   public synchronized boolean isSettled(long at) {
+    Duration waitMax = WAIT_MAX.plusSeconds(archiver.plannedBytes() / BYTES_PER_SECOND_MIN);
     boolean isLate =
-        since(busySinceNanos).compareTo(WAIT_MAX) > 0
+        since(busySinceNanos).compareTo(waitMax) > 0
             || since(progressNanos).compareTo(STALL_MAX) > 0;
     return !settings.isOn() || reached >= at || (reached < compacted && isLate);
   }
@@ -179,23 +182,21 @@ public final class UndoHistory implements Checkpointer.Archive, MetricsSource {
 
   private void step() {
     long last;
-    Duration waited;
     synchronized (this) {
       last = compacted;
-      waited = since(busySinceNanos).minus(pacer.paused());
     }
     AtomicLong done = new AtomicLong(last);
-    if (settings.isOn()
-        && !attempt(() -> done.set(archiver.step(last, waited, unixSeconds.getAsLong())))) {
+    if (settings.isOn() && !attempt(() -> done.set(archiver.step(last, unixSeconds.getAsLong())))) {
       archiver.skipTo(last);
     }
-    attempt(archiver::enforceBudget);
+    attempt(archiver::enforceHardLimit);
     synchronized (this) {
       reached = done.get();
       if (reached < compacted && !isStopped) {
         writer.execute(this::step);
       }
     }
+    attempt(archiver::enforceBudget);
   }
 
   private boolean attempt(Work work) {
@@ -291,22 +292,17 @@ public final class UndoHistory implements Checkpointer.Archive, MetricsSource {
     }
   }
 
-  @Override
-  public void writeTo(MetricsText page) {
+  /** Writes the metrics; with {@code hidesNames}, they show no part of a key. */
+  public void writeTo(MetricsText page, boolean hidesNames) {
     UndoView view;
     synchronized (this) {
       view = outline(reached);
     }
-    long first = view.firstSeconds();
+    new UndoMetrics(view, unixSeconds.getAsLong(), hidesNames).writeTo(page);
     page.gauge(
             "quorate_undo_retention_seconds",
             "How long compacted revisions are kept; 0 if they are not.",
             settings.isOn() ? settings.retention().toSeconds() : 0)
-        .gauge(
-            "quorate_undo_reach_seconds",
-            "Age of the oldest compacted revision that is kept; 0 if there is none.",
-            first == RevisionTimes.UNKNOWN ? 0 : Math.max(1, unixSeconds.getAsLong() - first))
-        .gauge("quorate_undo_gaps", "Gaps in the undo history.", view.gapsAfter(0).size())
         .gauge("quorate_undo_bytes", "Size of the undo history on disk.", directory.bytes());
   }
 }

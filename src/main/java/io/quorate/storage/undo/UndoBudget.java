@@ -1,118 +1,227 @@
 package io.quorate.storage.undo;
 
 import io.quorate.base.Bytes;
-import io.quorate.core.mvcc.MvccKeyValue;
-import io.quorate.core.undo.Thinning;
+import io.quorate.core.undo.FairShares;
+import io.quorate.core.undo.Retired;
 import io.quorate.core.undo.UndoSegment;
+import io.quorate.core.undo.VersionSample;
+import io.quorate.core.undo.VersionSample.Deletions;
+import io.quorate.core.undo.VersionSample.Item;
+import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Function;
-import java.util.function.ToLongFunction;
+import java.util.Map;
+import java.util.function.ObjLongConsumer;
+import org.slf4j.Logger;
 
 /**
- * Fits a history into its budget. It thins the files one {@link Thinning.Level} at a time, the
- * oldest first, and only then deletes any. For the thread that writes the directory; blocks.
- *
- * @param bytesMax the budget
- * @param spanSecondsMax how far apart files may have been written to be merged; they expire
- *     together
- * @param store the newest pair of a key
+ * Fits a history into its budget by {@link FairShares}, and merges its small files. For the thread
+ * that writes the directory; blocks.
  */
-public record UndoBudget(
-    UndoDirectory directory,
-    long bytesMax,
-    long spanSecondsMax,
-    Function<Bytes, Optional<MvccKeyValue>> store) {
-  /** Every read opens all files. */
-  static final int FILES_MAX = 96;
+public final class UndoBudget {
+  private static final Logger LOG = FieldLogger.of(UndoBudget.class);
 
-  /** A pass frees this part of the budget, and a rewrite at least this part of a file's values. */
-  private static final int PARTS = 8;
+  /** Every read opens all files, so more than these are merged. */
+  static final int FILES_MAX = 96;
 
   /** How many files a merge reads at a time. Each needs a block of values in the heap. */
   private static final int MERGED_FILES_MAX = 4;
 
-  /** Does nothing within the budget. Afterwards the history is within it, even on a failure. */
-  public void enforce() throws IOException {
+  private static final long MERGED_BYTES_MAX = 32L << 20;
+  private static final long SMALL_FILE_BYTES_MAX = 256L << 10;
+
+  /** Each merge may restart a read. */
+  private static final int MERGES_MAX = 32;
+
+  /** A pass reads all keys, so it leaves room for many more. */
+  private static final double FILL_RATIO = 0.75;
+
+  /** A rewrite frees at least this part of a file, and a pass leaves this part of the history. */
+  private static final int PARTS = 16;
+
+  private static final int PASSES_MAX = 12;
+
+  /** What an entry takes besides its key and value. */
+  private static final int ENTRY_BYTES = 16;
+
+  private final UndoDirectory directory;
+  private final long budget;
+  private final long spanSecondsMax;
+
+  /** The size of each file's entries before compression. */
+  private final Map<Path, Long> plainBytes = new HashMap<>();
+
+  private int filesMax = FILES_MAX;
+  private long extraBytes;
+  private long evictedDeletion;
+
+  /**
+   * @param budget in bytes; only the {@linkplain VersionSample#largestDeletions largest deletions}
+   *     exceed it
+   * @param spanSecondsMax how far apart files may have been written to be merged; they expire
+   *     together
+   */
+  public UndoBudget(UndoDirectory directory, long budget, long spanSecondsMax) {
+    this.directory = directory;
+    this.budget = budget;
+    this.spanSecondsMax = spanSecondsMax;
+  }
+
+  /** Takes back the room for large deletions, whose files may be gone, until the next pass. */
+  public void filesDeleted() {
+    extraBytes = 0;
+  }
+
+  /** The last revision whose deleted keys were evicted; 0 for none. */
+  public long evictedDeletion() {
+    return evictedDeletion;
+  }
+
+  /** Afterwards the history is within {@code bytesMax}, even if no file can be written. */
+  public void enforce(long bytesMax) throws IOException {
     try {
-      if (directory.bytes() > bytesMax && bytesMax > 0) {
-        thin();
+      for (int pass = 0;
+          pass < PASSES_MAX && bytesMax > 0 && directory.bytes() > limit(bytesMax);
+          pass++) {
+        try {
+          merge(Math.min(SMALL_FILE_BYTES_MAX, limit(bytesMax) / MERGED_FILES_MAX));
+          evict(bytesMax);
+        } catch (UndoFile.UnreadableException e) {
+          directory.failed(e);
+        }
       }
-      if (directory.files().size() > FILES_MAX) {
-        merge(UndoFile::fileBytes, MERGED_FILES_MAX * directory.bytes() / FILES_MAX);
-      }
+      // If many files remain, the next merge waits for new ones.
+      boolean isMerged =
+          directory.files().size() > filesMax
+              && merge(
+                  Math.min(MERGED_BYTES_MAX, MERGED_FILES_MAX * directory.bytes() / FILES_MAX));
+      int next = Math.max(FILES_MAX, directory.files().size() + MERGES_MAX);
+      filesMax = isMerged ? next : Math.min(filesMax, next);
     } catch (UndoFile.UnreadableException e) {
       directory.failed(e);
-    } finally {
-      if (directory.bytes() > bytesMax) {
-        directory.shrinkTo(bytesMax - bytesMax / PARTS);
-      }
-      // Files cannot be merged across gaps.
-      List<UndoFile> all = directory.files();
-      all.subList(0, Math.max(0, all.size() - 2 * FILES_MAX)).forEach(directory::delete);
+    } catch (IOException e) {
+      truncate(bytesMax);
+      throw e;
     }
+    truncate(bytesMax);
   }
 
-  private boolean isTight() {
-    return directory.bytes() > bytesMax - bytesMax / PARTS;
+  private long limit(long bytesMax) {
+    return Math.min(bytesMax, budget + extraBytes);
   }
 
-  private void thin() throws IOException {
-    thin(Thinning.Level.CONSTANTLY_REWRITTEN, 0);
-    thin(Thinning.Level.OFTEN_REWRITTEN, 0);
-    // However much was deleted before, the latest changes stay, as of a namespace being deleted.
-    long spared = bytesMax / PARTS;
-    thin(Thinning.Level.REWRITTEN_AGAIN, spared);
-    // The lost entries of a key become one.
-    if (isTight()) {
-      merge(UndoFile::valueBytes, bytesMax / PARTS / PARTS);
-    }
-    thin(Thinning.Level.REWRITTEN, spared);
-    if (isTight()) {
-      merge(UndoFile::valueBytes, bytesMax / PARTS);
-    }
+  private void truncate(long bytesMax) {
     if (directory.bytes() > bytesMax) {
-      thin(Thinning.Level.ALL_BUT_LAST, spared);
+      LOG.atWarn().addKeyValue("max-bytes", bytesMax).log("deleting the oldest undo history");
+      directory.shrinkTo((long) (bytesMax * FILL_RATIO));
     }
   }
 
-  private void thin(Thinning.Level level, long sparedBytes) throws IOException {
-    long fromHere = directory.bytes();
-    for (UndoFile file : directory.files()) {
-      if (isTight() && fromHere > sparedBytes && isWorthThinning(file, level)) {
-        directory.rewrite(List.of(file), new Thinning(level, store));
+  private void evict(long bytesMax) throws IOException {
+    List<UndoFile> files = directory.files();
+    VersionSample all = sample(files, Deletions.NONE);
+    Deletions largest = budget < bytesMax ? all.largestDeletions(budget / 4.0) : Deletions.NONE;
+    double reserved = all.bytes(all.items(largest::contains));
+    VersionSample rest = all;
+    if (reserved > budget / 2.0) {
+      // They have crowded the other versions out of the sample.
+      rest = sample(files, largest);
+      reserved = all.total() - rest.total();
+    }
+    extraBytes = Math.max(0, (long) reserved - budget / 2);
+    long limit = limit(bytesMax);
+    if (directory.bytes() > limit) {
+      boolean hasRoom = budget + extraBytes <= bytesMax;
+      double target = (limit - (hasRoom ? reserved : 0)) * FILL_RATIO;
+      double overhead = Math.min(target / 2, directory.bytes() - all.total());
+      evict(files, hasRoom ? rest : all, hasRoom ? largest : Deletions.NONE, target - overhead);
+    }
+  }
+
+  private void evict(List<UndoFile> files, VersionSample sample, Deletions kept, double target)
+      throws IOException {
+    FairShares shares =
+        new FairShares(sample, it -> !kept.contains(it), Math.max(target, sample.total() / PARTS));
+    double[] freed = new double[files.size()];
+    for (Item item :
+        sample.items(it -> !kept.contains(it) && shares.evicts(it.key(), it.until()))) {
+      freed[item.source()] += sample.bytes(List.of(item));
+    }
+    for (int i = 0; i < files.size(); i++) {
+      if (freed[i] * PARTS >= files.get(i).fileBytes()) {
+        directory.rewrite(
+            List.of(files.get(i)),
+            entry -> {
+              boolean isEvicted =
+                  !kept.contains(entry) && shares.evicts(entry.key(), entry.until());
+              if (isEvicted && entry.wasDeleted()) {
+                evictedDeletion = Math.max(evictedDeletion, entry.until());
+              }
+              return isEvicted;
+            });
       }
-      fromHere -= file.fileBytes();
     }
   }
 
-  private boolean isWorthThinning(UndoFile file, Thinning.Level level) {
-    long bytes = file.valueBytes();
-    return bytes > 0 && new Thinning(level, store).estimateLoss(file, bytes) > bytes / PARTS;
+  /** Reads no values, and assumes that the entries of a file compress equally well. */
+  private VersionSample sample(List<UndoFile> files, Deletions omitted) {
+    plainBytes.keySet().retainAll(files.stream().map(UndoFile::path).toList());
+    VersionSample sample = new VersionSample(directory.bytes());
+    for (int i = 0; i < files.size(); i++) {
+      int source = i;
+      UndoFile file = files.get(i);
+      long plain = plainBytes.computeIfAbsent(file.path(), any -> scan(file, (entry, bytes) -> {}));
+      double ratio = Math.min(1, (double) file.fileBytes() / plain);
+      scan(
+          file,
+          (entry, bytes) -> {
+            if (!omitted.contains(entry)) {
+              sample.add(entry.kv(), entry.until(), entry.wasDeleted(), source, bytes * ratio);
+            }
+          });
+    }
+    return sample;
   }
 
-  /** Merges the neighbors whose sizes add up to at most {@code sizeMax}. */
-  private void merge(ToLongFunction<UndoFile> sizeOf, long sizeMax) throws IOException {
+  /** Visits each entry with its size before compression; returns the sum. */
+  private long scan(UndoFile file, ObjLongConsumer<Retired> visitor) {
+    long sum = 0;
+    try (UndoFile.Cursor cursor = file.new Cursor(Bytes.EMPTY)) {
+      for (Retired entry = cursor.next(); entry != null; entry = cursor.next()) {
+        directory.onProgress.run();
+        long bytes = (long) ENTRY_BYTES + entry.key().size() + entry.valueBytes();
+        visitor.accept(entry, bytes);
+        sum += bytes;
+      }
+    }
+    return sum;
+  }
+
+  /** Merges neighbors of at most {@code bytesMax} together; returns whether it got to the end. */
+  private boolean merge(long bytesMax) throws IOException {
     List<UndoFile> all = directory.files();
-    for (int first = 0, end = 1; first < all.size(); first = end++) {
-      while (end < all.size() && mayMerge(all.subList(first, end + 1), sizeOf, sizeMax)) {
+    int merges = 0;
+    for (int first = 0, end = 1; first < all.size() && merges < MERGES_MAX; first = end++) {
+      while (end < all.size() && mayMerge(all.subList(first, end + 1), bytesMax)) {
         end++;
       }
       if (end - first > 1) {
-        directory.rewrite(all.subList(first, end), new Thinning(Thinning.Level.NONE, store));
+        directory.rewrite(all.subList(first, end), entry -> false);
+        merges++;
       }
     }
+    return merges < MERGES_MAX;
   }
 
-  private boolean mayMerge(List<UndoFile> parts, ToLongFunction<UndoFile> sizeOf, long sizeMax) {
+  private boolean mayMerge(List<UndoFile> parts, long bytesMax) {
     UndoSegment.Span before = parts.get(parts.size() - 2).span();
     UndoFile added = parts.get(parts.size() - 1);
     return parts.size() <= MERGED_FILES_MAX
         && before.to().equals(added.span().from())
         && before.excluded().equals(added.span().excluded())
         && Math.abs(added.written().last() - parts.get(0).written().first()) <= spanSecondsMax
-        && parts.stream().mapToLong(sizeOf).sum() <= sizeMax
-        && parts.stream().mapToLong(UndoFile::fileBytes).sum() <= bytesMax / 2;
+        && parts.stream().mapToLong(UndoFile::fileBytes).sum() <= bytesMax;
   }
 }

@@ -3,8 +3,8 @@ package io.quorate.storage.undo;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.core.mvcc.Revision;
+import io.quorate.core.undo.Evictions;
 import io.quorate.core.undo.Retired;
-import io.quorate.core.undo.Thinning;
 import io.quorate.core.undo.UndoSegment;
 import io.quorate.platform.files.DiskSpace;
 import io.quorate.platform.files.DurableFile;
@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.lmdbjava.Cursor;
 import org.slf4j.Logger;
@@ -36,12 +38,13 @@ public final class UndoDirectory implements DiskSpace.Expendable {
   private static final int ATTEMPTS_MAX = 2 * UndoBudget.FILES_MAX;
 
   private interface Content {
-    void writeTo(UndoFileWriter writer) throws IOException;
+    /** Returns what it has evicted. */
+    Map<Bytes, Long> writeTo(UndoFileWriter writer) throws IOException;
   }
 
   private final Path dir;
   private final long cluster;
-  private final Runnable onProgress;
+  final Runnable onProgress;
   private volatile List<UndoFile> files = List.of();
 
   /**
@@ -152,12 +155,13 @@ public final class UndoDirectory implements DiskSpace.Expendable {
             onProgress.run();
             writer.add(entry);
           }
+          return Map.of();
         },
         () -> {});
   }
 
-  /** Replaces adjacent files by one, without the values that {@code thinning} gives up. */
-  void rewrite(List<UndoFile> parts, Thinning thinning) throws IOException {
+  /** Replaces adjacent files by one, which records the entries that it lacks. */
+  void rewrite(List<UndoFile> parts, Predicate<Retired> isEvicted) throws IOException {
     List<UndoFile.Cursor> cursors = new ArrayList<>();
     Runnable closeParts = () -> cursors.forEach(UndoFile.Cursor::close);
     try {
@@ -173,11 +177,18 @@ public final class UndoDirectory implements DiskSpace.Expendable {
                 cursor ->
                     Optional.ofNullable(cursor.next()).ifPresent(head -> heads.put(head, cursor));
             cursors.forEach(advance);
+            Evictions evicted = new Evictions();
             for (var head = heads.pollFirstEntry(); head != null; head = heads.pollFirstEntry()) {
               onProgress.run();
-              writer.add(thinning.apply(head.getKey()));
+              Retired entry = head.getKey();
+              if (isEvicted.test(entry)) {
+                evicted.add(entry.key(), entry.until());
+              } else {
+                writer.add(entry);
+              }
               advance.accept(head.getValue());
             }
+            return evicted.byPrefix();
           },
           closeParts);
     } finally {
@@ -196,11 +207,13 @@ public final class UndoDirectory implements DiskSpace.Expendable {
     if (!Files.isDirectory(dir)) {
       DurableFile.syncName(Files.createDirectory(dir));
     }
-    Path path = dir.resolve(span.from() + "-" + span.to() + UndoFile.SUFFIX);
-    Path part = path.resolveSibling(path.getFileName() + DurableFile.PART);
+    String name = span.from() + "-" + span.to();
+    Path part = dir.resolve(name + UndoFile.SUFFIX + DurableFile.PART);
+    Path path;
     try (UndoFileWriter writer = new UndoFileWriter(part)) {
-      content.writeTo(writer);
-      writer.finish(cluster, span, written);
+      writer.finish(cluster, span.withEvicted(content.writeTo(writer)), written);
+      // A read that began before an eviction must not find fewer entries under the same name.
+      path = dir.resolve(name + "-" + writer.count() + UndoFile.SUFFIX);
       onProgress.run();
       // The file may replace its source, which Windows refuses while that is open.
       closeSources.run();

@@ -17,6 +17,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +61,8 @@ public record UndoFile(
   static UndoFile open(Path path) throws IOException {
     try (Frames frames = new Frames(FileChannel.open(path))) {
       ByteReader in = new ByteReader(frames.read(trailer(frames).longAt(Long.BYTES)));
-      if (in.get() != FormatVersions.UNDO) {
+      int format = in.get();
+      if (format != FormatVersions.UNDO && format != FormatVersions.UNDO_WITH_EVICTIONS) {
         throw new IllegalArgumentException("the format is unknown");
       }
       long cluster = in.getLong();
@@ -68,21 +71,31 @@ public record UndoFile(
       Written written = new Written(in.getVarLong(), in.getVarLong());
       long valueBytes = in.getVarLong();
       Bytes times = in.getBytes();
+      Map<Bytes, Long> evicted = new TreeMap<>();
+      for (int left = format == FormatVersions.UNDO ? 0 : in.getVarInt(); left > 0; left--) {
+        evicted.put(in.getBytes(), in.getVarLong());
+      }
       List<Bytes> excluded = new ArrayList<>();
       while (!in.isAtEnd()) {
         excluded.add(in.getBytes());
       }
-      Span span = new Span(from, to, times, excluded);
+      Span span = new Span(from, to, times, excluded, evicted);
       return new UndoFile(path, cluster, span, written, valueBytes, frames.size());
     }
   }
 
   static Bytes summary(long cluster, Span span, Written written, long valueBytes) {
-    ByteWriter out = new ByteWriter(64).put(FormatVersions.UNDO).putLong(cluster);
+    int format =
+        span.evicted().isEmpty() ? FormatVersions.UNDO : FormatVersions.UNDO_WITH_EVICTIONS;
+    ByteWriter out = new ByteWriter(64).put(format).putLong(cluster);
     List.of(span.from(), span.to())
         .forEach(end -> out.putVarLong(end.main()).putVarLong(end.sub()));
     out.putVarLong(written.first()).putVarLong(written.last()).putVarLong(valueBytes);
     out.putBytes(span.times());
+    if (format != FormatVersions.UNDO) {
+      out.putVarLong(span.evicted().size());
+      span.evicted().forEach((prefix, revision) -> out.putBytes(prefix).putVarLong(revision));
+    }
     span.excluded().forEach(out::putBytes);
     return out.toBytes();
   }

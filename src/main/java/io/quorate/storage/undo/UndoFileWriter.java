@@ -9,7 +9,6 @@ import io.quorate.platform.files.DurableFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 
 /** Writes one {@link UndoFile}. For one thread; blocks. */
 final class UndoFileWriter implements Closeable {
@@ -23,9 +22,7 @@ final class UndoFileWriter implements Closeable {
   private long valuesOffset;
   private long valueBytes;
   private Bytes lastKey = Bytes.EMPTY;
-
-  /** Held back, since the next entry may be joined with it. */
-  private @Nullable Retired pending;
+  private long count;
 
   UndoFileWriter(Path path) throws IOException {
     frames = new Frames(DurableFile.createPrivate(path));
@@ -33,18 +30,7 @@ final class UndoFileWriter implements Closeable {
 
   /** Adds the next entry in {@link Retired#ORDER}. */
   void add(Retired entry) throws IOException {
-    Retired joined = pending == null ? null : pending.joinedWith(entry);
-    if (joined == null) {
-      writePending();
-    }
-    pending = joined == null ? entry : joined;
-  }
-
-  private void writePending() throws IOException {
-    Retired entry = pending;
-    if (entry == null) {
-      return;
-    }
+    count++;
     MvccKeyValue kv = entry.kv();
     if (entries.size() == 0) {
       index.putBytes(UndoFile.indexKey(kv.key()));
@@ -65,6 +51,10 @@ final class UndoFileWriter implements Closeable {
     }
   }
 
+  long count() {
+    return count;
+  }
+
   private void flush(boolean withEntries) throws IOException {
     if (values.size() > 0) {
       frames.appendValues(values.toBytes());
@@ -79,7 +69,6 @@ final class UndoFileWriter implements Closeable {
 
   /** Completes the file, durably. */
   void finish(long cluster, UndoSegment.Span span, UndoFile.Written written) throws IOException {
-    writePending();
     flush(true);
     long indexOffset = frames.append(index.toBytes());
     long summaryOffset = frames.append(UndoFile.summary(cluster, span, written, valueBytes));

@@ -8,6 +8,7 @@ import io.quorate.core.undo.PastRange;
 import io.quorate.core.undo.Retired;
 import io.quorate.core.undo.UndoView;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Every version of every key, with which what a member says of compacted revisions must agree. */
@@ -40,11 +41,18 @@ public final class UndoModel {
         throw new AssertionError(
             "undo has %s at revision %d, the model %s".formatted(pair, range.revision(), then));
       }
+      if (pair.valueBytes() == Retired.LOST) {
+        expected.put(then.key(), then);
+      }
     }
+    Set<Bytes> evicted = undo.evictedAfter(range.revision(), range.keys()).keySet();
+    expected.keySet().removeIf(key -> evicted.stream().anyMatch(key::startsWith));
     if (hasAllKeys && expected.values().stream().anyMatch(kv -> kv.lease() == 0)) {
       throw new AssertionError(
           "undo lacks %s at revision %d".formatted(expected.values(), range.revision()));
     }
-    return hasAllKeys && page.pairs().stream().allMatch(pair -> pair.valueBytes() != Retired.LOST);
+    return hasAllKeys
+        && evicted.isEmpty()
+        && page.pairs().stream().allMatch(pair -> pair.valueBytes() != Retired.LOST);
   }
 }

@@ -247,7 +247,7 @@ public final class SimNode extends SimMachine {
             AutoCompaction.Policy.OFF,
             PACE,
             new UndoSettings(
-                Duration.ofDays(1), 1L << (15 + world.random().nextInt(8)), List.of())),
+                Duration.ofDays(1), 1L << (12 + world.random().nextInt(8)), List.of())),
         new NodeSettings.Peers(List.of(), TlsContext.none()),
         new NodeSettings.Elections(swarm.preVote, true, priority),
         new NodeSettings.Membership(

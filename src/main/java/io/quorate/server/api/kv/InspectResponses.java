@@ -24,6 +24,7 @@ import io.quorate.proto.own.ChildrenResponse;
 import io.quorate.proto.own.Coverage;
 import io.quorate.proto.own.Deletion;
 import io.quorate.proto.own.DeletionsResponse;
+import io.quorate.proto.own.Eviction;
 import io.quorate.proto.own.Gap;
 import io.quorate.proto.own.HistoryResponse;
 import io.quorate.proto.own.KeyChange;
@@ -155,6 +156,16 @@ final class InspectResponses {
   static Coverage.Builder reach(UndoView undo, long revision, KeyRange keys) {
     Coverage.Builder reach = reach(undo, revision);
     undo.excludedAfter(revision, keys).forEach(prefix -> reach.addExcluded(string(prefix)));
+    undo.evictedAfter(revision, keys)
+        .forEach(
+            (prefix, until) ->
+                reach
+                    .addExcluded(string(prefix))
+                    .addEvictions(
+                        Eviction.newBuilder()
+                            .setPrefix(string(prefix))
+                            .setRevision(until)
+                            .setUnixSeconds(undo.secondsOf(until))));
     return reach;
   }
 
