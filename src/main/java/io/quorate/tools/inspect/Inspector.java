@@ -2,6 +2,7 @@ package io.quorate.tools.inspect;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.client.ClientException;
@@ -17,9 +18,9 @@ import io.quorate.proto.own.Coverage;
 import io.quorate.proto.own.Deletion;
 import io.quorate.proto.own.DeletionsRequest;
 import io.quorate.proto.own.DeletionsResponse;
-import io.quorate.proto.own.Gap;
 import io.quorate.proto.own.HistoryRequest;
 import io.quorate.proto.own.HistoryResponse;
+import io.quorate.proto.own.KeyChange;
 import io.quorate.proto.own.PastRequest;
 import io.quorate.proto.own.PastResponse;
 import io.quorate.proto.own.RevisionAtRequest;
@@ -35,12 +36,17 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -61,8 +67,12 @@ public final class Inspector {
   private static final Duration CHOICE_MAX = Duration.ofSeconds(3);
 
   private static final long CLOCK_SKEW_SECONDS_MAX = 5;
+  private static final Comparator<Coverage> LONGEST =
+      Comparator.comparingLong(Coverage::getFirstRevision).thenComparingInt(Coverage::getGapsCount);
 
-  private final Calls calls;
+  /** The longest history first; never empty. */
+  private volatile List<Calls> members;
+
   private final boolean withUndo;
 
   /** Inspects through {@code channel}, whose time-out applies to each request. Never closes it. */
@@ -71,24 +81,26 @@ public final class Inspector {
   }
 
   Inspector(Calls calls) {
-    this(calls, false);
+    this(List.of(calls), false);
   }
 
-  private Inspector(Calls calls, boolean withUndo) {
-    this.calls = calls;
+  Inspector(List<Calls> members, boolean withUndo) {
+    this.members = members;
     this.withUndo = withUndo;
   }
 
   /**
-   * An inspector that also reads the undo history, of the member where that reaches furthest
-   * without a gap.
+   * An inspector that also reads the undo history. A request goes to the member with the longest
+   * one, and to further members while gaps, evictions or lost values affect it.
    *
    * @param members channels to single members, which are needed only after a compaction
    */
   public Inspector withUndo(Supplier<List<GrpcChannel>> members) {
+    Calls any = this.members.get(0);
     RevisionAtRequest.Builder request = RevisionAtRequest.newBuilder();
     RevisionAtResponse own =
         callOr(
+            any,
             RpcMethods.REVISION_AT,
             request.build(),
             etcd -> RevisionAtResponse.getDefaultInstance());
@@ -106,23 +118,18 @@ public final class Inspector {
     RevisionAtResponse after =
         answers.isEmpty()
             ? own
-            : callOr(RpcMethods.REVISION_AT, RevisionAtRequest.getDefaultInstance(), etcd -> own);
-    Comparator<Coverage> furthest =
-        Comparator.<Coverage>comparingLong(
-                reach ->
-                    reach.getGapsList().stream()
-                        .mapToLong(Gap::getLast)
-                        .max()
-                        .orElse(reach.getFirstRevision()))
-            .thenComparingLong(Coverage::getFirstRevision);
-    return new Inspector(
+            : callOr(
+                any, RpcMethods.REVISION_AT, RevisionAtRequest.getDefaultInstance(), etcd -> own);
+    Set<Long> ids = new HashSet<>();
+    List<Calls> found =
         answers.entrySet().stream()
             .filter(each -> each.getValue().join().hasReach())
             .filter(each -> isOfSameCluster(own, each.getValue().join(), after))
-            .min(Comparator.comparing(each -> each.getValue().join().getReach(), furthest))
+            .filter(each -> ids.add(each.getValue().join().getHeader().getMemberId()))
+            .sorted(Comparator.comparing(each -> each.getValue().join().getReach(), LONGEST))
             .map(each -> Calls.on(each.getKey()))
-            .orElse(calls),
-        true);
+            .toList();
+    return new Inspector(found.isEmpty() ? this.members : found, true);
   }
 
   /**
@@ -142,30 +149,46 @@ public final class Inspector {
 
   /** The pages of the keys at a revision that may be compacted. Each is read when it is needed. */
   public Stream<PastResponse> past(PastRequest request) {
-    Function<ByteString, PastResponse> page =
-        from ->
-            callOr(
-                RpcMethods.PAST,
-                request.toBuilder().setKey(from).build(),
-                older -> {
-                  throw new ClientException.Compacted(
-                      EtcdError.COMPACTED.code(), EtcdError.COMPACTED.text(), 0);
-                });
     return pages(
-            page.apply(request.getKey()),
-            last -> !last.getNext().isEmpty(),
-            last -> page.apply(last.getNext()))
-        .map(it -> it.hasReach() ? it.toBuilder().setReach(distinct(it.getReach())).build() : it);
+        pastPage(request),
+        last -> !last.getNext().isEmpty(),
+        last -> pastPage(request.toBuilder().setKey(last.getNext()).build()));
+  }
+
+  private PastResponse pastPage(PastRequest request) {
+    return read(
+        member -> past(member, request),
+        (page, member) -> lacks(page.getReach(), 0) || hasLost(page.getPairsList()),
+        (a, b) -> PageMerge.past(a, b, request));
+  }
+
+  private static PastResponse past(Calls member, PastRequest request) {
+    PastResponse page =
+        callOr(
+            member,
+            RpcMethods.PAST,
+            request,
+            older -> {
+              throw new ClientException.Compacted(
+                  EtcdError.COMPACTED.code(), EtcdError.COMPACTED.text(), 0);
+            });
+    return page.hasReach() ? page.toBuilder().setReach(distinct(page.getReach())).build() : page;
   }
 
   /** The deletions of some keys, newest first. */
   public Stream<Deletion> deletions(DeletionsRequest request) {
+    Interval keys = new Interval(bytes(request.getKey()), bytes(request.getRangeEnd()));
     LongFunction<DeletionsResponse> page =
         from ->
-            callOr(
-                RpcMethods.DELETIONS,
-                request.toBuilder().setRevision(from).build(),
-                unsupported("the list of deletions"));
+            read(
+                member ->
+                    callOr(
+                        member,
+                        RpcMethods.DELETIONS,
+                        request.toBuilder().setRevision(from).build(),
+                        unsupported("the list of deletions")),
+                (found, member) -> lacks(coverage(member, keys), found.getNext()),
+                (a, b) -> PageMerge.of(a, b, request.getLimit()));
     return pages(
             page.apply(request.getRevision()),
             last -> last.getNext() > 0,
@@ -189,19 +212,27 @@ public final class Inspector {
     }
   }
 
-  /** The oldest revision that can be read, its time, and the gaps since. */
+  /** The oldest revision that can be read, and its time. For the gaps, see {@link #coverage}. */
   public RevisionAtResponse reach() {
     return findRevision(0);
   }
 
-  /** What the whole history has of {@code keys}; the default instance for etcd. */
+  /**
+   * What the whole history has of {@code keys}; the default instance for etcd. It omits members
+   * that have failed, so ask after the listing that it is to describe.
+   */
   public Coverage coverage(Interval keys) {
-    RevisionAtResponse found;
-    try {
-      found = reach();
-    } catch (BadPointException etcd) {
-      return Coverage.getDefaultInstance();
-    }
+    return read(
+        member -> coverage(member, keys),
+        (reach, member) -> lacks(reach, 0),
+        (a, b) -> PageMerge.coverage(a, b, a.getFirstRevision()));
+  }
+
+  private static Coverage coverage(Calls member, Interval keys) {
+    RevisionAtRequest ask = RevisionAtRequest.newBuilder().setWithUndo(true).build();
+    RevisionAtResponse found =
+        callOr(
+            member, RpcMethods.REVISION_AT, ask, etcd -> RevisionAtResponse.getDefaultInstance());
     if (!found.hasReach() || found.getReach().getFirstRevision() >= found.getCompactRevision()) {
       return found.getReach();
     }
@@ -214,7 +245,12 @@ public final class Inspector {
             .setKeysOnly(true)
             .setLimit(1)
             .build();
-    return past(oldest).findFirst().orElseThrow().getReach();
+    try {
+      return past(member, oldest).getReach();
+    } catch (ClientException.Compacted expiredMeanwhile) {
+      long first = member.call(RpcMethods.REVISION_AT, ask).getReach().getFirstRevision();
+      return past(member, oldest.toBuilder().setRevision(first).build()).getReach();
+    }
   }
 
   /** Without the exclusions that only repeat an eviction for older clients. */
@@ -226,27 +262,34 @@ public final class Inspector {
 
   /** One page of one level of the key tree. */
   public ChildrenResponse children(ChildrenRequest request) {
-    return callOr(
-        RpcMethods.CHILDREN,
-        request.toBuilder().setWithUndo(withUndo).build(),
-        same -> KeyScan.children(this::range, same));
+    ChildrenRequest asked = request.toBuilder().setWithUndo(withUndo).build();
+    return read(
+        member ->
+            callOr(member, RpcMethods.CHILDREN, asked, it -> KeyScan.children(this::range, it)),
+        (page, member) -> lacks(coverage(member, Interval.prefix(bytes(asked.getPrefix()))), 0),
+        (a, b) -> PageMerge.of(a, b, asked.getLimit()));
   }
 
   /** One page of the keys that contain some bytes. */
   public SearchResponse search(SearchRequest request) {
-    return callOr(
-        RpcMethods.SEARCH,
-        request.toBuilder().setWithUndo(withUndo).build(),
-        same -> KeyScan.search(this::range, same));
+    SearchRequest asked = request.toBuilder().setWithUndo(withUndo).build();
+    return read(
+        member -> callOr(member, RpcMethods.SEARCH, asked, it -> KeyScan.search(this::range, it)),
+        (page, member) -> lacks(coverage(member, Interval.prefix(bytes(asked.getPrefix()))), 0),
+        (a, b) -> PageMerge.of(a, b, asked.getLimit()));
   }
 
   /** One page of the changes of a key, newest first. */
   public HistoryResponse history(HistoryRequest request) {
+    return read(
+        member -> history(member, request.toBuilder().setWithUndo(withUndo).build()),
+        (page, member) -> lacks(page.getReach(), page.getNext()) || hasLost(page.getChangesList()),
+        (a, b) -> PageMerge.history(a, b, request.getLimit()));
+  }
+
+  private static HistoryResponse history(Calls member, HistoryRequest request) {
     HistoryResponse page =
-        callOr(
-            RpcMethods.HISTORY,
-            request.toBuilder().setWithUndo(withUndo).build(),
-            same -> HistoryWalk.page(calls, same));
+        callOr(member, RpcMethods.HISTORY, request, same -> HistoryWalk.page(member, same));
     return page.hasReach() ? page.toBuilder().setReach(distinct(page.getReach())).build() : page;
   }
 
@@ -320,7 +363,15 @@ public final class Inspector {
   }
 
   private RevisionAtResponse findRevision(long unixSeconds) {
+    return read(
+        member -> findRevision(member, unixSeconds),
+        (found, member) -> found.getInDoubt() && lacks(found.getReach(), 0),
+        (a, b) -> b.getRevision() > 0 ? b : a);
+  }
+
+  private RevisionAtResponse findRevision(Calls member, long unixSeconds) {
     return callOr(
+        member,
         RpcMethods.REVISION_AT,
         RevisionAtRequest.newBuilder().setUnixSeconds(unixSeconds).setWithUndo(withUndo).build(),
         request -> {
@@ -336,7 +387,7 @@ public final class Inspector {
    * @throws ClientException.Refused with {@code UNIMPLEMENTED} if the member lacks the service
    */
   public UsageResponse usage(UsageRequest request) {
-    return callOr(RpcMethods.USAGE, request, unsupported("usage"));
+    return callOr(members.get(0), RpcMethods.USAGE, request, unsupported("usage"));
   }
 
   /**
@@ -345,16 +396,58 @@ public final class Inspector {
    * @throws ClientException.Refused with {@code UNIMPLEMENTED} if the member lacks the service
    */
   public TopResponse top(TopRequest request) {
-    return callOr(RpcMethods.TOP, request, unsupported("top"));
+    return callOr(members.get(0), RpcMethods.TOP, request, unsupported("top"));
   }
 
   private RangeResponse range(RangeRequest request) {
-    return calls.call(RpcMethods.RANGE, request);
+    return members.get(0).call(RpcMethods.RANGE, request);
+  }
+
+  /** Merges the responses of the members in turn, while the result {@code needsMore}. */
+  private <T> T read(
+      Function<Calls, T> ask, BiPredicate<T, Calls> needsMore, BinaryOperator<T> merge) {
+    T found = null;
+    ClientException failure = null;
+    List<Calls> up = new ArrayList<>(members);
+    for (var rest = up.iterator(); rest.hasNext(); ) {
+      Calls member = rest.next();
+      try {
+        found = found == null ? ask.apply(member) : merge.apply(found, ask.apply(member));
+        if (!rest.hasNext() || !needsMore.test(found, member)) {
+          break;
+        }
+      } catch (ClientException.Compacted e) {
+        failure = failure == null ? e : failure;
+      } catch (ClientException.Unavailable e) {
+        failure = e;
+        rest.remove();
+      }
+    }
+    if (found == null || up.isEmpty()) {
+      throw Objects.requireNonNull(failure);
+    }
+    // Later pages do not wait for a failed member, and no coverage claims what only it has.
+    members = up;
+    return found;
+  }
+
+  /** Whether another member may have more above {@code revision}. All exclude the same keys. */
+  private static boolean lacks(Coverage reach, long revision) {
+    return reach.getGapsList().stream().anyMatch(gap -> gap.getLast() > revision)
+        || reach.getEvictionsList().stream().anyMatch(it -> it.getRevision() > revision);
+  }
+
+  private static boolean hasLost(List<KeyChange> changes) {
+    return changes.stream().anyMatch(KeyChange::getLost);
+  }
+
+  private static Bytes bytes(ByteString string) {
+    return Bytes.wrap(string.toByteArray());
   }
 
   /** Asks the service each time, since members differ during an upgrade or a migration. */
-  private <Q extends MessageLite, A extends MessageLite> A callOr(
-      RpcMethod<Q, A> method, Q request, Function<Q, A> fallback) {
+  private static <Q extends MessageLite, A extends MessageLite> A callOr(
+      Calls calls, RpcMethod<Q, A> method, Q request, Function<Q, A> fallback) {
     try {
       return calls.call(method, request);
     } catch (ClientException.Refused e) {

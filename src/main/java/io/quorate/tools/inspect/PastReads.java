@@ -1,7 +1,9 @@
 package io.quorate.tools.inspect;
 
 import com.google.protobuf.ByteString;
+import io.quorate.base.EtcdError.Code;
 import io.quorate.base.GoText;
+import io.quorate.client.ClientException;
 import io.quorate.client.Interval;
 import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.RangeRequest;
@@ -172,7 +174,15 @@ public final class PastReads {
     } catch (BadPointException etcd) {
       return List.of("The history ends at the last compaction.");
     }
-    Coverage reach = inspector.coverage(keys);
+    Coverage reach = found.getReach();
+    try {
+      reach = inspector.coverage(keys);
+    } catch (ClientException.Refused e) {
+      // Any user may learn of the revisions, though not of the prefixes.
+      if (e.code() != Code.PERMISSION_DENIED) {
+        throw e;
+      }
+    }
     long first =
         found.hasReach() ? reach.getFirstRevision() : Math.max(1, found.getCompactRevision());
     String time =
