@@ -19,6 +19,7 @@ import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.proto.own.Inspect;
 import io.quorate.testkit.EtcdClient;
 import io.quorate.testkit.TextCalls;
+import io.quorate.tools.ctl.CtlRun;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -157,6 +158,28 @@ class ReadReplicaTest {
     assertRefused(calls, READS);
     assertRefused(calls, Map.of("Watch", "", "Authenticate", ""));
     assertThat(readiness()).isEqualTo(503);
+  }
+
+  @Test
+  void aPurgeReachesALearnerThatServesNoLogin() throws Exception {
+    start("--bcrypt-cost=4");
+    get(writer.put("k", "secret"));
+    get(writer.compact(get(writer.put("k", "v")).revision(), true));
+    get(writer.auth().addUser("root", "pw"));
+    get(writer.auth().grantRole("root", "root"));
+    get(writer.auth().enable());
+
+    CtlRun run =
+        CtlRun.of(
+            "127.0.0.1:" + voter.clients(),
+            "--user=root:pw",
+            "--dial-timeout=1m",
+            "--command-timeout=1m",
+            "undo",
+            "purge");
+
+    assertThat(run.exit()).as(run.err()).isZero();
+    assertThat(run.out()).containsPattern("Purged [1-9].* on member %x".formatted(learnerId));
   }
 
   @Test

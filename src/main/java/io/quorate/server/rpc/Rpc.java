@@ -89,7 +89,7 @@ public enum Rpc {
   CHILDREN("quoratepb.Inspect/Children", HANDLER, REPLICA, ADMIN, SHORT_RANGE, READ, KEY),
   SEARCH("quoratepb.Inspect/Search", HANDLER, REPLICA, ADMIN, LONG_RANGE, READ, KEY),
   HISTORY("quoratepb.Inspect/History", HANDLER, REPLICA, ADMIN, SHORT_RANGE, READ, KEY),
-  REVISION_AT("quoratepb.Inspect/RevisionAt", LOGIN, REPLICA, ADMIN, SHORT_RANGE, READ),
+  REVISION_AT("quoratepb.Inspect/RevisionAt", LOGIN, LEARNER, ADMIN, SHORT_RANGE, READ),
   PAST("quoratepb.Inspect/Past", HANDLER, REPLICA, ADMIN, LONG_RANGE, READ, KEY),
   DELETIONS("quoratepb.Inspect/Deletions", HANDLER, REPLICA, ADMIN, LONG_RANGE, READ, KEY),
   PURGE("quoratepb.Inspect/Purge", ROOT, LEARNER, ADMIN, EXEMPT, ALWAYS),

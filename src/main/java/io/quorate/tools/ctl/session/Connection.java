@@ -189,10 +189,10 @@ public final class Connection implements AutoCloseable {
             .distinct()
             .map(endpoint -> channel.openSibling(patient.directTo(endpoint)))
             .toList();
-    if (!token.isEmpty()) {
-      opened.forEach(each -> each.useToken(token));
-    }
     siblings.addAll(opened);
+    // A learner accepts a token, but issues none.
+    String shared = token.isEmpty() ? await(channel.login(), timeout) : token;
+    opened.forEach(each -> each.useToken(shared));
     return opened;
   }
 

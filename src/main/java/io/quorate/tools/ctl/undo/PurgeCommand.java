@@ -1,5 +1,7 @@
 package io.quorate.tools.ctl.undo;
 
+import static io.quorate.client.wire.RpcMethod.Idempotency.ANY_ENDPOINT;
+
 import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.MemberListResponse;
@@ -46,7 +48,7 @@ final class PurgeCommand {
         RevisionAtResponse before = connection.call(RpcMethods.REVISION_AT, probe);
         RevisionAtResponse answer =
             connection.await(
-                channel.call(RpcMethods.REVISION_AT, probe, it -> it),
+                channel.call(RpcMethods.REVISION_AT.with(ANY_ENDPOINT), probe, it -> it),
                 session.connector().timeout());
         RevisionAtResponse after = connection.call(RpcMethods.REVISION_AT, probe);
         if (!Inspector.isOfSameCluster(before, answer, after)) {
@@ -54,7 +56,10 @@ final class PurgeCommand {
         } else if (left.containsKey(answer.getHeader().getMemberId())) {
           PurgeResponse done =
               connection.await(
-                  channel.call(RpcMethods.PURGE, PurgeRequest.getDefaultInstance(), it -> it),
+                  channel.call(
+                      RpcMethods.PURGE.with(ANY_ENDPOINT),
+                      PurgeRequest.getDefaultInstance(),
+                      it -> it),
                   Connection.FOREVER);
           left.remove(done.getHeader().getMemberId());
           session
