@@ -1,6 +1,7 @@
 package io.quorate.tools.ctl.doctor;
 
 import io.quorate.platform.files.FileErrors;
+import io.quorate.proto.own.Coverage;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.doctor.Facts.Backups;
@@ -40,14 +41,23 @@ public final class DoctorCommand {
     String bundle = flags.file("bundle");
     Duration ageMax = flags.duration("backup-max-age");
     Facts facts;
+    Diagnosis diagnosis;
+    Optional<Coverage> coverage = Optional.empty();
     try (FactCollector examiner = new FactCollector(session.connector().target())) {
       facts =
           examiner.examine(
               flags.duration("window"),
               id -> backup.map(in -> new Backups(in, LastBackup.in(Path.of(in), id), ageMax)));
+      diagnosis = Diagnosis.of(facts);
+      if (diagnosis.roster().up().stream().anyMatch(it -> it.last().value(DoctorText.REACH) > 0)) {
+        Observation<Coverage> seen = examiner.coverage();
+        coverage = seen.value();
+        if (coverage.isEmpty()) {
+          diagnosis.findings().skip("the undo history of each prefix", seen.reason());
+        }
+      }
     }
-    Diagnosis diagnosis = Diagnosis.of(facts);
-    DoctorText report = new DoctorText(diagnosis);
+    DoctorText report = new DoctorText(diagnosis.roster(), diagnosis.findings(), coverage);
     if (isJson) {
       session.out().line(report.json());
     } else {
@@ -55,7 +65,7 @@ public final class DoctorCommand {
     }
     if (!bundle.isEmpty()) {
       try {
-        Bundle.write(Path.of(bundle), facts, report);
+        Bundle.write(Path.of(bundle), facts, new DoctorText(diagnosis));
       } catch (IOException e) {
         throw new CommandException(
             Exit.ERROR, "cannot write " + bundle + ": " + FileErrors.reason(e), e);

@@ -5,6 +5,7 @@ import static io.quorate.tools.ctl.doctor.Diagnosis.span;
 
 import io.quorate.base.GoText;
 import io.quorate.base.LogSanitizer;
+import io.quorate.proto.own.Coverage;
 import io.quorate.tools.ctl.doctor.Findings.Finding;
 import io.quorate.tools.ctl.doctor.Roster.Down;
 import io.quorate.tools.ctl.doctor.Roster.Up;
@@ -12,19 +13,21 @@ import io.quorate.tools.ctl.output.Cells;
 import io.quorate.tools.ctl.output.Columns;
 import io.quorate.tools.ctl.output.Output;
 import io.quorate.tools.ctl.text.GoJson;
+import io.quorate.tools.inspect.PastReads;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /** A diagnosis for people, and in JSON. */
-record DoctorText(Roster roster, Findings findings) {
-  private static final String REACH = "quorate_undo_reach_seconds";
+record DoctorText(Roster roster, Findings findings, Optional<Coverage> coverage) {
+  static final String REACH = "quorate_undo_reach_seconds";
   private static final String RETENTION = "quorate_undo_retention_seconds";
   private static final int LINE_CHARS_MAX = 100;
   private static final int EVIDENCE_LINES_MAX = 5;
 
+  /** A report that names no keys. */
   DoctorText(Diagnosis diagnosis) {
-    this(diagnosis.roster(), diagnosis.findings());
+    this(diagnosis.roster(), diagnosis.findings(), Optional.empty());
   }
 
   void print(Output to) {
@@ -40,6 +43,7 @@ record DoctorText(Roster roster, Findings findings) {
       to.line("  See: " + finding.fault().manual).line("");
     }
     undo().ifPresent(to::line);
+    coverage.map(PastReads::omissions).orElse(List.of()).forEach(it -> wrap("  But ", it, to));
     findings.uncheckedLines().forEach(line -> wrap("NOT CHECKED ", line, to));
     long problems = findings.problems();
     String scope = findings.unchecked().isEmpty() ? "" : " in what was checked";
@@ -64,10 +68,14 @@ record DoctorText(Roster roster, Findings findings) {
                   best.value("etcd_debugging_mvcc_compact_revision") > 0
                       ? "to the last compaction"
                       : "to the first revision";
+              int gaps =
+                  coverage
+                      .map(Coverage::getGapsCount)
+                      .orElse((int) best.value("quorate_undo_gaps"));
               return "Undo reaches back %s%s; %s."
                   .formatted(
                       best.value(REACH) > 0 ? span(best.value(REACH)) : reach,
-                      best.value("quorate_undo_gaps") > 0 ? ", with gaps" : "",
+                      gaps > 0 ? ", with gaps" : "",
                       best.value(RETENTION) > 0
                           ? "compacted revisions are kept for " + span(best.value(RETENTION))
                           : "the undo history is off");
@@ -132,6 +140,7 @@ record DoctorText(Roster roster, Findings findings) {
   String json() {
     GoJson json = new GoJson().begin('{').name("problems").raw(Long.toString(findings.problems()));
     undo().ifPresent(line -> json.name("undo").string(line));
+    coverage.ifPresent(it -> json.name("undo_coverage").raw(GoJson.of(it)));
     json.name("members").begin('[');
     for (Up member : roster.up()) {
       member(json, member.id(), member.name(), state(member.last()));

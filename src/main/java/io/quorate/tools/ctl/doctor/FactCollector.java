@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.client.ClientException;
+import io.quorate.client.Interval;
 import io.quorate.client.wire.ChannelSettings;
 import io.quorate.client.wire.Endpoint;
 import io.quorate.client.wire.GrpcChannel;
@@ -18,6 +19,7 @@ import io.quorate.proto.etcd.MemberListResponse;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.etcd.StatusResponse;
+import io.quorate.proto.own.Coverage;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.ctl.doctor.Facts.Certificate;
 import io.quorate.tools.ctl.doctor.Facts.Probe;
@@ -30,6 +32,7 @@ import io.quorate.tools.ctl.session.Connector.Target;
 import io.quorate.tools.ctl.session.Interruption;
 import io.quorate.tools.ctl.session.MemberMetrics;
 import io.quorate.tools.ctl.session.MemberPage;
+import io.quorate.tools.inspect.Inspector;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
@@ -118,6 +121,22 @@ final class FactCollector implements AutoCloseable {
         hasApiServer.join(),
         target.tls().identity().isPresent(),
         backups.apply(members.value().map(list -> list.getHeader().getClusterId())));
+  }
+
+  /** What the undo histories have together, after {@link #examine}. Blocks for one time-out. */
+  Observation<Coverage> coverage() {
+    List<GrpcChannel> serving =
+        lines.values().stream()
+            .filter(line -> serves(line.first().join()))
+            .map(Line::channel)
+            .toList();
+    if (serving.isEmpty()) {
+      return new Missing<>("no voter with a leader responds");
+    }
+    Inspector any = new Inspector(serving.get(0));
+    return answer(
+            inThread(() -> any.withUndo(() -> serving).coverage(Interval.all())), this::reason)
+        .join();
   }
 
   private static boolean responds(Line line) {

@@ -2,8 +2,10 @@ package io.quorate.tools.ctl.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.quorate.client.wire.Endpoint;
 import io.quorate.proto.etcd.MemberListResponse;
+import io.quorate.proto.own.Coverage;
 import io.quorate.tools.ctl.doctor.Facts.Backups;
 import io.quorate.tools.ctl.doctor.Facts.Probe;
 import io.quorate.tools.ctl.doctor.Observation.Known;
@@ -128,6 +130,26 @@ class DiagnosisTest {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     new DoctorText(Diagnosis.of(facts())).print(new Output(out));
     return out.toString(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void namesThePrefixesWithTheShortestUndoHistoryAsNoProblem() {
+    Reading gap = reading(1, "quorate_undo_retention_seconds 7200; quorate_undo_gaps 1");
+    probes.set(0, probe(1, gap, gap));
+    Coverage.Builder all = Coverage.newBuilder();
+    for (int i = 1; i <= 7; i++) {
+      all.addEvictionsBuilder().setPrefix(ByteString.copyFromUtf8("p" + i)).setRevision(i);
+    }
+    Diagnosis found = Diagnosis.of(facts());
+    DoctorText report = new DoctorText(found.roster(), found.findings(), Optional.of(all.build()));
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    report.print(new Output(out));
+
+    assertThat(out.toString(StandardCharsets.UTF_8))
+        .contains("shorter for \"p7\" (since revision 7)", "2 more prefixes", "No problem found")
+        .doesNotContain("p2", "with gaps");
+    assertThat(report.json()).contains("\"evictions\":[{\"prefix\":\"cDE=\",\"revision\":1}");
+    assertThat(text()).contains("with gaps");
   }
 
   @Test
