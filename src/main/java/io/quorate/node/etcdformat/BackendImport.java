@@ -106,7 +106,7 @@ final class BackendImport {
     return new Position(index == null ? 0 : index.longAt(0), term == null ? 0 : term.longAt(0));
   }
 
-  static void checkVersion(@Nullable Bytes version) throws BoltException {
+  private static void checkVersion(@Nullable Bytes version) throws BoltException {
     ClusterVersion found = version == null ? null : ClusterVersion.parse(version.utf8());
     if (found != null && found.compareTo(ClusterVersion.SUPPORTED) > 0) {
       throw new BoltException(

@@ -58,7 +58,7 @@ public final class StoppedEtcd implements AutoCloseable {
       throws IOException {
     EtcdDataDir.OpenDir files = new EtcdDataDir(dataDir, walDir, warning -> {}).openFiles();
     try {
-      Map<String, Bytes> meta = BackendImport.readAll(files.store(), "meta");
+      Map<String, Bytes> meta = BackendImport.checkedMeta(files.store());
       checkVersion(files, meta.get("storageVersion"));
       checkHeap(files.store());
       if (files.log().changesMembers() && !isAlone) {
@@ -82,7 +82,6 @@ public final class StoppedEtcd implements AutoCloseable {
 
   private static void checkVersion(EtcdDataDir.OpenDir files, @Nullable Bytes storage)
       throws IOException {
-    BackendImport.checkVersion(storage);
     if (files.applied().term() == 0) {
       throw new IOException(
           "it was not written by etcd 3.5 or later: upgrade etcd, or restore a snapshot");
