@@ -46,12 +46,7 @@ record ClientIsolation(boolean compacts) implements FaultInjector {
         () -> {
           String seen = awaitExpiry(context, random, leases, deadline) + " leases expired";
           if (compacts) {
-            seen +=
-                ", "
-                    + OperatorActions.compactAll(context, random, duration)
-                        .recovery()
-                        .recover()
-                        .what();
+            seen += ", " + OperatorActions.awaitCompaction(context, random, 0).what();
           }
           // Otherwise the held responses and events would arrive after all.
           int connections = network.resetClients();

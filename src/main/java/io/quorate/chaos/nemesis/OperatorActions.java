@@ -94,15 +94,22 @@ final class OperatorActions {
   private static ActiveFault compactKeeping(FaultContext context, Random random, long kept)
       throws IOException, InterruptedException {
     MemberEndpoint member = context.anyEndpoint(random);
+    Evidence done = awaitCompaction(context, random, kept);
+    try (Client client = clientOf(context, member)) {
+      await(client.maintenance().defragment());
+    }
+    Evidence evidence =
+        Evidence.of(done.isProven(), done.what() + ", " + member.name() + " defragmented");
+    return new ActiveFault(context.names(), () -> evidence);
+  }
+
+  static Evidence awaitCompaction(FaultContext context, Random random, long kept)
+      throws InterruptedException {
     boolean isPhysical = random.nextBoolean();
     AtomicReference<String> result = new AtomicReference<>("");
     boolean isDone =
         context.await(ANSWER_WITHIN, () -> tryCompact(context, kept, isPhysical, result));
-    try (Client client = clientOf(context, member)) {
-      await(client.maintenance().defragment());
-    }
-    Evidence evidence = Evidence.of(isDone, result.get() + ", " + member.name() + " defragmented");
-    return new ActiveFault(context.names(), () -> evidence);
+    return Evidence.of(isDone, String.valueOf(result.get()));
   }
 
   private static boolean tryCompact(
