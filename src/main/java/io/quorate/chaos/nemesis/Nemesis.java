@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -111,14 +112,17 @@ public final class Nemesis implements AutoCloseable {
     long index = context.leaders().newestIndex();
     List<String> names = context.names();
     Set<String> replicas = context.target().replicas();
+    AtomicBoolean lacksLogin = new AtomicBoolean();
     boolean isWell =
         context.await(
             HEALTHY_WITHIN,
-            () ->
-                context.leaders().lacksLogin()
-                    || (context.leaders().areHealthy(names, replicas, index)
-                        && context.recorder().lastWrite() > now));
-    if (context.leaders().lacksLogin()) {
+            () -> {
+              lacksLogin.set(context.leaders().lacksLogin());
+              return lacksLogin.get()
+                  || (context.leaders().areHealthy(names, replicas, index)
+                      && context.recorder().lastWrite() > now);
+            });
+    if (lacksLogin.get()) {
       throw new RecoveryException("authentication is enabled, but the harness has no user");
     }
     if (!isWell) {
