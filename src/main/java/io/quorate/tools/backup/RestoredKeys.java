@@ -26,7 +26,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
@@ -125,22 +124,21 @@ public final class RestoredKeys implements Timeline, AutoCloseable {
   }
 
   @Override
-  public Stream<KeyValue> changes(Bytes key) {
+  public Stream<Change> changes(Bytes key, long revision) {
     LongFunction<KeyHistory> page = from -> KeyHistory.read(store.view(), key, from, true, PAGE);
-    return Inspector.pages(page.apply(last()), it -> it.next() > 0, it -> page.apply(it.next()))
+    return Inspector.pages(page.apply(revision), it -> it.next() > 0, it -> page.apply(it.next()))
         .flatMap(it -> it.changes().stream())
-        .map(RestoredKeys::pair);
+        .map(it -> new Change(pair(it), 0));
   }
 
   @Override
-  public Optional<Long> lastDeletion(Interval keys) {
+  public Stream<Long> deletionRevisions(Interval keys) {
     KeyRange range = KeyRange.ofRequest(keys.key(), keys.end());
     LongFunction<DeletionPage> page =
         from -> DeletionPage.of(store.view(), range, from, PAGE, key -> false);
     return Inspector.pages(
             page.apply(last()), it -> it.next() > first(), it -> page.apply(it.next()))
         .flatMap(it -> it.items().stream())
-        .findFirst()
         .map(DeletionPage.Item::revision);
   }
 

@@ -8,13 +8,16 @@ import io.quorate.client.Interval;
 import io.quorate.tools.console.Failure.Code;
 import io.quorate.tools.inspect.Inspector;
 import io.quorate.tools.inspect.PastReads;
+import io.quorate.tools.inspect.TimeText;
 import io.quorate.tools.revert.ClusterTimeline;
 import io.quorate.tools.revert.DeletionBurst;
 import io.quorate.tools.revert.KeyState;
 import io.quorate.tools.revert.KubernetesNamespace;
-import io.quorate.tools.revert.Moment;
+import io.quorate.tools.revert.LatestDeletion;
+import io.quorate.tools.revert.RecycleBin;
 import io.quorate.tools.revert.Revert;
 import io.quorate.tools.revert.Scope;
+import io.quorate.tools.revert.Selection;
 import io.quorate.tools.revert.Step;
 import io.quorate.tools.revert.Tally;
 import io.quorate.tools.values.ObjectFields;
@@ -26,10 +29,10 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
-/** The preview and the execution of the revert of a prefix, a key or a namespace. Thread-safe. */
+/** The preview and the execution of a revert, and the list of deletions. Thread-safe. */
 final class Reverts {
   private static final int KEYS_OF_A_KIND_MAX = 50;
-  private static final int BURSTS_MAX = 20;
+  private static final int BURSTS_MAX = 50;
 
   /** Each reads a whole prefix twice. */
   private static final int RUNNING_MAX = 2;
@@ -48,38 +51,89 @@ final class Reverts {
         .labels("lines", PastReads.describeCoverage(cluster.keys().inspector(true), keys));
   }
 
-  /** The recent deletions under {@code prefix}, each with the scope and revision that undo it. */
+  /** The recent deletions that pass the filters of {@code undo list}. */
   Json deletions(Cluster cluster, Request request) {
     return withTimeline(
         cluster,
         timeline -> {
-          Interval keys = scope(timeline, request).keys();
+          Scope scope = scope(timeline, request);
+          RecycleBin.Span span = span(timeline, request);
+          RecycleBin bin =
+              RecycleBin.read(timeline, scope, timeline.present(scope.keys()), span.until());
+          RecycleBin.Listing found =
+              bin.list(span, optional(request, "namespace"), optional(request, "kind"), BURSTS_MAX);
           return new Json()
+              .bytes("prefix", ByteString.copyFrom(bin.prefix().unsafeArray()))
+              .labels("notes", found.notes())
               .objects(
                   "deletions",
-                  timeline.recentDeletions(keys, BURSTS_MAX).stream().map(Reverts::of).toList());
+                  found.bursts().stream()
+                      .map(it -> of(it).flag("existsAgain", bin.isUndone(it)))
+                      .toList());
         });
   }
 
-  /** Takes a revision, a time or nothing as {@code point}, and the {@code zone} of the browser. */
+  private static String optional(Request request, String name) {
+    return request.has(name) ? request.text(name) : "";
+  }
+
+  private static RecycleBin.Span span(ClusterTimeline timeline, Request request) {
+    return RecycleBin.Span.parse(
+        optional(request, "from"),
+        optional(request, "to"),
+        request.isSet("all"),
+        timeline.inspector(),
+        zone(request));
+  }
+
+  /**
+   * Takes a {@code deletion}, the times {@code from} and {@code to}, or a revision or a time in
+   * {@code point}. Without any, it takes the latest deletion.
+   *
+   * @param answer gets the parameters that select the same again, and notes
+   */
+  private static Selection select(
+      ClusterTimeline timeline, Request request, String point, KeyState present, Json answer) {
+    Scope scope = scope(timeline, request);
+    scope.namespace().ifPresent(namespace -> answer.label("namespace", namespace.name()));
+    if (request.has("deletion")) {
+      answer.integer("deletion", request.revision("deletion"));
+      return RecycleBin.select(
+          timeline, scope, present, request.revision("deletion"), request.isSet("all"));
+    }
+    if (request.has("from")) {
+      RecycleBin.Span span = span(timeline, request);
+      answer
+          .text("from", TimeText.of(span.since()))
+          .text("to", request.has("to") ? TimeText.of(span.until()) : "");
+      return RecycleBin.read(timeline, scope, present, span.until()).select(span);
+    }
+    if (request.has(point)) {
+      return Selection.of(
+          scope, timeline.at(revision(timeline, request, point)), present, request.isSet("exact"));
+    }
+    LatestDeletion latest = LatestDeletion.of(timeline, scope, present, request.isSet("exact"));
+    answer.labels("notes", latest.notes()).flag("ambiguous", !latest.candidates().isEmpty());
+    if (latest.id() > 0) {
+      answer.integer("deletion", latest.id());
+    }
+    return latest.selection();
+  }
+
+  /** Compares what the request {@linkplain #select selects} with the present. */
   Json preview(Cluster cluster, Request request) {
     return withTimeline(
         cluster,
         timeline -> {
-          Scope scope = scope(timeline, request);
-          Moment moment =
-              request.has("point")
-                  ? new Moment(revision(timeline, request), List.of(), false)
-                  : Moment.of(scope, timeline);
-          long revision = moment.revision();
           KeyState present =
               request.has("since")
                   ? timeline.at(request.revision("since"))
-                  : timeline.present(scope.keys());
+                  : timeline.present(scope(timeline, request).keys());
+          Json json = new Json().labels("notes", List.of());
+          Selection past = select(timeline, request, "point", present, json);
           Tally tally = new Tally();
           List<Json> steps = new ArrayList<>();
-          Revert revert =
-              new Revert(timeline, scope, timeline.at(revision), present, request.isSet("exact"));
+          Revert revert = new Revert(timeline, past, present, request.isSet("exact"));
           Revert.Preview preview =
               revert.preview(
                   step -> {
@@ -91,11 +145,9 @@ final class Reverts {
                   });
           List<Json> counts = new ArrayList<>();
           tally.counts().forEach((kind, count) -> counts.add(of(kind).integer("keys", count)));
-          Json json =
-              new Json().labels("notes", moment.notes()).labels("warnings", preview.warnings());
-          scope.namespace().ifPresent(namespace -> json.label("namespace", namespace.name()));
           revert.expectation().ifPresent(writes -> json.integer("expected", writes));
-          return json.integer("revision", revision)
+          return json.integer("revision", past.revision())
+              .labels("warnings", preview.warnings())
               .integer("since", present.revision())
               .integer("writes", tally.writes())
               .labels(
@@ -113,11 +165,13 @@ final class Reverts {
     return withTimeline(
         cluster,
         timeline -> {
-          KeyState past = timeline.at(request.revision("revision"));
+          long revision = request.revision("revision");
           KeyState previewed = timeline.at(request.revision("since"));
-          Revert revert =
-              new Revert(
-                  timeline, scope(timeline, request), past, previewed, request.isSet("exact"));
+          Selection past = select(timeline, request, "revision", previewed, new Json());
+          if (past.revision() != revision) {
+            throw new Failure(Code.FAILED, "the history has changed; preview the revert again");
+          }
+          Revert revert = new Revert(timeline, past, previewed, request.isSet("exact"));
           Tally tally = new Tally();
           Revert.Result result;
           try {
@@ -166,14 +220,19 @@ final class Reverts {
     }
   }
 
-  private static long revision(ClusterTimeline timeline, Request request) {
-    String point = request.text("point");
+  private static long revision(ClusterTimeline timeline, Request request, String name) {
+    String point = request.text(name);
     if (point.matches("[1-9][0-9]{0,17}")) {
-      return request.revision("point");
+      return request.revision(name);
     }
+    Inspector inspector = timeline.inspector();
+    return inspector.revisionAt(inspector.time(point, zone(request)));
+  }
+
+  /** That of the browser. */
+  private static ZoneId zone(Request request) {
     try {
-      Inspector inspector = timeline.inspector();
-      return inspector.revisionAt(inspector.time(point, ZoneId.of(request.text("zone"))));
+      return request.has("zone") ? ZoneId.of(request.text("zone")) : ZoneId.systemDefault();
     } catch (DateTimeException e) {
       throw Request.bad("zone is not a time zone");
     }
@@ -190,21 +249,30 @@ final class Reverts {
             namespace ->
                 namespace.root().equals(KubernetesNamespace.ROOT)
                     || timeline
-                        .changes(key)
+                        .changes(key, 0)
                         .limit(2)
                         .anyMatch(
-                            kv -> ObjectFields.of(kv.value()).text("kind").equals("Namespace")))
+                            it ->
+                                ObjectFields.of(it.kv().value()).text("kind").equals("Namespace")))
         .map(Scope::of)
         .orElse(Scope.of(Interval.of(key)));
   }
 
   private static Json of(DeletionBurst burst) {
-    Optional<Bytes> only = burst.keys() == 1 ? Optional.of(burst.prefix()) : burst.namespaceKey();
+    Optional<Bytes> only =
+        burst.keys() == 1
+            ? Optional.of(burst.prefix())
+            : burst.namespaces().stream()
+                .filter(any -> burst.namespaces().size() == 1)
+                .findFirst()
+                .map(name -> Bytes.utf8(KubernetesNamespace.ROOT + "namespaces/" + name));
     return new Json()
         .bytes(
             only.isPresent() ? "key" : "prefix",
             ByteString.copyFrom(only.orElse(burst.prefix()).unsafeArray()))
-        .label("where", burst.where())
+        .label("where", burst.description())
+        .integer("deletion", burst.first())
+        .flag("routine", burst.isRoutine())
         .integer("before", burst.first() - 1)
         .integer("keys", burst.keys())
         .time(burst.unixSeconds());

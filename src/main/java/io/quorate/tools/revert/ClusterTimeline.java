@@ -2,6 +2,7 @@ package io.quorate.tools.revert;
 
 import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
+import io.quorate.base.EtcdError;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.Interval;
@@ -10,18 +11,17 @@ import io.quorate.client.Range;
 import io.quorate.proto.own.Coverage;
 import io.quorate.proto.own.Deletion;
 import io.quorate.proto.own.DeletionsRequest;
+import io.quorate.proto.own.Eviction;
 import io.quorate.proto.own.Gap;
 import io.quorate.proto.own.HistoryRequest;
 import io.quorate.proto.own.HistoryResponse;
 import io.quorate.proto.own.KeyChange;
 import io.quorate.proto.own.PastRequest;
 import io.quorate.tools.inspect.Inspector;
-import io.quorate.tools.inspect.PastReads;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterTimeline implements Timeline {
   private static final int CHANGES_PER_PAGE = 20;
+  private static final int DELETIONS_PER_PAGE = 10_000;
 
   private final Client client;
   private final Supplier<Inspector> choice;
@@ -73,81 +74,74 @@ public final class ClusterTimeline implements Timeline {
   }
 
   @Override
-  public Stream<KeyValue> changes(Bytes key) {
+  public Stream<Change> changes(Bytes key, long revision) {
+    return history(key, revision).map(it -> new Change(pair(it), it.getUnixSeconds()));
+  }
+
+  private Stream<KeyChange> history(Bytes key, long revision) {
     HistoryRequest.Builder request =
         HistoryRequest.newBuilder().setKey(proto(key)).setLimit(CHANGES_PER_PAGE);
+    LongFunction<HistoryResponse> page =
+        from -> Retries.call(() -> inspector().history(request.setRevision(from).build()));
     return Inspector.pages(
-            inspector().history(request.build()),
-            page -> page.getNext() > 0,
-            page -> inspector().history(request.setRevision(page.getNext()).build()))
-        .flatMap(page -> page.getChangesList().stream())
-        .map(ClusterTimeline::pair);
+            page.apply(revision), it -> it.getNext() > 0, it -> page.apply(it.getNext()))
+        .flatMap(it -> it.getChangesList().stream());
   }
 
   @Override
-  public Optional<Long> lastDeletion(Interval keys) {
-    return deletions(keys, 0).findFirst().map(Deletion::getRevision);
+  public Stream<Long> deletionRevisions(Interval keys) {
+    return deletions(keys, 0, "", "").map(Deletion::getRevision);
   }
 
-  /**
-   * The newest {@code limit} bursts of deletions. That of a namespace begins with its termination.
-   */
-  public List<DeletionBurst> recentDeletions(Interval keys, long limit) {
-    return DeletionBurst.of(deletions(keys, 0), limit).stream()
-        .map(
-            burst ->
-                burst
-                    .namespaceKey()
-                    .filter(keys::contains)
-                    .map(
-                        key ->
-                            burst.beginningAfter(
-                                Moment.notTerminating(this, key, burst.first() - 1)))
-                    .orElse(burst))
-        .toList();
-  }
-
-  /** The time of {@code revision}, which has changed a key or deleted some; 0 if it is unknown. */
-  long timeOf(Interval keys, long revision) {
-    Stream<Long> times =
-        keys.isSingle()
-            ? lastChange(keys.key(), revision).getChangesList().stream()
-                .map(KeyChange::getUnixSeconds)
-            : deletions(keys, revision).map(Deletion::getUnixSeconds);
-    return times.findFirst().orElse(0L);
-  }
-
-  /** What the undo history lacks of keys that have no deletion. */
-  List<String> omissions(Interval keys) {
-    return PastReads.omissions(inspector().coverage(keys));
-  }
-
-  private HistoryResponse lastChange(Bytes key, long revision) {
-    return inspector()
-        .history(
-            HistoryRequest.newBuilder()
-                .setKey(proto(key))
-                .setRevision(revision)
-                .setLimit(1)
-                .build());
-  }
-
-  /** Newest first, from revision {@code last} on, or for 0 from the present. */
-  Stream<Deletion> deletions(Interval keys, long last) {
+  /** The deletions up to revision {@code last}, newest first. */
+  Stream<Deletion> deletions(Interval keys, long last, String withValues, String withoutValues) {
     return inspector()
         .deletions(
             DeletionsRequest.newBuilder()
                 .setRevision(last)
+                .setLimit(DELETIONS_PER_PAGE)
                 .setKey(proto(keys.key()))
                 .setRangeEnd(proto(keys.end()))
+                .setValuesPrefix(ByteString.copyFromUtf8(withValues))
+                .setNoValuesPrefix(ByteString.copyFromUtf8(withoutValues))
                 .build());
   }
 
-  private static KeyValue pair(KeyChange change) {
+  /** Describes the change that has deleted or marked {@code key} at {@code revision}. */
+  Deletion deletionOf(Bytes key, long revision) {
+    Deletion.Builder deletion =
+        Deletion.newBuilder().setPrefix(proto(key)).setKeys(1).setRevision(revision);
+    List<KeyChange> changes = history(key, revision).limit(2).toList();
+    changes.stream().findFirst().ifPresent(it -> deletion.setUnixSeconds(it.getUnixSeconds()));
+    changes.stream().filter(it -> !it.getDeleted()).findFirst().ifPresent(deletion::setLast);
+    var last = deletion.getLast().getKv();
+    return deletion
+        .setCreateRevision(last.getCreateRevision())
+        .setModRevision(last.getModRevision())
+        .build();
+  }
+
+  boolean mayRead(Interval keys) {
+    try {
+      Retries.call(() -> client.blocking().range(Range.of(keys).only(Range.Parts.COUNT)));
+      return true;
+    } catch (ClientException.Refused e) {
+      if (e.code() != EtcdError.Code.PERMISSION_DENIED) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  static Bytes bytes(ByteString bytes) {
+    return Bytes.wrap(bytes.toByteArray());
+  }
+
+  static KeyValue pair(KeyChange change) {
     var kv = change.getKv();
     return new KeyValue(
-        Bytes.wrap(kv.getKey().toByteArray()),
-        Bytes.wrap(kv.getValue().toByteArray()),
+        bytes(kv.getKey()),
+        bytes(kv.getValue()),
         kv.getCreateRevision(),
         kv.getModRevision(),
         change.getLost() ? KeyState.LOST : kv.getVersion(),
@@ -162,6 +156,7 @@ public final class ClusterTimeline implements Timeline {
     private final long revision;
     private final Set<Gap> gaps = new LinkedHashSet<>();
     private final Set<ByteString> excluded = new LinkedHashSet<>();
+    private final Set<Eviction> evictions = new LinkedHashSet<>();
     private boolean isCompacted;
 
     State(long revision) {
@@ -175,16 +170,15 @@ public final class ClusterTimeline implements Timeline {
 
     @Override
     public Stream<KeyValue> read(Interval keys, Range.Parts parts) {
-      return read(keys, parts, "", prefix -> true);
+      return read(keys, parts, "");
     }
 
     @Override
-    public Stream<KeyValue> search(Interval keys, String part, Predicate<Bytes> matters) {
-      return read(keys, Range.Parts.KEYS, part, matters);
+    public Stream<KeyValue> search(Interval keys, String part) {
+      return read(keys, Range.Parts.KEYS, part);
     }
 
-    private Stream<KeyValue> read(
-        Interval keys, Range.Parts parts, String part, Predicate<Bytes> matters) {
+    private Stream<KeyValue> read(Interval keys, Range.Parts parts, String part) {
       try {
         if (!isCompacted) {
           probe(keys, revision);
@@ -203,22 +197,19 @@ public final class ClusterTimeline implements Timeline {
           .flatMap(
               page -> {
                 gaps.addAll(page.getReach().getGapsList());
-                page.getReach().getExcludedList().stream()
-                    .filter(prefix -> matters.test(Bytes.wrap(prefix.toByteArray())))
-                    .forEach(excluded::add);
+                excluded.addAll(page.getReach().getExcludedList());
+                evictions.addAll(page.getReach().getEvictionsList());
                 return page.getPairsList().stream().map(ClusterTimeline::pair);
               });
     }
 
     @Override
-    public List<String> omissions() {
-      return PastReads.omissions(
-          Coverage.newBuilder().addAllGaps(gaps).addAllExcluded(excluded).build());
-    }
-
-    @Override
-    public boolean mayLack(Bytes key) {
-      return !gaps.isEmpty() || excluded.stream().anyMatch(proto(key)::startsWith);
+    public Coverage coverage() {
+      return Coverage.newBuilder()
+          .addAllGaps(gaps)
+          .addAllExcluded(excluded)
+          .addAllEvictions(evictions)
+          .build();
     }
 
     @Override

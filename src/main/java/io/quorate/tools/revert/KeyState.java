@@ -4,9 +4,8 @@ import io.quorate.base.Bytes;
 import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Range;
-import java.util.List;
+import io.quorate.proto.own.Coverage;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The keys of a store at one revision. All methods block. */
@@ -20,23 +19,25 @@ public interface KeyState extends AutoCloseable {
   /** The pairs of {@code keys}, in key order. The caller closes the stream. */
   Stream<KeyValue> read(Interval keys, Range.Parts parts);
 
-  /**
-   * Some of {@code keys}, without values: at least those that contain {@code part}.
-   *
-   * @param matters whether an excluded prefix is a {@linkplain #omissions doubt}
-   */
-  default Stream<KeyValue> search(Interval keys, String part, Predicate<Bytes> matters) {
+  /** Some of {@code keys}, without values: at least those that contain {@code part}. */
+  default Stream<KeyValue> search(Interval keys, String part) {
     return read(keys, Range.Parts.KEYS);
   }
 
-  /** Why the reads so far may have missed keys, one line each. */
-  default List<String> omissions() {
-    return List.of();
+  /** Whether it has only selected keys, and says nothing about the others. */
+  default boolean isSubset() {
+    return false;
   }
 
-  /** Whether one of the {@linkplain #omissions omissions} concerns {@code key}. */
+  /** What the reads so far may have missed. */
+  default Coverage coverage() {
+    return Coverage.getDefaultInstance();
+  }
+
+  /** Whether the reads so far may have missed {@code key}. */
   default boolean mayLack(Bytes key) {
-    return false;
+    Coverage found = Selection.narrow(coverage(), key::startsWith);
+    return found.getGapsCount() + found.getExcludedCount() + found.getEvictionsCount() > 0;
   }
 
   /** Whether the reads so far may have missed keys with a lease. */

@@ -21,17 +21,16 @@ final class KeysRevert implements Revert.Method {
   private static final int KINDS_MAX = 1_000;
 
   private final ClusterTimeline cluster;
-  private final Interval keys;
+  private final List<Interval> keys;
   private final KeyState past;
   private final RevertPlan plan;
   private long objects;
   private long terminating;
 
-  KeysRevert(
-      ClusterTimeline cluster, Interval keys, KeyState past, KeyState previewed, boolean isExact) {
+  KeysRevert(ClusterTimeline cluster, Selection.Part part, KeyState previewed, boolean isExact) {
     this.cluster = cluster;
-    this.keys = keys;
-    this.past = past;
+    this.keys = part.intervals();
+    this.past = part.past();
     this.plan = new RevertPlan(cluster.client(), past, previewed, isExact);
   }
 
@@ -46,8 +45,7 @@ final class KeysRevert implements Revert.Method {
   @Override
   public Revert.Preview preview(Consumer<Step> steps) {
     SortedMap<String, Long> kinds = new TreeMap<>();
-    plan.forEach(
-        List.of(keys), steps.andThen(step -> object(step).ifPresent(it -> count(it, kinds))));
+    plan.forEach(keys, steps.andThen(step -> object(step).ifPresent(it -> count(it, kinds))));
     List<String> warnings = new ArrayList<>();
     if (past.lacksLeases()) {
       warnings.add("the undo history omits keys with a lease, so these count as absent then");
@@ -66,28 +64,28 @@ final class KeysRevert implements Revert.Method {
 
   private void count(ObjectFields object, Map<String, Long> kinds) {
     objects++;
-    terminating += object.isTerminating() ? 1 : 0;
+    terminating += DeletionStart.isMarked(object) ? 1 : 0;
     kinds.merge(kinds.size() < KINDS_MAX ? object.text("kind") : "other", 1L, Long::sum);
   }
 
   @Override
-  public Revert.Verdict write(
+  public Revert.Check write(
       RevertWriter writer, Duration settle, Consumer<Step> outcomes, Consumer<String> notes) {
-    writer.run(() -> plan.forEach(List.of(keys), writer::add), outcomes);
+    writer.run(() -> plan.forEach(keys, writer::add), outcomes);
     Tally gone = new Tally();
     List<Bytes> named = new ArrayList<>();
     if (objects > 0) {
       notes.accept("Checking that the objects stay...");
       Retries.pause(settle);
-      new RevertPlan(cluster.client(), past, cluster.present(keys), false)
+      new RevertPlan(cluster.client(), past, cluster.present(keys.get(0)), false)
           .forEach(
-              List.of(keys),
+              keys,
               step -> {
                 if (object(step).isPresent() && gone.add(step) <= Revert.NAMED_MAX) {
                   named.add(step.key());
                 }
               });
     }
-    return new Revert.Verdict(objects, Math.max(gone.writes(), terminating), named);
+    return new Revert.Check(objects, Math.max(gone.writes(), terminating), named);
   }
 }

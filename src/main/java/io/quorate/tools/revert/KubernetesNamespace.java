@@ -8,7 +8,6 @@ import io.quorate.tools.inspect.BadPointException;
 import io.quorate.tools.values.ObjectFields;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -18,9 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * The keys of a namespace in the store of kube-apiserver. They are found by their names alone, so
- * values may be encrypted. Below the root, an object is {@code RESOURCE/NAMESPACE/NAME}, or {@code
- * GROUP/RESOURCE/NAMESPACE/NAME} if its group has a dot or is {@code services}. An object without a
- * namespace has one part less.
+ * values may be encrypted.
  *
  * @param root the {@code --etcd-prefix} of kube-apiserver, with a slash at its end
  * @param name the name of the namespace
@@ -29,27 +26,13 @@ public record KubernetesNamespace(String root, String name) {
   /** The default of {@code --etcd-prefix}. */
   public static final String ROOT = "/registry/";
 
-  static final String SELF = "namespaces";
-
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
   private static final Pattern OWN_KEY = Pattern.compile("(.*/)namespaces/(" + NAME + ")");
   private static final int RESOURCES_MAX = 100_000;
 
-  /** The resources whose controllers create objects, besides custom resources. */
-  private static final List<String> OWNERS =
-      List.of(
-          "cronjobs",
-          "deployments",
-          "statefulsets",
-          "daemonsets",
-          "services/specs",
-          "jobs",
-          "replicasets",
-          "controllers");
-
   /** Checks the name, and completes the root. */
   public KubernetesNamespace {
-    if (!NAME.matcher(name).matches()) {
+    if (!isName(name)) {
       throw new BadPointException(GoText.quote(name) + " is not a valid name of a namespace");
     }
     root = root.endsWith("/") ? root : root + "/";
@@ -57,7 +40,7 @@ public record KubernetesNamespace(String root, String name) {
 
   /** The key of the namespace itself. */
   public Interval key() {
-    return Interval.of(root + "namespaces/" + name);
+    return Interval.of(self().key());
   }
 
   /** The namespace whose own key is {@code key}. */
@@ -68,27 +51,19 @@ public record KubernetesNamespace(String root, String name) {
         : Optional.empty();
   }
 
-  /** The name of the namespace that {@code key} belongs to, below the default root. */
-  static Optional<String> nameIn(Bytes key) {
-    if (!key.utf8().startsWith(ROOT)) {
-      return Optional.empty();
-    }
-    return withKey(key)
-        .map(KubernetesNamespace::name)
-        .or(() -> locate(ROOT, key).map(Map.Entry::getValue));
+  static boolean isName(String name) {
+    return NAME.matcher(name).matches();
   }
 
-  /** The keys of the objects of one resource. */
-  Interval keysOf(String resource) {
-    return resource.equals(SELF) ? key() : Interval.prefix(root + resource + "/" + name + "/");
+  ObjectKey self() {
+    return new ObjectKey(root, ObjectKey.NAMESPACES, "", name);
   }
 
-  /** {@link #SELF}, and the resources with objects in either state, except events. */
-  List<String> resources(KeyState past, KeyState present) {
+  /** Its own key, and the prefixes with objects in any of {@code states}, except events. */
+  List<Interval> intervals(List<KeyState> states) {
     Set<String> resources = new TreeSet<>();
-    for (KeyState state : List.of(past, present)) {
-      try (Stream<KeyValue> all =
-          state.search(Interval.prefix(root), "/" + name + "/", this::mayHave)) {
+    for (KeyState state : states) {
+      try (Stream<KeyValue> all = state.search(Interval.prefix(root), "/" + name + "/")) {
         all.flatMap(kv -> resourceOf(kv.key()).stream())
             .forEach(
                 resource -> {
@@ -99,8 +74,10 @@ public record KubernetesNamespace(String root, String name) {
       }
     }
     return Stream.concat(
-            Stream.of(SELF),
-            resources.stream().sorted(Comparator.comparingInt(KubernetesNamespace::rank)))
+            Stream.of(key()),
+            resources.stream()
+                .sorted(Comparator.comparingInt(ObjectKey::rank))
+                .map(resource -> Interval.prefix(root + resource + "/" + name + "/")))
         .toList();
   }
 
@@ -110,7 +87,7 @@ public record KubernetesNamespace(String root, String name) {
   void check(KeyState past, KeyState present, boolean isExact) {
     Optional<KeyValue> then = past.get(key().key());
     Optional<KeyValue> now = present.get(key().key());
-    if (then.map(kv -> kv.version() == KeyState.LOST).orElse(!past.omissions().isEmpty())) {
+    if (then.map(kv -> kv.version() == KeyState.LOST).orElse(past.mayLack(key().key()))) {
       throw new BadPointException(
           "the undo history lacks namespace %s at revision %d; revert with --backup"
               .formatted(name, past.revision()));
@@ -128,37 +105,24 @@ public record KubernetesNamespace(String root, String name) {
   }
 
   /** Whether objects of this namespace, other than events, may have {@code prefix}. */
-  private boolean mayHave(Bytes prefix) {
+  boolean mayHave(Bytes prefix) {
     String text = prefix.utf8();
-    return !text.startsWith(root)
-        || (!text.startsWith(root + "events")
-            && locate(root, prefix).map(found -> found.getValue().equals(name)).orElse(true));
+    // Nodes are cluster-scoped, and rewritten all day.
+    return key().key().startsWith(prefix)
+        || (text.startsWith(root)
+            && !text.startsWith(root + "events")
+            && ObjectKey.of(root, prefix)
+                .map(
+                    it ->
+                        it.namespace().isEmpty()
+                            ? name.startsWith(it.name()) && !it.is("minions")
+                            : it.namespace().equals(name))
+                .orElse(true));
   }
 
   Optional<String> resourceOf(Bytes key) {
-    return locate(root, key)
-        .filter(found -> found.getValue().equals(name) && !found.getKey().equals("events"))
-        .map(Map.Entry::getKey);
-  }
-
-  /** The resource and the namespace of a key below {@code root}. */
-  private static Optional<Map.Entry<String, String>> locate(String root, Bytes key) {
-    List<String> parts = List.of(key.utf8().substring(root.length()).split("/", -1));
-    int depth = parts.get(0).contains(".") || parts.get(0).equals("services") ? 2 : 1;
-    return parts.size() == depth + 2
-        ? Optional.of(Map.entry(String.join("/", parts.subList(0, depth)), parts.get(depth)))
-        : Optional.empty();
-  }
-
-  /** Whether a controller creates objects for those of {@code resource}. */
-  static boolean isOwner(String resource) {
-    return rank(resource) < OWNERS.size();
-  }
-
-  private static int rank(String resource) {
-    if (resource.contains(".")) {
-      return -1;
-    }
-    return OWNERS.contains(resource) ? OWNERS.indexOf(resource) : OWNERS.size();
+    return ObjectKey.of(root, key)
+        .filter(it -> it.namespace().equals(name) && !it.is("events"))
+        .map(ObjectKey::resource);
   }
 }

@@ -2,14 +2,20 @@ package io.quorate.tools.revert;
 
 import io.quorate.base.Bytes;
 import io.quorate.client.ClientException;
+import io.quorate.client.KeyValue;
 import io.quorate.tools.inspect.BadPointException;
+import io.quorate.tools.inspect.PastReads;
+import io.quorate.tools.values.ObjectFields;
 import io.quorate.tools.values.Values;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,12 +53,10 @@ public final class Revert {
     }
   }
 
-  /**
-   * Of so many {@code objects}, so many are {@code missing} at the end, such as the {@code named}.
-   */
-  record Verdict(long objects, long missing, List<Bytes> named) {}
+  /** The counts of checked and missing objects, with sample keys. */
+  record Check(long objects, long missing, List<Bytes> named) {}
 
-  /** What depends on the scope. */
+  /** Reverts one part. */
   interface Method {
     default boolean canBeUndone() {
       return true;
@@ -60,44 +64,75 @@ public final class Revert {
 
     Preview preview(Consumer<Step> steps);
 
-    Verdict write(
+    /** What the preview has found that cannot be restored, one line each. */
+    default List<String> losses() {
+      return List.of();
+    }
+
+    Check write(
         RevertWriter writer, Duration settle, Consumer<Step> outcomes, Consumer<String> notes);
   }
 
-  private final KeyState past;
+  private final Selection selection;
   private final KeyState previewed;
-  private final Method method;
+  private final List<Method> methods;
   private final RevertWriter writer;
   private final Tally planned = new Tally();
   private boolean hasLeases;
+  private long recreated;
 
   /**
    * @param previewed the present state; a key that has changed since is not written
    * @param isExact whether keys that were changed or created since are reverted, too
-   * @throws BadPointException if the earlier state is of no use
    */
-  public Revert(
-      ClusterTimeline cluster, Scope scope, KeyState past, KeyState previewed, boolean isExact) {
-    this.past = past;
+  public Revert(ClusterTimeline cluster, Selection selection, KeyState previewed, boolean isExact) {
+    this.selection = selection;
     this.previewed = previewed;
-    this.method =
-        scope.namespace().isPresent()
-            ? new NamespaceRevert(cluster, scope.namespace().get(), past, previewed, isExact)
-            : new KeysRevert(cluster, scope.keys(), past, previewed, isExact);
+    this.methods =
+        selection.parts().stream()
+            .<Method>map(
+                part ->
+                    part.root().isPresent()
+                        ? new ObjectsRevert(cluster, part, previewed, isExact)
+                        : new KeysRevert(cluster, part, previewed, isExact))
+            .toList();
     this.writer = new RevertWriter(cluster.client(), previewed.revision());
   }
 
   /** Passes a step for each key that differs to {@code steps}, and writes nothing. */
   public Preview preview(Consumer<Step> steps) {
-    Preview found = method.preview(steps.andThen(this::plan));
+    List<Preview> parts =
+        methods.stream().map(it -> it.preview(steps.andThen(this::plan))).toList();
+    SortedMap<String, Long> kinds = new TreeMap<>();
+    Set<String> warnings = new LinkedHashSet<>(losses());
+    warnings.addAll(selection.warnings());
+    for (Preview part : parts) {
+      part.kinds().forEach((kind, count) -> kinds.merge(kind, count, Long::sum));
+      warnings.addAll(part.warnings());
+    }
+    if (selection.mayLackPods()) {
+      warnings.add(
+          "the undo history no longer has all pods and Jobs of that time;"
+              + " recreate any that had no controller");
+    }
     return new Preview(
-        found.hasFoundKeys(),
-        found.kinds(),
-        Stream.concat(losses().stream(), found.warnings().stream()).toList());
+        parts.stream().anyMatch(Preview::hasFoundKeys), kinds, List.copyOf(warnings));
+  }
+
+  /** Whether another key or object has taken the place of a deleted one. */
+  private static boolean isRecreated(KeyValue past, KeyValue present) {
+    ObjectFields now = ObjectFields.of(present.value());
+    return present.createRevision() != past.createRevision()
+        && (now.uid().isEmpty() || !now.uid().equals(ObjectFields.of(past.value()).uid()));
   }
 
   private void plan(Step step) {
     planned.add(step);
+    if (step.kind() == Step.Kind.CHANGED
+        && selection.isDeletion()
+        && isRecreated(step.past().orElseThrow(), step.present().orElseThrow())) {
+      recreated++;
+    }
     hasLeases |=
         step.kind() != Step.Kind.LEFT_OUT
             && Stream.concat(step.past().stream(), step.present().stream())
@@ -105,12 +140,13 @@ public final class Revert {
   }
 
   /**
-   * The number of writes, if the same two states may give another preview later: leases end, and a
-   * compaction removes their keys without a trace. Whoever applies the preview passes it to {@link
-   * #expect}.
+   * The number of writes, if the same command may give another preview later: leases end, and the
+   * history gives up keys. Whoever applies the preview passes it to {@link #expect}.
    */
   public OptionalLong expectation() {
-    return hasLeases ? OptionalLong.of(planned.writes()) : OptionalLong.empty();
+    return hasLeases || selection.isDeletion()
+        ? OptionalLong.of(planned.writes())
+        : OptionalLong.empty();
   }
 
   /**
@@ -121,24 +157,32 @@ public final class Revert {
   public void expect(long writes) {
     if (planned.writes() != writes) {
       throw new BadPointException(
-          ("the preview had %d keys to write, but now has %d, because a lease has ended or its"
-                  + " keys are compacted; nothing was written; preview the revert again")
+          ("the preview had %d keys to write, but now has %d, because a lease has ended or the"
+                  + " history has changed; nothing was written; preview the revert again")
               .formatted(writes, planned.writes()));
     }
   }
 
-  /** What the earlier state lacks, one line each. */
+  /** Why the earlier state cannot return whole, one line each. */
   public List<String> losses() {
     List<String> losses = new ArrayList<>();
-    past.omissions().forEach(omission -> losses.add(omission + ", so keys may be missing"));
+    selection
+        .omissions(selection.coverage().get())
+        .forEach(omission -> losses.add(omission + ", so keys may be missing"));
+    methods.forEach(method -> losses.addAll(method.losses()));
+    if (recreated > 0) {
+      losses.add(
+          "%d keys were created again, and are overwritten only with --exact".formatted(recreated));
+    }
     if (planned.counts().containsKey(Step.Kind.LOST)) {
       losses.add(
           "the earlier state of %d keys was not kept"
               .formatted(planned.counts().get(Step.Kind.LOST)));
-      if (!previewed.omissions().isEmpty()) {
+      List<String> omissions = PastReads.omissions(previewed.coverage());
+      if (!omissions.isEmpty()) {
         losses.add(
             "revision %d is compacted, and %s; preview the revert again at the present revision"
-                .formatted(previewed.revision(), String.join(", and ", previewed.omissions())));
+                .formatted(previewed.revision(), String.join(", and ", omissions)));
       }
     }
     return losses;
@@ -152,14 +196,22 @@ public final class Revert {
    */
   public Result write(Duration settle, Consumer<Step> outcomes, Consumer<String> notes) {
     Tally written = new Tally();
-    Verdict check = method.write(writer, settle, outcomes.andThen(written::add), notes);
+    List<Check> checks =
+        methods.stream()
+            .map(it -> it.write(writer, settle, outcomes.andThen(written::add), notes))
+            .toList();
     List<String> problems = losses();
-    if (check.missing() > 0) {
+    long missing = checks.stream().mapToLong(Check::missing).sum();
+    if (missing > 0) {
+      String named =
+          checks.stream()
+              .flatMap(it -> it.named().stream())
+              .limit(NAMED_MAX)
+              .map(Values::line)
+              .collect(Collectors.joining(", "));
       problems.add(
-          "%d objects are missing or being deleted again".formatted(check.missing())
-              + check.named().stream()
-                  .map(Values::line)
-                  .collect(Collectors.joining(", ", check.named().isEmpty() ? "" : ": ", "")));
+          "%d objects are missing or being deleted again%s"
+              .formatted(missing, named.isEmpty() ? "" : ": " + named));
     }
     if (written.counts().containsKey(Step.Kind.TOO_LARGE)) {
       problems.add("some values fit only into a put without a guard; raise --max-request-bytes");
@@ -168,7 +220,7 @@ public final class Revert {
           "%d keys of the preview were not written; preview the revert again"
               .formatted(planned.writes() - written.writes()));
     }
-    return new Result(check.objects(), problems);
+    return new Result(checks.stream().mapToLong(Check::objects).sum(), problems);
   }
 
   /**
@@ -176,6 +228,8 @@ public final class Revert {
    * undo.
    */
   public Optional<RevertWriter.Span> span() {
-    return writer.span().filter(any -> method.canBeUndone());
+    return writer
+        .span()
+        .filter(any -> selection.isReversible() && methods.stream().allMatch(Method::canBeUndone));
   }
 }

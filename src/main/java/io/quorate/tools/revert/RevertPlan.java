@@ -60,11 +60,11 @@ final class RevertPlan {
     while (then.isPresent() || now.isPresent()) {
       int order =
           then.isEmpty() ? 1 : now.isEmpty() ? -1 : then.get().key().compareTo(now.get().key());
-      if (order > 0) {
+      if (order <= 0) {
+        compare(then.orElseThrow(), order == 0 ? now : Optional.empty(), steps);
+      } else if (!past.isSubset()) {
         Step.Kind kind = kindOfCreated(now.orElseThrow());
         steps.accept(new Step(kind, now.orElseThrow().key(), Optional.empty(), now));
-      } else {
-        compare(then.orElseThrow(), order == 0 ? now : Optional.empty(), steps);
       }
       then = order <= 0 ? next(olds) : then;
       now = order >= 0 ? next(news) : now;
@@ -92,7 +92,7 @@ final class RevertPlan {
     if (!isExact || (now.lease() != 0 && past.lacksLeases())) {
       return Step.Kind.CREATED;
     }
-    return past.omissions().isEmpty() ? Step.Kind.DELETE : Step.Kind.LOST;
+    return past.mayLack(now.key()) ? Step.Kind.LOST : Step.Kind.DELETE;
   }
 
   private Step.Kind kindOf(KeyValue then, boolean exists) {

@@ -1,10 +1,11 @@
 package io.quorate.tools.revert;
 
+import io.quorate.base.Bytes;
 import io.quorate.client.Interval;
 import java.util.Optional;
 
 /**
- * What a revert puts back.
+ * The keys that a revert may write.
  *
  * @param keys a key or a prefix; for a namespace, its own key
  */
@@ -17,5 +18,27 @@ public record Scope(Interval keys, Optional<KubernetesNamespace> namespace) {
   /** A namespace with its objects. */
   public static Scope of(KubernetesNamespace namespace) {
     return new Scope(namespace.key(), Optional.of(namespace));
+  }
+
+  /** What all its keys begin with. */
+  Bytes prefix() {
+    return namespace
+        .map(it -> Bytes.utf8(it.root()))
+        .orElse(keys.equals(Interval.all()) ? Bytes.EMPTY : keys.key());
+  }
+
+  boolean contains(Bytes key) {
+    return keys.contains(key) || namespace.flatMap(it -> it.resourceOf(key)).isPresent();
+  }
+
+  /** Whether some of its keys may begin with {@code other}. */
+  boolean overlaps(Bytes other) {
+    return namespace
+        .map(it -> it.mayHave(other))
+        .orElse(prefix().startsWith(other) || keys.contains(other));
+  }
+
+  boolean overlaps(Removal removal) {
+    return removal.keys == 1 ? contains(removal.key) : overlaps(removal.key);
   }
 }

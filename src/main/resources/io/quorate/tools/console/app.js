@@ -13,11 +13,13 @@ import { Load } from '/views/load.js';
 import { Login } from '/views/login.js';
 import { Overview } from '/views/overview.js';
 import { Space } from '/views/space.js';
+import { Undo } from '/views/undo.js';
 import { Writes, notice } from '/writes.js';
 
 const VIEWS = [
   ['overview', 'Overview', Overview],
   ['keys', 'Keys', Keys],
+  ['undo', 'Undo', Undo],
   ['space', 'Space', Space],
   ['load', 'Load', Load],
   ['leases', 'Leases', Leases],

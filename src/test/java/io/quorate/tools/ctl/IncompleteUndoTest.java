@@ -127,10 +127,10 @@ class IncompleteUndoTest {
   void writesNothingIfACompactionHidesADeletionSinceThePreview() {
     long lease = Stages.get(client.async().leases().grant(Duration.ofHours(1)));
     client.put("f/leased", "v");
-    client.put("f/lost", "v");
+    long then = client.put("f/lost", "v").revision();
     client.delete("f/lost");
     client.put(Put.of("f/leased", "w").withLease(lease));
-    String apply = run(0, "revert f/ --prefix").proposed();
+    String apply = run(0, "revert f/ --prefix --rev=" + then).proposed();
     client.delete("f/leased");
     compact();
 

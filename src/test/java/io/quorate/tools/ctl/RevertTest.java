@@ -337,7 +337,7 @@ class RevertTest {
     client.put(Put.of("h/lock", "").withLease(lease));
     Stages.get(client.async().leases().revoke(lease));
     String before = ok("revert h/ --prefix").proposed();
-    assertThat(before).contains("--rev=" + then);
+    assertThat(before).contains("--deletion=" + (then + 1));
     client.compact(put("other=1"), true);
 
     assertThat(refusal("get h/1 --rev=" + then)).contains("has been compacted");
@@ -349,7 +349,7 @@ class RevertTest {
         .doesNotContain("unknown");
     assertThat(ok("ls h/ --deleted").out()).hasLineCount(4).doesNotContain("unknown");
     assertThat(ok("undo list h/s").out()).containsPattern(then + " +1 +h/sub/3");
-    assertThat(ok("revert h/ --prefix").proposed()).contains("--rev=" + then);
+    assertThat(ok("revert h/ --prefix").proposed()).contains("--deletion=" + (then + 1));
     assertThat(refusal("revert h/never")).contains("no deletion");
     ok(before);
     assertThat(pairs("h/")).containsExactly("h/1=second", "h/2=v", "h/sub/3=v");
@@ -386,7 +386,47 @@ class RevertTest {
   }
 
   @Test
-  void takesNoMomentThatWouldUndoMoreThanWasAskedFor() {
+  void writesNothingIfSeveralDeletionsFitAndListsTheirCommands() {
+    put("m/config/1=v", "m/config/2=v");
+    delete("m/");
+    put("m/tasks/1=pay");
+    client.delete("m/tasks/1");
+
+    CtlRun refused = CtlRun.of(endpoint, "revert", "m/", "--prefix", "--yes");
+    assertThat(refused.exit()).isOne();
+    assertThat(refused.out()).containsSubsequence("m/tasks/1", "m/config/*");
+    assertThat(pairs("m/")).isEmpty();
+    assertThat(ok("undo list m/").proposed()).isEqualTo(refused.proposed());
+
+    put("m/config/1=default");
+    assertThat(refusal(refused.proposed() + " --yes")).contains("1 keys were created again");
+    ok(refused.proposed() + " --exact --yes");
+    assertThat(pairs("m/")).containsExactly("m/config/1=v", "m/config/2=v");
+    assertThat(ok("undo list m/").out()).contains("m/config/* (exists again)");
+  }
+
+  @Test
+  void undoesTheDeletionsOfASpanOfTime() {
+    put("n/before=1", "n/a=1", "o/b=1", "n/after=1");
+    client.delete("n/before");
+    Instant since = endSecond().plusSeconds(1);
+    client.delete("n/a");
+    put("o/b=2");
+    client.delete("o/b");
+    String span = " --since=" + since + " --until=" + endSecond();
+    client.delete("n/after");
+
+    assertThat(ok("undo list o/" + span).out()).contains("o/b");
+    assertThat(ok("undo list o/ --until=" + since.minusSeconds(1)).out()).isEmpty();
+    assertThat(ok(ok("revert" + span).proposed()).out()).doesNotContain("--exact");
+    assertThat(pairs("n/")).containsExactly("n/a=1");
+    assertThat(pairs("o/")).containsExactly("o/b=2");
+    assertThat(refusal("revert --rev=2" + span)).contains("cannot be combined");
+    assertThat(refusal("revert --deletion=1")).contains("no deletion 1");
+  }
+
+  @Test
+  void takesNoRevisionThatWouldUndoMoreThanWasAskedFor() {
     put("j/config=old", "j/temporary=1");
     client.delete("j/temporary");
     put("j/config=good");

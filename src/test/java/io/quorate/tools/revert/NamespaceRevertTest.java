@@ -81,7 +81,9 @@ class NamespaceRevertTest {
   }
 
   private Revert revertTo(long revision) {
-    return new Revert(cluster, SHOP, cluster.at(revision), cluster.present(SHOP.keys()), false);
+    KeyState present = cluster.present(SHOP.keys());
+    return new Revert(
+        cluster, Selection.of(SHOP, cluster.at(revision), present, false), present, false);
   }
 
   @Test
@@ -121,25 +123,21 @@ class NamespaceRevertTest {
 
     put("secrets/shop/login", "Secret", "s", "", ",'rotated':true");
     delete("secrets/");
-    assertThat(CtlRun.of(endpoint, "revert", "--namespace=shop", "--yes").err())
-        .contains("reverted since");
-    assertThat(read("secrets/")).isEmpty();
+    assertThat(CtlRun.of(endpoint, "revert", "--namespace=shop", "--settle=0s", "--yes").exit())
+        .isZero();
+    assertThat(read("secrets/").get(0).valueText()).contains("rotated");
   }
 
   @Test
-  void mentionsWhatWasDeletedJustBeforeItAndWhatIsExcluded() {
-    long whole = createShop();
-    delete("secrets/");
+  void failsIfAPartOfItIsExcluded() {
     put("namespaces/vault", "Namespace", "v", "", FINALIZED);
     long active = put("secrets/vault/key", "Secret", "k", "", "");
     put("namespaces/vault", "Namespace", "v", ENDING, FINALIZED);
     Stream.of("secrets/vault/", "namespaces/vault").forEach(this::delete);
     client.compact(delete(""), true);
 
-    assertThat(CtlRun.of(endpoint, "revert", "--namespace=shop").err())
-        .contains("revision " + whole + " has those");
     assertThat(CtlRun.of(endpoint, "undo", "list").out())
-        .containsPattern(active + " +1 +/registry/namespaces/vault");
+        .containsPattern(active + " +1 +namespace vault");
     CtlRun partial = CtlRun.of(endpoint, "revert", "--namespace=vault", "--settle=0s", "--yes");
     assertThat(partial.exit()).isOne();
     assertThat(partial.err()).contains("excludes \"/registry/secrets/vault/\"");
@@ -167,6 +165,17 @@ class NamespaceRevertTest {
         };
     assertThat(revert.write(Duration.ZERO, step -> {}, controllers).problems()).isEmpty();
     assertThat(read("")).map(KeyValue::value).isEqualTo(before);
+  }
+
+  @Test
+  void failsForARevisionAtWhichAnObjectWasTerminating() {
+    createShop();
+    long late = put("deployments/shop/web", "Deployment", "d", ENDING, "");
+    delete("deployments/");
+
+    CtlRun run = CtlRun.of(endpoint, "revert", "--namespace=shop", "--rev=" + late, "--yes");
+    assertThat(run.exit()).isOne();
+    assertThat(run.err()).contains("deployments/shop/web, were already being deleted");
   }
 
   @Test

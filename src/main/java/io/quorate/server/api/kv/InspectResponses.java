@@ -127,7 +127,10 @@ final class InspectResponses {
               .setKeys(item.keys())
               .setCreateRevision(item.created())
               .setModRevision(item.modified());
-      response.addDeletions(item.last() == null ? deletion : deletion.setLast(change(item.last())));
+      response.addDeletions(
+          item.last() == null
+              ? deletion
+              : deletion.setLast(change(item.last()).setUnixSeconds(secondsOf(item.modified()))));
     }
     return response.setNext(page.next()).build();
   }

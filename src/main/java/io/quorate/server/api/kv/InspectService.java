@@ -223,7 +223,10 @@ public final class InspectService implements Inspect {
           if (at > view.compacted()) {
             DeletionPage page = DeletionPage.of(view, keys, at, limits, withValue);
             return now(
-                responses(view, page.items().stream().map(DeletionPage.Item::revision))
+                responses(
+                        view,
+                        page.items().stream()
+                            .flatMap(it -> Stream.of(it.revision(), it.modified())))
                     .deletions(page));
           }
           InspectResponses responses = responses(view, Stream.empty());

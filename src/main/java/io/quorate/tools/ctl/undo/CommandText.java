@@ -1,10 +1,12 @@
 package io.quorate.tools.ctl.undo;
 
+import io.quorate.base.Bytes;
 import io.quorate.base.GoText;
 import io.quorate.base.RawText;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.flags.Flags;
 import io.quorate.tools.ctl.session.GlobalFlags;
+import io.quorate.tools.revert.DeletionBurst;
 import io.quorate.tools.revert.RevertWriter;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -14,27 +16,51 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /** The commands that a revert proposes, ready for a shell and without secrets. */
-record CommandText(Flags flags, List<String> arguments) {
+record CommandText(Flags flags, List<String> arguments, List<String> scope) {
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_@%+=:,./-]+");
   private static final Set<String> SECRETS = Set.of("password", "auth-jwt-token");
 
+  /** Commands for the key, prefix or namespace of this run of {@code revert}. */
+  static CommandText of(Flags flags, List<String> arguments) {
+    return new CommandText(
+        flags,
+        arguments,
+        flags.isGiven("namespace")
+            ? List.of("--namespace=" + flags.text("namespace"))
+            : flags.isSet("prefix") ? List.of("--prefix") : List.of());
+  }
+
+  /** Commands for {@code prefix}, which may be empty. */
+  static CommandText under(Flags flags, Bytes prefix) {
+    return prefix.isEmpty()
+        ? new CommandText(flags, List.of(), List.of())
+        : new CommandText(flags, List.of(RawText.of(prefix.unsafeArray())), List.of("--prefix"));
+  }
+
+  /** Previews the reversal of a deletion. */
+  String revert(DeletionBurst burst) {
+    return line(List.of("--deletion=" + burst.first()));
+  }
+
   /** Writes what a preview at revision {@code previewed} has shown. */
-  String apply(String point, long previewed, OptionalLong expectation) {
-    List<String> words = new ArrayList<>(List.of(point, "--unchanged-since=" + previewed));
+  String apply(List<String> point, long previewed, OptionalLong expectation) {
+    List<String> words = new ArrayList<>(point);
+    words.addAll(flags.isSet("all") ? List.of("--all") : List.of());
+    words.add("--unchanged-since=" + previewed);
     expectation.ifPresent(writes -> words.add("--expect-writes=" + writes));
     words.addAll(given(List.of(BackupFlags.TARGET)));
     words.addAll(given(BackupFlags.OTHERS));
     words.addAll(given(List.of(RevertCommand.SETTLE)));
     words.addAll(flags.isSet("exact") ? List.of("--exact", "--yes") : List.of("--yes"));
-    return of(words);
+    return line(words);
   }
 
   /** Previews the reversal of a revert. */
   String undo(RevertWriter.Span span) {
-    return of(List.of("--rev=" + span.before(), "--unchanged-since=" + span.after(), "--exact"));
+    return line(List.of("--rev=" + span.before(), "--unchanged-since=" + span.after(), "--exact"));
   }
 
-  private String of(List<String> options) {
+  private String line(List<String> options) {
     List<String> words = new ArrayList<>(List.of("quorate", "ctl"));
     words.addAll(given(GlobalFlags.ALL));
     words.add("revert");
@@ -42,11 +68,7 @@ record CommandText(Flags flags, List<String> arguments) {
     if (!isLikeFlag) {
       words.addAll(arguments);
     }
-    if (flags.isSet("prefix")) {
-      words.add("--prefix");
-    } else if (flags.isGiven("namespace")) {
-      words.add("--namespace=" + flags.text("namespace"));
-    }
+    words.addAll(scope);
     words.addAll(options);
     if (isLikeFlag) {
       words.add("--");

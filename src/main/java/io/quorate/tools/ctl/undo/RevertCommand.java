@@ -20,16 +20,18 @@ import io.quorate.tools.inspect.TimeText;
 import io.quorate.tools.revert.ClusterTimeline;
 import io.quorate.tools.revert.KeyState;
 import io.quorate.tools.revert.KubernetesNamespace;
-import io.quorate.tools.revert.Moment;
+import io.quorate.tools.revert.LatestDeletion;
+import io.quorate.tools.revert.RecycleBin;
 import io.quorate.tools.revert.Revert;
 import io.quorate.tools.revert.Scope;
+import io.quorate.tools.revert.Selection;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** {@code revert}: puts keys back as they were at a time or a revision. */
+/** {@code revert}: undoes a deletion, or puts keys back as they were at a time or a revision. */
 public final class RevertCommand {
   static final Flag SETTLE =
       Flag.duration(
@@ -37,6 +39,8 @@ public final class RevertCommand {
 
   private static final List<Flag> FLAGS =
       List.of(
+          DeletionList.ALL,
+          Flag.number("deletion", "undo this deletion of \"undo list\""),
           Flag.isSet("diff", "show how the values differ"),
           Flag.isSet(
               "exact", "also overwrite keys that were changed, and delete those created since"),
@@ -44,11 +48,12 @@ public final class RevertCommand {
           Flag.number("limit", "maximum number of keys to list of each kind; 0 for all").by("50"),
           Flag.text("namespace", "revert this Kubernetes namespace; the key is the --etcd-prefix"),
           Flag.isSet("prefix", "revert all keys with this prefix"),
-          Flag.number(
-              "rev", "revision to go back to; by default the one before the latest deletion"),
+          Flag.number("rev", "revision to go back to; by default, the latest deletion is undone"),
           SETTLE,
+          DeletionList.SINCE,
           RevisionFlags.TIME,
           Flag.number("unchanged-since", "write only keys that are as they were at this revision"),
+          DeletionList.UNTIL,
           Flag.isSet("yes", "write the keys; otherwise only show what would be written"),
           BackupFlags.TARGET);
 
@@ -64,10 +69,12 @@ public final class RevertCommand {
     this.flags = session.flags();
     check(flags, arguments);
     this.output = new RevertOutput(session);
-    this.text = new CommandText(flags, arguments);
+    this.text = CommandText.of(flags, arguments);
     if (flags.isGiven("namespace")) {
       String root = arguments.isEmpty() ? KubernetesNamespace.ROOT : arguments.get(0);
       this.scope = Scope.of(new KubernetesNamespace(root, flags.text("namespace")));
+    } else if (arguments.isEmpty()) {
+      this.scope = Scope.of(Interval.all());
     } else {
       Bytes key = Bytes.wrap(RawText.bytes(arguments.get(0)));
       this.scope = Scope.of(flags.isSet("prefix") ? Interval.prefix(key) : Interval.of(key));
@@ -77,7 +84,8 @@ public final class RevertCommand {
   /** The command. */
   public static Command command() {
     return Command.of(
-        "revert [options] (<key> | --namespace <name>) [--time <time> | --rev <revision>]",
+        "revert [options] [<key> | --namespace <name>]"
+            + " [--deletion <number> | --since <time> | --time <time> | --rev <revision>]",
         "Puts keys back as they were, after a preview",
         RevertCommand::run,
         Stream.concat(FLAGS.stream(), BackupFlags.OTHERS.stream()).toArray(Flag[]::new));
@@ -85,8 +93,22 @@ public final class RevertCommand {
 
   private static void check(Flags flags, List<String> arguments) {
     boolean isNamespace = flags.isGiven("namespace");
-    if (arguments.size() > 1 || (arguments.isEmpty() && !isNamespace)) {
-      throw CommandException.badArguments("revert command needs one key, or --namespace");
+    boolean isDeletion = flags.isGiven("deletion") || !flags.text("since").isEmpty();
+    if (arguments.size() > 1 || (arguments.isEmpty() && !isNamespace && !isDeletion)) {
+      throw CommandException.badArguments(
+          "revert command needs one key, --namespace, --deletion or --since; see \"undo list\"");
+    }
+    if (isDeletion
+        && Stream.of("deletion", "since", "time", "rev", "backup").filter(flags::isGiven).count()
+            > 1) {
+      throw CommandException.badArguments(
+          "--deletion and --since cannot be combined with each other, --time, --rev or --backup");
+    }
+    if ((flags.isGiven("until") || flags.isGiven("since")) && flags.text("since").isEmpty()) {
+      throw CommandException.badArguments("a span of time needs --since");
+    }
+    if (flags.isSet("all") && !isDeletion) {
+      throw CommandException.badArguments("--all needs --deletion or --since");
     }
     if (isNamespace && flags.isSet("prefix")) {
       throw CommandException.badArguments(
@@ -128,8 +150,62 @@ public final class RevertCommand {
   private void run() {
     boolean isBackup = BackupFlags.areGiven(flags);
     Connection connection = session.connect();
+    ClusterTimeline cluster = new ClusterTimeline(connection.client(), connection::withUndo);
+    if (isBackup || flags.isGiven("time") || flags.isGiven("rev")) {
+      revertToState(connection, cluster, isBackup);
+      return;
+    }
+    KeyState present = present(cluster);
+    if (flags.isGiven("deletion")) {
+      long id = flags.number("deletion");
+      revert(
+          cluster,
+          RecycleBin.select(cluster, scope, present, id, flags.isSet("all")),
+          present,
+          List.of("--deletion=" + id));
+    } else if (flags.isGiven("since")) {
+      RecycleBin.Span span = DeletionList.span(flags, cluster.inspector());
+      String since = "--since=" + TimeText.of(span.since());
+      revert(
+          cluster,
+          RecycleBin.read(cluster, scope, present, span.until()).select(span),
+          present,
+          span.until() == Long.MAX_VALUE
+              ? List.of(since)
+              : List.of(since, "--until=" + TimeText.of(span.until())));
+    } else {
+      revertLatest(cluster, present);
+    }
+  }
+
+  private void revertLatest(ClusterTimeline cluster, KeyState present) {
+    LatestDeletion latest = LatestDeletion.of(cluster, scope, present, flags.isSet("exact"));
+    if (!latest.candidates().isEmpty() && flags.isSet("yes")) {
+      DeletionList.print(session, latest.candidates(), text, any -> false);
+      throw new CommandException(
+          Exit.ERROR,
+          "several deletions fit, so nothing was written; run one of the commands above, or"
+              + " undo all of a span of time with --since");
+    }
+    latest.notes().forEach(output::note);
+    latest.candidates().stream()
+        .skip(1)
+        .forEach(
+            other ->
+                output.note(
+                    "Another deletion fits: %s\n  %s"
+                        .formatted(other.description(), text.revert(other))));
+    needsPreview = latest.needsPreview();
+    Selection selection = latest.selection();
+    revert(
+        cluster,
+        selection,
+        present,
+        List.of(latest.id() > 0 ? "--deletion=" + latest.id() : "--rev=" + selection.revision()));
+  }
+
+  private void revertToState(Connection connection, ClusterTimeline cluster, boolean isBackup) {
     Client client = connection.client();
-    ClusterTimeline cluster = new ClusterTimeline(client, connection::withUndo);
     // Not the cluster's clock for backups: it may be an earlier release, or etcd.
     Optional<Instant> time =
         isBackup && flags.isGiven("time")
@@ -140,18 +216,23 @@ public final class RevertCommand {
         isBackup
             ? BackupFlags.open(
                 flags, BlockingClient.await(client.cluster().id()), time, scope, output::note)
-            : cluster.at(revision(connection, cluster))) {
+            : cluster.at(revision(connection))) {
       // After a restore, backups may have the same revision twice.
       String point =
           time.map(at -> "--time=" + TimeText.of(at.getEpochSecond()))
               .orElse("--rev=" + past.revision());
-      revert(cluster, past, point);
+      KeyState present = present(cluster);
+      revert(
+          cluster,
+          Selection.of(scope, past, present, flags.isSet("exact")),
+          present,
+          List.of(point));
     }
   }
 
-  private long revision(Connection connection, ClusterTimeline cluster) {
+  private long revision(Connection connection) {
     if (!flags.isGiven("time")) {
-      return flags.isGiven("rev") ? flags.number("rev") : choose(Moment.of(scope, cluster));
+      return flags.number("rev");
     }
     long time = RevisionFlags.time(flags, connection);
     long revision = connection.inspectPast(on -> on.revisionAt(time));
@@ -159,19 +240,15 @@ public final class RevertCommand {
     return revision;
   }
 
-  private long choose(Moment moment) {
-    moment.notes().forEach(output::note);
-    // The deletions of an exact revert are the latest ones, so a second run would undo the first.
-    needsPreview = moment.isDoubtful() || (flags.isSet("exact") && scope.namespace().isEmpty());
-    return moment.revision();
+  private KeyState present(ClusterTimeline cluster) {
+    return flags.number("unchanged-since") > 0
+        ? cluster.at(flags.number("unchanged-since"))
+        : cluster.present(scope.keys());
   }
 
-  private void revert(ClusterTimeline cluster, KeyState past, String point) {
-    KeyState present =
-        flags.number("unchanged-since") > 0
-            ? cluster.at(flags.number("unchanged-since"))
-            : cluster.present(scope.keys());
-    Revert revert = new Revert(cluster, scope, past, present, flags.isSet("exact"));
+  private void revert(
+      ClusterTimeline cluster, Selection past, KeyState present, List<String> point) {
+    Revert revert = new Revert(cluster, past, present, flags.isSet("exact"));
     Revert.Preview preview = revert.preview(output::planned);
     long writes = output.endPreview(past.revision(), present.revision(), preview);
     if (flags.isGiven("expect-writes")) {

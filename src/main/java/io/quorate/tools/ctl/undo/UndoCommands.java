@@ -5,16 +5,14 @@ import io.quorate.base.RawText;
 import io.quorate.client.Interval;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.ctl.flags.Flag;
-import io.quorate.tools.ctl.output.Cells;
-import io.quorate.tools.ctl.output.Columns;
+import io.quorate.tools.ctl.flags.Flags;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Session;
-import io.quorate.tools.ctl.text.GoJson;
 import io.quorate.tools.inspect.PastReads;
 import io.quorate.tools.revert.ClusterTimeline;
-import io.quorate.tools.revert.DeletionBurst;
-import java.util.Base64;
+import io.quorate.tools.revert.RecycleBin;
+import io.quorate.tools.revert.Scope;
 import java.util.List;
 
 /** {@code undo}: what the history has, and its deletion. */
@@ -34,9 +32,14 @@ public final class UndoCommands {
     return name.equals("list")
         ? Command.of(
                 "list [options] [prefix]",
-                "Lists the recent deletions: when, where, and how many keys",
+                "Lists the recent deletions, each with the command that undoes it",
                 UndoCommands::list,
-                Flag.number("limit", "maximum number of rows").by("20"))
+                DeletionList.ALL,
+                Flag.text("kind", "deletions with a Kubernetes object of this kind"),
+                Flag.number("limit", "maximum number of rows").by("20"),
+                Flag.text("namespace", "deletions with an object in this Kubernetes namespace"),
+                DeletionList.SINCE,
+                DeletionList.UNTIL)
             .withKeys()
         : PurgeCommand.command();
   }
@@ -48,28 +51,28 @@ public final class UndoCommands {
           "undo list takes at most one prefix, and a positive --limit");
     }
     Interval keys = Interval.prefix(Bytes.wrap(RawText.bytes(String.join("", arguments))));
-    boolean isJson = session.format().isJsonInsteadOfColumns();
+    Flags flags = session.flags();
     Connection connection = session.connect();
-    List<DeletionBurst> bursts =
+    RecycleBin.Listing listed =
         connection.inspectPast(
-            on -> new ClusterTimeline(connection.client(), () -> on).recentDeletions(keys, limit));
-    Columns table = new Columns(session.out(), "TIME", "REVISION BEFORE", "KEYS", "WHERE");
-    for (DeletionBurst burst : bursts) {
-      String before = Long.toString(burst.first() - 1);
-      if (isJson) {
-        GoJson json =
-            new GoJson().begin('{').name("unix_seconds").raw(Long.toString(burst.unixSeconds()));
-        json.name("revision_before").raw(before).name("keys").raw(Long.toString(burst.keys()));
-        json.name("prefix")
-            .string(Base64.getEncoder().encodeToString(burst.prefix().unsafeArray()));
-        burst.namespace().ifPresent(name -> json.name("namespace").string(name));
-        session.out().line(json.end('}').toString());
-      } else {
-        table.add(
-            Cells.time(burst.unixSeconds()), before, Long.toString(burst.keys()), burst.where());
-      }
-    }
-    table.print();
+            on -> {
+              ClusterTimeline cluster = new ClusterTimeline(connection.client(), () -> on);
+              RecycleBin.Span span = DeletionList.span(flags, on);
+              RecycleBin bin =
+                  RecycleBin.read(cluster, Scope.of(keys), cluster.present(keys), span.until());
+              RecycleBin.Listing found =
+                  bin.list(span, flags.text("namespace"), flags.text("kind"), limit);
+              DeletionList.print(
+                  session, found.bursts(), CommandText.under(flags, bin.prefix()), bin::isUndone);
+              return found;
+            });
+    session
+        .err()
+        .line(
+            listed.bursts().isEmpty()
+                ? "No deletion was found."
+                : "These commands show a preview; add --yes to write.");
+    listed.notes().forEach(session.err()::line);
     printCoverage(session, connection, keys);
   }
 

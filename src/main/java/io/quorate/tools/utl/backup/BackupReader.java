@@ -13,8 +13,8 @@ import io.quorate.tools.backup.RestorePoint;
 import io.quorate.tools.backup.RestoredKeys;
 import io.quorate.tools.inspect.BadPointException;
 import io.quorate.tools.inspect.TimeText;
+import io.quorate.tools.revert.DeletionStart;
 import io.quorate.tools.revert.KeyState;
-import io.quorate.tools.revert.Moment;
 import io.quorate.tools.revert.Scope;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,20 +35,21 @@ public final class BackupReader {
 
   /**
    * Which state to read: that at the end of the second {@code time}, or else at a positive {@code
-   * revision}, or else the one that {@code moment} finds in the newest backup.
+   * revision}, or else the one that {@code byDefault} finds in the newest backup.
    */
-  private record Point(Optional<Instant> time, long revision, ToLongFunction<RestoredKeys> moment) {
+  private record Point(
+      Optional<Instant> time, long revision, ToLongFunction<RestoredKeys> byDefault) {
     /** 0 if the time is unknown. */
     private long in(RestoredKeys keys) {
       return time.map(keys::revisionAt)
-          .orElseGet(() -> revision > 0 ? revision : moment.applyAsLong(keys));
+          .orElseGet(() -> revision > 0 ? revision : byDefault.applyAsLong(keys));
     }
   }
 
   /**
    * Restores a state from backups, or from a snapshot file of Quorate or etcd. Blocks.
    *
-   * @param time if empty, a positive {@code revision} counts, or else the {@link Moment} of {@code
+   * @param time if empty, a positive {@code revision} counts, or else the last state of {@code
    *     scope}
    * @param flags each as {@code --name=value}
    */
@@ -61,7 +62,9 @@ public final class BackupReader {
       throws IOException {
     BackupReader reader =
         CommandLine.populateCommand(new BackupReader(), flags.toArray(String[]::new));
-    Point point = new Point(time, revision, copy -> Moment.inCopy(scope, copy, copy.last(), notes));
+    Point point =
+        new Point(
+            time, revision, copy -> DeletionStart.revisionInCopy(scope, copy, copy.last(), notes));
     Optional<Path> file = reader.target.file();
     if (file.isPresent()) {
       return reader.ofSnapshot(file.get(), point, notes);

@@ -5,7 +5,7 @@ import { clock, count, millis, rate, sentence, size } from '/format.js';
 import { href } from '/route.js';
 import { Badge, Banner, Card, Empty, Loading, Manual, Meter, Note, Stat, Table } from '/ui.js';
 import { Plot, Swatch } from '/views/plot.js';
-import { UndoCard } from '/views/revert.js';
+import { UndoCard } from '/views/undo.js';
 import { ask, mayWrite } from '/writes.js';
 
 // With `extensive`, a plot is shown only if the members' --metrics is or is not that.

@@ -3,9 +3,9 @@
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { useGet } from '/api.js';
 import { b64, raw, shown, typed } from '/bytes.js';
-import { count, moment, plural, sentence } from '/format.js';
+import { count, plural, sentence } from '/format.js';
 import { go, href, hrefWith } from '/route.js';
-import { Badge, Banner, Card, Empty, Loaded, Note, Table, submit } from '/ui.js';
+import { Badge, Banner, Empty, Loaded, Note, Table, submit } from '/ui.js';
 import { Bypass, ask, mayWriteKeys } from '/writes.js';
 
 /** The point that the console finds by itself. */
@@ -22,34 +22,45 @@ const Counts = ({ counts }) => html`
       <li><${Action} step=${each} /> ${plural(each.keys, 'key')}: ${each.reason}</li>`)}
   </ul>`;
 
-const Warnings = ({ lines, tone = 'warn' }) =>
+export const Warnings = ({ lines, tone = 'warn' }) =>
   lines.map((line) => html`<${Banner} tone=${tone}><p>${sentence(line)}</p><//>`);
 
 const scope = ({ prefix, only }) => (only ? { key: b64(only) } : { prefix: b64(prefix) });
 
-function Plan({ plan, prefix, only, exact, link, onDone }) {
+export const zone = () => Intl.DateTimeFormat().resolvedOptions().timeZone;
+
+function Plan({ plan, prefix, only, exact, all: withRoutine, link, onDone }) {
+  const { deletion, from, to } = plan;
+  const isDeletion = Boolean(deletion || from);
   const { revision, since, counts, steps, writes, namespace, kinds, warnings } = plan;
-  const subject = namespace ? `Namespace ${namespace}` : shown(only ?? prefix) || 'All keys';
+  const subject = namespace ? `Namespace ${namespace}` : shown(only ?? prefix);
   if (!steps.length) {
     return html`
       <${Warnings} lines=${warnings} />
-      <${Empty} title="No key differs from revision ${revision}">
-        <p>To undo a deletion, go back to before its time or revision.</p>
+      <${Empty}
+          title=${isDeletion ? 'All its keys exist' : `No key differs from revision ${revision}`}>
+        ${!isDeletion && html`<p>To undo a deletion, go back to before its time or revision.</p>`}
       <//>`;
   }
   const apply = () => ask({
     title: `Write ${plural(writes, 'key')}?`,
     text: html`
-      <p class="mono subject">${subject}</p>
+      ${(subject || !isDeletion) && html`<p class="mono subject">${subject || 'All keys'}</p>`}
       <${Counts} counts=${counts} />
-      <p>They return to revision ${revision}, unless they have changed since revision ${since}.</p>
+      <p>
+        They return ${isDeletion ? 'as they were before their deletion' : `to revision ${revision}`}
+        ${' '}unless they have changed since revision ${since}.
+      </p>
       ${kinds.length > 0 && html`<p>The console then checks for ten seconds that they stay.</p>`}
       <${Warnings} lines=${warnings} />
-      ${!namespace && html`<${Bypass} bytes=${only ?? prefix} />`}`,
+      ${!namespace && !isDeletion && html`<${Bypass} bytes=${only ?? prefix} />`}`,
     action: 'Revert',
     danger: exact,
     path: 'revert',
-    body: { ...scope({ prefix, only }), revision, since, exact, expected: plan.expected },
+    body: {
+      ...scope({ prefix, only }), deletion, from, to, all: withRoutine, revision, since, exact,
+      expected: plan.expected,
+    },
     onDone,
   });
   const all = counts.reduce((sum, each) => sum + Number(each.keys), 0);
@@ -62,11 +73,21 @@ function Plan({ plan, prefix, only, exact, link, onDone }) {
       ${plan.notes.join(' ')}
       ${kinds.length > 0 && ` Objects to write: ${kinds.join(', ')}.`}
     <//>
+    ${plan.ambiguous && html`
+      <${Banner} tone="warn">
+        <p>
+          Several deletions fit.${' '}
+          <a href=${href('undo', namespace ? { namespace } : { prefix })}>Choose from the list</a>.
+        </p>
+      <//>`}
     <${Warnings} lines=${warnings} />
     <div class="bar">
       <${Counts} counts=${counts} />
       ${writes !== '0' && mayWriteKeys()
-        && html`<button class="primary" onClick=${apply}>Revert to revision ${revision}</button>`}
+        && html`
+          <button class="primary" onClick=${apply}>
+            ${isDeletion ? 'Undo the deletion' : `Revert to revision ${revision}`}
+          </button>`}
     </div>
     <${Table} columns=${['Action', 'Reason', 'Key']}>
       ${steps.map((step) => html`
@@ -85,51 +106,14 @@ function Plan({ plan, prefix, only, exact, link, onDone }) {
     <//>`;
 }
 
-function Preview({ point, since, ...props }) {
-  const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+export function Preview({ point, since, deletion, from, to, ...props }) {
   const result = useGet('revert-preview', {
-    ...scope(props), point: point === LATEST ? null : point, zone, since, exact: props.exact,
+    ...scope(props), point: point === LATEST ? null : point, zone: zone(), since, deletion, from,
+    to, all: props.all, exact: props.exact,
   });
   return html`
     <${Loaded} result=${result} hints=${{ compacted: COMPACTED }} waiting="Comparing…">
       ${(plan) => html`<${Plan} ...${props} plan=${plan} />`}
-    <//>`;
-}
-
-function undoLink({ key, prefix, before }) {
-  const only = key && raw(key);
-  const level = only && (only.slice(0, only.lastIndexOf('/') + 1) || only);
-  return href('keys', { prefix: level ?? raw(prefix), only, point: before });
-}
-
-function Deletions() {
-  return html`
-    <${Loaded} result=${useGet('deletions')}>
-      ${({ deletions }) => (deletions.length === 0
-        ? html`<${Empty} title="The history has no deletion" />`
-        : html`
-          <${Table} columns=${['Time', '>Keys', 'Where', '>Actions']}>
-            ${deletions.map((row) => html`
-              <tr key=${row.before}>
-                <td class="nowrap">${moment(row.time)}</td>
-                <td class="number">${count(row.keys)}</td>
-                <td class="mono clip">${row.where}</td>
-                <td class="number nowrap"><a href=${undoLink(row)}>Preview undo</a></td>
-              </tr>`)}
-          <//>`)}
-    <//>`;
-}
-
-/** For the overview. The deletions may need a long scan, so they wait for a click. */
-export function UndoCard() {
-  const [open, setOpen] = useState(false);
-  const reach = useGet('reach');
-  const button = !open
-    && html`<button onClick=${() => setOpen(true)}>Show recent deletions</button>`;
-  return html`
-    <${Card} title="Undo" aside=${button}>
-      ${open && html`<${Deletions} />`}
-      <${Note}>${reach.data?.lines.join(' ')}<//>
     <//>`;
 }
 
@@ -169,7 +153,7 @@ export function Revert({ prefix, params, link }) {
       <button>Preview</button>
     </form>
     <${Note}>
-      Without a time, it goes back to before the latest deletion. ${reach.data?.lines.join(' ')}
+      Without a time, it undoes the latest deletion. ${reach.data?.lines.join(' ')}
     <//>
     ${!point && done && html`
       <${Warnings} tone="bad"

@@ -398,7 +398,7 @@ class PageIT {
     tab.link("Preview the whole prefix").click();
     tab.shows("1 key: changed since");
 
-    tab.page.getByText("Revert to revision").click();
+    tab.button("Undo the deletion").click();
     tab.confirm("Revert", "wrote 1 key");
     assertThat(valueOf("/lost/" + MARKUP.replace('/', '|'))).isEqualTo("old");
     assertThat(valueOf("/lost/b")).isEqualTo("hotfix");
@@ -421,12 +421,15 @@ class PageIT {
     store.delete("/registry/secrets/gone/login");
     store.delete("/registry/namespaces/gone");
     tab.open("overview");
-    tab.button("Show recent deletions").click();
+    tab.link("Recent deletions").click();
+    tab.find(AriaRole.TEXTBOX, "Namespace").fill("gone");
+    tab.press("Enter");
     tab.shows("namespace gone");
     tab.link("Preview undo").first().click();
     tab.shows("1 Namespace, 1 Secret");
-    tab.page.getByText("Revert to revision").click();
+    tab.button("Undo the deletion").click();
     tab.confirm("Revert", "2 objects are back");
+    tab.shows("exists again");
     assertThat(valueOf("/registry/namespaces/gone")).isEqualTo(active);
   }
 

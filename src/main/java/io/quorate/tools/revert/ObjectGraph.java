@@ -1,7 +1,8 @@
 package io.quorate.tools.revert;
 
 import io.quorate.base.Bytes;
-import io.quorate.base.GoText;
+import io.quorate.client.Interval;
+import io.quorate.client.KeyValue;
 import io.quorate.tools.inspect.BadPointException;
 import io.quorate.tools.values.ObjectFields;
 import java.util.Collection;
@@ -18,14 +19,14 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The objects that a namespace had, without their values, and the order in which to write them.
+ * The objects to restore, without their values, and the order in which to write them.
  *
- * <p>A missing namespace is written late, since the API server lets no controller create anything
- * until it exists. Its service accounts come directly before it. An object whose owner has an owner
- * waits until both are written: if the garbage collector sees it first, it examines the owner,
- * remembers the owner's owner as deleted, and deletes them again.
+ * <p>Definitions come first. A missing namespace is written late, since the API server lets no
+ * controller create anything until it exists. Its service accounts come directly before it. An
+ * object whose owner has an owner waits until both are written: if the garbage collector sees it
+ * first, it examines the owner, remembers the owner's owner as deleted, and deletes them again.
  */
-final class NamespaceObjects {
+final class ObjectGraph {
   private static final int OBJECTS_MAX = 300_000;
 
   /** Also ends cycles of owners. */
@@ -46,6 +47,7 @@ final class NamespaceObjects {
 
   /** The groups in which objects are written, in the order for a missing namespace. */
   enum Group {
+    DEFINITIONS,
     PASSIVE,
     OWNERS,
     ACCOUNTS,
@@ -66,12 +68,14 @@ final class NamespaceObjects {
   /**
    * One object.
    *
+   * @param interval the keys with which it is read
    * @param uid empty if the value cannot be decoded
    * @param owners their UIDs
    */
   record Item(
       Bytes key,
-      String resource,
+      ObjectKey path,
+      Interval interval,
       String kind,
       String uid,
       List<String> owners,
@@ -80,37 +84,42 @@ final class NamespaceObjects {
 
   private final Map<Bytes, Item> byKey = new LinkedHashMap<>();
   private final Map<String, Item> byUid = new HashMap<>();
-  private final Set<String> selecting = new HashSet<>();
+  private final Set<ObjectKey> selecting = new HashSet<>();
+
+  static void checkSize(int objects) {
+    if (objects > OBJECTS_MAX) {
+      throw new BadPointException(
+          "there are more than %d objects; revert their prefixes".formatted(OBJECTS_MAX));
+    }
+  }
 
   /** Adds an object. Services come before their endpoints. */
-  void add(String resource, Bytes key, ObjectFields object) {
-    if (byKey.size() == OBJECTS_MAX) {
-      throw new BadPointException(
-          "the namespace has more than %d objects; revert their prefixes".formatted(OBJECTS_MAX));
-    }
-    String name = key.utf8().substring(key.utf8().lastIndexOf('/') + 1);
-    if (resource.equals("services/specs") && object.has("spec", "selector")) {
-      selecting.add(name);
+  void add(ObjectKey path, Interval interval, KeyValue pair, ObjectFields object) {
+    checkSize(byKey.size() + 1);
+    if (path.is("services/specs") && object.has("spec", "selector")) {
+      selecting.add(path);
     }
     List<String> owners =
         object.list("metadata", "ownerReferences").map(owner -> owner.text("uid")).toList();
-    String kind = object.has("kind") ? object.text("kind") : GoText.escape(resource, "");
+    Fate fate =
+        pair.version() == KeyState.LOST && path.isRoutine() ? Fate.LEFT_OUT : fate(path, object);
     Item item =
         new Item(
-            key,
-            resource,
-            kind.intern(),
+            pair.key(),
+            path,
+            interval,
+            path.kind(object),
             object.uid(),
             owners,
-            fate(resource, name, object),
-            group(resource, name, object));
-    byKey.put(key, item);
+            fate,
+            group(path, object));
+    byKey.put(item.key(), item);
     if (!item.uid().isEmpty()) {
       byUid.put(item.uid(), item);
     }
   }
 
-  private Fate fate(String resource, String name, ObjectFields object) {
+  private Fate fate(ObjectKey path, ObjectFields object) {
     boolean isControlled =
         object
             .list("metadata", "ownerReferences")
@@ -121,32 +130,37 @@ final class NamespaceObjects {
                 .list("status", "conditions")
                 .anyMatch(it -> List.of("Complete", "Failed").contains(it.text("type")));
     boolean isRecreated =
-        switch (resource) {
+        switch (path.resource()) {
           case "pods" -> isControlled && !isFinished;
           case "endpointslices" -> isControlled;
-          case "services/endpoints" -> selecting.contains(name);
+          case "services/endpoints" -> selecting.contains(path.service());
+          case "apiregistration.k8s.io/apiservices", "persistentvolumes" ->
+              Routine.isByController(path, object);
           default -> false;
         };
-    if (isRecreated || object.isTerminating()) {
+    if (isRecreated || DeletionStart.isMarked(object)) {
       return Fate.LEFT_OUT;
     }
     // Writing a job again that has finished and expired within seconds would run it again.
     String ttl = object.text("spec", "ttlSecondsAfterFinished");
     boolean expires = isControlled || (isFinished ? !ttl.isEmpty() : ttl.length() == 1);
-    return expires && List.of("pods", "jobs").contains(resource) ? Fate.EXPIRING : Fate.RESTORED;
+    return expires && path.is("pods", "jobs") ? Fate.EXPIRING : Fate.RESTORED;
   }
 
-  private static Group group(String resource, String name, ObjectFields object) {
-    if (resource.equals("serviceaccounts")
-        || (resource.equals("configmaps") && name.equals("kube-root-ca.crt"))) {
+  private static Group group(ObjectKey path, ObjectFields object) {
+    if (path.is(ObjectKey.DEFINITIONS)) {
+      return Group.DEFINITIONS;
+    }
+    if (path.is("serviceaccounts")
+        || (path.is("configmaps") && path.name().equals("kube-root-ca.crt"))) {
       return Group.ACCOUNTS;
     }
     // A token is deleted unless its account exists.
-    if (resource.equals(KubernetesNamespace.SELF)
+    if (path.is(ObjectKey.NAMESPACES)
         || object.text("type").equals("kubernetes.io/service-account-token")) {
       return Group.NAMESPACE;
     }
-    return KubernetesNamespace.isOwner(resource) ? Group.OWNERS : Group.PASSIVE;
+    return path.isOwner() ? Group.OWNERS : Group.PASSIVE;
   }
 
   Collection<Item> all() {
@@ -157,7 +171,7 @@ final class NamespaceObjects {
     return Optional.ofNullable(byKey.get(key));
   }
 
-  /** The owners of {@code item} in the namespace, then theirs, and so on. */
+  /** The owners of {@code item} among these, then theirs, and so on. */
   List<List<Item>> ancestors(Item item) {
     return Stream.iterate(ownersOf(List.of(item)), level -> !level.isEmpty(), this::ownersOf)
         .limit(DEPTH_MAX)
@@ -181,7 +195,8 @@ final class NamespaceObjects {
 
   Stage stage(Item item) {
     List<List<Item>> above = ancestors(item);
-    int depth = item.uid().isEmpty() ? USUAL_DEPTHS.getOrDefault(item.resource(), 0) : above.size();
+    int depth =
+        item.uid().isEmpty() ? USUAL_DEPTHS.getOrDefault(item.path().resource(), 0) : above.size();
     if (above.stream()
         .flatMap(List::stream)
         .anyMatch(owner -> owner.group().compareTo(Group.OWNERS) > 0)) {

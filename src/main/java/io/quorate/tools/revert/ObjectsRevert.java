@@ -8,10 +8,10 @@ import io.quorate.client.Put;
 import io.quorate.client.Range;
 import io.quorate.client.Txn;
 import io.quorate.tools.inspect.BadPointException;
-import io.quorate.tools.revert.NamespaceObjects.Fate;
-import io.quorate.tools.revert.NamespaceObjects.Group;
-import io.quorate.tools.revert.NamespaceObjects.Item;
-import io.quorate.tools.revert.NamespaceObjects.Stage;
+import io.quorate.tools.revert.ObjectGraph.Fate;
+import io.quorate.tools.revert.ObjectGraph.Group;
+import io.quorate.tools.revert.ObjectGraph.Item;
+import io.quorate.tools.revert.ObjectGraph.Stage;
 import io.quorate.tools.values.ObjectFields;
 import io.quorate.tools.values.PortAllocation;
 import io.quorate.tools.values.Values;
@@ -28,14 +28,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reverts a namespace beside its controllers. It stops a deletion in progress, writes in the order
- * of {@link NamespaceObjects}, and writes again what is deleted again, until the result stands.
+ * Reverts Kubernetes objects beside their controllers. It stops a deletion in progress, writes in
+ * the order of {@link ObjectGraph}, and restores what a controller deletes again, until the result
+ * is stable.
  */
-final class NamespaceRevert implements Revert.Method {
+final class ObjectsRevert implements Revert.Method {
   private static final int REPAIRS_MAX = 5;
   private static final int ALLOCATION_ATTEMPTS_MAX = 10;
 
@@ -45,46 +48,67 @@ final class NamespaceRevert implements Revert.Method {
   private static final int QUIET_LOOKS_MAX = 150;
   private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
 
+  /** A namespace or a definition, as it was and as the preview saw it. */
+  private record Container(
+      String thenUid, boolean hadFinalizer, String nowUid, boolean isTerminating) {
+    boolean isRecreated() {
+      return !thenUid.isEmpty() && !nowUid.isEmpty() && !thenUid.equals(nowUid);
+    }
+  }
+
   private final ClusterTimeline cluster;
-  private final KubernetesNamespace namespace;
+  private final String root;
   private final KeyState past;
   private final KeyState previewed;
   private final RevertPlan plan;
   private final boolean isExact;
   private final List<Interval> intervals;
-  private final NamespaceObjects objects = new NamespaceObjects();
-  private final ObjectFields then;
-  private final ObjectFields now;
+  private final ObjectGraph objects = new ObjectGraph();
+  private final Map<ObjectKey, Container> containers = new LinkedHashMap<>();
 
   // Found by the preview.
   private final Set<Bytes> wanted = new HashSet<>();
+  private final List<Bytes> marked = new ArrayList<>();
+  private boolean isReviving;
 
   // Found while writing.
   private final Set<Bytes> mayExpire = new HashSet<>();
   private final Set<Integer> nodePorts = new TreeSet<>();
 
-  NamespaceRevert(
-      ClusterTimeline cluster,
-      KubernetesNamespace namespace,
-      KeyState past,
-      KeyState previewed,
-      boolean isExact) {
-    namespace.check(past, previewed, isExact);
+  ObjectsRevert(ClusterTimeline cluster, Selection.Part part, KeyState previewed, boolean isExact) {
     this.cluster = cluster;
-    this.namespace = namespace;
-    this.past = past;
+    this.root = part.root().orElseThrow();
+    this.past = part.past();
+    this.intervals = part.intervals();
     this.previewed = previewed;
     this.isExact = isExact;
     this.plan = new RevertPlan(cluster.client(), past, previewed, isExact);
-    this.then = fields(past.get(namespace.key().key()));
-    this.now = fields(previewed.get(namespace.key().key()));
-    List<String> resources = namespace.resources(past, previewed);
-    this.intervals = resources.stream().map(namespace::keysOf).toList();
-    for (String resource : resources) {
-      try (Stream<KeyValue> all = past.read(namespace.keysOf(resource), Range.Parts.ALL)) {
-        all.forEach(kv -> objects.add(resource, kv.key(), ObjectFields.of(kv.value())));
+    for (Interval interval : intervals) {
+      try (Stream<KeyValue> all = past.read(interval, Range.Parts.ALL)) {
+        all.forEach(kv -> load(interval, kv));
       }
     }
+  }
+
+  private void load(Interval interval, KeyValue kv) {
+    ObjectKey path =
+        ObjectKey.of(root, kv.key()).or(() -> ObjectKey.of(root, interval.key())).orElseThrow();
+    ObjectFields then = ObjectFields.of(kv.value());
+    objects.add(path, interval, kv, then);
+    if (path.isContainer()) {
+      ObjectFields now = fields(previewed.get(kv.key()));
+      containers.put(
+          path,
+          new Container(
+              then.uid(), then.has("spec", "finalizers"), now.uid(), now.isTerminating()));
+    }
+  }
+
+  /** Whether {@code item} is, or is in, a container that passes {@code test}. */
+  private boolean isIn(Item item, Predicate<Container> test) {
+    return Stream.concat(Stream.of(item.path()), item.path().containers().stream())
+        .flatMap(it -> Stream.ofNullable(containers.get(it)))
+        .anyMatch(test);
   }
 
   private static ObjectFields fields(Optional<KeyValue> pair) {
@@ -97,14 +121,17 @@ final class NamespaceRevert implements Revert.Method {
     ObjectFields present = fields(step.present());
     if (item != null && objects.fate(item) == Fate.LEFT_OUT) {
       // A namesake would keep its owner from creating it.
-      boolean isInTheWay = isExact && isRecreated() && step.present().isPresent();
+      boolean isInTheWay =
+          isExact && isIn(item, Container::isRecreated) && step.present().isPresent();
       return isInTheWay
           ? new Step(Step.Kind.DELETE, step.key(), Optional.empty(), step.present())
           : step.as(Step.Kind.LEFT_OUT);
     }
-    if (step.kind() == Step.Kind.CHANGED
-        && present.isTerminating()
-        && (now.isTerminating() || present.uid().equals(fields(step.past()).uid()))) {
+    if (item != null
+        && step.kind() == Step.Kind.CHANGED
+        && DeletionStart.isMarked(present)
+        && (isIn(item, Container::isTerminating)
+            || present.uid().equals(fields(step.past()).uid()))) {
       return step.as(
           step.past().orElseThrow().version() == KeyState.LOST ? Step.Kind.LOST : Step.Kind.REVIVE);
     }
@@ -113,56 +140,95 @@ final class NamespaceRevert implements Revert.Method {
 
   @Override
   public boolean canBeUndone() {
-    return !now.isTerminating();
-  }
-
-  private boolean isRecreated() {
-    return !then.uid().isEmpty() && !now.uid().isEmpty() && !then.uid().equals(now.uid());
+    return !isReviving;
   }
 
   @Override
   public Revert.Preview preview(Consumer<Step> steps) {
-    NamespaceWarnings outside = new NamespaceWarnings(namespace, previewed);
+    ObjectWarnings outside = new ObjectWarnings(root, objects, previewed);
     SortedMap<String, Long> kinds = new TreeMap<>();
+    List<String> warnings = new ArrayList<>();
     plan.forEach(
         intervals,
         found -> {
           Step step = review(found);
           steps.accept(step);
-          if (step.kind().writes() && step.past().isPresent()) {
-            Item item = objects.get(step.key()).orElseThrow();
+          Item item = objects.get(step.key()).orElse(null);
+          ObjectFields then = fields(step.past());
+          if (item == null) {
+            if (step.kind().writes() && KubernetesNamespace.withKey(step.key()).isPresent()) {
+              warnings.add(
+                  "this deletes the namespace without its finalizers, and leaves behind what"
+                      + " controllers have written since; use kubectl delete namespace instead");
+            }
+          } else if (step.kind().writes() && step.past().isPresent()) {
             wanted.add(item.key());
             kinds.merge(item.kind(), 1L, Long::sum);
-            outside.check(item, fields(step.past()), objects);
+            outside.check(item, then);
+            isReviving |= fields(step.present()).isTerminating();
+          } else if (DeletionStart.isMarked(then) && !Routine.isByController(item.path(), then)) {
+            marked.add(item.key());
           }
         });
-    List<String> warnings = new ArrayList<>(outside.finish());
-    if (now.isTerminating()) {
-      objects.all().stream()
-          .filter(item -> objects.fate(item) != Fate.LEFT_OUT)
-          .forEach(item -> wanted.add(item.key()));
-      warnings.add(
-          0,
-          "the namespace is still being deleted; the revert stops that, and also restores what is"
-              + " deleted until then");
-    } else if (isRecreated()) {
-      warnings.add(
-          0,
-          "the namespace was created again, with another UID; "
-              + (isExact
-                  ? "its new objects are replaced or deleted"
-                  : "the result mixes both, unless the revert is exact"));
-    } else if (isExact && then.uid().isEmpty() && !now.uid().isEmpty()) {
-      warnings.add(
-          0,
-          "this deletes the namespace without its finalizers, and leaves behind what controllers"
-              + " have written since; use kubectl delete namespace instead");
-    }
+    objects.all().stream()
+        .filter(item -> objects.fate(item) != Fate.LEFT_OUT && isIn(item, Container::isTerminating))
+        .forEach(item -> wanted.add(item.key()));
+    containers.forEach(
+        (key, container) -> {
+          if (container.isTerminating()) {
+            warnings.add(
+                key.title()
+                    + " is still being deleted; the revert stops that, and also restores what is"
+                    + " deleted until then");
+          } else if (container.isRecreated()) {
+            warnings.add(
+                key.title()
+                    + " was created again, with another UID; "
+                    + (isExact
+                        ? "the former objects replace the new ones"
+                        : "the result mixes both, unless the revert is exact"));
+          }
+        });
+    warnings.addAll(outside.finish());
     return new Revert.Preview(plan.hasFoundKeys(), kinds, warnings);
   }
 
   @Override
-  public Revert.Verdict write(
+  public List<String> losses() {
+    return marked.stream()
+        .limit(1)
+        .map(
+            key ->
+                "%d objects, such as %s, were already being deleted; see \"undo list\""
+                    .formatted(marked.size(), Values.line(key)))
+        .toList();
+  }
+
+  /** The containers whose deletion is in progress. */
+  private Set<Bytes> terminatingContainers() {
+    Set<Bytes> terminating = new HashSet<>();
+    KeyState present = present();
+    containers.forEach(
+        (key, container) -> {
+          ObjectFields latest = fields(present.get(key.key()));
+          if (!List.of("", container.nowUid(), container.thenUid()).contains(latest.uid())) {
+            throw new BadPointException(
+                key.title() + " was created again since the preview; preview the revert again");
+          }
+          if (latest.isTerminating() && !container.isTerminating()) {
+            throw new BadPointException(
+                "the deletion of %s began after the preview; preview the revert again"
+                    .formatted(key.title()));
+          }
+          if (latest.isTerminating()) {
+            terminating.add(key.key());
+          }
+        });
+    return terminating;
+  }
+
+  @Override
+  public Revert.Check write(
       RevertWriter writer, Duration settle, Consumer<Step> outcomes, Consumer<String> notes) {
     // A controller's write is no conflict if a repair undoes it.
     Map<Bytes, Step> conflicts = new LinkedHashMap<>();
@@ -172,18 +238,10 @@ final class NamespaceRevert implements Revert.Method {
             outcomes.accept(step);
           }
         };
-    ObjectFields latest = fields(present().get(namespace.key().key()));
-    if (!latest.uid().isEmpty() && !List.of(now.uid(), then.uid()).contains(latest.uid())) {
-      throw new BadPointException(
-          "the namespace was created again since the preview; preview the revert again");
-    }
-    if (latest.isTerminating() && !now.isTerminating()) {
-      throw new BadPointException(
-          "the deletion of the namespace began after the preview; preview the revert again");
-    }
-    if (latest.isTerminating()) {
-      notes.accept("Stopping the deletion, and waiting for the namespace controller...");
-      repair(writer, Set.of(namespace.key().key()), repaired);
+    Set<Bytes> terminating = terminatingContainers();
+    if (!terminating.isEmpty()) {
+      notes.accept("Stopping the deletion, and waiting for the controllers...");
+      repair(writer, terminating, repaired);
       awaitQuiet();
     }
     writer.run(
@@ -210,7 +268,7 @@ final class NamespaceRevert implements Revert.Method {
     }
   }
 
-  private Revert.Verdict settle(
+  private Revert.Check settle(
       RevertWriter writer, Duration settle, Consumer<Step> repaired, Consumer<String> notes) {
     if (!wanted.isEmpty()) {
       notes.accept("Checking that the objects stay...");
@@ -229,7 +287,7 @@ final class NamespaceRevert implements Revert.Method {
         expired.stream()
             .limit(Revert.NAMED_MAX)
             .forEach(key -> notes.accept("Kubernetes has cleaned up " + Values.line(key)));
-        return new Revert.Verdict(
+        return new Revert.Check(
             wanted.size() - expired.size(),
             missing.size(),
             missing.stream().limit(Revert.NAMED_MAX).toList());
@@ -243,7 +301,7 @@ final class NamespaceRevert implements Revert.Method {
   }
 
   private KeyState present() {
-    return cluster.present(namespace.key());
+    return cluster.present(intervals.get(0));
   }
 
   private void repair(RevertWriter writer, Set<Bytes> keys, Consumer<Step> outcomes) {
@@ -254,18 +312,26 @@ final class NamespaceRevert implements Revert.Method {
   /** Adds the steps for {@code keys}, stage by stage. */
   private void add(RevertWriter writer, RevertPlan steps, Set<Bytes> keys) {
     // Where controllers can create pods already, their accounts come first.
-    boolean exists = present().get(namespace.key().key()).isPresent();
-    Comparator<Stage> order =
-        Comparator.comparing(
-                (Stage stage) -> !(exists && stage.equals(new Stage(Group.ACCOUNTS, 0))))
-            .thenComparing(Stage::group)
-            .thenComparing(Stage::depth);
+    KeyState present = present();
+    Set<String> absent =
+        containers.keySet().stream()
+            .filter(it -> it.is(ObjectKey.NAMESPACES) && present.get(it.key()).isEmpty())
+            .map(ObjectKey::name)
+            .collect(Collectors.toSet());
+    Function<Item, Stage> stageOf =
+        item -> {
+          Stage stage = objects.stage(item);
+          boolean isEarly =
+              stage.equals(new Stage(Group.ACCOUNTS, 0))
+                  && !absent.contains(item.path().namespace());
+          return isEarly ? new Stage(Group.PASSIVE, 0) : stage;
+        };
+    Comparator<Stage> order = Comparator.comparing(Stage::group).thenComparing(Stage::depth);
     Map<Stage, List<Item>> stages =
         objects.all().stream()
             .filter(item -> keys.contains(item.key()))
             .collect(
-                Collectors.groupingBy(
-                    objects::stage, () -> new TreeMap<>(order), Collectors.toList()));
+                Collectors.groupingBy(stageOf, () -> new TreeMap<>(order), Collectors.toList()));
     stages.forEach(
         (stage, items) -> {
           if (stage.waits()) {
@@ -273,21 +339,25 @@ final class NamespaceRevert implements Revert.Method {
           }
           Set<Bytes> due = items.stream().map(Item::key).collect(Collectors.toSet());
           steps.forEach(
-              items.stream().map(Item::resource).distinct().map(namespace::keysOf).toList(),
+              items.stream().map(Item::interval).distinct().toList(),
               step -> {
                 if (due.contains(step.key())) {
                   add(writer, review(step));
                 }
               });
+          // The garbage collector takes an owner for deleted until its kind is served.
+          if (stage.group() == Group.DEFINITIONS) {
+            writer.pause();
+          }
         });
   }
 
   private void add(RevertWriter writer, Step step) {
-    if (step.kind().writes() && namespace.keysOf("services/specs").contains(step.key())) {
-      NamespaceWarnings.nodePorts(fields(step.past())).forEach(nodePorts::add);
+    Item item = objects.get(step.key()).orElseThrow();
+    if (step.kind().writes() && item.path().is("services/specs")) {
+      ObjectWarnings.nodePorts(fields(step.past())).forEach(nodePorts::add);
     }
-    if (step.kind().writes()
-        && objects.fate(objects.get(step.key()).orElseThrow()) == Fate.EXPIRING) {
+    if (step.kind().writes() && objects.fate(item) == Fate.EXPIRING) {
       mayExpire.add(step.key());
     }
     writer.add(step);
@@ -317,20 +387,20 @@ final class NamespaceRevert implements Revert.Method {
     ObjectFields object = ObjectFields.of(kv.value());
     // The namespace controller ends a pass by removing its finalizer.
     boolean isFinalized =
-        item.resource().equals(KubernetesNamespace.SELF)
-            && then.has("spec", "finalizers")
+        item.path().is(ObjectKey.NAMESPACES)
+            && isIn(item, Container::hadFinalizer)
             && !object.has("spec", "finalizers");
     // What a user has created in its place stays, as a conflict.
     boolean isByController =
         object.has("metadata", "ownerReferences")
             || (item.group() == Group.ACCOUNTS
                 && List.of("default", "kube-root-ca.crt").contains(object.text("metadata", "name")))
-            || (now.isTerminating() && item.resource().equals("persistentvolumeclaims"));
+            || (isIn(item, Container::isTerminating) && item.path().is("persistentvolumeclaims"));
     boolean isReplaced =
         isByController
             && kv.createRevision() > previewed.revision()
             && !object.uid().equals(item.uid());
-    return !object.isTerminating() && !isFinalized && !isReplaced;
+    return !DeletionStart.isMarked(object) && !isFinalized && !isReplaced;
   }
 
   /** Waits until no more objects go missing, and returns those that have. */
@@ -349,14 +419,14 @@ final class NamespaceRevert implements Revert.Method {
 
   /** kube-apiserver would give the ports to other services until its next repair, minutes later. */
   private void allocateNodePorts() {
-    Bytes key = Bytes.utf8(namespace.root() + "ranges/servicenodeports");
+    Bytes key = Bytes.utf8(root + "ranges/servicenodeports");
     for (int attempt = 0; attempt < ALLOCATION_ATTEMPTS_MAX && !nodePorts.isEmpty(); attempt++) {
       KeyValue found = present().get(key).orElse(null);
-      Bytes marked = found == null ? Bytes.EMPTY : PortAllocation.marking(found.value(), nodePorts);
-      if (found == null || marked.equals(found.value())) {
+      Bytes taken = found == null ? Bytes.EMPTY : PortAllocation.marking(found.value(), nodePorts);
+      if (found == null || taken.equals(found.value())) {
         return;
       }
-      Txn guarded = Txn.when(Compare.unchanged(key, found.modRevision())).then(Put.of(key, marked));
+      Txn guarded = Txn.when(Compare.unchanged(key, found.modRevision())).then(Put.of(key, taken));
       Retries.call(() -> cluster.client().blocking().txn(guarded));
     }
   }

@@ -1,7 +1,6 @@
 package io.quorate.tools.revert;
 
 import io.quorate.base.Bytes;
-import io.quorate.base.GoText;
 import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Range;
@@ -17,20 +16,22 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** What the objects of a namespace need outside it, and no longer have. For one thread; blocks. */
-final class NamespaceWarnings {
+/** What restored objects depend on, and no longer have. For one thread; blocks. */
+final class ObjectWarnings {
   private static final int WARNINGS_MAX = 100;
 
-  private final KubernetesNamespace namespace;
+  private final String root;
+  private final ObjectGraph objects;
   private final KeyState present;
   private final Set<String> warnings = new LinkedHashSet<>();
-  private final Set<String> definitions = new HashSet<>();
+  private final Set<ObjectKey> containers = new HashSet<>();
 
   /** The keys of the services, by their addresses and ports. */
   private final Map<String, Bytes> claimed = new HashMap<>();
 
-  NamespaceWarnings(KubernetesNamespace namespace, KeyState present) {
-    this.namespace = namespace;
+  ObjectWarnings(String root, ObjectGraph objects, KeyState present) {
+    this.root = root;
+    this.objects = objects;
     this.present = present;
   }
 
@@ -40,24 +41,36 @@ final class NamespaceWarnings {
     }
   }
 
-  private Optional<ObjectFields> find(String path) {
-    return present.get(Bytes.utf8(namespace.root() + path)).map(kv -> ObjectFields.of(kv.value()));
+  private Optional<ObjectFields> find(Bytes key) {
+    return present
+        .get(key)
+        .map(kv -> ObjectFields.of(kv.value()))
+        .filter(it -> !it.isTerminating());
   }
 
   /** Checks an object that is to be written. */
-  void check(NamespaceObjects.Item item, ObjectFields object, NamespaceObjects objects) {
-    if (item.resource().equals("persistentvolumeclaims") && object.has("spec", "volumeName")) {
+  void check(ObjectGraph.Item item, ObjectFields object) {
+    if (item.path().is("persistentvolumeclaims") && object.has("spec", "volumeName")) {
       checkVolume(object);
-    } else if (item.resource().equals("services/specs")) {
+    } else if (item.path().is("services/specs")) {
       addresses(object).forEach(address -> claimed.put(address, item.key()));
-    } else if (item.resource().equals("pods") && !object.has()) {
+    } else if (item.path().is("pods") && !object.has()) {
       warn("the pods are encrypted, so they return as they were; delete those that were running");
-    } else if (item.resource().contains(".") && definitions.add(item.resource())) {
-      checkDefinition(item.resource());
     }
-    List<List<NamespaceObjects.Item>> above = objects.ancestors(item);
+    for (ObjectKey container : item.path().containers()) {
+      if (containers.add(container)
+          && objects.get(container.key()).isEmpty()
+          && find(container.key()).isEmpty()) {
+        warn(
+            "%s is missing; revert its deletion first (see \"undo list %s\")"
+                .formatted(container.title(), Values.line(container.key())));
+      }
+    }
+    List<List<ObjectGraph.Item>> above = objects.ancestors(item);
     if (above.size() > 1
-        && above.stream().flatMap(List::stream).anyMatch(owner -> owner.resource().contains("."))) {
+        && above.stream()
+            .flatMap(List::stream)
+            .anyMatch(owner -> owner.path().resource().contains("."))) {
       warn(
           "the garbage collector remembers deleted owners, and may delete what a custom resource"
               + " owns again; if it does, restart kube-controller-manager and repeat the revert");
@@ -66,8 +79,11 @@ final class NamespaceWarnings {
 
   private void checkVolume(ObjectFields claim) {
     String name = claim.text("spec", "volumeName");
-    Optional<ObjectFields> volume =
-        find("persistentvolumes/" + name).filter(it -> !it.isTerminating());
+    Bytes key = Bytes.utf8(root + "persistentvolumes/" + name);
+    if (objects.get(key).isPresent()) {
+      return;
+    }
+    Optional<ObjectFields> volume = find(key);
     String holder = volume.map(it -> it.text("spec", "claimRef", "uid")).orElse("");
     if (volume.isEmpty() || !(holder.isEmpty() || holder.equals(claim.uid()))) {
       warn(
@@ -76,18 +92,6 @@ final class NamespaceWarnings {
                   name,
                   claim.text("metadata", "name"),
                   volume.isEmpty() ? "is gone" : "belongs to another claim"));
-    }
-  }
-
-  private void checkDefinition(String resource) {
-    String[] parts = resource.split("/", 2);
-    String path = "apiextensions.k8s.io/customresourcedefinitions/" + parts[1] + "." + parts[0];
-    if (find(path).filter(it -> !it.isTerminating()).isEmpty()) {
-      warn(
-          GoText.escape(
-              "the definition of %s.%s is missing; revert the key %s first"
-                  .formatted(parts[1], parts[0], namespace.root() + path),
-              ""));
     }
   }
 
@@ -112,7 +116,7 @@ final class NamespaceWarnings {
   /** The warnings, once all objects are checked. */
   List<String> finish() {
     if (!claimed.isEmpty()) {
-      Interval all = Interval.prefix(namespace.root() + "services/specs/");
+      Interval all = Interval.prefix(root + "services/specs/");
       Function<Bytes, String> name = key -> Values.line(key.slice(all.key().size(), key.size()));
       try (Stream<KeyValue> services = present.read(all, Range.Parts.ALL)) {
         services.forEach(

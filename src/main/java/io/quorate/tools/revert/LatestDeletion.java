@@ -1,0 +1,119 @@
+package io.quorate.tools.revert;
+
+import io.quorate.client.Interval;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Range;
+import io.quorate.proto.own.Coverage;
+import io.quorate.tools.inspect.BadPointException;
+import io.quorate.tools.inspect.PastReads;
+import io.quorate.tools.inspect.TimeText;
+import io.quorate.tools.values.ObjectFields;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What a revert undoes if it is given no time, revision or deletion.
+ *
+ * @param id that of its {@link DeletionBurst}; 0 if the whole scope returns to one revision
+ * @param notes what a user needs to judge the choice, in sentences
+ * @param candidates all deletions that fit, if there are several
+ * @param needsPreview whether it may well be the wrong one for another reason
+ */
+public record LatestDeletion(
+    Selection selection,
+    long id,
+    List<String> notes,
+    List<DeletionBurst> candidates,
+    boolean needsPreview) {
+  /**
+   * Finds it in the history of {@code cluster}. Blocks.
+   *
+   * @throws BadPointException if there is none
+   */
+  public static LatestDeletion of(
+      ClusterTimeline cluster, Scope scope, KeyState present, boolean isExact) {
+    List<DeletionBurst> candidates = List.of();
+    Selection selection;
+    long time;
+    List<String> notes = new ArrayList<>();
+    if (scope.keys().isSingle() && scope.namespace().isEmpty()) {
+      DeletionStart start =
+          DeletionStart.latest(cluster, scope.keys().key(), present.revision())
+              .orElseThrow(() -> none(scope, cluster));
+      start.assumption().ifPresent(it -> notes.add("Warning: " + it + "."));
+      selection = Selection.of(scope, cluster.at(start.revision() - 1), present, isExact);
+      time = start.unixSeconds();
+    } else {
+      RecycleBin bin = RecycleBin.read(cluster, scope, present, Long.MAX_VALUE);
+      candidates = bin.candidates();
+      DeletionBurst latest =
+          candidates.stream().findFirst().orElseThrow(() -> none(scope, cluster));
+      Selection deleted = bin.select(latest, false);
+      selection =
+          isExact ? Selection.of(scope, cluster.at(deleted.revision()), present, true) : deleted;
+      time = latest.unixSeconds();
+    }
+    notes.add(
+        0,
+        "The latest deletion began after revision %d%s."
+            .formatted(selection.revision(), time == 0 ? "" : ", at " + TimeText.of(time)));
+
+    // A gap or an incomplete prefix may hide a later deletion. The first page names them all.
+    KeyState then = cluster.at(selection.revision());
+    try (Stream<KeyValue> all = then.read(range(scope), Range.Parts.KEYS)) {
+      var unused = all.findFirst();
+    }
+    List<String> omissions =
+        selection.omissions(Selection.narrow(then.coverage(), scope::overlaps));
+    omissions.forEach(it -> notes.add("There may be a later one, since " + it + "."));
+    // The deletions of an exact revert are the latest ones, so a second run would undo the first.
+    boolean needsPreview =
+        !omissions.isEmpty()
+            || (isExact && (scope.namespace().isEmpty() || isSameNamespace(scope, then, present)));
+    return new LatestDeletion(
+        selection,
+        selection.isDeletion() ? candidates.get(0).first() : 0,
+        notes,
+        candidates.size() > 1 ? candidates : List.of(),
+        needsPreview);
+  }
+
+  private static Interval range(Scope scope) {
+    return scope.namespace().isPresent() ? Interval.prefix(scope.prefix()) : scope.keys();
+  }
+
+  private static boolean isSameNamespace(Scope scope, KeyState then, KeyState present) {
+    Function<KeyState, Optional<String>> uid =
+        state ->
+            state
+                .get(scope.keys().key())
+                .map(kv -> ObjectFields.of(kv.value()))
+                .filter(it -> !it.isTerminating())
+                .map(ObjectFields::uid);
+    return uid.apply(then).equals(uid.apply(present));
+  }
+
+  private static BadPointException none(Scope scope, ClusterTimeline cluster) {
+    String what =
+        scope
+            .namespace()
+            .map(it -> "namespace " + it.name() + " or its objects")
+            .orElse(
+                scope.keys().isSingle()
+                    ? "this key, which is not taken as a prefix"
+                    : "a key with this prefix and no lease");
+    Coverage coverage =
+        Selection.narrow(cluster.inspector().coverage(range(scope)), scope::overlaps);
+    return new BadPointException(
+        "the history has no deletion of %s%s; check the name, or give a time or a backup"
+            .formatted(
+                what,
+                PastReads.omissions(coverage).stream()
+                    .map(it -> "; " + it)
+                    .collect(Collectors.joining())));
+  }
+}

@@ -1,0 +1,331 @@
+package io.quorate.tools.revert;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.WaitLimit;
+import io.quorate.client.Client;
+import io.quorate.client.Delete;
+import io.quorate.client.Interval;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Range;
+import io.quorate.client.blocking.BlockingClient;
+import io.quorate.client.wire.ChannelSettings;
+import io.quorate.client.wire.Endpoint;
+import io.quorate.client.wire.GrpcChannel;
+import io.quorate.client.wire.TlsSettings;
+import io.quorate.embedded.Quorate;
+import io.quorate.embedded.QuorateOptions;
+import io.quorate.tools.inspect.VirtualTimes;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Accidents in virtual time, with the test in the role of Kubernetes. Secrets are encrypted. */
+@Tag("slow")
+class RecycleBinTest {
+  private static final int BUDGET_BYTES = 1 << 20;
+  private static final int POD_BYTES = 8192;
+  private static final String ROOT = "/registry/";
+  private static final String DEFINITION = ObjectKey.DEFINITIONS + "/dbs.example.com";
+  private static final String RELEASE = "secrets/a/sh.helm.release.v1.app.v";
+  private static final Scope ALL = Scope.of(Interval.all());
+  private static final Scope SHOP = Scope.of(new KubernetesNamespace(ROOT, "shop"));
+  private static final List<String> NAMESPACES = List.of("a", "b", "c");
+
+  private final Quorate server =
+      Quorate.start(
+          QuorateOptions.defaults()
+              .withFlags("--unsafe-no-fsync", "--undo-max-bytes=" + BUDGET_BYTES));
+  private final String endpoint = server.endpoints().get(0).toString();
+  private final BlockingClient client = Client.at(endpoint).open().blocking();
+  private final GrpcChannel channel =
+      GrpcChannel.open(
+          new ChannelSettings(
+              List.of(Endpoint.parse(endpoint)),
+              TlsSettings.DEFAULT,
+              Optional.empty(),
+              new ChannelSettings.Timeouts(WaitLimit.MAX, WaitLimit.MAX)));
+  private final VirtualTimes times = new VirtualTimes();
+  private final ClusterTimeline cluster =
+      new ClusterTimeline(client.async(), () -> times.inspector(channel));
+  private final Random random = new Random(1);
+
+  /** The values that the accident in progress has lost. */
+  private final Map<String, Bytes> lost = new TreeMap<>();
+
+  private int jobs;
+
+  @AfterEach
+  void stop() {
+    channel.close();
+    client.async().close();
+    server.close();
+  }
+
+  private void put(String path, String kind, String metadata) {
+    String json = "{'kind':'%s','metadata':{'uid':'%s'%s}}".formatted(kind, path, metadata);
+    client.put(ROOT + path, json.replace('\'', '"'));
+  }
+
+  private static String ownedBy(String path) {
+    return ",'ownerReferences':[{'uid':'%s','controller':true}]".formatted(path);
+  }
+
+  private void putEncrypted(String path, int size) {
+    byte[] bytes = new byte[size];
+    random.nextBytes(bytes);
+    client.put(Bytes.utf8(ROOT + path), Bytes.utf8("k8s:enc:").concat(Bytes.wrap(bytes)));
+  }
+
+  private Bytes remember(String path) {
+    return lost.computeIfAbsent(ROOT + path, key -> client.get(key).orElseThrow().value());
+  }
+
+  private void mark(String path) {
+    Bytes value = remember(path);
+    if (DeletionStart.isEncrypted(value)) {
+      putEncrypted(path, value.size() + 24);
+    } else {
+      client.put(ROOT + path, value.utf8().replace("}}", ",\"deletionTimestamp\":\"t\"}}"));
+    }
+  }
+
+  private void delete(String... paths) {
+    for (String path : paths) {
+      remember(path);
+      client.delete(ROOT + path);
+    }
+  }
+
+  private KeyState present() {
+    return cluster.present(Interval.all());
+  }
+
+  private void pass(int seconds) {
+    times.pass(present().revision(), Duration.ofSeconds(seconds));
+  }
+
+  /** Takes a second, and retires three values of a pod. */
+  private void runJob(String namespace) {
+    String name = namespace + "/run-" + jobs++;
+    put("jobs/" + name, "Job", "");
+    putEncrypted("secrets/" + name, 10);
+    IntStream.range(0, 3).forEach(i -> putEncrypted("pods/" + name, POD_BYTES));
+    Stream.of("pods/", "secrets/", "jobs/")
+        .forEach(resource -> client.delete(ROOT + resource + name));
+    pass(1);
+  }
+
+  private Map<String, Bytes> contents() {
+    return client.range(Range.of(Interval.all())).kvs().stream()
+        .collect(Collectors.toMap(KeyValue::keyText, KeyValue::value));
+  }
+
+  private List<DeletionBurst> list(String namespace, String kind) {
+    return RecycleBin.read(cluster, ALL, present(), Long.MAX_VALUE)
+        .list(new RecycleBin.Span(0, Long.MAX_VALUE, false), namespace, kind, 20)
+        .bursts();
+  }
+
+  /** Asserts that exactly {@code expected} is written; returns the warnings. */
+  private String undo(Selection selection, Map<String, Bytes> expected) {
+    Map<String, Bytes> after = new HashMap<>(contents());
+    after.putAll(expected);
+    Revert revert = new Revert(cluster, selection, present(), false);
+    List<String> warnings = revert.preview(step -> {}).warnings();
+    assertThat(revert.write(Duration.ZERO, step -> {}, note -> {}).problems()).isEmpty();
+    Map<String, Bytes> found = contents();
+    assertThat(Stream.concat(after.keySet().stream(), found.keySet().stream()).distinct())
+        .filteredOn(key -> !Objects.equals(after.get(key), found.get(key)))
+        .isEmpty();
+    return String.join("\n", warnings);
+  }
+
+  private String undo(DeletionBurst burst, Map<String, Bytes> expected) {
+    return undo(RecycleBin.select(cluster, ALL, present(), burst.first(), false), expected);
+  }
+
+  private void install() {
+    put("namespaces/shop", "Namespace", "");
+    put("jobs/shop/billing", "Job", "");
+    putEncrypted("secrets/shop/login", 100);
+    put(DEFINITION, "CustomResourceDefinition", "");
+    for (String in : NAMESPACES) {
+      put("namespaces/" + in, "Namespace", "");
+      put("deployments/" + in + "/web", "Deployment", "");
+      put("replicasets/" + in + "/web", "ReplicaSet", ownedBy("deployments/" + in + "/web"));
+      putEncrypted("secrets/" + in + "/tls", 100);
+      put("example.com/dbs/" + in + "/main", "Db", "");
+      put("statefulsets/" + in + "/db", "StatefulSet", ownedBy("example.com/dbs/" + in + "/main"));
+    }
+    Stream.of(1, 1, 2, 1, 2, 3, 2, 3).forEach(revision -> putEncrypted(RELEASE + revision, 100));
+    client.delete(ROOT + RELEASE + 1);
+    put("clusterroles/app", "ClusterRole", "");
+    IntStream.range(0, 49).forEach(i -> put("clusterrolebindings/b" + i, "ClusterRoleBinding", ""));
+    pass(600);
+  }
+
+  private void deleteNamespace() {
+    putEncrypted("secrets/shop/login", 120);
+    mark("namespaces/shop");
+    remember("jobs/shop/billing");
+    pass(30);
+    put("jobs/shop/billing", "Job", ",'failed':true");
+    delete("secrets/shop/login", "jobs/shop/billing", "namespaces/shop");
+  }
+
+  private void prune() {
+    for (String in : NAMESPACES) {
+      put("deployments/" + in + "/web", "Deployment", ",'scaled':true");
+      Stream.of("deployments/%s/web", "secrets/%s/tls", "replicasets/%s/web")
+          .forEach(path -> mark(path.replace("%s", in)));
+      runJob(in);
+      pass(30);
+      delete("secrets/" + in + "/tls", "replicasets/" + in + "/web", "deployments/" + in + "/web");
+    }
+  }
+
+  private void deleteDefinition() {
+    mark(DEFINITION);
+    NAMESPACES.forEach(in -> mark("example.com/dbs/" + in + "/main"));
+    NAMESPACES.forEach(in -> delete("example.com/dbs/" + in + "/main"));
+    delete(DEFINITION);
+    pass(30);
+    NAMESPACES.forEach(in -> delete("statefulsets/" + in + "/db"));
+  }
+
+  private void uninstall() {
+    remember(RELEASE + 3);
+    putEncrypted(RELEASE + 3, 100);
+    delete("clusterroles/app");
+    pass(30);
+    putEncrypted(RELEASE + 3, 100);
+    delete(RELEASE + 2, RELEASE + 3);
+  }
+
+  private void deleteBindings() {
+    for (int i = 0; i < 49; i++) {
+      delete("clusterrolebindings/b" + i);
+      pass(2);
+    }
+  }
+
+  @Test
+  void undoesEachAccidentAtTheEndOfABusyDay() {
+    install();
+    Deque<Map<String, Bytes>> losses = new ArrayDeque<>();
+    for (Runnable accident :
+        List.<Runnable>of(
+            this::deleteNamespace,
+            this::prune,
+            this::deleteDefinition,
+            this::uninstall,
+            this::deleteBindings)) {
+      accident.run();
+      losses.push(Map.copyOf(lost));
+      lost.clear();
+      IntStream.range(0, 3).forEach(i -> NAMESPACES.forEach(this::runJob));
+    }
+    while (jobs * 3L * POD_BYTES < 5L * BUDGET_BYTES) {
+      IntStream.range(0, 5).forEach(i -> NAMESPACES.forEach(this::runJob));
+      client.compact(present().revision(), true);
+    }
+
+    List<DeletionBurst> bursts = list("", "");
+    assertThat(bursts)
+        .extracting(DeletionBurst::description)
+        .containsExactly(
+            "49 ClusterRoleBinding",
+            "Helm release app: 2 Secret, 1 ClusterRole in a",
+            "CRD dbs.example.com: 3 Db, 3 StatefulSet, 1 CustomResourceDefinition in a, b, c",
+            "3 Deployment, 3 Secret in a, b, c",
+            "namespace shop: 1 Namespace, 1 Secret");
+    assertThat(list("b", "secrets"))
+        .extracting(DeletionBurst::first)
+        .containsExactly(bursts.get(3).first());
+    assertThat(
+            bursts.stream().map(burst -> undo(burst, losses.pop())).collect(Collectors.joining()))
+        .contains(
+            "app.v3 is encrypted",
+            "b/tls is encrypted",
+            "no longer has all pods",
+            "only with --all")
+        .doesNotContain("is missing");
+    assertThat(client.get(ROOT + DEFINITION).orElseThrow().modRevision())
+        .isLessThan(client.get(ROOT + "example.com/dbs/a/main").orElseThrow().modRevision());
+  }
+
+  @Test
+  void revivesWhatAFinalizerHolds() {
+    install();
+    mark(DEFINITION);
+    mark("example.com/dbs/a/main");
+    delete("example.com/dbs/b/main");
+    mark("deployments/c/web");
+
+    assertThat(list("", "")).hasSize(1);
+    assertThat(undo(list("", "").get(0), lost)).contains("is still being deleted");
+  }
+
+  @Test
+  void keepsAChangeOfAnEncryptedSecretThatPrecedesItsDeletion() {
+    install();
+    putEncrypted("secrets/a/tls", 132);
+    pass(60);
+    putEncrypted("secrets/b/tls", 100);
+    delete("secrets/a/tls", "secrets/b/tls");
+
+    assertThat(undo(list("", "").get(0), lost)).contains("assumed to precede its deletion");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 0, true", "60, 2, false", "3600, 0, false"})
+  void asksAboutWhatWasDeletedShortlyBeforeANamespace(int pause, int candidates, boolean returns) {
+    put("deployments/shop/web", "Deployment", "");
+    install();
+    delete("deployments/shop/web");
+    lost.keySet().removeIf(key -> !returns);
+    pass(pause);
+    deleteNamespace();
+
+    LatestDeletion latest = LatestDeletion.of(cluster, SHOP, present(), false);
+    assertThat(latest.candidates()).hasSize(candidates);
+    undo(latest.selection(), lost);
+    // A second run does not turn to the earlier deletion.
+    undo(LatestDeletion.of(cluster, SHOP, present(), false).selection(), Map.of());
+  }
+
+  @Test
+  void restoresAPartOfADeletionAboveTheBudgetAndFails() {
+    IntStream.range(0, 2 * BUDGET_BYTES / POD_BYTES)
+        .forEach(i -> putEncrypted("secrets/a/" + i, POD_BYTES));
+    client.delete(Delete.of(Interval.all()));
+    client.compact(client.put("other", "").revision(), true);
+
+    Revert revert =
+        new Revert(
+            cluster,
+            RecycleBin.select(cluster, ALL, present(), list("", "").get(0).first(), false),
+            present(),
+            false);
+    revert.preview(step -> {});
+    assertThat(revert.write(Duration.ZERO, step -> {}, note -> {}).problems()).isNotEmpty();
+    assertThat(contents()).hasSizeBetween(BUDGET_BYTES / POD_BYTES / 2, BUDGET_BYTES / POD_BYTES);
+  }
+}
