@@ -23,30 +23,46 @@ public final class Evictions {
   /** So many names with a common beginning are joined without their siblings. */
   private static final int SIMILAR_NAMES_MIN = 4;
 
+  /**
+   * The last revisions that retired an evicted version.
+   *
+   * @param deletion the last that deleted a key, which is then missing without a trace; 0 for none
+   */
+  public record Last(long revision, long deletion) {
+    /** That of one version. */
+    public static Last of(long revision, boolean wasDeleted) {
+      return new Last(revision, wasDeleted ? revision : 0);
+    }
+
+    private Last max(Last other) {
+      return new Last(Math.max(revision, other.revision), Math.max(deletion, other.deletion));
+    }
+  }
+
   /** No prefix begins with another one. */
-  private final TreeMap<Bytes, Long> revisions = new TreeMap<>();
+  private final TreeMap<Bytes, Last> revisions = new TreeMap<>();
 
   /** Adds a key or a prefix. */
-  public void add(Bytes key, long revision) {
+  public void add(Bytes key, Last revision) {
     Bytes before = revisions.floorKey(key);
     if (before != null && key.startsWith(before)) {
-      revisions.merge(before, revision, Math::max);
+      revisions.merge(before, revision, Last::max);
       return;
     }
     Bytes prefix = truncate(key);
     Bytes end = KeyRange.prefix(prefix).to();
-    Map<Bytes, Long> covered =
+    Map<Bytes, Last> covered =
         end == null ? revisions.tailMap(prefix) : revisions.subMap(prefix, end);
-    long last = covered.values().stream().reduce(revision, Math::max);
+    Last last = covered.values().stream().reduce(revision, Last::max);
     covered.clear();
     revisions.put(prefix, last);
     if (revisions.size() > PREFIXES_MAX) {
-      add(mostCrowded(List.copyOf(revisions.keySet())), 0);
+      add(mostCrowded(List.copyOf(revisions.keySet())), new Last(0, 0));
     }
   }
 
   /** A view of the result, in key order. */
-  public Map<Bytes, Long> byPrefix() {
+  public Map<Bytes, Last> byPrefix() {
     return Collections.unmodifiableMap(revisions);
   }
 

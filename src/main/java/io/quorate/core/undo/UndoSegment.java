@@ -19,7 +19,11 @@ public interface UndoSegment {
    * @param evicted the result of {@link Evictions}
    */
   record Span(
-      Revision from, Revision to, Bytes times, List<Bytes> excluded, Map<Bytes, Long> evicted) {
+      Revision from,
+      Revision to,
+      Bytes times,
+      List<Bytes> excluded,
+      Map<Bytes, Evictions.Last> evicted) {
     /** This span and the one that follows it. */
     public Span plus(Span next) {
       List<TimeMark> marks = new ArrayList<>(TimeMark.decode(times));
@@ -29,7 +33,7 @@ public interface UndoSegment {
     }
 
     /** This span with further evictions. */
-    public Span withEvicted(Map<Bytes, Long> more) {
+    public Span withEvicted(Map<Bytes, Evictions.Last> more) {
       Evictions all = new Evictions();
       evicted.forEach(all::add);
       more.forEach(all::add);

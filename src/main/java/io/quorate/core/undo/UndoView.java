@@ -85,16 +85,18 @@ public final class UndoView {
   }
 
   /** The prefixes with some of {@code keys} that are complete only from a later revision on. */
-  public Map<Bytes, Long> evictedAfter(long revision, KeyRange keys) {
+  public Map<Bytes, Evictions.Last> evictedAfter(long revision, KeyRange keys) {
     Evictions found = new Evictions();
     for (UndoSegment segment : after(revision)) {
       segment
           .span()
           .evicted()
           .forEach(
-              (prefix, until) -> {
-                if (revision < Math.min(until, compacted) && overlaps(prefix, keys)) {
-                  found.add(prefix, Math.min(until, compacted));
+              (prefix, last) -> {
+                long until = Math.min(last.revision(), compacted);
+                long deletion = last.deletion() > revision ? Math.min(last.deletion(), until) : 0;
+                if (revision < until && overlaps(prefix, keys)) {
+                  found.add(prefix, new Evictions.Last(until, deletion));
                 }
               });
     }

@@ -75,7 +75,7 @@ record CopyPlan(long first, long last, long bytes, FairShares shares) {
   /** Whether to copy the version that {@code row} has retired. If not, it is recorded. */
   boolean admit(RevisionRow row, Evictions evicted) {
     if (isOptional(row, first) && shares.evicts(row.key(), row.main())) {
-      evicted.add(row.key(), row.main());
+      evicted.add(row.key(), Evictions.Last.of(row.main(), false));
       return false;
     }
     return true;

@@ -25,10 +25,10 @@ record UndoMetrics(UndoView view, long now, boolean hidesNames) {
     Map<String, Long> evicted = new TreeMap<>();
     view.evictedAfter(0, KeyRange.prefix(Bytes.EMPTY))
         .forEach(
-            (prefix, revision) -> {
+            (prefix, last) -> {
               String label = label(prefix);
               boolean fits = evicted.size() < LABELS_MAX || evicted.containsKey(label);
-              evicted.merge(fits ? label : "*", revision, Math::max);
+              evicted.merge(fits ? label : "*", last.revision(), Math::max);
             });
     List<UndoView.Gap> gaps = view.gapsAfter(0);
     long afterGaps = gaps.isEmpty() ? 0 : gaps.get(gaps.size() - 1).last() + 1;

@@ -39,7 +39,7 @@ public final class UndoDirectory implements DiskSpace.Expendable {
 
   private interface Content {
     /** Returns what it has evicted. */
-    Map<Bytes, Long> writeTo(UndoFileWriter writer) throws IOException;
+    Map<Bytes, Evictions.Last> writeTo(UndoFileWriter writer) throws IOException;
   }
 
   private final Path dir;
@@ -182,7 +182,7 @@ public final class UndoDirectory implements DiskSpace.Expendable {
               onProgress.run();
               Retired entry = head.getKey();
               if (isEvicted.test(entry)) {
-                evicted.add(entry.key(), entry.until());
+                evicted.add(entry.key(), Evictions.Last.of(entry.until(), entry.wasDeleted()));
               } else {
                 writer.add(entry);
               }

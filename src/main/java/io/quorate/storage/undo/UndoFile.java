@@ -4,8 +4,10 @@ import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.FormatVersions;
+import io.quorate.chaos.history.Span;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.Revision;
+import io.quorate.core.undo.Evictions;
 import io.quorate.core.undo.Retired;
 import io.quorate.core.undo.UndoSegment;
 import io.quorate.platform.files.DiskSpace;
@@ -71,9 +73,9 @@ public record UndoFile(
       Written written = new Written(in.getVarLong(), in.getVarLong());
       long valueBytes = in.getVarLong();
       Bytes times = in.getBytes();
-      Map<Bytes, Long> evicted = new TreeMap<>();
+      Map<Bytes, Evictions.Last> evicted = new TreeMap<>();
       for (int left = format == FormatVersions.UNDO ? 0 : in.getVarInt(); left > 0; left--) {
-        evicted.put(in.getBytes(), in.getVarLong());
+        evicted.put(in.getBytes(), new Evictions.Last(in.getVarLong(), in.getVarLong()));
       }
       List<Bytes> excluded = new ArrayList<>();
       while (!in.isAtEnd()) {
@@ -94,7 +96,10 @@ public record UndoFile(
     out.putBytes(span.times());
     if (format != FormatVersions.UNDO) {
       out.putVarLong(span.evicted().size());
-      span.evicted().forEach((prefix, revision) -> out.putBytes(prefix).putVarLong(revision));
+      span.evicted()
+          .forEach(
+              (prefix, last) ->
+                  out.putBytes(prefix).putVarLong(last.revision()).putVarLong(last.deletion()));
     }
     span.excluded().forEach(out::putBytes);
     return out.toBytes();

@@ -256,7 +256,9 @@ public final class Inspector {
   /** Without the exclusions that only repeat an eviction for older clients. */
   private static Coverage distinct(Coverage reach) {
     List<ByteString> excluded = new ArrayList<>(reach.getExcludedList());
-    reach.getEvictionsList().forEach(eviction -> excluded.remove(eviction.getPrefix()));
+    reach.getEvictionsList().stream()
+        .filter(eviction -> eviction.getDeletionRevision() > 0)
+        .forEach(eviction -> excluded.remove(eviction.getPrefix()));
     return reach.toBuilder().clearExcluded().addAllExcluded(excluded).build();
   }
 

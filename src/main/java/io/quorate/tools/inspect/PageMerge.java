@@ -93,7 +93,15 @@ final class PageMerge {
       reach.clearExcluded().addAllExcluded(both(a.getExcludedList(), b.getExcludedList()));
       Map<ByteString, Eviction> latest = new LinkedHashMap<>();
       for (Eviction it : both(a.getEvictionsList(), b.getEvictionsList())) {
-        latest.merge(it.getPrefix(), it, (x, y) -> x.getRevision() < y.getRevision() ? y : x);
+        latest.merge(
+            it.getPrefix(),
+            it,
+            (x, y) ->
+                (x.getRevision() < y.getRevision() ? y : x)
+                    .toBuilder()
+                        .setDeletionRevision(
+                            Math.max(x.getDeletionRevision(), y.getDeletionRevision()))
+                        .build());
       }
       reach.clearEvictions().addAllEvictions(latest.values());
     }

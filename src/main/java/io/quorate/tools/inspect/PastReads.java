@@ -1,6 +1,7 @@
 package io.quorate.tools.inspect;
 
 import com.google.protobuf.ByteString;
+import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.base.GoText;
 import io.quorate.client.ClientException;
@@ -20,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Answers ranges at compacted revisions, and notes what the answers lack. For one thread. */
@@ -51,6 +53,17 @@ public final class PastReads {
     }
     evictions(reach).forEach(each -> lines.add("the undo history is shorter for " + each));
     return lines;
+  }
+
+  /** {@code all} with only the {@code relevant} prefixes that may lack keys without a trace. */
+  public static Coverage narrow(Coverage all, Predicate<Bytes> relevant) {
+    Predicate<ByteString> test = prefix -> relevant.test(Bytes.wrap(prefix.toByteArray()));
+    Coverage.Builder found = all.toBuilder().clearExcluded().clearEvictions();
+    all.getExcludedList().stream().filter(test).forEach(found::addExcluded);
+    all.getEvictionsList().stream()
+        .filter(it -> it.getDeletionRevision() > 0 && test.test(it.getPrefix()))
+        .forEach(found::addEvictions);
+    return found.build();
   }
 
   /** The prefixes whose history is shortest, each with its beginning, and how many others. */
@@ -97,7 +110,7 @@ public final class PastReads {
         .past(asked.build())
         .forEach(
             page -> {
-              omissions.addAll(omissions(page.getReach()));
+              omissions.addAll(omissions(narrow(page.getReach(), any -> true)));
               response
                   .setHeader(page.getHeader())
                   .setCount(response.getCount() + page.getPairsCount());

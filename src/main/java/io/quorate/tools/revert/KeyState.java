@@ -5,6 +5,7 @@ import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Range;
 import io.quorate.proto.own.Coverage;
+import io.quorate.tools.inspect.PastReads;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -36,7 +37,7 @@ public interface KeyState extends AutoCloseable {
 
   /** Whether the reads so far may have missed {@code key}. */
   default boolean mayLack(Bytes key) {
-    Coverage found = Selection.narrow(coverage(), key::startsWith);
+    Coverage found = PastReads.narrow(coverage(), key::startsWith);
     return found.getGapsCount() + found.getExcludedCount() + found.getEvictionsCount() > 0;
   }
 

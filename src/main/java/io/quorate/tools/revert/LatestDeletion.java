@@ -68,7 +68,7 @@ public record LatestDeletion(
       var unused = all.findFirst();
     }
     List<String> omissions =
-        selection.omissions(Selection.narrow(then.coverage(), scope::overlaps));
+        selection.omissions(PastReads.narrow(then.coverage(), scope::overlaps));
     omissions.forEach(it -> notes.add("There may be a later one, since " + it + "."));
     // The deletions of an exact revert are the latest ones, so a second run would undo the first.
     boolean needsPreview =
@@ -107,7 +107,7 @@ public record LatestDeletion(
                     ? "this key, which is not taken as a prefix"
                     : "a key with this prefix and no lease");
     Coverage coverage =
-        Selection.narrow(cluster.inspector().coverage(range(scope)), scope::overlaps);
+        PastReads.narrow(cluster.inspector().coverage(range(scope)), scope::overlaps);
     return new BadPointException(
         "the history has no deletion of %s%s; check the name, or give a time or a backup"
             .formatted(

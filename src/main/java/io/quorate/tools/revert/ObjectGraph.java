@@ -143,7 +143,7 @@ final class ObjectGraph {
     }
     // Writing a job again that has finished and expired within seconds would run it again.
     String ttl = object.text("spec", "ttlSecondsAfterFinished");
-    boolean expires = isControlled || (isFinished ? !ttl.isEmpty() : ttl.length() == 1);
+    boolean expires = isControlled || isFinished || ttl.length() == 1;
     return expires && path.is("pods", "jobs") ? Fate.EXPIRING : Fate.RESTORED;
   }
 

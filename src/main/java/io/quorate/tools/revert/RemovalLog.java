@@ -47,7 +47,7 @@ final class RemovalLog {
   /** When readable objects were deleted or marked, other than routinely. */
   private final NavigableMap<Long, Neighbors> times = new TreeMap<>();
 
-  private final Coverage.Builder coverage;
+  private final Coverage.Builder coverage = Coverage.newBuilder();
 
   /**
    * Reads the removals of {@code keys} up to the {@code present}.
@@ -64,7 +64,7 @@ final class RemovalLog {
     this.cluster = cluster;
     this.root = root;
     this.present = present;
-    this.coverage = cluster.inspector().coverage(keys).toBuilder();
+
     try {
       readRemoved(keys, isWanted);
     } catch (ClientException.Refused e) {
@@ -73,6 +73,8 @@ final class RemovalLog {
         throw e;
       }
     }
+    // Afterwards, since a member may have failed or evicted keys meanwhile.
+    coverage.mergeFrom(cluster.inspector().coverage(keys));
     if (keys.contains(Bytes.utf8(root))) {
       readTerminating();
     }

@@ -1,6 +1,5 @@
 package io.quorate.tools.revert;
 
-import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
 import io.quorate.client.Interval;
 import io.quorate.proto.own.Coverage;
@@ -46,30 +45,20 @@ public record Selection(
         scope,
         past.revision(),
         List.of(all),
-        () -> narrow(past.coverage(), scope::overlaps),
+        () -> PastReads.narrow(past.coverage(), scope::overlaps),
         List.of());
-  }
-
-  /** {@code all} with only the prefixes that are {@code relevant}. */
-  static Coverage narrow(Coverage all, Predicate<Bytes> relevant) {
-    Predicate<ByteString> test = prefix -> relevant.test(ClusterTimeline.bytes(prefix));
-    return all.toBuilder()
-        .clearExcluded()
-        .addAllExcluded(all.getExcludedList().stream().filter(test).toList())
-        .clearEvictions()
-        .addAllEvictions(
-            all.getEvictionsList().stream().filter(it -> test.test(it.getPrefix())).toList())
-        .build();
   }
 
   /** Why keys may be missing from {@code found}, other than routine objects; one line each. */
   List<String> omissions(Coverage found) {
-    return PastReads.omissions(narrow(found, prefix -> !isOf(prefix, ObjectKey::isRoutine)));
+    return PastReads.omissions(
+        PastReads.narrow(found, prefix -> !isOf(prefix, ObjectKey::isRoutine)));
   }
 
   /** Whether pods or jobs may be missing. A busy history gives them up first. */
   boolean mayLackPods() {
-    Coverage found = narrow(coverage.get(), prefix -> isOf(prefix, it -> it.is("pods", "jobs")));
+    Coverage found =
+        PastReads.narrow(coverage.get(), prefix -> isOf(prefix, it -> it.is("pods", "jobs")));
     return found.getExcludedCount() + found.getEvictionsCount() > 0;
   }
 

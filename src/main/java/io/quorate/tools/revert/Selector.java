@@ -6,6 +6,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Range;
 import io.quorate.proto.own.Coverage;
 import io.quorate.tools.inspect.BadPointException;
+import io.quorate.tools.inspect.PastReads;
 import io.quorate.tools.values.ObjectFields;
 import io.quorate.tools.values.Values;
 import java.util.ArrayList;
@@ -60,7 +61,7 @@ record Selector(ClusterTimeline cluster, RemovalLog log, String root) {
         List.copyOf(own),
         withRoutine ? List.of() : beside,
         scope,
-        Selection.narrow(coverage, relevantTo(burst)));
+        PastReads.narrow(coverage, relevantTo(burst)));
   }
 
   /** The deletions that began from revision {@code first} to {@code last}. */
@@ -110,7 +111,7 @@ record Selector(ClusterTimeline cluster, RemovalLog log, String root) {
     }
     long before = parts.stream().mapToLong(part -> part.past().revision()).min().orElseThrow();
     return new Selection(
-        scope, before, parts, () -> Selection.narrow(coverage, scope::overlaps), warnings);
+        scope, before, parts, () -> PastReads.narrow(coverage, scope::overlaps), warnings);
   }
 
   private static Optional<String> sample(Stream<Removal> removals) {
@@ -246,7 +247,7 @@ record Selector(ClusterTimeline cluster, RemovalLog log, String root) {
         .filter(it -> first <= it.getLast() && it.getFirst() <= last)
         .forEach(found::addGaps);
     all.getEvictionsList().stream()
-        .filter(it -> first <= it.getRevision())
+        .filter(it -> first <= it.getDeletionRevision())
         .forEach(found::addEvictions);
     return (cluster.inspector().isInUndoOnly(start - 1)
             ? found.addAllExcluded(all.getExcludedList())

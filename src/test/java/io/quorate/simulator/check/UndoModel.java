@@ -7,8 +7,8 @@ import io.quorate.core.mvcc.SizedPair;
 import io.quorate.core.undo.PastRange;
 import io.quorate.core.undo.Retired;
 import io.quorate.core.undo.UndoView;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** Every version of every key, with which what a member says of compacted revisions must agree. */
@@ -45,8 +45,19 @@ public final class UndoModel {
         expected.put(then.key(), then);
       }
     }
-    Set<Bytes> evicted = undo.evictedAfter(range.revision(), range.keys()).keySet();
-    expected.keySet().removeIf(key -> evicted.stream().anyMatch(key::startsWith));
+    var evicted = undo.evictedAfter(range.revision(), range.keys());
+    List<Bytes> listed = page.pairs().stream().map(pair -> pair.kv().key()).toList();
+    evicted.forEach(
+        (prefix, last) ->
+            expected
+                .keySet()
+                .removeIf(
+                    key ->
+                        key.startsWith(prefix)
+                            && (last.deletion() > 0
+                                || listed.contains(key)
+                                || versions.get(key).values().stream()
+                                    .anyMatch(kv -> kv.lease() != 0))));
     if (hasAllKeys && expected.values().stream().anyMatch(kv -> kv.lease() == 0)) {
       throw new AssertionError(
           "undo lacks %s at revision %d".formatted(expected.values(), range.revision()));

@@ -9,6 +9,7 @@ import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionTimes.TimeMark;
+import io.quorate.core.undo.Evictions;
 import io.quorate.core.undo.Retired;
 import io.quorate.core.undo.UndoSegment;
 import io.quorate.core.undo.UndoView;
@@ -129,7 +130,7 @@ class UndoBudgetTest {
     Map<Retired, Bytes> missing = new TreeMap<>(Retired.ORDER);
     retired.forEach(entry -> missing.put(entry, entry.value().get()));
     files.forEach(file -> file.scan(Bytes.EMPTY, it -> missing.remove(it, it.value().get())));
-    TreeMap<Bytes, Long> reported =
+    TreeMap<Bytes, Evictions.Last> reported =
         new TreeMap<>(new UndoView(files, compacted, List.of()).evictedAfter(1, ALL));
     assertThat(reported).hasSizeLessThanOrEqualTo(128);
     assertThat(
@@ -139,7 +140,8 @@ class UndoBudgetTest {
                       var eviction = reported.floorEntry(it.key());
                       return eviction == null
                           || !it.key().startsWith(eviction.getKey())
-                          || eviction.getValue() < it.until();
+                          || eviction.getValue().revision() < it.until()
+                          || (it.wasDeleted() && eviction.getValue().deletion() < it.until());
                     })
                 .limit(3))
         .as("not reported")

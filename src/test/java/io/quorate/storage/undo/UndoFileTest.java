@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.KeyRange;
+import io.quorate.core.undo.Evictions;
 import io.quorate.core.undo.Retired;
 import io.quorate.core.undo.UndoView;
 import java.io.File;
@@ -81,6 +82,7 @@ class UndoFileTest {
   void evictionRaisesTheFormatSoThatNoReleaseTakesTheFileForComplete() throws IOException {
     directory.rewrite(directory.files(), Retired::isLost);
     assertThat(format()).isEqualTo(2);
-    assertThat(directory.files().get(0).span().evicted()).isEqualTo(Map.of(Bytes.utf8("hot"), 8L));
+    assertThat(directory.files().get(0).span().evicted())
+        .isEqualTo(Map.of(Bytes.utf8("hot"), new Evictions.Last(8, 0)));
   }
 }

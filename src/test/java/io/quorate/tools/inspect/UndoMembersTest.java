@@ -59,7 +59,12 @@ class UndoMembersTest {
           .filter(it -> it > after)
           .forEach(it -> reach.addGapsBuilder().setFirst(it).setLast(it));
       if (evicted > after) {
-        reach.addExcluded(PREFIX).addEvictionsBuilder().setPrefix(PREFIX).setRevision(evicted);
+        reach
+            .addExcluded(PREFIX)
+            .addEvictionsBuilder()
+            .setPrefix(PREFIX)
+            .setRevision(evicted)
+            .setDeletionRevision(evicted);
       }
       return reach;
     }

@@ -121,11 +121,12 @@ class RecycleBinTest {
     times.pass(present().revision(), Duration.ofSeconds(seconds));
   }
 
-  /** Takes a second, and retires three values of a pod. */
+  /** Takes a second, and retires three values of a pod and one of a constantly rewritten key. */
   private void runJob(String namespace) {
     String name = namespace + "/run-" + jobs++;
     put("jobs/" + name, "Job", "");
     putEncrypted("secrets/" + name, 10);
+    putEncrypted("configmaps/a/status", POD_BYTES);
     IntStream.range(0, 3).forEach(i -> putEncrypted("pods/" + name, POD_BYTES));
     Stream.of("pods/", "secrets/", "jobs/")
         .forEach(resource -> client.delete(ROOT + resource + name));

@@ -24,7 +24,6 @@ import io.quorate.proto.own.ChildrenResponse;
 import io.quorate.proto.own.Coverage;
 import io.quorate.proto.own.Deletion;
 import io.quorate.proto.own.DeletionsResponse;
-import io.quorate.proto.own.Eviction;
 import io.quorate.proto.own.Gap;
 import io.quorate.proto.own.HistoryResponse;
 import io.quorate.proto.own.KeyChange;
@@ -161,14 +160,17 @@ final class InspectResponses {
     undo.excludedAfter(revision, keys).forEach(prefix -> reach.addExcluded(string(prefix)));
     undo.evictedAfter(revision, keys)
         .forEach(
-            (prefix, until) ->
-                reach
-                    .addExcluded(string(prefix))
-                    .addEvictions(
-                        Eviction.newBuilder()
-                            .setPrefix(string(prefix))
-                            .setRevision(until)
-                            .setUnixSeconds(undo.secondsOf(until))));
+            (prefix, last) -> {
+              reach
+                  .addEvictionsBuilder()
+                  .setPrefix(string(prefix))
+                  .setRevision(last.revision())
+                  .setUnixSeconds(undo.secondsOf(last.revision()))
+                  .setDeletionRevision(last.deletion());
+              if (last.deletion() > 0) {
+                reach.addExcluded(string(prefix));
+              }
+            });
     return reach;
   }
 

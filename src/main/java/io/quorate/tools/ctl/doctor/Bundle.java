@@ -81,7 +81,13 @@ final class Bundle {
         .status()
         .value()
         .ifPresent(status -> files.put(prefix + "status.json", GoJson.of(status)));
-    reading.ownScrape().ifPresent(page -> files.put(prefix + "metrics.txt", page.text()));
+    reading
+        .ownScrape()
+        .ifPresent(page -> files.put(prefix + "metrics.txt", withoutKeys(page.text())));
+  }
+
+  static String withoutKeys(String metrics) {
+    return metrics.replaceAll("(?m)^quorate_undo_eviction_age_seconds\\{.*\n", "");
   }
 
   /** The flags in a page of {@code /debug/vars}, one in a line. */

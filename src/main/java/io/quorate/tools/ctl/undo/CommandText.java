@@ -13,6 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** The commands that a revert proposes, ready for a shell and without secrets. */
@@ -39,7 +40,7 @@ record CommandText(Flags flags, List<String> arguments, List<String> scope) {
 
   /** Previews the reversal of a deletion. */
   String revert(DeletionBurst burst) {
-    return line(List.of("--deletion=" + burst.first()));
+    return line(List.of("--deletion=" + burst.first()), flag -> !flag.name().equals("write-out"));
   }
 
   /** Writes what a preview at revision {@code previewed} has shown. */
@@ -61,8 +62,12 @@ record CommandText(Flags flags, List<String> arguments, List<String> scope) {
   }
 
   private String line(List<String> options) {
+    return line(options, flag -> true);
+  }
+
+  private String line(List<String> options, Predicate<Flag> isPassedOn) {
     List<String> words = new ArrayList<>(List.of("quorate", "ctl"));
-    words.addAll(given(GlobalFlags.ALL));
+    words.addAll(given(GlobalFlags.ALL.stream().filter(isPassedOn).toList()));
     words.add("revert");
     boolean isLikeFlag = arguments.stream().anyMatch(key -> key.startsWith("-"));
     if (!isLikeFlag) {

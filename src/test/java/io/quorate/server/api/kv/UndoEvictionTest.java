@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
+import io.quorate.chaos.history.Span;
 import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionTimes.TimeMark;
+import io.quorate.core.undo.Evictions;
 import io.quorate.core.undo.Retired;
 import io.quorate.core.undo.UndoSegment;
 import io.quorate.core.undo.UndoView;
@@ -31,7 +33,11 @@ class UndoEvictionTest {
             Revision.firstOf(10),
             TimeMark.encode(List.of(new TimeMark(2, 100), new TimeMark(5, 200))),
             List.of(),
-            Map.of(Bytes.utf8("a/"), 5L, Bytes.utf8("b/x"), 7L));
+            Map.of(
+                Bytes.utf8("a/"),
+                new Evictions.Last(5, 5),
+                Bytes.utf8("b/x"),
+                new Evictions.Last(7, 3)));
     UndoView view = new UndoView(List.of(new Empty(span)), 9, List.of());
     return InspectResponses.reach(view, revision, KeyRange.prefix(Bytes.utf8(prefix)));
   }
@@ -41,9 +47,15 @@ class UndoEvictionTest {
     ByteString prefix = ByteString.copyFromUtf8("a/");
     assertThat(coverage(4, "a/1").getEvictionsList())
         .containsExactly(
-            Eviction.newBuilder().setPrefix(prefix).setRevision(5).setUnixSeconds(200).build());
+            Eviction.newBuilder()
+                .setPrefix(prefix)
+                .setRevision(5)
+                .setDeletionRevision(5)
+                .setUnixSeconds(200)
+                .build());
     assertThat(coverage(4, "a/1").getExcludedList()).containsExactly(prefix);
     assertThat(coverage(5, "a/1").getEvictionsList()).isEmpty();
+    assertThat(coverage(3, "b/").getExcludedList()).isEmpty();
     assertThat(coverage(1, "b/y").getExcludedList()).isEmpty();
     assertThat(coverage(1, "").getEvictionsList()).hasSize(2);
   }
