@@ -45,7 +45,7 @@ final class Archiver {
   private final CompactedTimes times;
   private final Runnable onProgress;
   private final UndoBudget budget;
-  private volatile @Nullable CopyPlan plan;
+  private @Nullable CopyPlan plan;
   private long unreportedRevision = Long.MAX_VALUE;
   private Revision position = Revision.START;
 
@@ -118,12 +118,6 @@ final class Archiver {
       unreportedRevision = from.main();
     }
     return current;
-  }
-
-  /** The size of what the compaction at hand retires; 0 between compactions. Any thread. */
-  long plannedBytes() {
-    CopyPlan current = plan;
-    return current == null ? 0 : current.bytes();
   }
 
   private UndoSegment.Span span(Revision from, Revision to) {

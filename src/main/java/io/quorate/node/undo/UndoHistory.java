@@ -50,7 +50,7 @@ public final class UndoHistory implements Checkpointer.Archive {
   private static final Duration READ_POLL = Duration.ofMillis(20);
   private static final Duration EXPIRY_INTERVAL_MAX = Duration.ofMinutes(1);
 
-  /** A large compaction waits longer, or the deletion of a whole store would be cut off. */
+  /** A large store waits longer, or the deletion of all its keys would be cut off. */
   private static final long BYTES_PER_SECOND_MIN = 8L << 20;
 
   /** Nothing expires until the clock has run evenly for so many intervals, in case it is wrong. */
@@ -148,7 +148,7 @@ public final class UndoHistory implements Checkpointer.Archive {
 
   @Override
   public synchronized boolean isSettled(long at) {
-    Duration waitMax = WAIT_MAX.plusSeconds(archiver.plannedBytes() / BYTES_PER_SECOND_MIN);
+    Duration waitMax = WAIT_MAX.plusSeconds(store.diskBytes() / BYTES_PER_SECOND_MIN);
     boolean isLate =
         since(busySinceNanos).compareTo(waitMax) > 0
             || since(progressNanos).compareTo(STALL_MAX) > 0;
