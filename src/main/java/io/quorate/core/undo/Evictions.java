@@ -2,6 +2,7 @@ package io.quorate.core.undo;
 
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.KeyRange;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * Collects prefixes that cover all evicted versions, each with the last revision that retired one.
@@ -85,11 +85,13 @@ public final class Evictions {
   /** Groups {@code items} by their keys up to {@code end}, which may exceed a key. */
   static <T> Collection<List<T>> group(
       List<T> items, Function<T, Bytes> keyOf, Function<Bytes, Integer> end) {
-    Function<T, Bytes> name =
-        keyOf.andThen(key -> key.slice(0, Math.min(key.size(), end.apply(key))));
-    return items.stream()
-        .collect(Collectors.groupingBy(name, TreeMap::new, Collectors.toList()))
-        .values();
+    Map<Bytes, List<T>> groups = new TreeMap<>();
+    for (T item : items) {
+      Bytes key = keyOf.apply(item);
+      Bytes name = key.slice(0, Math.min(key.size(), end.apply(key)));
+      groups.computeIfAbsent(name, any -> new ArrayList<>()).add(item);
+    }
+    return groups.values();
   }
 
   /** The index after the first slash from {@code from} on; above the key's size without one. */
