@@ -23,12 +23,28 @@ runs:
     - uses: mamba-org/setup-micromamba@v2
       with:
         init-shell: none
+    # The caches of the setup actions do not reach root's home.
+    - uses: actions/cache@v4
+      with:
+        path: ${{ runner.temp }}/cache
+        key: ci-run-${{ inputs.arguments || 'gate' }}-${{ hashFiles('pom.xml', 'compat/*/go.sum') }}
+    - shell: bash
+      run: |
+        for folder in .m2/repository go/pkg/mod/cache/download .cache/go-build; do
+          sudo mkdir -p "$RUNNER_TEMP/cache/$folder" "/root/$folder"
+          sudo mount --bind "$RUNNER_TEMP/cache/$folder" "/root/$folder"
+        done
     # As root, because the script installs packages, and tests mount disk images and create
     # namespaces.
     - shell: bash
       env:
         ARGUMENTS: ${{ inputs.arguments }}
       run: sudo --preserve-env --set-home env "PATH=$PATH" .ci/run $ARGUMENTS
+    # The runner's user saves the cache. A later run must not find this run's artifacts in it.
+    - shell: bash
+      run: |
+        sudo rm -rf "$RUNNER_TEMP/cache/.m2/repository/io/quorate"
+        sudo chown -R "$(id -u)" "$RUNNER_TEMP/cache"
     - if: failure()
       uses: actions/upload-artifact@v4
       with:
