@@ -2,6 +2,7 @@
 # Installs the programs that tests need, mostly into target. .ci/run sources this file.
 
 install_minutes=20
+helm_package=kubernetes-helm=4.2.0
 
 # What this machine cannot provide, by the names in the reasons of skipped tests.
 missing=()
@@ -80,7 +81,7 @@ need_release() {
 
 need_kubernetes() {
   [ -z "${QUORATE_KUBERNETES:-}" ] || return 0
-  from_conda kubernetes kubernetes-helm=4.2.0 kubernetes-client=1.34.3 kubernetes-server=1.34.3 \
+  from_conda kubernetes "$helm_package" kubernetes-client=1.34.3 kubernetes-server=1.34.3 \
     docker-compose=5.5.1 || cannot_install helm kubectl kube-apiserver docker-compose
   export QUORATE_KUBERNETES=$PWD/target/kubernetes/bin
 }
@@ -110,6 +111,8 @@ need_windows_jdk() {
 need_weed() { [ -n "${QUORATE_WEED:-}" ] || has weed || from_conda seaweedfs seaweedfs=4.18; }
 need_actionlint() { has actionlint || from_conda actionlint actionlint shellcheck; }
 need_shellcheck() { has shellcheck || from_conda shellcheck shellcheck; }
+need_helm() { has helm || from_conda helm "$helm_package"; }
+need_grype() { has grype || from_conda grype grype; }
 need_go() { has go; }
 need_node() { { has node && has npm; } || from_conda node nodejs; }
 need_gradle() { has gradle || from_conda gradle gradle; }

@@ -3,7 +3,7 @@
 # 1, 3 or 5 members. 0 stops the cluster, and keeps its members and volumes.
 replicaCount: 3
 
-# No image is published. Build one, and push it to your registry.
+# If no registry is set here, build the image, push it to your registry, and name that.
 image:
   # global.imageRegistry takes precedence.
   registry: ""

@@ -6,6 +6,7 @@ import io.quorate.testkit.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** How {@code bin/release} refuses and fails. {@code compat/release} tests what it builds. */
+/** How the release scripts refuse and fail. {@code compat/release} tests what they build. */
 @EnabledOnOs(OS.LINUX)
 class ReleaseTest extends LauncherTree {
   private static final String COMMIT =
@@ -29,7 +30,11 @@ class ReleaseTest extends LauncherTree {
     Programs.require("git");
     parent = Files.createDirectory(temp.resolve("all releases")).toRealPath();
     folder = parent.resolve("this one");
-    script(home.resolve("bin/release"), Files.readString(Path.of("bin/release")));
+    for (String file :
+        List.of(
+            "bin/release", ".ci/release/build", ".ci/release/publish", "k8s/chart/values.yaml")) {
+      script(home.resolve(file), Files.readString(Path.of(file)));
+    }
     script(home.resolve("k8s/image/root"), "#!/bin/sh\n");
     script(
         tools.resolve("helm"), "#!/bin/sh\nfor last; do :; done\necho chart > \"$last/a.tgz\"\n");
@@ -131,6 +136,51 @@ class ReleaseTest extends LauncherTree {
         .containsExactlyElementsOf(Stream.concat(next, released).map("## "::concat).toList())
         .map(heading -> heading.split(" ")[1])
         .doesNotHaveDuplicates();
+  }
+
+  @Test
+  void buildsOnlyTheTagOfItsVersionAndCommit() throws Exception {
+    String build = home.resolve(".ci/release/build").toString();
+    script(home.resolve("bin/release"), "#!/bin/sh\necho built\n");
+    script(home.resolve("compat/release"), "#!/bin/sh\necho checked\n");
+    shell("git tag v1.2.3 && git tag v1.2.4");
+    assertThat(run(path(tools), build, "v1.2.3").out()).isEqualTo("built\nchecked\n");
+    assertDidNothing(run(path(tools), build, "v1.2.4"), "but the version is 1.2.3");
+    shell(COMMIT);
+    assertDidNothing(run(path(tools), build, "v1.2.3"), "does not name the commit");
+  }
+
+  @Test
+  void publishesOnlyAnIntactReleaseThatIsKnownToBeNew() throws Exception {
+    shell(
+        "mkdir -p target/release/maven && cd target/release && touch quorate-1.2.3.tar.gz"
+            + " && sha256sum quorate-* > SHA256SUMS");
+    script(tools.resolve("skopeo"), "#!/bin/sh\ncat > /dev/null\necho skopeo $1\n");
+    script(tools.resolve("helm"), "#!/bin/sh\necho 'image: \"a.invalid/quorate:1.2.3\"'\n");
+    Run first = publish("a.invalid", "echo v1.2.30");
+    assertThat(first.exitCode()).as(first.err()).isZero();
+    assertThat(first.out()).contains("skopeo copy");
+
+    assertDidNothing(publish("a.invalid", "echo v1.2.3"), "already published");
+    assertDidNothing(publish("a.invalid", "echo HTTP 502 >&2; exit 1"), "HTTP 502");
+    assertDidNothing(publish("b.invalid", ""), "the chart does not run b.invalid/quorate");
+    shell("echo damage > target/release/quorate-1.2.3.tar.gz");
+    assertDidNothing(publish("a.invalid", ""), "a checksum is wrong");
+  }
+
+  private Run publish(String registry, String gh) throws Exception {
+    script(tools.resolve("gh"), "#!/bin/sh\n" + gh + "\n");
+    Map<String, String> env = new HashMap<>(path(tools));
+    env.put("QUORATE_REGISTRY", registry);
+    env.put("GITHUB_SERVER_URL", "https://github.invalid");
+    env.putAll(Map.of("GITHUB_REPOSITORY", "a/b", "GITHUB_ACTOR", "a", "GH_TOKEN", "token"));
+    return run(env, home.resolve(".ci/release/publish").toString(), "v1.2.3");
+  }
+
+  private static void assertDidNothing(Run run, String why) {
+    assertThat(run.exitCode()).isEqualTo(1);
+    assertThat(run.err()).contains(why);
+    assertThat(run.out()).doesNotContain("built", "skopeo");
   }
 
   @Test
