@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The connection to one endpoint, and whether its member is ready for calls. It runs on the first
- * I/O thread of the client; only {@link #connection()}, {@link #suspect} and {@link #probe} are
- * thread-safe.
+ * I/O thread of the client; other threads may call only the listener methods and those that are
+ * documented as thread-safe.
  *
  * <p>A member is ready after it has shown, on the present connection, that it is a voter of the
  * cluster. It is no longer ready when its health service reports NOT_SERVING, or when it is
@@ -41,6 +41,23 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All ready members have the same store. Where the addresses leave a doubt, a member joins them
  * only after a {@link StoreCheck}.
+ *
+ * <p>The fields of this class outlive a connection. Those of {@link Connected} start afresh with
+ * each one, because another process may answer at the same address. These invariants hold between
+ * tasks:
+ *
+ * <ul>
+ *   <li>{@link #state} alternates between {@code CONNECTING} and a new {@link Connected}, until it
+ *       becomes {@code CLOSED}, which is final.
+ *   <li>While the state is a {@link Connected}, {@link #connection} is its {@code http}. Once the
+ *       state is {@code CLOSED}, the connection is null.
+ *   <li>{@link #isLearner} and {@link #isVoter} are both false until a member of the cluster first
+ *       identifies itself. From then on, exactly one is true.
+ *   <li>Only the result of the latest probe on the present connection has an effect.
+ *   <li>Only {@code markReady} makes a member {@code READY}. That does not imply that it is
+ *       identified: a member that refuses the probe may also become ready, so that calls receive
+ *       the refusal.
+ * </ul>
  */
 final class Subchannel implements Http2ClientConnection.Listener {
   /** How long a probe may take. */
@@ -89,34 +106,72 @@ final class Subchannel implements Http2ClientConnection.Listener {
   private final Dialer dialer;
   private final LoadBalancer balancer;
   private final KnownStore store;
+
+  /** Further connections to this endpoint, for streams beyond the server's limit. */
   private final Overflow overflow;
 
   /** Whether it belongs to the {@link Overflow} of another subchannel, and gets no calls. */
   private final boolean isOverflow;
 
+  /** The open streams, including the health stream. Unary calls and probes are not tracked. */
   private final Set<GrpcStream<?, ?>> streams = new HashSet<>();
+
+  /**
+   * The reason for the last change of state or eligibility, for error messages; empty if {@code
+   * READY}.
+   */
   private String lastFailure = "not connected yet";
 
   /** Whether an attempt to reach the member has failed since it was last ready. */
   private boolean hasFailed;
 
-  /** Whether the endpoint has rejected a new token that a ready member accepts. */
+  /**
+   * Whether the endpoint has rejected a new token that a ready member accepts. If it turns out to
+   * belong to another cluster, that cluster ran at the same time as ours, which tells the {@link
+   * ReplacementDetector} that it is probably no replacement. Cleared when the member is accepted.
+   */
   private boolean hasCoexisted;
 
+  /**
+   * The number of probes scheduled with back-off since the member last became ready. It determines
+   * the next delay, and when streams without an alternative are cancelled.
+   */
   private int failedProbes;
+
+  /** Whether {@link #guardWatches} is scheduled. At most one such timer is pending. */
   private boolean isGuardingWatches;
 
   /** Which store the endpoint had when that was last known, on any connection. */
   private Verdict lastVerdict = Verdict.UNKNOWN;
 
-  /** What the member last said of itself. Of all learners, only read replicas say anything. */
+  /**
+   * Whether the member last identified itself as a learner. Read replicas are the only learners
+   * that answer the probe. Volatile for {@link #isLastResort}.
+   */
   private volatile boolean isLearner;
 
+  /** Whether the member last identified itself as a voter. */
   private boolean isVoter;
+
+  /** The number of dials so far, by which the timeout of an earlier dial is recognized as stale. */
   private long dials;
+
+  /** When the latest dial began, by the balancer's clock. */
   private long dialledNanos;
+
+  /**
+   * The number of consecutive dials that ended within {@link #STABLE_NANOS_MIN}. It determines the
+   * back-off.
+   */
   private int redials;
+
+  /** Changed only by {@link #setState}, which notifies the balancer. */
   private State state = Unconnected.CONNECTING;
+
+  /**
+   * The connection that is established or being dialled; null between dials and after closing. Only
+   * its events change the state.
+   */
   private volatile @Nullable Http2ClientConnection connection;
 
   private sealed interface State permits Unconnected, Connected {}
@@ -503,13 +558,50 @@ final class Subchannel implements Http2ClientConnection.Listener {
   /** An established connection. It has no effect once it is no longer the {@link #state}. */
   private final class Connected implements State {
     private final Http2ClientConnection http;
+
+    /**
+     * Changed only by {@link #setEligibility}. The member gets calls if it is {@code READY} and
+     * {@link #isServing} is true.
+     */
     private Eligibility eligibility = Status.UNIDENTIFIED;
+
+    /** False only while an open health stream last reported NOT_SERVING. */
     private boolean isServing = true;
+
+    /**
+     * Whether probes are linearizable, so that the member must show that it reaches a leader. Set
+     * when the member is suspected, and cleared when it becomes ready.
+     */
     private boolean wasSuspected;
+
+    /**
+     * Whether a probe has shown that the member belongs to the client's store, although it may lag.
+     * Only while this is false can a failed probe start a login.
+     */
     private boolean isIdentified;
+
+    /**
+     * Whether the member has shown that it has reached the highest revision that the client had
+     * seen. If so, probes skip that check until {@link Subchannel#verifyStore} clears this field.
+     */
     private boolean hasKnownRevision;
+
+    /**
+     * Whether a login that a probe started has succeeded, so that a further rejection is not
+     * explained by an old token. Never cleared.
+     */
     private boolean hasLoggedIn;
+
+    /**
+     * The receiver of the health stream; null if there is none, as always in an overflow
+     * subchannel.
+     */
     private @Nullable HealthListener health;
+
+    /**
+     * How this connection reaches its member; null until a probe returns the ID of the cluster.
+     * Never null for a witness.
+     */
     private @Nullable Route route;
 
     /** Shared by the connections that are known to lead to the same store. */
@@ -518,13 +610,25 @@ final class Subchannel implements Http2ClientConnection.Listener {
     /** The group whose store this connection is known not to have. */
     private @Nullable Object foreignGroup;
 
+    /** Whether a {@link StoreCheck} of this connection is running. At most one runs at a time. */
     private boolean isChecking;
+
+    /** The number of inconclusive store checks, which determines their back-off. */
     private int failedChecks;
+
+    /** The earliest time of the next store check, by the balancer's clock. */
     private long nextCheckNanos = balancer.nanoTime();
 
-    /** The numbers of the last probe that was sent or scheduled, and of the last with a result. */
+    /**
+     * The number of the latest probe that was sent, is scheduled, or waits for a login.
+     * Incrementing it invalidates all earlier probes.
+     */
     private int lastProbe;
 
+    /**
+     * The number of the latest probe with a result. It is less than {@link #lastProbe} while a
+     * probe is pending, and equal otherwise.
+     */
     private int answeredProbe;
 
     Connected(Http2ClientConnection http) {

@@ -42,7 +42,9 @@ public interface RaftOwner {
    */
   void raiseDataDir(int version);
 
-  /** Some member may be unable to read times. */
+  /**
+   * Returned by {@link #timeToLog} until every member is known to support timestamps in the log.
+   */
   long NO_TIMES = -1;
 
   /** The time of the cluster in seconds since 1970, 0 if it is unknown, or {@link #NO_TIMES}. */
