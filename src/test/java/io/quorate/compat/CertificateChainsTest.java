@@ -56,7 +56,7 @@ class CertificateChainsTest {
   private static final List<TlsContext> SHOWING = new ArrayList<>();
 
   /** Starts a client that trusts the CAs in a file. */
-  private interface Dialler {
+  private interface PeerDialer {
     AutoCloseable dial(String url, Path authorities) throws IOException;
   }
 
@@ -166,7 +166,7 @@ class CertificateChainsTest {
   }
 
   /** Shows each chain to a client, which has admitted it if it begins to speak HTTP/2. */
-  private static List<String> outcomesOf(Dialler client) throws Exception {
+  private static List<String> outcomesOf(PeerDialer client) throws Exception {
     List<String> outcomes = new ArrayList<>();
     for (TestChain chain : ChainTable.ROWS) {
       SSLContext context = SHOWING.get(outcomes.size()).context(HERE);
@@ -184,7 +184,7 @@ class CertificateChainsTest {
 
   /** Empty if the client may have closed the connection because its dial timed out. */
   private static Optional<Boolean> admits(
-      Dialler client, TestChain chain, SSLContext context, Path authorities) throws Exception {
+      PeerDialer client, TestChain chain, SSLContext context, Path authorities) throws Exception {
     try (ServerSocket server =
         context.getServerSocketFactory().createServerSocket(0, 1, InetAddress.getByName(HERE))) {
       server.setSoTimeout(WAIT_MILLIS);

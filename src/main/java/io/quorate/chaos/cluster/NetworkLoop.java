@@ -393,11 +393,11 @@ final class NetworkLoop implements ProxiedConnection.NetworkConditions {
     lookupsInFlight++;
     lookups.execute(
         () -> {
-          Optional<String> dialler = find(from, to);
+          Optional<String> dialer = find(from, to);
           tasks.add(
               () -> {
                 lookupsInFlight--;
-                connect(listener, channel, dialler);
+                connect(listener, channel, dialer);
               });
           selector.wakeup();
         });
@@ -413,12 +413,12 @@ final class NetworkLoop implements ProxiedConnection.NetworkConditions {
     }
   }
 
-  private void connect(ProxyListener listener, SocketChannel channel, Optional<String> dialler) {
-    if (dialler.isEmpty() || !listeners.contains(listener)) {
+  private void connect(ProxyListener listener, SocketChannel channel, Optional<String> dialer) {
+    if (dialer.isEmpty() || !listeners.contains(listener)) {
       ProxiedConnection.close(channel, true);
       return;
     }
-    DirectedLink link = new DirectedLink(dialler.get(), listener.member());
+    DirectedLink link = new DirectedLink(dialer.get(), listener.member());
     for (DirectedLink each : List.of(link, link.reversed())) {
       if (rule(each).isBlocked()) {
         counter(each).dialHeld();

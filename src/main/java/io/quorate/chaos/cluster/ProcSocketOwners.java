@@ -47,10 +47,10 @@ final class ProcSocketOwners implements SocketOwners {
   }
 
   @Override
-  public Optional<String> find(InetSocketAddress dialler, InetSocketAddress dialled) {
+  public Optional<String> find(InetSocketAddress dialer, InetSocketAddress dialled) {
     try {
       for (Path table : TABLES) {
-        OptionalLong inode = inode(Files.readString(table), dialler.getPort(), dialled.getPort());
+        OptionalLong inode = inode(Files.readString(table), dialer.getPort(), dialled.getPort());
         if (inode.isPresent()) {
           return Optional.of(owner(inode.getAsLong()));
         }

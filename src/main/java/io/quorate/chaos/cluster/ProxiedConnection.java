@@ -12,11 +12,11 @@ import java.nio.channels.SocketChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection through a proxy: the socket of the dialler, the socket to the target, and a {@link
+ * A connection through a proxy: the socket of the dialer, the socket to the target, and a {@link
  * Pipe} in each direction. Only the event loop uses it.
  *
  * <p>The proxy dials the target once neither direction is blocked, since no handshake could
- * complete before. If the dialler closes before that, the target never sees the connection.
+ * complete before. If the dialer closes before that, the target never sees the connection.
  * Afterwards everything that one side sends, including a reset, arrives in order or not at all. So
  * a partitioned member does not notice that the other one died. Bytes for a closed side are
  * dropped.
@@ -65,7 +65,7 @@ final class ProxiedConnection {
   private final NetworkConditions network;
   private final Selector selector;
   private final InetSocketAddress address;
-  private final Side dialler;
+  private final Side dialer;
   private final Side target;
   private long wakeNanos = Long.MAX_VALUE;
   private @Nullable CallDetector detector;
@@ -75,7 +75,7 @@ final class ProxiedConnection {
   /**
    * Accepts a connection.
    *
-   * @param link from the dialler to the target
+   * @param link from the dialer to the target
    * @param address the address of the target
    */
   ProxiedConnection(
@@ -91,23 +91,23 @@ final class ProxiedConnection {
     this.detector = link.from().equals(DirectedLink.CLIENT) ? new CallDetector() : null;
     Pipe there = new Pipe(link);
     Pipe back = new Pipe(link.reversed());
-    this.dialler = new Side(accepted, there, back);
+    this.dialer = new Side(accepted, there, back);
     this.target = new Side(SocketChannel.open(), back, there);
-    for (Side side : new Side[] {dialler, target}) {
+    for (Side side : new Side[] {dialer, target}) {
       side.channel.configureBlocking(false);
       side.channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
     }
-    dialler.key = accepted.register(selector, 0, this);
+    dialer.key = accepted.register(selector, 0, this);
   }
 
-  /** Returns the link from the dialler to the target. */
+  /** Returns the link from the dialer to the target. */
   DirectedLink link() {
-    return dialler.in.link();
+    return dialer.in.link();
   }
 
   /** Handles a ready socket. */
   void ready(SelectionKey key, ByteBuffer buffer) {
-    Side side = key == dialler.key ? dialler : target;
+    Side side = key == dialer.key ? dialer : target;
     try {
       if (key.isConnectable()) {
         side.channel.finishConnect();
@@ -147,7 +147,7 @@ final class ProxiedConnection {
     }
     byte[] data = new byte[length];
     buffer.flip().get(data);
-    if (side == dialler && detector != null && detector.findsCall(data)) {
+    if (side == dialer && detector != null && detector.findsCall(data)) {
       detector = null;
       network.callSeen();
     }
@@ -162,7 +162,7 @@ final class ProxiedConnection {
     if (!isDialled) {
       dial();
     }
-    for (Side side : new Side[] {target, dialler}) {
+    for (Side side : new Side[] {target, dialer}) {
       if (!isClosed) {
         deliver(side);
       }
@@ -173,7 +173,7 @@ final class ProxiedConnection {
   }
 
   private void dial() {
-    if (dialler.in.isEnded()) {
+    if (dialer.in.isEnded()) {
       reset();
       return;
     }
@@ -270,14 +270,14 @@ final class ProxiedConnection {
 
   /** Closes the connection if everything is delivered, or else updates the selected events. */
   private void closeIfDone() {
-    if (isDone(dialler) && isDone(target)) {
+    if (isDone(dialer) && isDone(target)) {
       isClosed = true;
-      close(dialler.channel, false);
+      close(dialer.channel, false);
       close(target.channel, false);
       network.closed(this);
       return;
     }
-    interest(dialler);
+    interest(dialer);
     interest(target);
   }
 
@@ -309,15 +309,15 @@ final class ProxiedConnection {
 
   /** Makes all chunks due now. */
   void deliverNow() {
-    dialler.in.deliverNow();
-    dialler.out.deliverNow();
+    dialer.in.deliverNow();
+    dialer.out.deliverNow();
   }
 
   /** Resets both sides at once and drops everything in flight. */
   void reset() {
     if (!isClosed) {
       isClosed = true;
-      close(dialler.channel, true);
+      close(dialer.channel, true);
       close(target.channel, true);
       network.closed(this);
     }

@@ -9,11 +9,11 @@ import java.util.Optional;
 @FunctionalInterface
 interface SocketOwners {
   /**
-   * Returns the name of the member that owns the dialler's end of a connection, {@link
+   * Returns the name of the member that owns the dialer's end of a connection, {@link
    * DirectedLink#CLIENT} for another process, or empty if that end is closed.
    *
-   * @param dialler the address of the dialler's end
+   * @param dialer the address of the dialer's end
    * @param dialled the address that was dialled
    */
-  Optional<String> find(InetSocketAddress dialler, InetSocketAddress dialled);
+  Optional<String> find(InetSocketAddress dialer, InetSocketAddress dialled);
 }

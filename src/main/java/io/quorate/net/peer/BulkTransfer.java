@@ -115,7 +115,7 @@ final class BulkTransfer {
         (bytes, error) ->
             error == null
                 ? Frames.of(RESULT, checked(bytes))
-                : Frames.of(REFUSAL, Bytes.utf8(LogSanitizer.sanitize(Dialler.text(error)))));
+                : Frames.of(REFUSAL, Bytes.utf8(LogSanitizer.sanitize(PeerDialer.text(error)))));
   }
 
   private static Bytes content(ByteString frame, int type) {
@@ -184,7 +184,7 @@ final class BulkTransfer {
 
         @Override
         public void onUpstreamFailure(Throwable error) {
-          failStage(broken(Dialler.text(error)));
+          failStage(broken(PeerDialer.text(error)));
         }
 
         @Override

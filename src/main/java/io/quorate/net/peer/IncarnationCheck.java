@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 /**
  * Keeps members apart whose clusters have the same id, but were bootstrapped separately. Their logs
  * can have different entries with the same index and term, so Raft would take the one for the
- * other. A member names its incarnation when it accepts a connection, and the dialler compares it
+ * other. A member names its incarnation when it accepts a connection, and the dialer compares it
  * with its own. Thread-safe.
  */
 final class IncarnationCheck {

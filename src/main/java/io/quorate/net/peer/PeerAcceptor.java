@@ -255,17 +255,17 @@ final class PeerAcceptor {
         }
       }
     }
-    Throwable cause = Dialler.cause(error);
+    Throwable cause = PeerDialer.cause(error);
     if (cause instanceof RefusedException refused) {
       refusals.logInbound(address, refused);
     } else if (cause instanceof IllegalArgumentException
         || cause instanceof Framing.FramingException) {
-      refusals.logInbound(address, new RefusedException(Refusal.MESSAGE, Dialler.text(cause)));
+      refusals.logInbound(address, new RefusedException(Refusal.MESSAGE, PeerDialer.text(cause)));
     } else if (cause instanceof SSLException) {
       refusals.logInbound(
           address, new RefusedException(Refusal.TLS, TlsContext.describeFailure(cause)));
     } else if (cause != null) {
-      LOG.debug("connection from {} closed: {}", address, Dialler.text(cause));
+      LOG.debug("connection from {} closed: {}", address, PeerDialer.text(cause));
     }
   }
 

@@ -104,7 +104,7 @@ final class PeerConnectionStage extends GraphStage<FlowShape<ByteString, ByteStr
           }
           pull(in);
         } catch (RefusedException | IllegalArgumentException malformed) {
-          failStage(malformed); // an error of the other side, logged by the acceptor or dialler
+          failStage(malformed); // an error of the other side, logged by the acceptor or dialer
         }
       }
 

@@ -33,12 +33,12 @@ final class PeerLink {
   private record Waiting(Cancellable timer) implements State {}
 
   /** The link dials a URL, or is open. */
-  private record Trying(Dialler.Attempt attempt) implements State {}
+  private record Trying(PeerDialer.Attempt attempt) implements State {}
 
   private final long member;
   private final Preface preface;
   private final ActorSystem system;
-  private final Dialler dialler;
+  private final PeerDialer dialer;
   private final Listener listener;
   private final PeerTraffic traffic;
   private final ListenerCallQueue events = new ListenerCallQueue();
@@ -66,17 +66,17 @@ final class PeerLink {
       long member,
       Preface preface,
       ActorSystem system,
-      Dialler dialler,
+      PeerDialer dialer,
       Listener listener,
       PeerTraffic traffic) {
     this.member = member;
     this.preface = preface;
     this.system = system;
-    this.dialler = dialler;
+    this.dialer = dialer;
     this.probedNanos = System.nanoTime() - probeTimeout().toNanos();
     this.listener = listener;
     this.traffic = traffic;
-    this.backoff = dialler.timing().backoffMin();
+    this.backoff = dialer.timing().backoffMin();
   }
 
   /** The URLs that are tried; none if the link was stopped. */
@@ -120,7 +120,7 @@ final class PeerLink {
     urls = newUrls;
     nextUrl = 0;
     answering = false;
-    backoff = dialler.timing().backoffMin();
+    backoff = dialer.timing().backoffMin();
     if (state instanceof Trying trying) {
       trying.attempt().close(); // onEnded dials again
     } else {
@@ -196,8 +196,8 @@ final class PeerLink {
     PeerUrl url = urls.get(nextUrl);
     nextUrl = (nextUrl + 1) % urls.size();
     SendQueue queue = new SendQueue();
-    Dialler.Attempt attempt =
-        dialler.dial(
+    PeerDialer.Attempt attempt =
+        dialer.dial(
             url,
             preface,
             () -> {
@@ -210,18 +210,18 @@ final class PeerLink {
         .ended()
         .whenComplete(
             (done, error) -> {
-              dialler.logFailedDial(url, error);
+              dialer.logFailedDial(url, error);
               onEnded(attempt, error);
               events.dispatch();
             });
   }
 
   private Duration keepAlive() {
-    return dialler.timing().keepAlive();
+    return dialer.timing().keepAlive();
   }
 
   private Duration probeTimeout() {
-    return dialler.timing().probeTimeout();
+    return dialer.timing().probeTimeout();
   }
 
   private static void refuse(ByteString frame) {
@@ -240,13 +240,13 @@ final class PeerLink {
       wasOpen = true;
       open = new Open(queue, System.nanoTime());
       traffic.opened();
-      backoff = dialler.timing().backoffMin();
+      backoff = dialer.timing().backoffMin();
       events.add(() -> listener.onUp(member));
     }
     events.dispatch();
   }
 
-  private synchronized void onEnded(Dialler.Attempt attempt, @Nullable Throwable error) {
+  private synchronized void onEnded(PeerDialer.Attempt attempt, @Nullable Throwable error) {
     if (attempt.wasAccepted()) {
       open = null;
       refusalLifetime = 0;
@@ -266,7 +266,7 @@ final class PeerLink {
     boolean rejected = attempt.hasHeard() && !attempt.wasClosedHere();
     refusalLifetime = rejected ? urls.size() : Math.max(0, refusalLifetime - 1);
     if (urlsToProbe > 0) {
-      boolean refused = Dialler.isConnectionRefused(error);
+      boolean refused = PeerDialer.isConnectionRefused(error);
       urlsToProbe--;
       if (refused && urlsToProbe > 0) {
         scheduleNext(Duration.ZERO);
@@ -277,7 +277,7 @@ final class PeerLink {
     }
     Duration delay = attempt.wasClosedHere() ? Duration.ZERO : pauseAfter(attempt, error);
     Duration longer = backoff.multipliedBy(2);
-    Duration longest = dialler.timing().backoffMax();
+    Duration longest = dialer.timing().backoffMax();
     backoff = longer.compareTo(longest) < 0 ? longer : longest;
     scheduleNext(delay);
   }
@@ -287,9 +287,9 @@ final class PeerLink {
    * start, there may be a proxy that accepts connections, and closes them without a word. It is not
    * dialled more often than one that stays silent, since the member connects when it has started.
    */
-  private Duration pauseAfter(Dialler.Attempt attempt, @Nullable Throwable error) {
+  private Duration pauseAfter(PeerDialer.Attempt attempt, @Nullable Throwable error) {
     boolean closedSilently = attempt.wasClosedByPeer(error) && !attempt.hasHeard();
-    return closedSilently && !wasOpen ? dialler.timing().prefaceTimeout() : backoff;
+    return closedSilently && !wasOpen ? dialer.timing().prefaceTimeout() : backoff;
   }
 
   private void probe() {

@@ -28,7 +28,7 @@ final class PeerRequestClient {
   private final Preface preface;
   private final Supplier<List<PeerUrl>> urls;
   private final ActorSystem system;
-  private final Dialler dialler;
+  private final PeerDialer dialer;
   private final PeerTraffic traffic;
   private long lastId;
   private @Nullable Connection connection;
@@ -46,12 +46,12 @@ final class PeerRequestClient {
       Preface preface,
       Supplier<List<PeerUrl>> urls,
       ActorSystem system,
-      Dialler dialler,
+      PeerDialer dialer,
       PeerTraffic traffic) {
     this.preface = preface;
     this.urls = urls;
     this.system = system;
-    this.dialler = dialler;
+    this.dialer = dialer;
     this.traffic = traffic;
   }
 
@@ -123,8 +123,8 @@ final class PeerRequestClient {
   }
 
   private void dial(Connection target) {
-    Duration keepAlive = dialler.timing().keepAlive();
-    dialler
+    Duration keepAlive = dialer.timing().keepAlive();
+    dialer
         .dialAny(
             urls.get(),
             preface,
@@ -168,7 +168,7 @@ final class PeerRequestClient {
       waiting = new ArrayList<>(ended.pending.values());
     }
     LinkException failure =
-        Dialler.cause(error) instanceof LinkException known
+        PeerDialer.cause(error) instanceof LinkException known
             ? known
             : new LinkException(Reason.BROKEN, "the connection was closed");
     waiting.forEach(response -> response.completeExceptionally(failure));

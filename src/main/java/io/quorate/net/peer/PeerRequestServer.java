@@ -51,7 +51,7 @@ final class PeerRequestServer {
 
   private void reply(long id, @Nullable Bytes bytes, @Nullable Throwable error) {
     if (bytes == null) {
-      refuse(id, Dialler.text(error));
+      refuse(id, PeerDialer.text(error));
     } else if (bytes.size() > LinkLimits.REQUEST_BYTES_MAX) {
       refuse(id, "response of " + bytes.size() + " bytes, at most " + LinkLimits.REQUEST_BYTES_MAX);
     } else if (!queue.offer(PeerRequestCodec.encode(new Response(id, true, bytes)))) {

@@ -84,7 +84,7 @@ public final class PeerTransport implements PeerNetwork {
   private final LinkListener listener;
   private final OpenConnections open = new OpenConnections();
   private final IncarnationCheck incarnations;
-  private final Dialler dialler;
+  private final PeerDialer dialer;
   private final PeerAcceptor acceptor;
   private final PeerMetrics metrics;
   private final Map<Long, Peer> peers = new ConcurrentHashMap<>();
@@ -98,8 +98,8 @@ public final class PeerTransport implements PeerNetwork {
     this.sockets = new PeerSockets(system, settings.tls());
     this.incarnations = new IncarnationCheck(listener::incarnation);
     RefusalLog refusals = new RefusalLog(System::nanoTime);
-    this.dialler =
-        new Dialler(
+    this.dialer =
+        new PeerDialer(
             sockets,
             materializer(system),
             settings.timing(),
@@ -183,11 +183,10 @@ public final class PeerTransport implements PeerNetwork {
   private Peer peer(long member) {
     PeerTraffic traffic = metrics.of(member);
     Preface consensus = preface(ConnectionType.RAFT, member);
-    PeerLink link =
-        new PeerLink(member, consensus, system, dialler, new ListenerAdapter(), traffic);
+    PeerLink link = new PeerLink(member, consensus, system, dialer, new ListenerAdapter(), traffic);
     Preface request = preface(ConnectionType.REQUEST, member);
     return new Peer(
-        link, new PeerRequestClient(request, link::urls, system, dialler, traffic), traffic);
+        link, new PeerRequestClient(request, link::urls, system, dialer, traffic), traffic);
   }
 
   /** The process of {@code member} is running, whatever the attempts to dial it have shown. */
@@ -338,8 +337,8 @@ public final class PeerTransport implements PeerNetwork {
       Duration timeout) {
     List<PeerUrl> urls = List.of(PeerUrl.of(peerUrl));
     OpenConnections open = new OpenConnections();
-    Dialler dialler =
-        new Dialler(
+    PeerDialer dialer =
+        new PeerDialer(
             new PeerSockets(system, tls),
             materializer(system),
             LinkTiming.DEFAULT,
@@ -347,8 +346,7 @@ public final class PeerTransport implements PeerNetwork {
             open,
             (member, incarnation) -> {});
     PeerRequestClient client =
-        new PeerRequestClient(
-            Preface.ofNonMember(), () -> urls, system, dialler, new PeerTraffic());
+        new PeerRequestClient(Preface.ofNonMember(), () -> urls, system, dialer, new PeerTraffic());
     CompletionStage<Bytes> stage =
         client.request(kind, request, urls.get(0).tls() ? timeout.plus(HANDSHAKE) : timeout);
     stage.whenComplete((answer, error) -> open.close());
@@ -363,14 +361,14 @@ public final class PeerTransport implements PeerNetwork {
     }
     CompletableFuture<Bytes> result = new CompletableFuture<>();
     Duration keepAlive = settings.timing().keepAlive();
-    dialler
+    dialer
         .dialAny(
             peer.link().urls(),
             preface(ConnectionType.BULK_TRANSFER, member),
             () -> BulkTransfer.sender(header, counted(chunks, peer), result, keepAlive))
         .whenComplete(
             (done, error) -> {
-              Throwable cause = Dialler.cause(error);
+              Throwable cause = PeerDialer.cause(error);
               result.completeExceptionally(
                   cause != null
                       ? cause

@@ -296,7 +296,7 @@ class NetworkTest {
     Socket to = accept(b);
     from.close();
     assertEnded(to);
-    // The dialler no longer reads, so the member gets a reset when it continues to write.
+    // The dialer no longer reads, so the member gets a reset when it continues to write.
     Awaitility.await()
         .untilAsserted(
             () -> assertThatThrownBy(() -> send(to, "x")).isInstanceOf(IOException.class));

@@ -27,7 +27,7 @@ class ProcSocketOwnersTest {
   private static final Map<String, Long> ME = Map.of("me", ProcessHandle.current().pid());
 
   @Test
-  void findsTheInodeOfTheDialler() {
+  void findsTheInodeOfTheDialer() {
     assertThat(ProcSocketOwners.inode(TABLE, 50000, 8080)).hasValue(22);
     assertThat(ProcSocketOwners.inode(TABLE, 8080, 50000)).hasValue(33);
   }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import scala.concurrent.duration.FiniteDuration;
 
 /** Opens connections to other members. Thread-safe. */
-final class Dialler {
+final class PeerDialer {
   private final PeerSockets sockets;
   private final Materializer materializer;
   private final LinkTiming timing;
@@ -40,7 +40,7 @@ final class Dialler {
     void check(long member, long incarnation);
   }
 
-  Dialler(
+  PeerDialer(
       PeerSockets sockets,
       Materializer materializer,
       LinkTiming timing,
