@@ -36,17 +36,17 @@
     <grpc.version>1.67.1</grpc.version>
     <netty.version>4.1.142.Final</netty.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <jackson.version>2.20.2</jackson.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <jackson.version>2.23.1</jackson.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <bcrypt.version>7.2.1</bcrypt.version>
     <jose4j.version>0.9.7</jose4j.version>
-    <aws.version>2.59.7</aws.version>
+    <aws.version>2.61.7</aws.version>
     <htm.version>3.1.1</htm.version>
     <uplot.version>1.6.30</uplot.version>
     <jspecify.version>1.0.1</jspecify.version>
