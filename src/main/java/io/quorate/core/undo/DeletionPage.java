@@ -11,6 +11,7 @@ import io.quorate.core.mvcc.StoreView;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,12 +23,18 @@ public record DeletionPage(List<Item> items, long next) {
   /** How many revisions of the store a page reads. */
   private static final int REVISIONS_MAX = 20_000;
 
+  /** The default of {@code --max-txn-ops}. */
+  private static final int NAMES_MAX = 128;
+
+  private static final int NAME_BYTES_MAX = 1024;
+
   /**
    * One revision.
    *
    * @param prefix the key, or what all the keys begin with
    * @param created the highest create revision of the keys
    * @param modified their highest mod revision
+   * @param names all the keys, or none if they are many or long
    * @param last the last version of a single key, if it was asked for
    */
   public record Item(
@@ -36,12 +43,15 @@ public record DeletionPage(List<Item> items, long next) {
       long keys,
       long created,
       long modified,
+      List<Bytes> names,
       @Nullable SizedPair last) {
     private static Item of(long revision, MvccKeyValue kv, @Nullable SizedPair last) {
-      return new Item(revision, kv.key(), 1, kv.createRevision(), kv.modRevision(), last);
+      List<Bytes> names = kv.key().size() <= NAME_BYTES_MAX ? List.of(kv.key()) : List.of();
+      return new Item(revision, kv.key(), 1, kv.createRevision(), kv.modRevision(), names, last);
     }
 
     private Item plus(Item other) {
+      boolean isNamed = keys + other.keys <= Math.min(NAMES_MAX, names.size() + other.names.size());
       int common = Arrays.mismatch(prefix.unsafeArray(), other.prefix.unsafeArray());
       return new Item(
           revision,
@@ -49,7 +59,14 @@ public record DeletionPage(List<Item> items, long next) {
           keys + other.keys,
           Math.max(created, other.created),
           Math.max(modified, other.modified),
+          isNamed ? Stream.concat(names.stream(), other.names.stream()).toList() : List.of(),
           null);
+    }
+
+    private long bytes() {
+      return prefix.size()
+          + names.stream().mapToLong(Bytes::size).sum()
+          + (last == null ? 0 : last.kv().heapBytes());
     }
   }
 
@@ -103,9 +120,6 @@ public record DeletionPage(List<Item> items, long next) {
 
   /** By negated revisions, so that the newest come first. */
   private static FirstItems<Long, Item> newPage(PageLimits limits) {
-    return new FirstItems<>(
-        limits,
-        null,
-        item -> item.prefix().size() + (item.last() == null ? 0 : item.last().kv().heapBytes()));
+    return new FirstItems<>(limits, null, Item::bytes);
   }
 }

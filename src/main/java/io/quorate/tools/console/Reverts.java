@@ -11,6 +11,7 @@ import io.quorate.tools.inspect.PastReads;
 import io.quorate.tools.inspect.TimeText;
 import io.quorate.tools.revert.ClusterTimeline;
 import io.quorate.tools.revert.DeletionBurst;
+import io.quorate.tools.revert.DeletionId;
 import io.quorate.tools.revert.KeyState;
 import io.quorate.tools.revert.KubernetesNamespace;
 import io.quorate.tools.revert.LatestDeletion;
@@ -97,9 +98,9 @@ final class Reverts {
     Scope scope = scope(timeline, request);
     scope.namespace().ifPresent(namespace -> answer.label("namespace", namespace.name()));
     if (request.has("deletion")) {
-      answer.integer("deletion", request.revision("deletion"));
-      return RecycleBin.select(
-          timeline, scope, present, request.revision("deletion"), request.isSet("all"));
+      DeletionId id = DeletionId.parse(request.text("deletion"));
+      answer.text("deletion", id.toString());
+      return RecycleBin.select(timeline, scope, present, id, request.isSet("all"));
     }
     if (request.has("from")) {
       RecycleBin.Span span = span(timeline, request);
@@ -114,9 +115,7 @@ final class Reverts {
     }
     LatestDeletion latest = LatestDeletion.of(timeline, scope, present, request.isSet("exact"));
     answer.labels("notes", latest.notes()).flag("ambiguous", !latest.candidates().isEmpty());
-    if (latest.id() > 0) {
-      answer.integer("deletion", latest.id());
-    }
+    latest.id().ifPresent(id -> answer.text("deletion", id.toString()));
     return latest.selection();
   }
 
@@ -188,7 +187,12 @@ final class Reverts {
           Json json =
               new Json()
                   .text(
-                      "message", isBack ? result.success() : "The revert " + summary(tally) + ".");
+                      "message",
+                      isBack
+                          ? result.success()
+                          : "The revert "
+                              + summary(tally)
+                              + (result.problems().isEmpty() ? "." : ", but is incomplete."));
           revert
               .span()
               .ifPresent(
@@ -271,7 +275,7 @@ final class Reverts {
             only.isPresent() ? "key" : "prefix",
             ByteString.copyFrom(only.orElse(burst.prefix()).unsafeArray()))
         .label("where", burst.description())
-        .integer("deletion", burst.first())
+        .text("deletion", burst.id().toString())
         .flag("routine", burst.isRoutine())
         .integer("before", burst.first() - 1)
         .integer("keys", burst.keys())

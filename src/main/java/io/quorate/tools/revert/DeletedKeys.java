@@ -13,6 +13,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class DeletedKeys implements KeyState {
   /**
    * @param revision at which the key is read
-   * @param modified its mod revision then; 0 if that is unknown
+   * @param modified a revision since which it was unchanged then
    */
   private record Version(long revision, long modified) {}
 
@@ -31,21 +32,29 @@ final class DeletedKeys implements KeyState {
     this.timeline = timeline;
   }
 
-  /** Adds a key as it was at {@code revision}. If it was deleted twice, the first time counts. */
+  /**
+   * Adds a key as it was at {@code revision}. If it was deleted twice, the first time counts.
+   *
+   * @param modified 0 if it is unknown
+   */
   void add(Bytes key, long revision, long modified) {
     versions.merge(
         key,
-        new Version(revision, modified <= revision ? modified : 0),
+        new Version(revision, modified == 0 ? revision : Math.min(modified, revision)),
         BinaryOperator.minBy(Comparator.comparingLong(Version::revision)));
     ObjectGraph.checkSize(versions.size());
   }
 
+  boolean contains(Bytes key) {
+    return versions.containsKey(key);
+  }
+
   /** Disjoint intervals that have all its keys, each within one directory. */
-  List<Interval> intervals() {
+  List<Interval> intervals(UnaryOperator<Bytes> directoryOf) {
     List<Interval> intervals = new ArrayList<>();
-    String directory = null;
+    Bytes directory = null;
     for (Bytes key : versions.keySet()) {
-      String own = key.utf8().substring(0, key.utf8().lastIndexOf('/') + 1);
+      Bytes own = directoryOf.apply(key);
       Bytes first = own.equals(directory) ? intervals.remove(intervals.size() - 1).key() : key;
       intervals.add(Interval.between(first, key.concat(Bytes.wrap(new byte[1]))));
       directory = own;
@@ -67,8 +76,10 @@ final class DeletedKeys implements KeyState {
   @Override
   public Stream<KeyValue> read(Interval keys, Range.Parts parts) {
     List<Map.Entry<Bytes, Version>> wanted =
-        versions.tailMap(keys.key()).entrySet().stream()
-            .takeWhile(it -> keys.contains(it.getKey()))
+        Stream.iterate(
+                versions.ceilingEntry(keys.key()),
+                it -> it != null && keys.contains(it.getKey()),
+                it -> versions.higherEntry(it.getKey()))
             .toList();
     if (wanted.isEmpty()) {
       return Stream.empty();
@@ -83,9 +94,7 @@ final class DeletedKeys implements KeyState {
               Version version = entry.getValue();
               return cursor
                   .seek(key)
-                  .filter(
-                      kv ->
-                          version.revision() == earliest || kv.modRevision() == version.modified())
+                  .filter(kv -> version.modified() <= earliest)
                   .or(() -> timeline.at(version.revision()).get(key))
                   .orElse(new KeyValue(key, Bytes.EMPTY, 0, 0, LOST, 0));
             })

@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,11 +29,19 @@ public final class DeletionBurst {
   static final long PAUSE_SECONDS_MAX = 5;
   private static final int NAMES_MAX = 3;
 
+  /** How long a tool is assumed to wait for one deletion before it requests the next. */
+  private static final long WAIT_SECONDS_MAX = 120;
+
+  /** How many bursts in one place can still grow. */
+  private static final int OPEN_MAX = 100;
+
   private final DeletionStart start;
   private final List<Removal> removals = new ArrayList<>();
 
-  /** When its deletions began or ended. A tool may wait for one before it requests the next. */
+  /** When its deletions began or ended. */
   private final NavigableSet<Long> times = new TreeSet<>();
+
+  private long last;
 
   private DeletionBurst(DeletionStart start) {
     this.start = start;
@@ -48,12 +58,8 @@ public final class DeletionBurst {
             .sorted(Comparator.comparingLong(it -> log.start(it).revision()))
             .toList()) {
       DeletionStart start = log.start(next);
-      List<?> place =
-          List.of(
-              next.isRoutine,
-              next.object.isPresent(),
-              next.isRoutine ? next.directory() : next.application());
-      List<DeletionBurst> recent = open.computeIfAbsent(place, any -> new ArrayList<>());
+      List<DeletionBurst> recent =
+          open.computeIfAbsent(place(next, next.isRoutine), any -> new ArrayList<>());
       recent.removeIf(
           it ->
               start.unixSeconds() == 0
@@ -66,12 +72,16 @@ public final class DeletionBurst {
               .orElse(null);
       if (burst == null) {
         burst = new DeletionBurst(start);
+        recent.subList(Math.min(OPEN_MAX, recent.size()), recent.size()).clear();
         recent.add(burst);
         bursts.addFirst(burst);
       }
       burst.removals.add(next);
-      burst.times.addAll(
-          List.of(start.unixSeconds(), next.isOpen ? start.unixSeconds() : next.unixSeconds));
+      burst.last = start.revision();
+      burst.times.add(start.unixSeconds());
+      if (!next.isOpen && next.unixSeconds - start.unixSeconds() <= WAIT_SECONDS_MAX) {
+        burst.times.add(next.unixSeconds);
+      }
       byCause.put(next, burst);
     }
     for (Removal next : log.removals()) {
@@ -83,11 +93,58 @@ public final class DeletionBurst {
     return List.copyOf(bursts);
   }
 
-  private boolean isNear(long time) {
+  private static List<?> place(Removal removal, boolean isRoutine) {
+    return List.of(
+        isRoutine,
+        removal.object.isPresent(),
+        removal.keys > 1,
+        isRoutine ? removal.directory() : removal.application());
+  }
+
+  /**
+   * Joins the {@code bursts} that have the requests of {@code id} by now.
+   *
+   * @param mayLackEnds whether its first and last request may be outside the log
+   */
+  static Optional<DeletionBurst> find(
+      DeletionId id, RemovalLog log, List<DeletionBurst> bursts, boolean mayLackEnds) {
+    Predicate<Removal> isWithin =
+        it ->
+            it.isRequested()
+                && it.created < id.first()
+                && id.first() <= log.start(it).revision()
+                && log.start(it).revision() <= id.last();
+    Set<List<?>> places =
+        log.removals().stream()
+            .filter(isWithin)
+            .filter(it -> List.of(id.first(), id.last()).contains(log.start(it).revision()))
+            .map(it -> place(it, id.isRoutine()))
+            .collect(Collectors.toSet());
+    Predicate<Removal> isInPlace =
+        it -> places.isEmpty() ? mayLackEnds : places.contains(place(it, id.isRoutine()));
+    return bursts.stream()
+        .filter(
+            it ->
+                it.isRoutine() == id.isRoutine()
+                    && it.removals.stream().anyMatch(isWithin.and(isInPlace)))
+        .reduce(
+            (later, earlier) -> {
+              earlier.removals.addAll(later.removals);
+              earlier.times.addAll(later.times);
+              return earlier;
+            });
+  }
+
+  /** Names it for a later command. */
+  public DeletionId id() {
+    return new DeletionId(first(), last, isRoutine());
+  }
+
+  boolean isNear(long time) {
     return !times.subSet(time - PAUSE_SECONDS_MAX, true, time + PAUSE_SECONDS_MAX, true).isEmpty();
   }
 
-  /** The requested ones first, in the order in which they began. */
+  /** Its first request, and then the others. */
   List<Removal> removals() {
     return removals;
   }
@@ -96,7 +153,7 @@ public final class DeletionBurst {
     return removals.stream().filter(Removal::isSignificant);
   }
 
-  /** The revision at which it began, which identifies it. */
+  /** The revision at which it began. */
   public long first() {
     return start.revision();
   }
@@ -113,6 +170,11 @@ public final class DeletionBurst {
   /** Whether controllers or applications make such deletions all day. */
   public boolean isRoutine() {
     return removals.get(0).isRoutine;
+  }
+
+  /** Whether it may join unrelated deletions of an application, such as those of a queue. */
+  boolean isScattered() {
+    return kinds().isEmpty() && removals.stream().map(Removal::directory).distinct().count() > 1;
   }
 
   /** The number of its keys, without the pods and the like that went with them. */

@@ -51,8 +51,20 @@ public record DeletionStart(long revision, long unixSeconds, Optional<String> as
 
   static boolean isMarked(ObjectFields object) {
     return object.isTerminating()
+        || isScaledDown(object)
         || (object.text("metadata", "labels", "owner").equals("helm")
             && object.text("metadata", "labels", "status").equals("uninstalling"));
+  }
+
+  /** A StatefulSet that scales down deletes a claim by making its departing pod the owner. */
+  static boolean isScaledDown(ObjectFields object) {
+    return object.text("kind").equals("PersistentVolumeClaim")
+        && object
+            .list("metadata", "ownerReferences")
+            .anyMatch(
+                it ->
+                    it.text("kind").equals("Pod")
+                        && object.text("metadata", "name").endsWith("-" + it.text("name")));
   }
 
   private static boolean isMarked(Timeline.Change change) {

@@ -18,14 +18,14 @@ import java.util.stream.Stream;
 /**
  * What a revert undoes if it is given no time, revision or deletion.
  *
- * @param id that of its {@link DeletionBurst}; 0 if the whole scope returns to one revision
+ * @param id empty if the whole scope returns to one revision
  * @param notes what a user needs to judge the choice, in sentences
  * @param candidates all deletions that fit, if there are several
  * @param needsPreview whether it may well be the wrong one for another reason
  */
 public record LatestDeletion(
     Selection selection,
-    long id,
+    Optional<DeletionId> id,
     List<String> notes,
     List<DeletionBurst> candidates,
     boolean needsPreview) {
@@ -73,10 +73,11 @@ public record LatestDeletion(
     // The deletions of an exact revert are the latest ones, so a second run would undo the first.
     boolean needsPreview =
         !omissions.isEmpty()
+            || candidates.stream().anyMatch(DeletionBurst::isScattered)
             || (isExact && (scope.namespace().isEmpty() || isSameNamespace(scope, then, present)));
     return new LatestDeletion(
         selection,
-        selection.isDeletion() ? candidates.get(0).first() : 0,
+        candidates.stream().findFirst().filter(any -> !isExact).map(DeletionBurst::id),
         notes,
         candidates.size() > 1 ? candidates : List.of(),
         needsPreview);

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * What the key of a Kubernetes object says about it, even if its value is encrypted. Below the
@@ -53,6 +54,29 @@ record ObjectKey(String root, String resource, String namespace, String name) {
           "jobs",
           "replicasets",
           "controllers");
+
+  private static final Map<String, String> SHORT_NAMES =
+      Map.of(
+          "ConfigMap",
+          "cm",
+          "CustomResourceDefinition",
+          "crd",
+          "DaemonSet",
+          "ds",
+          "Deployment",
+          "deploy",
+          "Namespace",
+          "ns",
+          "PersistentVolume",
+          "pv",
+          "PersistentVolumeClaim",
+          "pvc",
+          "Service",
+          "svc",
+          "ServiceAccount",
+          "sa",
+          "StatefulSet",
+          "sts");
 
   private static final Pattern RELEASE =
       Pattern.compile("sh\\.helm\\.release\\.v1\\.([^/]+)\\.v([0-9]{1,9})$");
@@ -136,6 +160,16 @@ record ObjectKey(String root, String resource, String namespace, String name) {
             ? object.text("kind")
             : known.getOrDefault(resource, GoText.escape(resource, "")))
         .intern();
+  }
+
+  /** Whether {@code typed} names its {@code kind} or its resource, as for kubectl. */
+  boolean hasKind(String typed, String kind) {
+    return Stream.of(
+            kind,
+            kind + "s",
+            resource.replaceFirst(".*/", ""),
+            SHORT_NAMES.getOrDefault(kind, kind))
+        .anyMatch(typed::equalsIgnoreCase);
   }
 
   /** Whether a controller creates objects for it. */

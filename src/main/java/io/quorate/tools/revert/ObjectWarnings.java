@@ -87,7 +87,8 @@ final class ObjectWarnings {
     String holder = volume.map(it -> it.text("spec", "claimRef", "uid")).orElse("");
     if (volume.isEmpty() || !(holder.isEmpty() || holder.equals(claim.uid()))) {
       warn(
-          "volume %s of claim %s %s; delete the claim and its pod afterwards to get an empty one"
+          ("volume %s of claim %s %s; restore it if \"undo list --kind pv\" has it, or else"
+                  + " delete the claim and its pod afterwards to get an empty one")
               .formatted(
                   name,
                   claim.text("metadata", "name"),

@@ -115,6 +115,15 @@ final class ObjectsRevert implements Revert.Method {
     return ObjectFields.of(pair.map(KeyValue::value).orElse(Bytes.EMPTY));
   }
 
+  /** The exact revert of a deletion replaces only other objects with the same names. */
+  private boolean isBackAlready(Step step) {
+    if (!past.isSubset() || step.kind() != Step.Kind.OVERWRITE) {
+      return false;
+    }
+    String uid = fields(step.past()).uid();
+    return !uid.isEmpty() && uid.equals(fields(step.present()).uid());
+  }
+
   /** What the bytes do not say about a step. */
   private Step review(Step step) {
     Item item = objects.get(step.key()).orElse(null);
@@ -151,7 +160,7 @@ final class ObjectsRevert implements Revert.Method {
     plan.forEach(
         intervals,
         found -> {
-          Step step = review(found);
+          Step step = review(isBackAlready(found) ? found.as(Step.Kind.CHANGED) : found);
           steps.accept(step);
           Item item = objects.get(step.key()).orElse(null);
           ObjectFields then = fields(step.past());

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,6 +25,9 @@ public final class RecycleBin {
   private static final long LEAD_SECONDS_MAX = 120;
 
   private static final int CANDIDATES_MAX = 10;
+
+  /** Older deletions count as candidates without being compared with the present. */
+  private static final int COMPARED_MAX = 50;
 
   /**
    * The deletions that began in a span of time, which includes both seconds.
@@ -78,7 +82,7 @@ public final class RecycleBin {
     this.prefix = isInRoot ? Bytes.utf8(root) : scope.prefix();
     this.log = new RemovalLog(cluster, root, Interval.prefix(prefix), scope, present, isWanted);
     this.bursts = DeletionBurst.of(log);
-    this.selector = new Selector(cluster, log, root);
+    this.selector = new Selector(cluster, log, root, Bytes.utf8(root).startsWith(prefix));
   }
 
   /**
@@ -90,11 +94,11 @@ public final class RecycleBin {
   }
 
   private static String rootOf(Scope scope, KeyState present) {
-    String given = new KubernetesNamespace(scope.prefix().utf8(), "kube-system").root();
-    boolean isRoot =
-        !scope.keys().isSingle()
-            && present.get(Bytes.utf8(given + "namespaces/kube-system")).isPresent();
-    return isRoot ? given : KubernetesNamespace.ROOT;
+    String given = scope.prefix().utf8().replaceFirst("/?$", "/");
+    Bytes probe = Bytes.utf8(given + "namespaces/kube-system");
+    return scope.keys().contains(probe) && present.get(probe).isPresent()
+        ? given
+        : KubernetesNamespace.ROOT;
   }
 
   /** The prefix with which a command reverts all of a listed deletion; empty if it needs none. */
@@ -113,15 +117,18 @@ public final class RecycleBin {
         it ->
             scope.overlaps(it)
                 && selector.mayBeIn(it, namespace)
-                && (kind.isEmpty()
-                    || Stream.of(it.kind, it.kind + "s").anyMatch(kind::equalsIgnoreCase)
-                    || it.is(key -> key.resource().replaceFirst(".*/", "").equalsIgnoreCase(kind)));
+                && (kind.isEmpty() || it.is(key -> key.hasKind(kind, it.kind)));
+    LongPredicate isWithin = time -> time == 0 || (span.since() <= time && time <= span.until());
     Map<Boolean, List<DeletionBurst>> byHidden =
         bursts.stream()
             .filter(
                 it ->
-                    it.unixSeconds() == 0
-                        || (span.since() <= it.lastSeconds() && it.unixSeconds() <= span.until()))
+                    it.removals().stream()
+                        .anyMatch(
+                            one ->
+                                one.isSignificant()
+                                    && ((!one.isOpen && isWithin.test(one.unixSeconds))
+                                        || isWithin.test(log.start(one.cause).unixSeconds()))))
             .filter(it -> it.removals().stream().anyMatch(matches))
             .collect(Collectors.partitioningBy(it -> it.isRoutine() && !span.withRoutine()));
     List<DeletionBurst> found = byHidden.getOrDefault(false, List.of());
@@ -133,11 +140,14 @@ public final class RecycleBin {
           "These are the latest %d of %d deletions; narrow the list to see others."
               .formatted(limit, found.size()));
     }
+    if (found.isEmpty() && hidden == 0 && KubernetesNamespace.isName(prefix.utf8())) {
+      notes.add("This list is for a key prefix. For a Kubernetes namespace, give --namespace.");
+    }
     if (hidden > 0) {
       notes.add(
           "Hidden as routine: %d %s (see --all).".formatted(hidden, hidden == 1 ? "key" : "keys"));
     }
-    if (log.removals().size() >= RemovalLog.REMOVALS_MAX) {
+    if (log.isTruncated()) {
       notes.add(
           "Deletions before %s were not read; give an earlier --until, or a prefix."
               .formatted(TimeText.of(log.removals().get(0).unixSeconds)));
@@ -151,30 +161,17 @@ public final class RecycleBin {
   }
 
   /**
-   * The keys in {@code scope} of the deletion that began at {@code revision}.
+   * The keys in {@code scope} of one deletion.
    *
    * @param withRoutine whether to add what else was deleted beside it
    * @throws BadPointException if there are none
    */
   public static Selection select(
-      ClusterTimeline cluster, Scope scope, KeyState present, long revision, boolean withRoutine) {
-    RecycleBin bin = new RecycleBin(cluster, scope, present, it -> it.revision <= revision);
-    return bin.inScope()
-        .filter(
-            burst ->
-                burst.removals().stream()
-                    .anyMatch(
-                        it ->
-                            it.isRequested()
-                                && (it.revision == revision
-                                    || bin.log.start(it).revision() == revision)))
-        .findFirst()
+      ClusterTimeline cluster, Scope scope, KeyState present, DeletionId id, boolean withRoutine) {
+    RecycleBin bin = new RecycleBin(cluster, scope, present, it -> it.revision <= id.last());
+    return DeletionBurst.find(id, bin.log, bin.inScope().toList(), !scope.prefix().isEmpty())
         .map(burst -> bin.select(burst, withRoutine))
-        .orElseThrow(
-            () ->
-                new BadPointException(
-                    "the history has no deletion %d of these keys; see \"undo list\""
-                        .formatted(revision)));
+        .orElseThrow(() -> DeletionId.unknown(id.toString()));
   }
 
   Selection select(DeletionBurst burst, boolean withRoutine) {
@@ -208,6 +205,7 @@ public final class RecycleBin {
       DeletionBurst burst = found.get(i);
       // Keys that had returned before a later deletion belong to that one.
       if (i == 0
+          || i > COMPARED_MAX
           || !(selector.isUndone(burst, scope, present)
               || selector.isUndone(burst, scope, beforeNext))) {
         candidates.add(burst);

@@ -18,6 +18,9 @@ final class Removal {
 
   final long keys;
 
+  /** All the keys, or none if they are many. */
+  final List<Bytes> names;
+
   /** For an object that is still being deleted, that of its last write. */
   final long revision;
 
@@ -37,7 +40,7 @@ final class Removal {
   final List<String> owners;
   final String deletionTimestamp;
   final boolean isEncrypted;
-  final boolean isByController;
+  private final boolean isByController;
   final long modifiedSeconds;
 
   /** Whether its deletion may have begun before {@link #revision}. */
@@ -48,12 +51,19 @@ final class Removal {
   /** Whether its dependents may be missing from the log, as while it is still being deleted. */
   boolean isOpen;
 
+  /** The revision that has stopped its deletion. */
+  long revived = Long.MAX_VALUE;
+
   /** The removal that has caused this one, or itself. */
   Removal cause = this;
 
   Removal(String root, Deletion deletion) {
     key = ClusterTimeline.bytes(deletion.getPrefix());
     keys = deletion.getKeys();
+    names =
+        keys == 1
+            ? List.of(key)
+            : deletion.getNamesList().stream().map(ClusterTimeline::bytes).toList();
     revision = deletion.getRevision();
     unixSeconds = deletion.getUnixSeconds();
     created = deletion.getCreateRevision();
@@ -94,13 +104,28 @@ final class Removal {
     return isRequested() || !is(ObjectKey::isRoutine);
   }
 
+  /**
+   * Whether a controller has cleaned it up, or creates another. A Job with a TTL is marked first.
+   */
+  boolean isReplaceable() {
+    return isByController && !(is(it -> it.is("jobs")) && owners.isEmpty() && !mayBeMarked);
+  }
+
   /** Whether no other deletion has caused it. */
   boolean isRequested() {
     return cause.equals(this);
   }
 
-  /** Its key up to the last slash. */
   Bytes directory() {
+    return directoryOf(key);
+  }
+
+  Bytes application() {
+    return applicationOf(key);
+  }
+
+  /** A key up to its last slash. */
+  static Bytes directoryOf(Bytes key) {
     int end = key.size();
     while (end > 0 && key.at(end - 1) != '/') {
       end--;
@@ -108,8 +133,8 @@ final class Removal {
     return key.slice(0, end);
   }
 
-  /** The first level of its key, such as {@code /app/}; empty if there is none. */
-  Bytes application() {
+  /** The first level of a key, such as {@code /app/}; empty if there is none. */
+  static Bytes applicationOf(Bytes key) {
     for (int end = 1; end < key.size(); end++) {
       if (key.at(end) == '/') {
         return key.slice(0, end + 1);

@@ -33,10 +33,13 @@ import java.util.stream.Stream;
  * The removals in the history, with what has caused each and when it began. For one thread; blocks.
  */
 final class RemovalLog {
-  /** These take about a third of the heap of {@code ctl}. */
-  static final int REMOVALS_MAX = 200_000;
+  /** These take about a third of the heap of {@code ctl}. Each name of a key counts as one. */
+  private static final int REMOVALS_MAX = 200_000;
 
   private static final int CAUSES_MAX = 16;
+
+  /** How long the routine deletion of a namespace is assumed to take. */
+  private static final long ROUTINE_SECONDS_MAX = 60;
 
   private final ClusterTimeline cluster;
   private final String root;
@@ -48,6 +51,7 @@ final class RemovalLog {
   private final NavigableMap<Long, Neighbors> times = new TreeMap<>();
 
   private final Coverage.Builder coverage = Coverage.newBuilder();
+  private boolean isTruncated;
 
   /**
    * Reads the removals of {@code keys} up to the {@code present}.
@@ -78,7 +82,7 @@ final class RemovalLog {
     if (keys.contains(Bytes.utf8(root))) {
       readTerminating();
     }
-    scope.namespace().ifPresent(namespace -> readLatest(namespace.key().key()));
+    scope.namespace().ifPresent(namespace -> readLatest(namespace.key().key(), any -> true));
     removals.sort(Comparator.comparingLong(it -> it.revision));
     removals.stream()
         .collect(Collectors.groupingBy(Removal::directory))
@@ -100,7 +104,8 @@ final class RemovalLog {
     Iterator<Deletion> all =
         cluster.deletions(keys, present.revision(), root, root + "pods/").iterator();
     long skippedFrom = 0;
-    while (read.size() < REMOVALS_MAX && all.hasNext()) {
+    int size = 0;
+    while (size < REMOVALS_MAX && all.hasNext()) {
       Deletion next = all.next();
       Removal removal = new Removal(root, next);
       // A member of 0.3.0 sends no values.
@@ -109,11 +114,14 @@ final class RemovalLog {
           lacksValue
               ? new Removal(root, cluster.deletionOf(removal.key, removal.revision))
               : removal);
-      if (read.size() > REMOVALS_MAX / 2 && !isWanted.test(removal)) {
+      size += Math.max(1, removal.names.size());
+      while (size > REMOVALS_MAX / 2 && !isWanted.test(removal)) {
+        size -= Math.max(1, read.element().names.size());
         skippedFrom = read.remove().revision;
       }
     }
-    if (all.hasNext()) {
+    isTruncated = all.hasNext();
+    if (isTruncated) {
       coverage.addGapsBuilder().setFirst(1).setLast(all.next().getRevision());
     }
     if (skippedFrom > 0) {
@@ -140,24 +148,45 @@ final class RemovalLog {
     for (String resource : resources) {
       try (Stream<KeyValue> all =
           present.read(Interval.prefix(root + resource + "/"), Range.Parts.ALL)) {
-        all.filter(isChanged.and(kv -> DeletionStart.isMarked(ObjectFields.of(kv.value()))))
-            .forEach(kv -> addOpen(kv.key(), kv.modRevision()));
+        all.filter(isChanged)
+            .forEach(
+                kv -> {
+                  if (DeletionStart.isMarked(ObjectFields.of(kv.value()))) {
+                    addOpen(kv.key(), kv.modRevision());
+                  } else if (ObjectKey.of(root, kv.key())
+                      .filter(ObjectKey::isContainer)
+                      .isPresent()) {
+                    readLatest(kv.key(), end -> end.version() > 0);
+                  }
+                });
       }
     }
   }
 
-  /** The key may have been deleted together with others, or have been revived. */
-  private void readLatest(Bytes key) {
+  /**
+   * The key may have been deleted together with others, or an earlier revert may have revived it.
+   */
+  private void readLatest(Bytes key, Predicate<KeyValue> isWanted) {
     DeletionStart.lastEnding(cluster, key, present.revision())
-        .map(end -> end.kv().modRevision())
+        .map(Timeline.Change::kv)
+        .filter(isWanted)
+        .map(KeyValue::modRevision)
         .filter(end -> removals.stream().noneMatch(it -> it.revision == end && it.keys == 1))
-        .ifPresent(end -> addOpen(key, end));
+        .ifPresent(
+            end ->
+                addOpen(key, end).revived =
+                    cluster
+                        .changes(key, present.revision())
+                        .map(it -> it.kv().modRevision())
+                        .takeWhile(it -> it > end)
+                        .reduce(Long.MAX_VALUE, Math::min));
   }
 
-  private void addOpen(Bytes key, long revision) {
+  private Removal addOpen(Bytes key, long revision) {
     Removal removal = new Removal(root, cluster.deletionOf(key, revision));
     removal.isOpen = true;
     removals.add(removal);
+    return removal;
   }
 
   private void findCauses() {
@@ -203,7 +232,9 @@ final class RemovalLog {
             });
     for (Bytes name : parents) {
       for (Removal parent : byName.getOrDefault(name, List.of())) {
-        if (removal.created < parent.revision && parent.created < removal.revision) {
+        if (removal.created < parent.revision
+            && parent.created < removal.revision
+            && removal.revision < parent.revived) {
           findCause(parent, byName, seen, depth + 1);
           if (follows(removal.cause, parent.cause)) {
             removal.cause = parent.cause;
@@ -234,9 +265,11 @@ final class RemovalLog {
 
   /** Whether the deletion of {@code later} began after that of {@code cause}. */
   private boolean follows(Removal later, Removal cause) {
-    // The start of a routine deletion is not looked up, so it takes all its dependents.
+    // Routine deletions are too many to look up when each began.
     if (cause.isRoutine && cause.mayBeMarked) {
-      return true;
+      return later.isRoutine
+          || later.unixSeconds >= cause.unixSeconds - ROUTINE_SECONDS_MAX
+          || later.revision > exactStart(cause).revision();
     }
     // The timestamps save reading the history of each object.
     int order = later.deletionTimestamp.compareTo(cause.deletionTimestamp);
@@ -259,6 +292,10 @@ final class RemovalLog {
 
   private static DeletionStart end(Removal removal) {
     return new DeletionStart(removal.revision, removal.unixSeconds, Optional.empty());
+  }
+
+  boolean isTruncated() {
+    return isTruncated;
   }
 
   /** Oldest first. */

@@ -172,7 +172,7 @@ public final class Revert {
     methods.forEach(method -> losses.addAll(method.losses()));
     if (recreated > 0) {
       losses.add(
-          "%d keys were created again, and are overwritten only with --exact".formatted(recreated));
+          "keys that were created again (%d) are replaced only with --exact".formatted(recreated));
     }
     if (planned.counts().containsKey(Step.Kind.LOST)) {
       losses.add(

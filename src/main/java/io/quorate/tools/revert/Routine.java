@@ -28,7 +28,7 @@ final class Routine {
           !owners.isEmpty() || object.has("spec", "ttlSecondsAfterFinished") || !isDeployed(object);
       // An operator cannot recreate their contents.
       case "secrets", "configmaps", "persistentvolumeclaims", ObjectKey.NAMESPACES ->
-          owners.contains("Pod") || owners.contains("Job");
+          (owners.contains("Pod") && !DeletionStart.isScaledDown(object)) || owners.contains("Job");
       case "persistentvolumes" ->
           object.text("status", "phase").equals("Released")
               && object.text("spec", "persistentVolumeReclaimPolicy").equals("Delete");

@@ -39,6 +39,8 @@ public record Scope(Interval keys, Optional<KubernetesNamespace> namespace) {
   }
 
   boolean overlaps(Removal removal) {
-    return removal.keys == 1 ? contains(removal.key) : overlaps(removal.key);
+    return removal.names.isEmpty()
+        ? overlaps(removal.key)
+        : removal.names.stream().anyMatch(this::contains);
   }
 }

@@ -5,6 +5,7 @@ import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Range;
 import io.quorate.proto.own.Coverage;
+import io.quorate.proto.own.Gap;
 import io.quorate.tools.inspect.BadPointException;
 import io.quorate.tools.inspect.PastReads;
 import io.quorate.tools.values.ObjectFields;
@@ -16,14 +17,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Turns removals into the state that undoes them. For one thread; blocks. */
-record Selector(ClusterTimeline cluster, RemovalLog log, String root) {
-  /** A larger deletion is not compared with the present merely to list it. */
-  private static final int COMPARED_KEYS_MAX = 100_000;
+/**
+ * Turns removals into the state that undoes them. For one thread; blocks.
+ *
+ * @param mayReadRoot whether the client may read what objects depend on
+ */
+record Selector(ClusterTimeline cluster, RemovalLog log, String root, boolean mayReadRoot) {
+  /** For so long after a deletion has begun, a change of a dependent counts as its effect. */
+  private static final long EFFECT_SECONDS_MAX = 60;
+
+  /** The keys of a larger deletion are only streamed, and only for a revert. */
+  private static final int LISTED_KEYS_MAX = 100_000;
 
   private static final int ASSUMPTIONS_MAX = 50;
 
@@ -48,7 +58,9 @@ record Selector(ClusterTimeline cluster, RemovalLog log, String root) {
             .filter(it -> it.object.isEmpty() || it.is(key -> homes.contains(key.home())))
             .filter(
                 it ->
-                    burst.unixSeconds() <= it.unixSeconds && it.unixSeconds <= burst.lastSeconds())
+                    burst.isNear(it.unixSeconds)
+                        && burst.unixSeconds() - 1 <= it.unixSeconds
+                        && it.unixSeconds <= burst.lastSeconds() + 1)
             .toList();
     own.addAll(withRoutine ? beside : List.of());
     // The burst may have begun earlier, or gone on, in what the history lacks.
@@ -57,6 +69,16 @@ record Selector(ClusterTimeline cluster, RemovalLog log, String root) {
     long to = revisionAt(endSeconds + DeletionBurst.PAUSE_SECONDS_MAX, Long.MAX_VALUE);
     Coverage coverage =
         coverage(from + 1, burst.unixSeconds() == 0 ? Long.MAX_VALUE : to, burst.first());
+    long oldest = log.coverage().getFirstRevision();
+    boolean isAtomic = first.is(ObjectKey::isContainer) || (first.keys > 1 && own.size() == 1);
+    if (from == 0
+        && oldest > 1
+        && !isAtomic
+        && burst.unixSeconds()
+            <= cluster.inspector().reach().getFirstUnixSeconds()
+                + DeletionBurst.PAUSE_SECONDS_MAX) {
+      coverage = coverage.toBuilder().addGaps(Gap.newBuilder().setFirst(1).setLast(oldest)).build();
+    }
     return select(
         List.copyOf(own),
         withRoutine ? List.of() : beside,
@@ -64,14 +86,21 @@ record Selector(ClusterTimeline cluster, RemovalLog log, String root) {
         PastReads.narrow(coverage, relevantTo(burst)));
   }
 
-  /** The deletions that began from revision {@code first} to {@code last}. */
+  /** The deletions that began, or removed a key, from revision {@code first} to {@code last}. */
   Selection select(long first, long last, Scope scope, boolean withRoutine) {
-    Map<Boolean, List<Removal>> byChosen =
+    LongPredicate isWithin = revision -> first <= revision && revision <= last;
+    Set<Removal> causes =
         log.removals().stream()
             .filter(
                 it ->
-                    first <= log.start(it.cause).revision()
-                        && log.start(it.cause).revision() <= last)
+                    it.isSignificant()
+                        && ((!it.isOpen && isWithin.test(it.revision))
+                            || isWithin.test(log.start(it.cause).revision())))
+            .map(it -> it.cause)
+            .collect(Collectors.toSet());
+    Map<Boolean, List<Removal>> byChosen =
+        log.removals().stream()
+            .filter(it -> causes.contains(it.cause))
             .collect(Collectors.partitioningBy(it -> withRoutine || !it.cause.isRoutine));
 
     return select(
@@ -89,8 +118,11 @@ record Selector(ClusterTimeline cluster, RemovalLog log, String root) {
       if (cause.isEncrypted && cause.is(ObjectKey::isContainer)) {
         throw DeletionStart.unknownFor(cause.object.orElseThrow());
       }
-      log.exactStart(cause).assumption().ifPresent(warnings::add);
     }
+    inScope.stream()
+        .flatMap(it -> startOf(it).assumption().stream())
+        .distinct()
+        .forEach(warnings::add);
     int unnamed = warnings.size() - ASSUMPTIONS_MAX;
     if (unnamed > 0) {
       warnings.subList(ASSUMPTIONS_MAX, warnings.size()).clear();
@@ -100,11 +132,17 @@ record Selector(ClusterTimeline cluster, RemovalLog log, String root) {
     sample(chosen.stream().filter(it -> it.isSignificant() && !scope.overlaps(it)))
         .ifPresent(
             keys -> warnings.add("also deleted, but outside the given key or namespace: " + keys));
-    sample(leftOut.stream().filter(it -> scope.overlaps(it) && !it.isByController))
+    sample(leftOut.stream().filter(it -> scope.overlaps(it) && !it.isReplaceable()))
         .ifPresent(
             keys ->
                 warnings.add("deleted at the same time, but restored only with --all: " + keys));
-    List<Selection.Part> parts = parts(inScope, scope);
+    List<Selection.Part> parts;
+    if (inScope.size() == 1 && inScope.get(0).object.isEmpty() && !scope.keys().isSingle()) {
+      // The log omits the keys with a lease that a revision has deleted with the others.
+      parts = List.of(atOnce(inScope.get(0), inScope.get(0).application(), scope));
+    } else {
+      parts = parts(inScope, scope);
+    }
     if (parts.isEmpty()) {
       throw new BadPointException(
           "no deletion of these keys began then, except routine ones; see \"undo list --all\"");
@@ -114,52 +152,88 @@ record Selector(ClusterTimeline cluster, RemovalLog log, String root) {
         scope, before, parts, () -> PastReads.narrow(coverage, scope::overlaps), warnings);
   }
 
+  /** Names one key of each kind. */
   private static Optional<String> sample(Stream<Removal> removals) {
     List<Removal> all = removals.toList();
-    long others = all.stream().mapToLong(it -> it.keys).sum() - 1;
-    return all.stream()
-        .findFirst()
-        .map(it -> Values.line(it.key) + (others > 0 ? " and " + others + " more" : ""));
+
+    List<String> named =
+        all.stream()
+            .collect(
+                Collectors.toMap(
+                    it -> it.kind,
+                    it -> Values.line(it.key),
+                    (first, later) -> first,
+                    TreeMap::new))
+            .values()
+            .stream()
+            .limit(Revert.NAMED_MAX)
+            .toList();
+    long others = all.stream().mapToLong(it -> it.keys).sum() - named.size();
+    return Optional.of(String.join(", ", named) + (others > 0 ? " and " + others + " more" : ""))
+        .filter(any -> !all.isEmpty());
+  }
+
+  /** A deletion damages its dependents before it reaches them, as by failing a Job. */
+  private DeletionStart startOf(Removal removal) {
+    DeletionStart cause = log.exactStart(removal.cause);
+    boolean hasOwnChange =
+        removal.isSignificant()
+            && removal.modified > cause.revision()
+            && (removal.created > cause.revision()
+                || removal.is(it -> it.is("secrets", "configmaps"))
+                || removal.modifiedSeconds - cause.unixSeconds() > EFFECT_SECONDS_MAX);
+    return hasOwnChange ? log.exactStart(removal) : cause;
+  }
+
+  private long before(Removal removal) {
+    return Math.max(startOf(removal).revision() - 1, log.coverage().getFirstRevision());
+  }
+
+  private Selection.Part atOnce(Removal removal, Bytes prefix, Scope scope) {
+    KeyState past =
+        new DeletedKeys.AtOnce(cluster.at(before(removal)), cluster.at(removal.revision), scope);
+    Interval keys = Interval.prefix(scope.prefix().startsWith(prefix) ? scope.prefix() : prefix);
+    return new Selection.Part(past, List.of(keys), Optional.empty());
   }
 
   private List<Selection.Part> parts(List<Removal> removals, Scope scope) {
     List<Selection.Part> parts = new ArrayList<>();
     DeletedKeys plain = new DeletedKeys(cluster);
     DeletedKeys objects = new DeletedKeys(cluster);
+    boolean isNamespace = scope.namespace().isPresent();
+    boolean isListed =
+        isNamespace || removals.stream().mapToLong(it -> it.keys).sum() <= LISTED_KEYS_MAX;
     for (Removal removal : removals) {
-      // Controllers damage dependents once the deletion has begun, as by failing a job.
-      long before =
-          Math.max(log.exactStart(removal.cause).revision() - 1, log.coverage().getFirstRevision());
-      // The log omits the keys with a lease that a revision has deleted with the others.
-      boolean isWholeScope =
-          removals.size() == 1
-              && removal.object.isEmpty()
-              && !scope.prefix().isEmpty()
-              && !scope.keys().isSingle();
-      if (removal.keys > 1 || isWholeScope) {
-        Bytes prefix =
-            isWholeScope || scope.prefix().startsWith(removal.key) ? scope.prefix() : removal.key;
-        KeyState past =
-            new DeletedKeys.AtOnce(cluster.at(before), cluster.at(removal.revision), scope);
-        parts.add(new Selection.Part(past, List.of(Interval.prefix(prefix)), Optional.empty()));
-      } else if (removal.created <= before && before < removal.revision) {
-        (removal.object.isPresent() ? objects : plain).add(removal.key, before, removal.modified);
-        if (removal.is(ObjectKey::isContainer)
-            && (removal.isOpen || scope.namespace().isPresent())) {
-          addContents(removal.object.orElseThrow(), cluster.at(before), scope, objects);
+      long before = before(removal);
+      DeletedKeys into =
+          isNamespace || (mayReadRoot && removal.object.isPresent()) ? objects : plain;
+      if (removal.names.isEmpty() && !isListed) {
+        parts.add(atOnce(removal, removal.key, scope));
+      } else if (removal.names.isEmpty()) {
+        Selection.Part part = atOnce(removal, removal.key, scope);
+        try (Stream<KeyValue> all = part.past().read(part.intervals().get(0), Range.Parts.KEYS)) {
+          all.forEach(
+              kv ->
+                  into.add(kv.key(), before, kv.version() == KeyState.LOST ? 0 : kv.modRevision()));
         }
+      } else if (removal.created <= before && before < removal.revision) {
+        removal.names.stream()
+            .filter(scope::contains)
+            .forEach(key -> into.add(key, before, removal.modified));
       }
     }
-    parts.add(new Selection.Part(plain, plain.intervals(), Optional.empty()));
+    removals.stream()
+        .filter(it -> it.is(ObjectKey::isContainer) && (it.isOpen || isNamespace))
+        .forEach(
+            it -> addContents(it.object.orElseThrow(), cluster.at(before(it)), scope, objects));
+    Comparator<Interval> ownersFirst =
+        Comparator.comparing(
+            it -> ObjectKey.rank(ObjectKey.of(root, it.key()).orElseThrow().resource()));
+    parts.add(new Selection.Part(plain, plain.intervals(Removal::applicationOf), Optional.empty()));
     parts.add(
         new Selection.Part(
             objects,
-            objects.intervals().stream()
-                .sorted(
-                    Comparator.comparing(
-                        it ->
-                            ObjectKey.rank(ObjectKey.of(root, it.key()).orElseThrow().resource())))
-                .toList(),
+            objects.intervals(Removal::directoryOf).stream().sorted(ownersFirst).toList(),
             Optional.of(root)));
     parts.removeIf(part -> part.intervals().isEmpty());
     return parts;
@@ -173,7 +247,11 @@ record Selector(ClusterTimeline cluster, RemovalLog log, String root) {
     for (Interval interval : contents) {
       try (Stream<KeyValue> all = past.read(interval, Range.Parts.KEYS)) {
         all.map(KeyValue::key)
-            .filter(key -> scope.contains(key) && ObjectKey.of(root, key).isPresent())
+            .filter(
+                key ->
+                    scope.contains(key)
+                        && !objects.contains(key)
+                        && ObjectKey.of(root, key).isPresent())
             .forEach(key -> objects.add(key, past.revision(), 0));
       }
     }
@@ -181,7 +259,7 @@ record Selector(ClusterTimeline cluster, RemovalLog log, String root) {
 
   /** Whether {@code state} has all keys in {@code scope} of {@code burst}, with the same UIDs. */
   boolean isUndone(DeletionBurst burst, Scope scope, KeyState state) {
-    if (burst.keys() > COMPARED_KEYS_MAX || (burst.isRoutine() && !burst.kinds().isEmpty())) {
+    if (burst.keys() > LISTED_KEYS_MAX || (burst.isRoutine() && !burst.kinds().isEmpty())) {
       return false;
     }
     List<Removal> removals =

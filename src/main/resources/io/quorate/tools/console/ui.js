@@ -50,7 +50,7 @@ export const Loading = ({ children = 'Loading…' }) =>
   html`<div class="empty loading" role="status">${children}</div>`;
 
 const FAILURES = {
-  bad_point: 'That state is not available',
+  bad_point: 'That time or state cannot be used',
   compacted: 'This revision has been compacted',
   denied: 'Permission denied',
   ended: 'The watch has ended',

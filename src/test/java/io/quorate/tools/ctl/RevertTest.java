@@ -399,7 +399,7 @@ class RevertTest {
     assertThat(ok("undo list m/").proposed()).isEqualTo(refused.proposed());
 
     put("m/config/1=default");
-    assertThat(refusal(refused.proposed() + " --yes")).contains("1 keys were created again");
+    assertThat(refusal(refused.proposed() + " --yes")).contains("created again (1)");
     ok(refused.proposed() + " --exact --yes");
     assertThat(pairs("m/")).containsExactly("m/config/1=v", "m/config/2=v");
     assertThat(ok("undo list m/").out()).contains("m/config/* (exists again)");

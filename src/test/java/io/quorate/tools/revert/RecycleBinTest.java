@@ -16,6 +16,7 @@ import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.TlsSettings;
 import io.quorate.embedded.Quorate;
 import io.quorate.embedded.QuorateOptions;
+import io.quorate.tools.ctl.CtlRun;
 import io.quorate.tools.inspect.VirtualTimes;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -159,7 +160,7 @@ class RecycleBinTest {
   }
 
   private String undo(DeletionBurst burst, Map<String, Bytes> expected) {
-    return undo(RecycleBin.select(cluster, ALL, present(), burst.first(), false), expected);
+    return undo(RecycleBin.select(cluster, ALL, present(), burst.id(), false), expected);
   }
 
   private void install() {
@@ -281,7 +282,12 @@ class RecycleBinTest {
     mark("deployments/c/web");
 
     assertThat(list("", "")).hasSize(1);
-    assertThat(undo(list("", "").get(0), lost)).contains("is still being deleted");
+    DeletionBurst stopped = list("", "").get(0);
+    assertThat(undo(stopped, lost)).contains("is still being deleted");
+    undo(stopped, Map.of());
+    pass(60);
+    delete("example.com/dbs/c/main");
+    assertThat(list("", "")).hasSize(2);
   }
 
   @Test
@@ -293,6 +299,101 @@ class RecycleBinTest {
     delete("secrets/a/tls", "secrets/b/tls");
 
     assertThat(undo(list("", "").get(0), lost)).contains("assumed to precede its deletion");
+  }
+
+  @Test
+  void keepsWhatChangedWhileAFinalizerHeldTheOwner() {
+    install();
+    String owner = "example.com/dbs/a/main";
+    put("configmaps/a/db", "ConfigMap", ownedBy(owner));
+    mark(owner);
+    pass(10);
+    put("configmaps/a/db", "ConfigMap", ownedBy(owner) + ",'changed':true");
+    put("services/specs/a/db", "Service", ownedBy(owner));
+    pass(100);
+    put("statefulsets/a/db", "StatefulSet", ownedBy(owner) + ",'changed':true");
+    delete(owner, "configmaps/a/db", "services/specs/a/db", "statefulsets/a/db");
+
+    undo(list("", "").get(0), lost);
+  }
+
+  private void remove(String key) {
+    lost.put(key, client.get(key).orElseThrow().value());
+    client.delete(key);
+    pass(3);
+  }
+
+  @Test
+  void narrowsARowToAPrefixAndKeepsAQueueApart() {
+    List<String> keys = List.of("/n/a/1", "/n/b/1", "/n/b/2", "/n/a/2");
+    Stream.concat(keys.stream(), Stream.of("/n/c/1", "/n/c/2"))
+        .forEach(key -> client.put(key, "v"));
+    keys.forEach(this::remove);
+    assertThat(LatestDeletion.of(cluster, ALL, present(), false).needsPreview()).isTrue();
+    client.delete(Delete.of(Interval.prefix("/n/c/")));
+
+    assertThat(list("", "")).extracting(DeletionBurst::keys).containsExactly(2L, 4L);
+    lost.keySet().removeIf(key -> key.startsWith("/n/b/"));
+    undo(
+        RecycleBin.select(
+            cluster,
+            Scope.of(Interval.prefix("/n/a/")),
+            present(),
+            list("", "").get(1).id(),
+            false),
+        lost);
+  }
+
+  @Test
+  void restoresTheFirstValueOfAKeyThatWasDeletedTwiceInASpan() {
+    client.put("/n/1", "good");
+    pass(10);
+    remove("/n/1");
+    Stream.of("/n/1", "/n/2").forEach(key -> client.put(key, "default"));
+    client.delete(Delete.of(Interval.prefix("/n/")));
+
+    lost.put("/n/2", Bytes.utf8("default"));
+    RecycleBin.Span span =
+        new RecycleBin.Span(list("", "").get(1).unixSeconds(), Long.MAX_VALUE, false);
+    undo(RecycleBin.read(cluster, ALL, present(), Long.MAX_VALUE).select(span), lost);
+  }
+
+  @Test
+  void failsIfTheHistoryBeginsDuringTheDeletion() {
+    Stream.of("/n/1", "/n/2").forEach(key -> client.put(key, "v"));
+    remove("/n/1");
+    client.compact(present().revision(), true);
+    assertThat(CtlRun.of(endpoint, "undo", "purge").exit()).isZero();
+    remove("/n/2");
+
+    Selection rest = RecycleBin.select(cluster, ALL, present(), list("", "").get(0).id(), false);
+    assertThat(new Revert(cluster, rest, present(), false).losses()).isNotEmpty();
+  }
+
+  @Test
+  void aCommandKeepsItsMeaningWhenItsFirstKeyTurnsOutToBeRoutine() {
+    install();
+    runJob("a");
+    delete("clusterroles/app");
+    DeletionBurst listed = list("", "").get(0);
+    assertThat(listed.keys()).isEqualTo(2);
+    IntStream.range(0, 20).forEach(i -> runJob("a"));
+
+    undo(listed, lost);
+  }
+
+  @Test
+  void restoresAClaimWithoutThePodThatAScaleDownMadeItsOwner() {
+    String claim = "persistentvolumeclaims/a/data-db-0";
+    put(claim, "PersistentVolumeClaim", ",'name':'data-db-0'");
+    remember(claim);
+    put(
+        claim,
+        "PersistentVolumeClaim",
+        ",'name':'data-db-0','ownerReferences':[{'kind':'Pod','name':'db-0','uid':'p'}]");
+    delete(claim);
+
+    undo(list("a", "pvc").get(0), lost);
   }
 
   @ParameterizedTest
@@ -322,7 +423,7 @@ class RecycleBinTest {
     Revert revert =
         new Revert(
             cluster,
-            RecycleBin.select(cluster, ALL, present(), list("", "").get(0).first(), false),
+            RecycleBin.select(cluster, ALL, present(), list("", "").get(0).id(), false),
             present(),
             false);
     revert.preview(step -> {});

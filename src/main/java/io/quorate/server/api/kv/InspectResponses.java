@@ -126,6 +126,9 @@ final class InspectResponses {
               .setKeys(item.keys())
               .setCreateRevision(item.created())
               .setModRevision(item.modified());
+      if (item.keys() > 1) {
+        item.names().forEach(name -> deletion.addNames(string(name)));
+      }
       response.addDeletions(
           item.last() == null
               ? deletion

@@ -40,7 +40,7 @@ record CommandText(Flags flags, List<String> arguments, List<String> scope) {
 
   /** Previews the reversal of a deletion. */
   String revert(DeletionBurst burst) {
-    return line(List.of("--deletion=" + burst.first()), flag -> !flag.name().equals("write-out"));
+    return line(List.of("--deletion=" + burst.id()), flag -> !flag.name().equals("write-out"));
   }
 
   /** Writes what a preview at revision {@code previewed} has shown. */

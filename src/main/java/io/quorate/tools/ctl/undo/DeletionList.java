@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 /** The list of deletions, and the flags that choose among them by time. */
 final class DeletionList {
   static final Flag SINCE =
-      Flag.text("since", "deletions that began at or after this time, such as \"10m ago\"");
-  static final Flag UNTIL = Flag.text("until", "deletions that began at or before this time");
+      Flag.text("since", "deletions at or after this time, such as \"10m ago\"");
+  static final Flag UNTIL = Flag.text("until", "deletions at or before this time");
   static final Flag ALL = Flag.isSet("all", "include routine deletions, such as those of pods");
 
   private DeletionList() {}
@@ -72,7 +72,7 @@ final class DeletionList {
     burst.kinds().forEach((kind, count) -> json.name(kind).raw(Long.toString(count)));
     json.end('}').name("routine").raw(Boolean.toString(burst.isRoutine()));
     json.name("exists_again").raw(Boolean.toString(isUndone));
-    json.name("deletion").raw(Long.toString(burst.first()));
+    json.name("deletion").string(burst.id().toString());
     return json.name("command").string(command).end('}').toString();
   }
 }

@@ -18,6 +18,7 @@ import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.inspect.BadPointException;
 import io.quorate.tools.inspect.TimeText;
 import io.quorate.tools.revert.ClusterTimeline;
+import io.quorate.tools.revert.DeletionId;
 import io.quorate.tools.revert.KeyState;
 import io.quorate.tools.revert.KubernetesNamespace;
 import io.quorate.tools.revert.LatestDeletion;
@@ -40,7 +41,7 @@ public final class RevertCommand {
   private static final List<Flag> FLAGS =
       List.of(
           DeletionList.ALL,
-          Flag.number("deletion", "undo this deletion of \"undo list\""),
+          Flag.text("deletion", "undo this deletion of \"undo list\""),
           Flag.isSet("diff", "show how the values differ"),
           Flag.isSet(
               "exact", "also overwrite keys that were changed, and delete those created since"),
@@ -85,7 +86,7 @@ public final class RevertCommand {
   public static Command command() {
     return Command.of(
         "revert [options] [<key> | --namespace <name>]"
-            + " [--deletion <number> | --since <time> | --time <time> | --rev <revision>]",
+            + " [--deletion <id> | --since <time> | --time <time> | --rev <revision>]",
         "Puts keys back as they were, after a preview",
         RevertCommand::run,
         Stream.concat(FLAGS.stream(), BackupFlags.OTHERS.stream()).toArray(Flag[]::new));
@@ -157,7 +158,7 @@ public final class RevertCommand {
     }
     KeyState present = present(cluster);
     if (flags.isGiven("deletion")) {
-      long id = flags.number("deletion");
+      DeletionId id = DeletionId.parse(flags.text("deletion"));
       revert(
           cluster,
           RecycleBin.select(cluster, scope, present, id, flags.isSet("all")),
@@ -201,7 +202,7 @@ public final class RevertCommand {
         cluster,
         selection,
         present,
-        List.of(latest.id() > 0 ? "--deletion=" + latest.id() : "--rev=" + selection.revision()));
+        List.of(latest.id().map(id -> "--deletion=" + id).orElse("--rev=" + selection.revision())));
   }
 
   private void revertToState(Connection connection, ClusterTimeline cluster, boolean isBackup) {
@@ -270,8 +271,8 @@ public final class RevertCommand {
       output.endWithoutWrites(command, preview.hasFoundKeys());
       throw new CommandException(
           Exit.ERROR,
-          "--yes needs --time or --rev here; check the preview, and run the command that it"
-              + " prints");
+          "--yes needs --time or --rev here, or --deletion; check the preview, and run the"
+              + " command that it prints");
     }
     output.note("If this is interrupted, continue with:\n  " + command);
     Revert.Result result;

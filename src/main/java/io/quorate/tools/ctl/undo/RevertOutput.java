@@ -53,6 +53,9 @@ final class RevertOutput {
   }
 
   void planned(Step step) {
+    if (planned.counts().isEmpty()) {
+      shownNanos = System.nanoTime();
+    }
     if (planned.add(step) <= limit) {
       list(step);
       if (session.flags().isSet("diff")

@@ -8,8 +8,8 @@ import { Badge, Card, Empty, Loaded, Manual, Note, Reload, Table, submit } from 
 import { Preview, Warnings, zone } from '/views/revert.js';
 
 const FILTERS = [
-  ['prefix', 'Prefix'], ['namespace', 'Namespace'], ['kind', 'Kind'],
-  ['from', 'Since, as in 10m ago'], ['to', 'Until'],
+  ['prefix', 'Prefix', '/app/'], ['namespace', 'Namespace'], ['kind', 'Kind'],
+  ['from', 'Since', '10m ago'], ['to', 'Until', '09:30:15'],
 ];
 
 const LIST = { deletion: null, under: null, span: null, exact: null, beside: null };
@@ -33,23 +33,24 @@ function Filters({ params }) {
   }));
   return html`
     <form class="bar" key=${JSON.stringify(params)} autocomplete="off" onSubmit=${submit(apply)}>
-      ${FILTERS.map(([name, label]) => html`
-        <input name=${name} aria-label=${label} placeholder=${label}
-          defaultValue=${text(params[name])} />`)}
+      ${FILTERS.map(([name, label, example]) => html`
+        <label class="check">
+          ${label}
+          <input name=${name} size="9" placeholder=${example} defaultValue=${text(params[name])} />
+        </label>`)}
       <label class="check">
         <input type="checkbox" name="all" defaultChecked=${Boolean(params.all)} />
-        Show routine deletions
+        Routine too (--all)
       </label>
       <button>Filter</button>
     </form>`;
 }
 
 const Rows = ({ page }) => html`
-  <${Table} columns=${['Time', '>Deletion', '>Keys', 'What', '>Actions']}>
+  <${Table} columns=${[`Time (${zone()})`, '>Keys', 'What', '>Actions']}>
     ${page.deletions.map(({ deletion, ...row }) => html`
       <tr key=${deletion}>
         <td class="nowrap">${moment(row.time)}</td>
-        <td class="number">${deletion}</td>
         <td class="number">${count(row.keys)}</td>
         <td class="clip" title=${row.where}>
           ${row.existsAgain && html`<${Badge}>exists again<//> `}
@@ -96,9 +97,10 @@ const Option = ({ name, params, children }) => html`
   </label>`;
 
 function Chosen({ params, onDone }) {
+  const [from, to] = [text(params.from), text(params.to)];
   const [title, choice] = params.deletion
     ? [`Deletion ${text(params.deletion)}`, { deletion: text(params.deletion) }]
-    : [`Deletions since ${text(params.from)}`, { from: text(params.from), to: text(params.to) }];
+    : [`Deletions from ${from} to ${to || 'now'}`, { from, to }];
   return html`
     <${Card} title=${title} aside=${html`<a href=${hrefWith(LIST)}>Back to the list</a>`}>
       <div class="bar">
@@ -109,7 +111,7 @@ function Chosen({ params, onDone }) {
         First stop the tool that deletes. <${Manual} at="docs/operate/undo.md" />
       <//>
       <${Preview} ...${choice} prefix=${params.under ?? ''} exact=${Boolean(params.exact)}
-        all=${Boolean(params.beside)} link=${(to) => href('keys', to)} onDone=${onDone} />
+        all=${Boolean(params.beside)} link=${(key) => href('keys', key)} onDone=${onDone} />
     <//>`;
 }
 
