@@ -9,17 +9,21 @@ import io.quorate.base.Incarnation;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.CommandResponse;
 import io.quorate.net.peer.LogCapture;
+import io.quorate.net.tls.TestAuthority;
+import io.quorate.net.tls.TlsContext;
 import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.members.MemberGoneException;
 import io.quorate.storage.journal.LogFiles;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests clusters of whole members. */
 class ClusterTest extends SimulatedCluster {
@@ -334,6 +338,20 @@ class ClusterTest extends SimulatedCluster {
     await(() -> first.cluster().isReachable(2));
     // They ask each other for the members each second.
     assertHolds(Duration.ofSeconds(5), () -> machines.get(2L).urlRequests == 0);
+  }
+
+  @Test
+  void startingMemberOpensNoExtraTlsConnections(@TempDir Path files) throws IOException {
+    TestAuthority authority = new TestAuthority("ours");
+    peerTls =
+        TlsContext.open(
+            TestAuthority.mutual(
+                authority.issue(files, "m1", "127.0.0.1"),
+                authority.writeTo(files.resolve("ca.pem"))));
+    declareVoters(3);
+    start(1);
+    assertHolds(Duration.ofSeconds(9), () -> machines.get(1L).urlRequestsSent == 0);
+    await(() -> machines.get(1L).urlRequestsSent > 0);
   }
 
   @Test

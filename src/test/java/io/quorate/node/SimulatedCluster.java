@@ -39,6 +39,9 @@ abstract class SimulatedCluster extends TestCluster {
   /** How far the clocks of members are ahead, where they are. */
   final Map<Long, Duration> skews = new TreeMap<>();
 
+  /** What members are told of TLS; the simulated network has none. */
+  TlsContext peerTls = TlsContext.none();
+
   private final VirtualTime time = world.time();
   private long urls;
 
@@ -64,7 +67,7 @@ abstract class SimulatedCluster extends TestCluster {
     time.run(VirtualTime.MILLIS);
     SimMachine machine = machines.computeIfAbsent(id, any -> new SimMachine(id, world));
     SimDisk disk = machine.disk();
-    NodeSettings.Peers peers = new NodeSettings.Peers(List.of(), TlsContext.none());
+    NodeSettings.Peers peers = new NodeSettings.Peers(List.of(), peerTls);
     return machine.launch(
         settings(cluster, id, disk.exportedLog, disk.store, peers),
         () -> unixMillis() + skews.getOrDefault(id, Duration.ZERO).toMillis());

@@ -47,6 +47,9 @@ final class PeerRouter implements RaftTransport, LinkListener {
   /** How often a member asks for the members, see {@link #askPeersForMembers}. */
   private static final Duration POLL_EVERY = Duration.ofSeconds(1);
 
+  /** How long the first TLS handshakes of a new process may take on a busy machine. */
+  private static final Duration FIRST_HANDSHAKES = Duration.ofSeconds(10);
+
   /** How long a member may take to say how much of a snapshot it has. */
   private static final Duration PARTIAL_SNAPSHOT_WITHIN = Duration.ofSeconds(5);
 
@@ -74,6 +77,7 @@ final class PeerRouter implements RaftTransport, LinkListener {
   private final Map<Long, List<String>> ownUrls = new HashMap<>();
   // Each is asked once at a time, since more requests would only slow down a slow member.
   private final Set<Long> beingAsked = ConcurrentHashMap.newKeySet();
+  private volatile boolean isStartingTls;
 
   /**
    * Listens, and connects to the known members. Blocks until addresses are bound.
@@ -108,6 +112,10 @@ final class PeerRouter implements RaftTransport, LinkListener {
     this.sender =
         new SnapshotSender(snapshots, state, threads, raft, transport, this::askPartialSnapshot);
     route(state.members());
+    if (settings.peers().tls().canListen()) {
+      isStartingTls = true;
+      threads.schedule(FIRST_HANDSHAKES, () -> isStartingTls = false);
+    }
     this.polling = threads.scheduleRepeatedly(POLL_EVERY, this::poll);
   }
 
@@ -134,6 +142,9 @@ final class PeerRouter implements RaftTransport, LinkListener {
     }
     if (reachesLeader()) {
       asked.keySet().removeIf(member -> !transport.isRefusedBy(member));
+    } else if (isStartingTls) {
+      // Further handshakes would delay those of the connections that are being opened.
+      asked.keySet().removeIf(member -> !isReachable(member) && !transport.isRefusedBy(member));
     }
     ClusterMembers self =
         new ClusterMembers(state.clusterId(), incarnation(), List.of(settings.self()), List.of());

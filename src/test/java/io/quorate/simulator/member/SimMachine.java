@@ -22,6 +22,9 @@ public class SimMachine {
   /** The requests that its processes have received by URL, each on a connection of its own. */
   public long urlRequests;
 
+  /** How many requests it has sent to a URL, each on a connection of its own. */
+  public int urlRequestsSent;
+
   final World world;
   SimDisk disk;
   SimProcess process;

@@ -199,6 +199,7 @@ public final class SimPeers implements PeerNetwork {
 
   @Override
   public CompletionStage<Bytes> requestUrl(String url, int kind, Bytes request, Duration timeout) {
+    member.urlRequestsSent++;
     long id =
         network.listening.values().stream()
             .filter(other -> other.member.peerUrl.equals(url))
