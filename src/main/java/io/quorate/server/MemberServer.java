@@ -121,6 +121,8 @@ public final class MemberServer implements RunningMember {
 
   /** Like {@link #start}, for a member that has the heap to itself. */
   static MemberServer startInOwnProcess(MemberStarter.Request request) throws StartException {
+    // The store waits for the native libraries, which another thread is still loading.
+    var unusedDefaults = ApplicationConf.libraryDefaults();
     MemberServer member = start(request);
     // The management classes would delay the start.
     var unused =

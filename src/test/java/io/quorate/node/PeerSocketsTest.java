@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.serialization.SerializationExtension$;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +47,19 @@ class PeerSocketsTest extends SocketCluster {
             .isEqualTo(first.getInputStream().readNBytes(PREFACE_BYTES));
       }
     }
+  }
+
+  @Test
+  void replicatesWithoutStartingPekkoSerialization() {
+    bootstrap(1);
+    Node added = grow(2, true);
+    put(leader(), "k", "v");
+    assertThat(keys(added)).hasSize(1);
+    assertThat(nodes.values())
+        .noneMatch(
+            node ->
+                Adapter.toClassic(node.threads().system())
+                    .hasExtension(SerializationExtension$.MODULE$));
   }
 
   @Test

@@ -23,6 +23,8 @@ public final class ApplicationConf {
   /** The system property with the configuration directory, which the launcher sets. */
   private static final String DIRECTORY = "quorate.conf";
 
+  private static final ClassLoader LOADER = ApplicationConf.class.getClassLoader();
+
   /** Settings that an operator must not change, with the reason. */
   private record Reserved(String reason, List<String> paths) {
     Reserved(String reason, String... paths) {
@@ -111,11 +113,15 @@ public final class ApplicationConf {
 
   /** The whole configuration of the actor system whose own defaults are in {@code resource}. */
   public static Config resolve(Config overrides, String resource) {
-    ClassLoader loader = ApplicationConf.class.getClassLoader();
     return overrides
-        .withFallback(ConfigFactory.parseResources(loader, resource))
-        .withFallback(ConfigFactory.defaultReferenceUnresolved(loader))
+        .withFallback(ConfigFactory.parseResources(LOADER, resource))
+        .withFallback(libraryDefaults())
         .resolve();
+  }
+
+  /** The {@code reference.conf} of all libraries. The first call parses and caches them. */
+  public static Config libraryDefaults() {
+    return ConfigFactory.defaultReferenceUnresolved(LOADER);
   }
 
   /** The message for the operator, which names the file and the line where they are known. */

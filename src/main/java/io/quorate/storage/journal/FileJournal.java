@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.dispatch.Futures;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
@@ -43,18 +44,17 @@ public final class FileJournal extends AsyncWriteJournal {
 
   private static final String NO_MANIFEST = "";
 
+  private final ActorSystem system;
   private final JournalRegistry journals;
-  private final Serialization serialization;
   private final ExecutionContext replayDispatcher;
   private final @Nullable SegmentedLog log;
   private final Exception openFailure;
 
   /** Opens the journal that {@code config} describes, see {@code quorate-journal.conf}. */
   public FileJournal(Config config) {
-    journals = JournalRegistry.get(context().system());
-    serialization = SerializationExtension.get(context().system());
-    replayDispatcher =
-        context().system().dispatchers().lookup(config.getString("replay-dispatcher"));
+    system = context().system();
+    journals = JournalRegistry.get(system);
+    replayDispatcher = system.dispatchers().lookup(config.getString("replay-dispatcher"));
     SegmentedLog opened = null;
     Exception failure = new IOException("journal is closed");
     try {
@@ -192,10 +192,15 @@ public final class FileJournal extends AsyncWriteJournal {
     return new WriteRecord.AppendedWrite(write.persistenceId(), write.highestSequenceNr(), events);
   }
 
+  /** Loaded on first use, because it is slow to start and the Raft log does not need it. */
+  private Serialization serialization() {
+    return SerializationExtension.get(system);
+  }
+
   private void putSerialized(PersistentRepr message, RecordBuffer buffer) {
     Object payload = message.payload();
-    Serializer serializer = serialization.findSerializerFor(payload);
-    Try<byte[]> bytes = serialization.serialize(payload);
+    Serializer serializer = serialization().findSerializerFor(payload);
+    Try<byte[]> bytes = serialization().serialize(payload);
     WriteRecord.putSerialized(
         buffer,
         message.timestamp(),
@@ -283,7 +288,7 @@ public final class FileJournal extends AsyncWriteJournal {
       String manifest = RecordBuffer.getText(from);
       byte[] bytes = new byte[from.remaining()];
       from.get(bytes);
-      return serialization.deserialize(bytes, serializerId, manifest).get();
+      return serialization().deserialize(bytes, serializerId, manifest).get();
     }
 
     private void acquire(int bytes) {
