@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How {@code bin/build.sh} compiles a checkout and trains the CDS archives. */
 @Tag("slow")
@@ -180,6 +181,18 @@ class LauncherBuildTest extends LauncherTree {
     }
     awaitArchives();
     assertThat(run(env, launcher.toString(), "ctl").out()).contains("-XX:SharedArchiveFile=");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-Xshare:off", "-XX:SharedArchiveFile=own.jsa", "-XX:AOTCache=own.aot"})
+  void archiveSettingInTheOptionsFileWins(String flag) throws Exception {
+    makeJar();
+    run(env, launcher.toString(), "archive");
+    assertThat(run(env, launcher.toString(), "ctl").out()).contains("-ctl.jsa");
+    Files.writeString(home.resolve("conf/jvm.options"), "[ctl]\n" + flag);
+    assertThat(run(env, launcher.toString(), "ctl").out())
+        .contains(flag)
+        .doesNotContain("-ctl.jsa");
   }
 
   /** An AOT cache stores profiles, so its training needs the compilers as they are. */

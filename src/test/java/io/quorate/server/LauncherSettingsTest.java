@@ -52,13 +52,13 @@ class LauncherSettingsTest extends LauncherTree {
     Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "21").toString());
     String conf = "-Dquorate.conf=" + home.toRealPath() + "/conf";
     assertThat(flags(env, "serve"))
-        .filteredOn(flag -> !flag.startsWith("-XX:Tier4"))
+        .filteredOn(flag -> !flag.matches("-XX:(Tier4|CompileCommand|.*HugePages).*"))
         .containsExactly("-Dboth=a b *", "-Dsince=21", "-Xmx2g", "-XX:+UseZGC", conf);
     assertThat(flags(env, "utl")).containsExactly("-Dutl", conf, "-cp");
     Map<String, String> overriding =
         Map.of("QUORATE_JAVA", temp + "/jdk", "QUORATE_HEAP", "256m", "QUORATE_GC", "G1GC");
     assertThat(flags(overriding, "serve"))
-        .filteredOn(flag -> !flag.startsWith("-XX:Tier4"))
+        .filteredOn(flag -> !flag.matches("-XX:(Tier4|CompileCommand|.*HugePages).*"))
         .containsExactly("-Dboth=a b *", "-Dsince=21", "-Xmx256m", "-XX:+UseG1GC", conf);
   }
 
@@ -69,7 +69,7 @@ class LauncherSettingsTest extends LauncherTree {
     Map<String, String> env =
         Map.of("QUORATE_JAVA", jdk("jdk", "17").toString(), "QUORATE_HEAP", heap);
     assertThat(flags(env, "serve"))
-        .startsWith(
+        .containsSequence(
             "-XX:+UnlockExperimentalVMOptions",
             "-XX:GCTimeRatio=" + ratio,
             "-XX:G1ExpandByPercentOfAvailable=" + percent);
@@ -211,6 +211,8 @@ class LauncherSettingsTest extends LauncherTree {
         flagsIn("0::/a.slice/q.service", Map.of("a.slice/cpu.max", quota + " 100000\n"));
     assertThat(flags).filteredOn(each -> each.startsWith(flag)).last().isEqualTo(flag + calls);
     assertThat(flags.contains("-XX:Tier2InvokeNotifyFreqLog=17")).isEqualTo(delaysTrainedMethods);
+    assertThat(flags.contains("-XX:CompileCommand=CompileThresholdScaling,java.*::*,16.0"))
+        .isNotEqualTo(delaysTrainedMethods);
   }
 
   @ParameterizedTest
@@ -222,6 +224,45 @@ class LauncherSettingsTest extends LauncherTree {
         .filteredOn(each -> each.startsWith(flag))
         .last()
         .isEqualTo(flag + 7);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "[madvise], 1g, '', +",
+    "[never], 1g, '', ''",
+    "[madvise], 64m, '', ''",
+    "[madvise], 64m, +, +",
+    "[madvise], 1g, -, +-"
+  })
+  void hugePagesFollowTheMachineUnlessTheOptionsFileDecides(
+      String kernel, String heap, String given, String signs) throws Exception {
+    String flag = "UseTransparentHugePages";
+    Files.writeString(
+        launcher, Files.readString(launcher).replace("/sys/kernel/mm/transparent_hugepage", "."));
+    Files.writeString(temp.resolve("enabled"), "always " + kernel + "\n");
+    assertThat(flagsWith("-Xmx" + heap, given.isEmpty() ? "" : "-XX:" + given + flag))
+        .filteredOn(each -> each.endsWith(flag))
+        .isEqualTo(signs.chars().mapToObj(sign -> "-XX:" + (char) sign + flag).toList());
+  }
+
+  @Test
+  void scalingInTheOptionsFileReplacesTheDelayOfCompilation() throws Exception {
+    assertThat(flagsWith("-XX:CompileThresholdScaling=1"))
+        .noneMatch(flag -> flag.startsWith("-XX:CompileCommand"));
+  }
+
+  @Test
+  void heapSizeInTheOptionsFileWins() throws Exception {
+    assertThat(flagsWith("-XX:MaxHeapSize=3g")).contains("-Xmx3g");
+    assertThat(flagsWith("-XX:MaxRAMPercentage=40"))
+        .contains("-XX:MaxRAMPercentage=40")
+        .noneMatch(flag -> flag.startsWith("-Xmx"));
+  }
+
+  private List<String> flagsWith(String... options) throws Exception {
+    makeJar();
+    Files.writeString(home.resolve("conf/jvm.options"), "[serve]\n" + String.join("\n", options));
+    return flags(Map.of("QUORATE_JAVA", jdk("jdk", "17").toString()), "serve");
   }
 
   @ParameterizedTest
