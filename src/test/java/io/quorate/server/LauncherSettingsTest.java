@@ -69,7 +69,8 @@ class LauncherSettingsTest extends LauncherTree {
     Map<String, String> env =
         Map.of("QUORATE_JAVA", jdk("jdk", "17").toString(), "QUORATE_HEAP", heap);
     assertThat(flags(env, "serve"))
-        .containsSequence(
+        .filteredOn(flag -> !flag.startsWith("-XX:CompileCommand="))
+        .startsWith(
             "-XX:+UnlockExperimentalVMOptions",
             "-XX:GCTimeRatio=" + ratio,
             "-XX:G1ExpandByPercentOfAvailable=" + percent);
