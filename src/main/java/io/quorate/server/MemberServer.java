@@ -121,8 +121,6 @@ public final class MemberServer implements RunningMember {
 
   /** Like {@link #start}, for a member that has the heap to itself. */
   static MemberServer startInOwnProcess(MemberStarter.Request request) throws StartException {
-    // The store waits for the native libraries, which another thread is still loading.
-    var unusedDefaults = ApplicationConf.libraryDefaults();
     MemberServer member = start(request);
     // The management classes would delay the start.
     var unused =
@@ -145,6 +143,8 @@ public final class MemberServer implements RunningMember {
       CallContext callContext)
       throws StartException {
     try {
+      // Uses the time in which another thread still loads the store's native libraries.
+      var unused = ApplicationConf.libraryDefaults();
       request.dataDir().checkRestore();
       NodeSettings settings = NodeFlags.settings(request, bootstrapped, tls);
       // Opening the store writes, too: it rolls back an unfinished entry, for example.
