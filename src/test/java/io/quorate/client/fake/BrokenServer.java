@@ -3,8 +3,6 @@ package io.quorate.client.fake;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +32,7 @@ public final class BrokenServer implements AutoCloseable {
 
   public BrokenServer(Behavior behavior) throws IOException {
     this.behavior = behavior;
-    server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    server.bind(ReservedAddress.next());
     this.port = server.getLocalPort();
     if (behavior == Behavior.REFUSES) {
       server.close();

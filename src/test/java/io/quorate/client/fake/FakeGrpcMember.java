@@ -37,8 +37,6 @@ import io.quorate.proto.etcd.TxnResponse;
 import io.quorate.proto.etcd.WatchRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -175,7 +173,7 @@ public final class FakeGrpcMember implements AutoCloseable {
     this.id = id;
     this.store = store;
     NettyServerBuilder builder =
-        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        NettyServerBuilder.forAddress(ReservedAddress.next())
             .directExecutor()
             .maxConcurrentCallsPerConnection(streamsMax)
             .maxInboundMessageSize(64 << 20)

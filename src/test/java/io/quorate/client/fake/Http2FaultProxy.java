@@ -4,7 +4,6 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -85,7 +84,7 @@ public final class Http2FaultProxy implements AutoCloseable {
     this.target = target;
     try {
       this.server = new ServerSocket();
-      server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      server.bind(ReservedAddress.next());
     } catch (IOException e) {
       throw new AssertionError(e);
     }
