@@ -21,8 +21,8 @@ final class Cluster implements AutoCloseable {
   private static final String BREAKER = System.getProperty("load.breaker", "off");
   private static final String LAUNCHER = System.getProperty("load.launcher", "");
 
-  final List<Member> members;
-  private final List<ServerProcess> processes = new ArrayList<>();
+  final List<Member> members = new ArrayList<>();
+  private final List<ServerProcess> processes;
   private final Path folder;
 
   /** Creates the members in {@code folder}, which {@link #close} deletes. */
@@ -38,9 +38,9 @@ final class Cluster implements AutoCloseable {
     for (ServerProcess each : ServerProcess.cluster(setup.members(), command(), folder, flags)) {
       Path log = each.logFile().resolveSibling("audit.log");
       List<String> audit = List.of("--audit-log-path=" + log, "--audit-log-reads");
-      processes.add(setup.auditLog() ? each.withFlags(audit) : each);
+      members.add(new Member(setup.auditLog() ? each.withFlags(audit) : each));
     }
-    members = processes.stream().map(Member::new).toList();
+    processes = members.stream().map(member -> member.process).toList();
   }
 
   private static List<String> command() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.contentOf;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.WaitLimit;
+import io.quorate.platform.freeports.FreePorts;
 import io.quorate.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
@@ -13,14 +14,15 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A member as its monitoring sees it. All requests share one connection, which is open before a
- * load can take the last one. Not thread-safe.
+ * A member as its monitoring sees it, at {@code --listen-metrics-urls}. A load may take all
+ * connections of the client port, and an idle connection from its host may be evicted at any time.
  */
 final class Member {
   private static final Pattern USED =
@@ -55,15 +57,17 @@ final class Member {
   }
 
   final ServerProcess process;
+  private final String metricsUrl;
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-  Member(ServerProcess process) {
-    this.process = process;
+  Member(ServerProcess server) throws IOException {
+    metricsUrl = "http://127.0.0.1:" + FreePorts.find(1).get(0);
+    process = server.withFlags(List.of("--listen-metrics-urls=" + metricsUrl));
   }
 
   HttpResponse<String> get(String path) throws IOException, InterruptedException {
-    URI uri = URI.create(process.clientUrl() + path);
+    URI uri = URI.create(metricsUrl + path);
     return http.send(
         HttpRequest.newBuilder(uri).timeout(WaitLimit.MAX).build(),
         HttpResponse.BodyHandlers.ofString());
