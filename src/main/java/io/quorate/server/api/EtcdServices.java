@@ -1,6 +1,5 @@
 package io.quorate.server.api;
 
-import io.quorate.core.statemachine.QuotaCost;
 import io.quorate.net.grpc.CallMetrics;
 import io.quorate.net.grpc.DecodedRequests;
 import io.quorate.net.grpc.GrpcLimits;
@@ -177,7 +176,7 @@ public final class EtcdServices {
             port,
             node,
             authenticator,
-            () -> quota.check(QuotaCost.LEASE_BYTES),
+            quota,
             new SecureRandom()::nextLong,
             new CallQueue(node.threads(), LeaseService.QUICK_CHECKS_MAX),
             new CallQueue(node.threads()),

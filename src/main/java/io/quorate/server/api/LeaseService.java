@@ -8,6 +8,7 @@ import io.quorate.core.lease.LeaseLimits;
 import io.quorate.core.lease.Lessor;
 import io.quorate.core.statemachine.AccessCheck;
 import io.quorate.core.statemachine.CommandResponse;
+import io.quorate.core.statemachine.QuotaCost;
 import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.pekko.Call;
@@ -36,6 +37,7 @@ import io.quorate.proto.own.Renewal;
 import io.quorate.proto.own.RenewalHandlerFactory;
 import io.quorate.server.api.common.Authenticator;
 import io.quorate.server.api.common.CallQueue;
+import io.quorate.server.api.common.QuotaGuard;
 import io.quorate.server.api.common.ResponseHeaderCodec;
 import io.quorate.server.api.common.StateQuota;
 import java.util.Collections;
@@ -71,7 +73,7 @@ final class LeaseService implements Lease, Renewal {
       LeasePort port,
       MemberFacts facts,
       Authenticator authenticator,
-      Runnable quota,
+      QuotaGuard quota,
       LongSupplier random,
       CallQueue quickChecks,
       CallQueue keyChecks,
@@ -117,7 +119,10 @@ final class LeaseService implements Lease, Renewal {
 
   @Override
   public CompletionStage<LeaseGrantResponse> leaseGrant(LeaseGrantRequest request) {
-    shared.quota().run();
+    return shared.quota().withRoomFor(QuotaCost.LEASE_BYTES, () -> grant(request));
+  }
+
+  private CompletionStage<LeaseGrantResponse> grant(LeaseGrantRequest request) {
     if (request.getTTL() > LeaseLimits.TTL_SECONDS_MAX) {
       throw EtcdError.LEASE_TTL_TOO_LARGE.exception();
     }

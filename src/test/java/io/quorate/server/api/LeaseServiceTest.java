@@ -42,6 +42,7 @@ import io.quorate.proto.etcd.LeaseTimeToLiveResponse;
 import io.quorate.server.api.common.Authenticator;
 import io.quorate.server.api.common.CallQueue;
 import io.quorate.server.api.common.HeapGuard;
+import io.quorate.server.api.common.QuotaGuard;
 import io.quorate.server.api.common.ResponseHeaderCodec;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -235,7 +236,7 @@ class LeaseServiceTest {
                 port,
                 facts,
                 clients,
-                () -> {},
+                new QuotaGuard(CompletableFuture::new, bytes -> true, () -> false),
                 () -> -5,
                 new CallQueue(Runnable::run, LeaseService.QUICK_CHECKS_MAX),
                 new CallQueue(Runnable::run),

@@ -145,7 +145,7 @@ class QuotaTest {
     for (int i = 0; put("a", 5000).isOk(); i++) {
       assertThat(i).as("puts of 5000 bytes").isLessThan(20);
     }
-    await().untilAsserted(() -> assertThat(errors()).hasSize(1));
+    assertThat(errors()).hasSize(1);
   }
 
   private static void assertRefused(Status end) {

@@ -1,52 +1,65 @@
 package io.quorate.server.api.common;
 
 import io.quorate.base.EtcdError;
-import io.quorate.core.statemachine.StateMachineCommand;
-import io.quorate.node.raft.RaftRequests;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
 /**
- * The check of the quota before a write is proposed. If the quota is exhausted, it refuses the
- * write and raises the NOSPACE alarm, so that all members refuse writes. Thread-safe.
+ * The check of the quota before a write is proposed. If the quota is exhausted, it raises the
+ * NOSPACE alarm, so that all members refuse writes, and then refuses the write. Thread-safe.
  */
 public final class QuotaGuard {
-  private final RaftRequests requests;
-  private final long memberId;
+  private final Supplier<CompletionStage<?>> raiseAlarm;
   private final LongPredicate hasRoomFor;
   private final BooleanSupplier disksLackSpace;
   private final AtomicLong rewritingBytes = new AtomicLong();
-  private final AtomicBoolean raising = new AtomicBoolean();
+
+  /** The latest proposal of the alarm. Guarded by this. */
+  private CompletableFuture<?> raising = CompletableFuture.completedFuture(null);
 
   /**
+   * @param raiseAlarm proposes the alarm; completes when it is applied or has timed out
    * @param hasRoomFor whether so many bytes more fit into the quota
    * @param disksLackSpace whether writes are refused because of disks, whose members raise the
    *     alarm
    */
   public QuotaGuard(
-      RaftRequests requests,
-      long memberId,
+      Supplier<CompletionStage<?>> raiseAlarm,
       LongPredicate hasRoomFor,
       BooleanSupplier disksLackSpace) {
-    this.requests = requests;
-    this.memberId = memberId;
+    this.raiseAlarm = raiseAlarm;
     this.hasRoomFor = hasRoomFor;
     this.disksLackSpace = disksLackSpace;
   }
 
   /**
-   * Checks a write that adds {@code bytes} to the store.
-   *
-   * @throws io.quorate.base.EtcdException {@code NO_SPACE} if the quota is exhausted
+   * Runs a {@code write} that adds {@code bytes} to the store, or fails with {@code NO_SPACE}. As
+   * in etcd, a write that exceeds the quota waits for the alarm, so that its client can see it.
    */
-  public void check(long bytes) {
-    EtcdError refusal = refusal(bytes);
-    if (refusal != null) {
-      throw refusal.exception();
+  public <T> CompletionStage<T> withRoomFor(long bytes, Supplier<CompletionStage<T>> write) {
+    if (bytes > 0 && disksLackSpace.getAsBoolean()) {
+      return CompletableFuture.failedFuture(EtcdError.NO_SPACE.exception());
     }
+    if (bytes == 0 || hasRoomFor.test(bytes)) {
+      return write.get();
+    }
+    return alarm()
+        .handle(
+            (response, failure) -> {
+              throw EtcdError.NO_SPACE.exception();
+            });
+  }
+
+  /** Concurrent writes share one proposal. */
+  private synchronized CompletionStage<?> alarm() {
+    if (raising.isDone()) {
+      raising = raiseAlarm.get().toCompletableFuture();
+    }
+    return raising;
   }
 
   /**
@@ -64,21 +77,5 @@ public final class QuotaGuard {
       throw EtcdError.REQUEST_TOO_MANY_REQUESTS.exception();
     }
     return end;
-  }
-
-  /** The error for a write that adds {@code bytes} to the store, or null if there is room. */
-  @Nullable EtcdError refusal(long bytes) {
-    if (bytes > 0 && disksLackSpace.getAsBoolean()) {
-      return EtcdError.NO_SPACE;
-    }
-    if (bytes == 0 || hasRoomFor.test(bytes)) {
-      return null;
-    }
-    if (raising.compareAndSet(false, true)) {
-      requests
-          .propose(StateMachineCommand.ChangeAlarm.byQuota(true, memberId))
-          .whenComplete((response, failure) -> raising.set(false));
-    }
-    return EtcdError.NO_SPACE;
   }
 }

@@ -8,6 +8,7 @@ import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.KvOpResult;
 import io.quorate.core.statemachine.QuotaCost;
 import io.quorate.core.statemachine.StateMachineCommand;
+import io.quorate.core.statemachine.StateMachineCommand.ChangeAlarm;
 import io.quorate.net.grpc.CallStages.Stage;
 import io.quorate.net.grpc.MethodTable;
 import io.quorate.net.grpc.pekko.Call;
@@ -65,7 +66,9 @@ public final class KvService implements KV {
           authenticator,
           new PageCounts(),
           new QuotaGuard(
-              node.requests(), node.memberId(), node::hasRoomFor, node::majorityLacksSpace),
+              () -> node.requests().propose(ChangeAlarm.byQuota(true, node.memberId())),
+              node::hasRoomFor,
+              node::majorityLacksSpace),
           txnOpsMax,
           requestBytesMax);
     }
@@ -73,12 +76,14 @@ public final class KvService implements KV {
 
   private final Shared shared;
   private final Node node;
+  private final QuotaGuard quota;
   private final KvResponses responses;
   private final Call call;
 
   private KvService(Shared shared, KvResponses responses, Call call) {
     this.shared = shared;
     this.node = shared.node();
+    this.quota = shared.quota();
     this.responses = responses;
     this.call = call;
   }
@@ -130,8 +135,11 @@ public final class KvService implements KV {
   @Override
   public CompletionStage<PutResponse> put(PutRequest request) {
     KvOp.Put put = KvRequests.put(request);
-    shared.quota().check(QuotaCost.of(put));
-    return write(put, new KvReply<>(call), result -> responses.put((KvOpResult.Put) result), null);
+    return quota.withRoomFor(
+        QuotaCost.of(put),
+        () ->
+            write(
+                put, new KvReply<>(call), result -> responses.put((KvOpResult.Put) result), null));
   }
 
   @Override
@@ -151,16 +159,16 @@ public final class KvService implements KV {
     TxnOverlap.check(txn);
     KvReply<TxnResponse> reply = new KvReply<>(call);
     if (txn.isReadOnly()) {
-
       reader(txn).txn(txn, isSerializable(request), reply);
       return reply.stage();
     }
     if (node.readiness().isReadReplica()) {
       throw EtcdError.NOT_SUPPORTED_FOR_LEARNER.exception();
     }
-    shared.quota().check(QuotaCost.of(txn));
     // A waiting write keeps no decoded transaction, which is much larger than its entry.
-    return write(txn, reply, result -> responses.txn((KvOpResult.Txn) result), null);
+    return quota.withRoomFor(
+        QuotaCost.of(txn),
+        () -> write(txn, reply, result -> responses.txn((KvOpResult.Txn) result), null));
   }
 
   /** Whether a member answers {@code request} without consensus. */
@@ -189,7 +197,7 @@ public final class KvService implements KV {
     }
     long rewrites = rewrites(op);
     if (rewrites > 0) {
-      responder.onEnd(shared.quota().admitRewrite(rewrites * shared.requestBytesMax()));
+      responder.onEnd(quota.admitRewrite(rewrites * shared.requestBytesMax()));
     }
     reply.enter(Stage.CONSENSUS);
     StateMachineCommand command = new StateMachineCommand.Write(op);
