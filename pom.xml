@@ -916,8 +916,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <!-- Load tests need their idle HTTP connections, which JDK 25 would close after 30 s. -->
-          <argLine>@{argLine} ${test.flags} -Djdk.httpclient.keepalive.timeout=1200</argLine>
+          <argLine>@{argLine} ${test.flags}</argLine>
           <environmentVariables>
             <QUORATE_JAVA_OPTS>${test.member.flags}</QUORATE_JAVA_OPTS>
           </environmentVariables>
