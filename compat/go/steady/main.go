@@ -79,12 +79,12 @@ func value(n int, planned time.Time) string {
 	return string(append(binary.BigEndian.AppendUint64(nil, uint64(planned.UnixNano())), noise[8:size]...))
 }
 
-func call(record *samples, planned time.Time, do func(context.Context) error) {
+func call(name string, record *samples, planned time.Time, do func(context.Context) error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
 	if err := do(ctx); err != nil {
 		if failures.Add(1) <= 5 {
-			fmt.Fprintln(os.Stderr, err)
+			fmt.Fprintf(os.Stderr, "%s: %v\n", name, err)
 		}
 	} else if record != nil {
 		record.add(planned)
@@ -164,7 +164,7 @@ func main() {
 	for first := range 20 {
 		filling.Go(func() {
 			for n := first; n < *objects && failures.Load() == 0; n += 20 {
-				call(nil, time.Now(), func(ctx context.Context) error { return update(ctx, n, time.Now()) })
+				call("create", nil, time.Now(), func(ctx context.Context) error { return update(ctx, n, time.Now()) })
 			}
 		})
 	}
@@ -188,7 +188,7 @@ func main() {
 	}
 	var lease, compactAt atomic.Int64
 	grant := func(int, time.Time) {
-		call(nil, time.Now(), func(ctx context.Context) error {
+		call("grant", nil, time.Now(), func(ctx context.Context) error {
 			granted, err := clients[0].Grant(ctx, 60)
 			if err == nil {
 				lease.Store(int64(granted.ID))
@@ -200,7 +200,7 @@ func main() {
 	go every(10*time.Second, grant)
 	period := time.Second / time.Duration(*writes)
 	go every(period, func(turn int, planned time.Time) {
-		call(&put, planned, func(ctx context.Context) error {
+		call("write", &put, planned, func(ctx context.Context) error {
 			if turn%5 != 0 {
 				return update(ctx, rand.Intn(*objects), planned)
 			}
@@ -209,13 +209,13 @@ func main() {
 		})
 	})
 	go every(period+period/100, func(turn int, planned time.Time) {
-		call(&get, planned, func(ctx context.Context) error {
+		call("get", &get, planned, func(ctx context.Context) error {
 			_, err := clients[turn%3].Get(ctx, key(rand.Intn(*objects)))
 			return err
 		})
 	})
 	go every(7*time.Second, func(turn int, planned time.Time) {
-		call(nil, planned, func(ctx context.Context) error {
+		call("list", nil, planned, func(ctx context.Context) error {
 			from := fmt.Sprintf("/registry/kind%d/", turn%kinds)
 			for end, at := etcd.GetPrefixRangeEnd(from), int64(0); ; {
 				page, err := clients[turn%3].Get(ctx, from, etcd.WithRange(end), etcd.WithLimit(500), etcd.WithRev(at))
@@ -231,7 +231,7 @@ func main() {
 	})
 	go every(30*time.Second, func(_ int, planned time.Time) {
 		if at := compactAt.Swap(revision.Load()); at > 0 {
-			call(nil, planned, func(ctx context.Context) error { _, err := clients[0].Compact(ctx, at); return err })
+			call("compact", nil, planned, func(ctx context.Context) error { _, err := clients[0].Compact(ctx, at); return err })
 		}
 	})
 
