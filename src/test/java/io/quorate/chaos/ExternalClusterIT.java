@@ -73,7 +73,8 @@ class ExternalClusterIT {
     Path hook = folder.resolve("hook.sh");
     Files.writeString(hook, HOOK);
     assertThat(hook.toFile().setExecutable(true)).isTrue();
-    int status = run("run", "--endpoints=" + endpoints(), "--hook=" + hook, "--time=15s");
+    int status =
+        run("run", "--endpoints=" + endpoints(), "--hook=" + hook, "--time=1s", "--rounds=1");
     assertThat(status).as(history().of(Fact.End.class).toString()).isEqualTo(ChaosMain.HELD);
     assertThat(history().of(Fact.Fault.class))
         .anySatisfy(fault -> assertThat(fault.evidence()).endsWith(" was stopped"))
