@@ -34,6 +34,7 @@ final class LocalClusterUnderTest implements ClusterUnderTest {
   private final List<Kind> kinds;
   private final LocalCluster cluster;
   private final Sites sites;
+  private final boolean isGrammar;
   private final MemberLogs logs = new MemberLogs();
 
   /**
@@ -45,6 +46,7 @@ final class LocalClusterUnderTest implements ClusterUnderTest {
   LocalClusterUnderTest(Target.Local target, Options options, Path folder, Consumer<String> log)
       throws IOException {
     this.log = log;
+    this.isGrammar = options.load().isGrammar();
     this.program = MemberProgram.of(target.command());
     this.kinds =
         LocalFaultTarget.possible(
@@ -55,7 +57,7 @@ final class LocalClusterUnderTest implements ClusterUnderTest {
     LocalCluster.Setup setup =
         LocalFaultTarget.setup(program, target.members(), kinds, options.seed());
     List<String> flags = new ArrayList<>(setup.flags());
-    if (options.load().isGrammar()) {
+    if (isGrammar) {
       // Clients log in again after most faults, within the time-outs of their calls.
       flags.add("--bcrypt-cost=4");
     }
@@ -139,7 +141,9 @@ final class LocalClusterUnderTest implements ClusterUnderTest {
 
   @Override
   public FaultTarget faultTarget() {
-    return new LocalFaultTarget(cluster, sites.replicas());
+    return isGrammar
+        ? LocalFaultTarget.ofSoleWriter(cluster)
+        : new LocalFaultTarget(cluster, sites.replicas());
   }
 
   @Override

@@ -118,6 +118,16 @@ class ChaosIT {
   }
 
   @Test
+  void compactsAStoreWithFewRevisions() throws IOException {
+    String[] slow = {"--members=1", "--faults=compact", "--workloads=register", "--rate=20"};
+    int status = run(Servers.underTest(), slow);
+    assertThat(status).as(why()).isEqualTo(ChaosMain.HELD);
+    assertThat(history().of(Fact.Hash.class))
+        .isNotEmpty()
+        .allSatisfy(hash -> assertThat(hash.compacted()).isPositive());
+  }
+
+  @Test
   void isInconclusiveIfTheProgramIsNoMember() {
     assertThat(run(List.of("/bin/echo"))).isEqualTo(ChaosMain.INCONCLUSIVE);
     assertThat(run(List.of("/no/such/program"))).isEqualTo(ChaosMain.INCONCLUSIVE);

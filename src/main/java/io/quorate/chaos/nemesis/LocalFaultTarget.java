@@ -72,6 +72,13 @@ public final class LocalFaultTarget extends FaultTarget {
     return target;
   }
 
+  /** Creates a target for a workload that compacts by itself, and must be the only writer. */
+  public static LocalFaultTarget ofSoleWriter(LocalCluster cluster) {
+    LocalFaultTarget target = new LocalFaultTarget(cluster);
+    target.faults.put(Kind.COMPACT, OperatorActions::defragmentOnly);
+    return target;
+  }
+
   @Override
   Set<String> replicas() {
     return replicas;

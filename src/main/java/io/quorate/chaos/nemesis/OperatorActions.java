@@ -33,7 +33,7 @@ final class OperatorActions {
   /** How long a new member may take to start, and then to catch up. */
   private static final Duration JOINS_WITHIN = Duration.ofSeconds(60);
 
-  /** How many revisions a compaction keeps, so that slow watches can resume. */
+  /** How many revisions a compaction keeps at most, so that slow watches can resume. */
   private static final long REVISIONS_KEPT = 2_000;
 
   private OperatorActions() {}
@@ -81,6 +81,7 @@ final class OperatorActions {
     return member.client(context.login()).callTimeout(ANSWER_WITHIN).open();
   }
 
+  /** Compacts at least the older half of the history, and defragments a member. */
   static ActiveFault compact(FaultContext context, Random random, Duration duration)
       throws IOException, InterruptedException {
     return compactKeeping(context, random, REVISIONS_KEPT);
@@ -91,16 +92,27 @@ final class OperatorActions {
     return compactKeeping(context, random, 0);
   }
 
+  static ActiveFault defragmentOnly(FaultContext context, Random random, Duration duration)
+      throws IOException {
+    MemberEndpoint member = context.anyEndpoint(random);
+    Evidence evidence = Evidence.of(true, defragment(context, member));
+    return new ActiveFault(List.of(member.name()), () -> evidence);
+  }
+
   private static ActiveFault compactKeeping(FaultContext context, Random random, long kept)
       throws IOException, InterruptedException {
     MemberEndpoint member = context.anyEndpoint(random);
     Evidence done = awaitCompaction(context, random, kept);
+    Evidence evidence =
+        Evidence.of(done.isProven(), done.what() + ", " + defragment(context, member));
+    return new ActiveFault(context.names(), () -> evidence);
+  }
+
+  private static String defragment(FaultContext context, MemberEndpoint member) throws IOException {
     try (Client client = clientOf(context, member)) {
       await(client.maintenance().defragment());
     }
-    Evidence evidence =
-        Evidence.of(done.isProven(), done.what() + ", " + member.name() + " defragmented");
-    return new ActiveFault(context.names(), () -> evidence);
+    return member.name() + " defragmented";
   }
 
   static Evidence awaitCompaction(FaultContext context, Random random, long kept)
@@ -115,17 +127,18 @@ final class OperatorActions {
   private static boolean tryCompact(
       FaultContext context, long kept, boolean isPhysical, AtomicReference<String> result) {
     try {
-      long to = await(context.client().range(Range.of("nothing"))).revision() - kept;
-      if (to > 1) {
-        await(context.client().compact(to, isPhysical));
-      }
-      result.set(to > 1 ? "compacted to " + to : "too few revisions to compact");
+      long revision = await(context.client().range(Range.of("nothing"))).revision();
+      long to = revision - Math.min(kept, revision / 2);
+      await(context.client().compact(to, isPhysical));
+      result.set("compacted to " + to);
       return true;
     } catch (IOException e) {
-      result.set("not compacted: " + e.getMessage());
-      // Generated calls compact too, and so may an earlier attempt that got no answer.
-      return e.getCause() instanceof ClientException.Refused refused
-          && refused.error().equals(Optional.of(EtcdError.COMPACTED));
+      // By the application, an earlier fault, or an attempt that got no response.
+      boolean isCompacted =
+          e.getCause() instanceof ClientException.Refused refused
+              && refused.error().equals(Optional.of(EtcdError.COMPACTED));
+      result.set(isCompacted ? "already compacted" : "not compacted: " + e.getMessage());
+      return isCompacted;
     }
   }
 
