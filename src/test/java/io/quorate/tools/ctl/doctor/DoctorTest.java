@@ -53,12 +53,15 @@ class DoctorTest {
     try (Quorate member =
         Quorate.start(QuorateOptions.defaults().withFlags("--force-new-cluster"))) {
       Object endpoint = member.endpoints().get(0);
+      // Whether the API server's first compaction is overdue depends on the uptime of this JVM.
+      String withoutApiServer = "auto-compaction is off";
+      until(run -> assertThat(run.text()).contains(withoutApiServer), endpoint);
       ctl(endpoint, "put", "/registry/masterleases/10.0.0.1", "v");
       until(
           run ->
-              assertThat(run.out())
+              assertThat(run.text())
                   .contains("PROBLEM ForceFlagSet", "ADVICE VoterCount")
-                  .doesNotContain("CompactionOff"),
+                  .doesNotContain(withoutApiServer),
           endpoint);
     }
   }
