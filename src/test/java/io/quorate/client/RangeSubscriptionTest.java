@@ -25,6 +25,9 @@ class RangeSubscriptionTest {
   /** All values together are several times as large as the flow control window of a stream. */
   private static final int VALUE_BYTES = 4 * 1024;
 
+  /** In a larger burst, puts can wait for longer than the request timeout on a busy machine. */
+  private static final int PUTS_AT_ONCE = 20;
+
   /** Reads with a demand of one; runs {@code then} after the first key. */
   private static List<KeyValue> read(Client client, Range range, Runnable then) {
     SignalRecorder<KeyValue> recorder = new SignalRecorder<>(1);
@@ -49,13 +52,14 @@ class RangeSubscriptionTest {
 
   private static List<String> fill(Client client, String prefix) {
     Bytes value = Bytes.wrap(new byte[VALUE_BYTES]);
-    CompletableFuture.allOf(
-            IntStream.range(0, KEYS)
-                .mapToObj(i -> client.put(Bytes.utf8(prefix + (100_000 + i)), value))
-                .map(stage -> stage.toCompletableFuture())
-                .toArray(CompletableFuture[]::new))
-        .join();
-    return IntStream.range(0, KEYS).mapToObj(i -> prefix + (100_000 + i)).toList();
+    List<String> keys = IntStream.range(0, KEYS).mapToObj(i -> prefix + (100_000 + i)).toList();
+    for (int from = 0; from < KEYS; from += PUTS_AT_ONCE) {
+      keys.subList(from, from + PUTS_AT_ONCE).stream()
+          .map(key -> client.put(Bytes.utf8(key), value))
+          .toList()
+          .forEach(Stages::get);
+    }
+    return keys;
   }
 
   @Test
