@@ -1,7 +1,7 @@
 # shellcheck shell=sh disable=SC2154
 # Compiles a checkout or installs its client, and trains the CDS archives of any installation.
-# bin/quorate sources this file, which uses its variables and its functions say, die, add, find_java
-# and prepare.
+# bin/quorate sources this file, which uses its variables and its functions say, die, add, add_first,
+# find_java and prepare.
 
 lock_wait_seconds=900
 downloads_per_message=100
@@ -143,11 +143,17 @@ train() {
   part=$dist/archive/.train.$$ usual=$flags write=-XX:ArchiveClassesAtExit
   if [ "$archive_flag" = -XX:AOTCache ]; then
     write=-XX:AOTCacheOutput
+    # Adapters and stubs are machine code for this CPU, and the archive may move to another. These
+    # flags are not in jvm.options, since users keep older copies, and a later JDK may drop them.
+    add_first -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions \
+      -XX:-AOTAdapterCaching -XX:-AOTStubCaching
   else
     # JDK 17 never compiles a method that was queued for compilation when the archive was written
     # (JDK-8306460). These flags keep the queue empty.
     add -Xbatch -XX:TieredStopAtLevel=1
   fi
+  # Members often run as another user, who must be able to read the archive, but not to change it.
+  umask 022
   mkdir -p "$part" 2> /dev/null || die "cannot write to $dist/archive"
   add "-Dquorate.train=$part" "-Dquorate.train.members=$members"
   run_in_training "$write=$part/classes"

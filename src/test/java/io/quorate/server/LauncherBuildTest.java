@@ -8,6 +8,7 @@ import io.quorate.testkit.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -209,6 +210,29 @@ class LauncherBuildTest extends LauncherTree {
         .filteredOn(line -> line.contains("-Dquorate.train="))
         .hasSize(2)
         .allMatch(line -> line.contains(" -Xbatch ") == isBatch);
+  }
+
+  @Test
+  void archivesHaveNoMachineCodeWithAnyOptionsFile() throws Exception {
+    makeJar();
+    Files.writeString(home.resolve("conf/jvm.options"), "");
+    Path java = jdk("training", "25").resolve("bin/java");
+    Path seen = temp.resolve("seen");
+    script(java, Files.readString(java) + "echo \"$*\" >> '" + seen + "'\n");
+    run(Map.of("QUORATE_JAVA", java.toString()), launcher.toString(), "archive");
+    assertThat(Files.readAllLines(seen))
+        .filteredOn(line -> line.contains("-XX:-AOTAdapterCaching"))
+        .hasSize(2)
+        .allMatch(line -> line.matches(".*IgnoreUnrecognizedVMOptions.*AOTCacheOutput.*"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"077", "000"})
+  void otherUsersCanOnlyReadTheArchivesWithAnyUmask(String umask) throws Exception {
+    makeJar();
+    run(env, "sh", "-c", "umask $1 && \"$0\" archive", launcher.toString(), umask);
+    assertThat(Files.getPosixFilePermissions(home.resolve("target/dist/archive")))
+        .isEqualTo(PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
   @Test
