@@ -238,12 +238,23 @@ class LauncherSettingsTest extends LauncherTree {
   void hugePagesFollowTheMachineUnlessTheOptionsFileDecides(
       String kernel, String heap, String given, String signs) throws Exception {
     String flag = "UseTransparentHugePages";
-    Files.writeString(
-        launcher, Files.readString(launcher).replace("/sys/kernel/mm/transparent_hugepage", "."));
-    Files.writeString(temp.resolve("enabled"), "always " + kernel + "\n");
+    offerHugePages(kernel, 2);
     assertThat(flagsWith("-Xmx" + heap, given.isEmpty() ? "" : "-XX:" + given + flag))
         .filteredOn(each -> each.endsWith(flag))
         .isEqualTo(signs.chars().mapToObj(sign -> "-XX:" + (char) sign + flag).toList());
+  }
+
+  @Test
+  void hugePagesThatWouldEnlargeTheHeapStayOff() throws Exception {
+    offerHugePages("[madvise]", 512);
+    assertThat(flagsWith("-Xmx128m")).contains("-Xmx128m").noneMatch(it -> it.contains("Huge"));
+  }
+
+  private void offerHugePages(String mode, int mebibytes) throws Exception {
+    Files.writeString(
+        launcher, Files.readString(launcher).replace("/sys/kernel/mm/transparent_hugepage", "."));
+    Files.writeString(temp.resolve("enabled"), "always " + mode + "\n");
+    Files.writeString(temp.resolve("hpage_pmd_size"), (mebibytes << 20) + "\n");
   }
 
   @Test
