@@ -33,7 +33,7 @@ final class AvailabilityCommand implements Callable<Integer> {
       names = "--program",
       paramLabel = "COMMAND",
       description = "the command that starts a member; default: Quorate")
-  private String program = System.getProperty(RunCommand.PROGRAM, "");
+  private String program = MemberProgram.defaultLine(System.getProperties());
 
   @Option(
       names = "--compare",

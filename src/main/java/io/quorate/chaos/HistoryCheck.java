@@ -7,6 +7,7 @@ import io.quorate.chaos.history.History;
 import io.quorate.chaos.history.HistoryFile;
 import io.quorate.chaos.report.Report;
 import io.quorate.chaos.report.Summary;
+import io.quorate.platform.process.ShellWords;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -37,7 +38,7 @@ final class HistoryCheck {
   static int check(Path file, boolean withPage, PrintWriter out) throws IOException {
     History history = HistoryFile.read(file);
     List<Finding> findings = Checkers.all(history);
-    String again = "quorate chaos replay " + file;
+    String again = "quorate chaos replay " + ShellWords.quote(file.toString());
     out.print(Summary.text(history, findings, again));
     if (withPage) {
       Path page = file.resolveSibling(REPORT_FILE);

@@ -4,6 +4,8 @@ import io.quorate.base.GoDuration;
 import io.quorate.chaos.nemesis.Kind;
 import io.quorate.chaos.workload.GrammarClients;
 import io.quorate.chaos.workload.Workload;
+import io.quorate.platform.process.MemberProgram;
+import io.quorate.platform.process.ShellWords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,9 +29,6 @@ import picocli.CommandLine.Spec;
     description =
         "Runs clients and faults against a cluster, checks the history, and writes a report.")
 final class RunCommand implements Callable<Integer> {
-  /** The system property with the default program. The launcher sets it. */
-  static final String PROGRAM = "quorate.program";
-
   private static final String ALL = "all";
   private static final int FOLDERS_MAX = 10_000;
 
@@ -39,7 +38,7 @@ final class RunCommand implements Callable<Integer> {
       names = "--program",
       paramLabel = "COMMAND",
       description = "the command that starts a member, such as '/usr/bin/etcd'; default: Quorate")
-  private String program = System.getProperty(PROGRAM, "");
+  private String program = MemberProgram.defaultLine(System.getProperties());
 
   @Option(
       names = "--members",
@@ -179,7 +178,7 @@ final class RunCommand implements Callable<Integer> {
     if (program.isBlank()) {
       throw new IllegalArgumentException("--program is required: the command that starts a member");
     }
-    return List.of(program.strip().split(" +"));
+    return ShellWords.split(program);
   }
 
   private void log(String line) {

@@ -1,5 +1,6 @@
 package io.quorate.chaos;
 
+import io.quorate.platform.process.ShellWords;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,7 +31,7 @@ sealed interface Target {
     @Override
     public Map<String, String> toFlags() {
       Map<String, String> text = new LinkedHashMap<>();
-      text.put("--program", String.join(" ", command));
+      text.put("--program", ShellWords.join(command));
       text.put("--members", Integer.toString(members));
       if (sites) {
         text.put("--sites", "true");
@@ -70,7 +71,7 @@ sealed interface Target {
               "--endpoints must be m1=http://host:port,m2=..., each name once, not " + endpoints);
         }
       }
-      return new External(byName, hook.isBlank() ? List.of() : List.of(hook.strip().split(" +")));
+      return new External(byName, ShellWords.split(hook));
     }
 
     @Override
@@ -79,7 +80,7 @@ sealed interface Target {
       List<String> named =
           endpoints.entrySet().stream().map(it -> it.getKey() + "=" + it.getValue()).toList();
       text.put("--endpoints", String.join(",", named));
-      text.put("--hook", String.join(" ", hook));
+      text.put("--hook", ShellWords.join(hook));
       return text;
     }
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.chaos.history.Fact;
 import io.quorate.chaos.history.History;
 import io.quorate.chaos.history.HistoryFile;
+import io.quorate.platform.process.ShellWords;
 import io.quorate.testkit.Servers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +46,7 @@ class ChaosIT {
         new ArrayList<>(
             List.of(
                 "run",
-                "--program=" + String.join(" ", program),
+                "--program=" + ShellWords.join(program),
                 "--time=" + Servers.intProperty("chaos.seconds", SECONDS) + "s",
                 "--rounds=" + rounds,
                 "--seed=" + Servers.intProperty("chaos.seed", 1),

@@ -42,4 +42,13 @@ class TargetTest {
     assertThatThrownBy(() -> new Target.Local(List.of("etcd"), 4, false))
         .hasMessage("--members must be 1, 3, 5 or 7, not 4");
   }
+
+  @Test
+  void aReplayKeepsPathsWithSpaces() {
+    List<String> command = List.of("/My Projects/quorate", "serve");
+    String program = new Target.Local(command, 3, false).toFlags().get("--program");
+    assertThat(RunCommand.command(program)).isEqualTo(command);
+    String hook = new Target.External(Map.of("m1", "http://a"), command).toFlags().get("--hook");
+    assertThat(Target.External.parse("http://a", hook).hook()).isEqualTo(command);
+  }
 }

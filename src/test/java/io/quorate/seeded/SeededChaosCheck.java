@@ -9,6 +9,7 @@ import io.quorate.chaos.check.Finding;
 import io.quorate.chaos.history.Fact;
 import io.quorate.chaos.history.History;
 import io.quorate.chaos.history.HistoryFile;
+import io.quorate.platform.process.ShellWords;
 import io.quorate.testkit.Servers;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -86,7 +87,7 @@ class SeededChaosCheck {
 
   private static int run(SeededBug bug, List<String> program, int seed, Path out) {
     Map<String, String> flags = new LinkedHashMap<>();
-    flags.put("--program", String.join(" ", program));
+    flags.put("--program", ShellWords.join(program));
     flags.put("--members", Integer.toString(bug.members()));
     flags.put("--time", Servers.intProperty("seeded.seconds", SECONDS) + "s");
     flags.put("--seed", Integer.toString(seed));

@@ -257,6 +257,14 @@ class LauncherSettingsTest extends LauncherTree {
     Files.writeString(temp.resolve("hpage_pmd_size"), (mebibytes << 20) + "\n");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"chaos", "bench"})
+  void toolsThatStartMembersGetThePathOfTheLauncher(String verb) throws Exception {
+    makeJar();
+    assertThat(flags(Map.of("QUORATE_JAVA", jdk("jdk", "17").toString()), verb))
+        .contains("-Dquorate.launcher=" + launcher.toRealPath());
+  }
+
   @Test
   void scalingInTheOptionsFileReplacesTheDelayOfCompilation() throws Exception {
     assertThat(flagsWith("-XX:CompileThresholdScaling=1"))

@@ -5,6 +5,7 @@ import io.quorate.chaos.nemesis.Kind;
 import io.quorate.junit.spring.ClusterHandle;
 import io.quorate.junit.spring.ClusterHandle.NoClusterException;
 import io.quorate.junit.spring.Contexts;
+import io.quorate.platform.process.ShellWords;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.EnumSet;
@@ -179,7 +180,7 @@ public final class ChaosExtension
             ? List.of(test.program())
             : context
                 .getConfigurationParameter(PROGRAM)
-                .map(words -> List.of(words.strip().split(" +")))
+                .map(ShellWords::split)
                 .orElseGet(ClassPathProgram::command);
     Set<Kind> kinds = EnumSet.noneOf(Kind.class);
     kinds.addAll(List.of(test.faults()));

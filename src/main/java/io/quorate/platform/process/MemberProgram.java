@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 
 /**
  * The command that starts a member.
@@ -41,6 +42,16 @@ public record MemberProgram(List<String> command, Kind kind, String version) {
   /** Copies the list. */
   public MemberProgram {
     command = List.copyOf(command);
+  }
+
+  /**
+   * Returns the default of {@code --program}: the system property {@code quorate.program}, or else
+   * {@code serve} of the launcher that has started this process. Empty if there is neither.
+   */
+  public static String defaultLine(Properties system) {
+    String launcher = system.getProperty("quorate.launcher");
+    return system.getProperty(
+        "quorate.program", launcher == null ? "" : ShellWords.join(List.of(launcher, "serve")));
   }
 
   /**

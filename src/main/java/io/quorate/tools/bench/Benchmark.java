@@ -2,11 +2,11 @@ package io.quorate.tools.bench;
 
 import io.quorate.platform.process.MemberProgram;
 import io.quorate.platform.process.MemberProgram.Kind;
+import io.quorate.platform.process.ShellWords;
 import io.quorate.tools.bench.Results.Fact;
 import io.quorate.tools.cli.ProgressLine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.ZoneId;
@@ -22,9 +22,6 @@ import picocli.CommandLine.Spec;
 
 /** What all benchmarks share: the flags that choose the servers, their clusters, and the report. */
 abstract class Benchmark implements Callable<Integer> {
-  /** The system property with the command that starts a member. The launcher sets it. */
-  static final String PROGRAM = "quorate.program";
-
   /** The largest number of members of a server. */
   static final int MEMBERS_MAX = 7;
 
@@ -49,7 +46,7 @@ abstract class Benchmark implements Callable<Integer> {
       names = "--program",
       paramLabel = "COMMAND",
       description = "the command that starts a member of Quorate; default: this one")
-  private String program = System.getProperty(PROGRAM, "");
+  private String program = MemberProgram.defaultLine(System.getProperties());
 
   @Option(
       names = "--members",
@@ -181,10 +178,8 @@ abstract class Benchmark implements Callable<Integer> {
 
   /** Runs {@code command}, a path or words separated by spaces, to learn its name and version. */
   private static MemberProgram identify(String flag, String command) {
-    boolean isPath = Files.isExecutable(Path.of(command));
-    List<String> words = isPath ? List.of(command) : List.of(command.strip().split(" +"));
     try {
-      return MemberProgram.of(words);
+      return MemberProgram.of(ShellWords.split(command));
     } catch (IOException e) {
       throw new IllegalArgumentException(flag + ": " + e.getMessage(), e);
     }

@@ -3,6 +3,7 @@ package io.quorate.chaos.junit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
+import io.quorate.platform.process.ShellWords;
 import io.quorate.testkit.Servers;
 import java.time.Duration;
 import java.util.List;
@@ -65,7 +66,7 @@ class ApplicationBugsIT {
     var results =
         EngineTestKit.engine("junit-jupiter")
             .selectors(selectClass(AllApplications.class))
-            .configurationParameter(ChaosExtension.PROGRAM, String.join(" ", Servers.underTest()))
+            .configurationParameter(ChaosExtension.PROGRAM, ShellWords.join(Servers.underTest()))
             .configurationParameter(ChaosExtension.SEED, "" + seed)
             .execute()
             .testEvents()

@@ -10,6 +10,7 @@ import io.quorate.chaos.nemesis.Kind;
 import io.quorate.client.Client;
 import io.quorate.client.Cluster;
 import io.quorate.client.Range;
+import io.quorate.platform.process.ShellWords;
 import io.quorate.testkit.Product;
 import io.quorate.testkit.Servers;
 import java.io.IOException;
@@ -80,7 +81,7 @@ class ChaosExtensionIT {
   private static List<TestExecutionResult> run(Class<?> type, List<String> program) {
     return EngineTestKit.engine("junit-jupiter")
         .selectors(selectClass(type))
-        .configurationParameter(ChaosExtension.PROGRAM, String.join(" ", program))
+        .configurationParameter(ChaosExtension.PROGRAM, ShellWords.join(program))
         .configurationParameter(ChaosExtension.SEED, SEED)
         .execute()
         .testEvents()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Properties;
 import org.junit.jupiter.api.Test;
 
 class MemberProgramTest {
@@ -31,5 +32,15 @@ class MemberProgramTest {
         .hasMessageContaining("status 7: no");
     assertThatThrownBy(() -> MemberProgram.of(List.of("a program that is not there")))
         .isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void theDefaultIsTheLauncherUnlessAPropertyNamesAnother() {
+    Properties system = new Properties();
+    assertThat(MemberProgram.defaultLine(system)).isEmpty();
+    system.setProperty("quorate.launcher", "/My Projects/quorate");
+    assertThat(MemberProgram.defaultLine(system)).isEqualTo("'/My Projects/quorate' serve");
+    system.setProperty("quorate.program", "x serve");
+    assertThat(MemberProgram.defaultLine(system)).isEqualTo("x serve");
   }
 }

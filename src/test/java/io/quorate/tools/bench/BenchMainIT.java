@@ -3,6 +3,7 @@ package io.quorate.tools.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.chaos.junit.ClassPathProgram;
+import io.quorate.platform.process.ShellWords;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -30,7 +31,7 @@ class BenchMainIT {
 
   @Test
   void measuresOneMemberAndLeavesOnlyTheResults() throws IOException {
-    String program = "--program=" + String.join(" ", ClassPathProgram.command());
+    String program = "--program=" + ShellWords.join(ClassPathProgram.command());
     Path results = folder.resolve("results");
     int status =
         run(
@@ -54,7 +55,7 @@ class BenchMainIT {
 
   @Test
   void failedCaseOfOneServerLeavesTheFiguresOfTheOther() throws IOException {
-    String program = String.join(" ", ClassPathProgram.command());
+    String program = ShellWords.join(ClassPathProgram.command());
     Path results = folder.resolve("results");
     int status =
         run(
@@ -74,7 +75,7 @@ class BenchMainIT {
 
   private List<String> figuresOf(String... args) {
     List<String> line = new ArrayList<>(List.of(args));
-    line.add("--program=" + String.join(" ", ClassPathProgram.command()));
+    line.add("--program=" + ShellWords.join(ClassPathProgram.command()));
     line.addAll(List.of("--peers=", "--out=" + folder.resolve("results")));
     assertThat(run(line.toArray(String[]::new))).as(err::toString).isZero();
     return out.toString()

@@ -3,6 +3,7 @@ package io.quorate.tools.ctl.undo;
 import io.quorate.base.Bytes;
 import io.quorate.base.GoText;
 import io.quorate.base.RawText;
+import io.quorate.platform.process.ShellWords;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.flags.Flags;
 import io.quorate.tools.ctl.session.GlobalFlags;
@@ -14,11 +15,9 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /** The commands that a revert proposes, ready for a shell and without secrets. */
 record CommandText(Flags flags, List<String> arguments, List<String> scope) {
-  private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_@%+=:,./-]+");
   private static final Set<String> SECRETS = Set.of("password", "auth-jwt-token");
 
   /** Commands for the key, prefix or namespace of this run of {@code revert}. */
@@ -96,11 +95,8 @@ record CommandText(Flags flags, List<String> arguments, List<String> scope) {
   }
 
   private static String quote(String word) {
-    if (PLAIN.matcher(word).matches()) {
-      return word;
-    }
     return word.codePoints().allMatch(GoText::isPrintable)
-        ? "'" + word.replace("'", "'\\''") + "'"
+        ? ShellWords.quote(word)
         : "$'" + HexFormat.of().withPrefix("\\x").formatHex(RawText.bytes(word)) + "'";
   }
 }
