@@ -60,14 +60,19 @@ public final class TrialCluster implements AutoCloseable {
                     ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
                     "h2"))
             .build();
-    List<String> command =
-        new ArrayList<>(
-            List.of("sh", "-c", "ulimit -n " + DESCRIPTORS_MAX + " && exec \"$@\"", "sh"));
-    command.addAll(program.command());
-    MemberProgram limited = new MemberProgram(command, program.kind(), program.version());
+    MemberProgram limited =
+        new MemberProgram(wrap(program.command()), program.kind(), program.version());
     cluster =
         LocalCluster.create(
             folder, LocalCluster.Setup.of(limited, MEMBERS, 0).withFlags(flags).withTls());
+  }
+
+  /** Limits the descriptors, and keeps errors in English, as {@link Outage} expects them. */
+  static List<String> wrap(List<String> program) {
+    String script = "ulimit -n " + DESCRIPTORS_MAX + " && export LANGUAGE=C && exec \"$@\"";
+    List<String> command = new ArrayList<>(List.of("sh", "-c", script, "sh"));
+    command.addAll(program);
+    return command;
   }
 
   List<MemberProcess> members() {

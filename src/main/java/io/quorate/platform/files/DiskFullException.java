@@ -4,9 +4,8 @@ import io.quorate.platform.os.OperatingSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +41,9 @@ public final class DiskFullException extends UncheckedIOException {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof IOException error) {
         String reason = FileErrors.reason(error);
-        if (Stream.of(REASON, "quota exceeded", localReason()).anyMatch(reason::contains)) {
+        if (Stream.of(REASON, "quota exceeded", "not enough space on the disk")
+                .anyMatch(reason::contains)
+            || isTranslated(reason)) {
           return true;
         }
       }
@@ -52,28 +53,22 @@ public final class DiskFullException extends UncheckedIOException {
 
   /** Whether a native library reports a full disk or an exhausted quota with {@code error}. */
   public static boolean isErrorNumber(int error) {
+    return errorNumbers().contains(error);
+  }
+
+  private static List<Integer> errorNumbers() {
     return switch (OperatingSystem.CURRENT) {
       // ENOSPC and EDQUOT
-      case LINUX -> error == 28 || error == 122;
-      case POSIX -> error == 28 || error == 69;
+      case LINUX -> List.of(28, 122);
+      case POSIX -> List.of(28, 69);
       // ERROR_HANDLE_DISK_FULL and ERROR_DISK_FULL
-      case WINDOWS -> error == 39 || error == 112;
+      case WINDOWS -> List.of(39, 112);
     };
   }
 
-  /** Java reports no error number, and the C library translates its texts. */
-  private static String localReason() {
-    if (OperatingSystem.WINDOWS.isCurrent()) {
-      return "not enough space on the disk";
-    }
-    Path alwaysFull = Path.of("/dev/full");
-    try {
-      Files.write(alwaysFull, new byte[1], StandardOpenOption.WRITE);
-      return REASON;
-    } catch (FileSystemException cannotOpen) {
-      return REASON;
-    } catch (IOException full) {
-      return String.valueOf(full.getMessage()).toLowerCase(Locale.ROOT);
-    }
+  private static boolean isTranslated(String reason) {
+    return errorNumbers().stream()
+        .flatMap(error -> ErrorTexts.of(error).stream())
+        .anyMatch(text -> reason.contains(text.toLowerCase(Locale.ROOT)));
   }
 }
