@@ -3,6 +3,7 @@ package io.quorate.platform.metrics;
 import io.quorate.base.Check;
 import java.math.BigDecimal;
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -150,7 +151,8 @@ public final class MetricsText {
     int exponent = exact.precision() - exact.scale() - 1;
     return exponent < EXPONENT_MIN
         ? exact.toPlainString()
-        : exact.movePointLeft(exponent).toPlainString() + String.format("e+%02d", exponent);
+        : exact.movePointLeft(exponent).toPlainString()
+            + String.format(Locale.ROOT, "e+%02d", exponent);
   }
 
   private static String exact(BigDecimal value) {

@@ -3,10 +3,12 @@ package io.quorate.platform.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.testkit.ArabicDigits;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The text format of Prometheus. */
 class MetricsTextTest {
@@ -99,6 +101,7 @@ class MetricsTextTest {
   }
 
   @Test
+  @ExtendWith(ArabicDigits.class)
   void writesLargeBoundsWithAnExponent() {
     assertThat(page.histogram("h", "H.", Histogram.exponentialOfWhole(24)).toString())
         .contains("le=\"524288\"", "le=\"1.048576e+06\"", "le=\"8.388608e+06\"");

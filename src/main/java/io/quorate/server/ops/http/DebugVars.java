@@ -11,6 +11,7 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -65,6 +66,7 @@ final class DebugVars {
       pauseMillis += collector.getCollectionTime();
     }
     return String.format(
+        Locale.ROOT,
         "{\"Alloc\":%d,\"Sys\":%d,\"HeapAlloc\":%d,\"HeapSys\":%d,\"HeapIdle\":%d,\"HeapInuse\":%d,"
             + "\"PauseTotalNs\":%d,\"NumGC\":%d}",
         heap.getUsed(),
@@ -79,6 +81,7 @@ final class DebugVars {
 
   private static String raft(long member, RaftStatus raft, RaftDetails details) {
     return String.format(
+        Locale.ROOT,
         "{\"id\":\"%x\",\"term\":%d,\"vote\":\"%x\",\"commit\":%d,\"lead\":\"%x\","
             + "\"raftState\":\"%s\",\"applied\":%d,\"progress\":{%s}}",
         member,
@@ -92,8 +95,12 @@ final class DebugVars {
             .map(
                 replica ->
                     String.format(
+                        Locale.ROOT,
                         "\"%x\":{\"match\":%d,\"next\":%d,\"state\":\"State%s\"}",
-                        replica.id(), replica.match(), replica.next(), replica.state()))
+                        replica.id(),
+                        replica.match(),
+                        replica.next(),
+                        replica.state()))
             .collect(Collectors.joining(",")));
   }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.embedded.Quorate;
 import io.quorate.embedded.QuorateOptions;
+import io.quorate.testkit.ArabicDigits;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Debugs one member over HTTP. */
@@ -46,6 +48,7 @@ class DebugPagesTest {
   }
 
   @Test
+  @ExtendWith(ArabicDigits.class)
   void varsHaveTheNamesOfEtcd() throws Exception {
     JsonNode vars = new ObjectMapper().readTree(get(200, "/debug/vars"));
     assertThat(vars.fieldNames())
