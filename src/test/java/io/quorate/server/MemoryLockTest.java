@@ -46,7 +46,7 @@ class MemoryLockTest {
     assertThatThrownBy(() -> MemoryLock.lock(new Refusing(-1), () -> ENOMEM))
         .isInstanceOf(StartException.class)
         .hasMessage(
-            "mlock error: Cannot allocate memory; --memory-mlock needs LimitMEMLOCK=infinity"
-                + " (ulimit -l unlimited)");
+            "mlock error: %s; --memory-mlock needs LimitMEMLOCK=infinity (ulimit -l unlimited)",
+            new Refusing(-1).strerror(ENOMEM));
   }
 }

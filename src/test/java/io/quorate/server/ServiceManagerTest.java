@@ -3,6 +3,7 @@ package io.quorate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.platform.files.UnixListener;
+import io.quorate.testkit.SystemError;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,7 @@ class ServiceManagerTest {
 
   @Test
   void saysWhyItCannotSend() {
-    assertThat(send(dir.resolve("missing").toString())).isEqualTo("No such file or directory");
+    assertThat(send(dir.resolve("missing").toString())).isEqualTo(SystemError.ENOENT.text());
     assertThat(send("vsock:2:1")).isEqualTo("not a Unix socket path");
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.platform.process.HostCommand;
 import io.quorate.testkit.Programs;
+import io.quorate.testkit.SystemError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -99,7 +100,7 @@ class FaultyDiskIT {
     Arrays.fill(refused, (byte) 1);
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       channel.write(ByteBuffer.wrap(refused));
-      assertThatThrownBy(() -> channel.force(true)).hasMessage("Input/output error");
+      assertThatThrownBy(() -> channel.force(true)).hasMessage(SystemError.EIO.text());
       disk.repair();
       channel.force(true);
     }
@@ -161,7 +162,7 @@ class FaultyDiskIT {
     long free = disk.freeBytes();
     assertThat(disk.fill()).isGreaterThan(free * 9 / 10);
     assertThat(disk.freeBytes()).isZero();
-    assertThatThrownBy(() -> write("more", true)).hasMessageContaining("No space left");
+    assertThatThrownBy(() -> write("more", true)).hasMessageContaining(SystemError.ENOSPC.text());
     disk.drain();
     assertThat(disk.freeBytes()).isGreaterThan(free * 9 / 10);
     assertThat(write("more", true)).hasSize(10_000);

@@ -7,6 +7,7 @@ import io.quorate.base.Membership;
 import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.testkit.SystemError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -56,7 +57,7 @@ class UnsyncedCheckpointIT {
   /** Writes without success; the page cache has the bytes nevertheless. */
   private void refuse(byte[] bytes, long offset) throws IOException {
     disk.failWrites();
-    assertThatThrownBy(() -> write(bytes, offset)).hasMessage("Input/output error");
+    assertThatThrownBy(() -> write(bytes, offset)).hasMessage(SystemError.EIO.text());
     disk.repair();
   }
 

@@ -19,6 +19,7 @@ import io.quorate.testkit.ProgramRunner;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
 import io.quorate.testkit.Stages;
+import io.quorate.testkit.SystemError;
 import io.quorate.tools.ctl.CtlMain;
 import io.quorate.tools.ctl.output.Output;
 import io.quorate.tools.ctl.session.Session.Standard;
@@ -291,7 +292,7 @@ class ConnectingIT {
             "READY unix://" + socket(member.name()),
             "READY http://etcd_1:",
             "its host name cannot be resolved",
-            "No such file or directory");
+            SystemError.ENOENT.text());
   }
 
   /** Prints what becomes of a client of each endpoint. */

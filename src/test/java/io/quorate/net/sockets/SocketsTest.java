@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.WaitLimit;
+import io.quorate.testkit.SystemError;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -202,14 +203,14 @@ class SocketsTest {
     ServerSocketChannel killed = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     killed.bind(UnixDomainSocketAddress.of(path));
     assertThatThrownBy(() -> echo(path))
-        .hasRootCauseMessage("Address already in use")
-        .hasMessage("listen unix " + path + ": bind: address already in use");
+        .hasRootCauseMessage(SystemError.EADDRINUSE.text())
+        .hasMessage("listen unix " + path + ": bind: " + SystemError.EADDRINUSE.lowerCase());
     killed.close();
     assertThat(path).exists();
     echo(path).close();
 
     Files.writeString(path, "a file of somebody");
-    assertThatThrownBy(() -> echo(path)).hasMessageContaining("already in use");
+    assertThatThrownBy(() -> echo(path)).hasMessageContaining(SystemError.EADDRINUSE.lowerCase());
     assertThat(path).hasContent("a file of somebody");
   }
 
@@ -227,13 +228,14 @@ class SocketsTest {
   @Test
   void saysWhyItCannotListen() throws IOException {
     assertThatThrownBy(() -> echo(dir.resolve("none/s")))
-        .hasMessageEndingWith("/none/s: bind: no such file or directory");
+        .hasMessageEndingWith("/none/s: bind: " + SystemError.ENOENT.lowerCase());
     assertThatThrownBy(() -> echo(dir.resolve("s".repeat(200)))).hasMessageContaining("bind: ");
     Sockets.Listener first = echo(ANY_PORT);
     int port = ((InetSocketAddress) first.address()).getPort();
     assertThatThrownBy(() -> echo(first.address()))
         .hasCauseInstanceOf(BindException.class)
-        .hasMessage("listen tcp 127.0.0.1:" + port + ": bind: address already in use");
+        .hasMessage(
+            "listen tcp 127.0.0.1:" + port + ": bind: " + SystemError.EADDRINUSE.lowerCase());
     first.close();
   }
 

@@ -9,6 +9,7 @@ import io.quorate.proto.etcd.PutRequest;
 import io.quorate.testkit.EtcdClient;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
+import io.quorate.testkit.SystemError;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -77,6 +78,8 @@ class LeakedConnectionsIT {
       assertThat(lines(member, "\"listener\":\"" + listener + "\"")).as(listener).isOne();
     }
     assertThat(lines(member, "Too many open files")).isZero();
+    // The launcher resets the locale, but not LANGUAGE.
+    assertThat(lines(member, SystemError.EMFILE.text())).isZero();
 
     endLeak();
     try (EtcdClient later = new EtcdClient(member.endpoint())) {

@@ -21,6 +21,7 @@ import io.quorate.net.tls.TlsContext;
 import io.quorate.platform.freeports.FreePorts;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
+import io.quorate.testkit.SystemError;
 import io.quorate.tools.console.ApiClient.Events;
 import java.io.IOException;
 import java.io.InputStream;
@@ -157,7 +158,7 @@ class ClusterRoutesIT {
                 !all.has("leader")
                     && texts(all.get("members"), "/up").equals(List.of("false", "false", "true")));
     assertThat(alone.at("/members/0/reason").asText())
-        .isEqualTo(members.get(0).url() + ": Connection refused");
+        .isEqualTo(members.get(0).url() + ": " + SystemError.ECONNREFUSED.text());
     for (ApiClient api : List.of(early, own(new ApiClient(endpoints)))) {
       api.overview(all -> all.at("/members/2/up").asBoolean());
       JsonNode tree = api.get("tree", "prefix", b64("/"));

@@ -8,6 +8,7 @@ import io.quorate.client.Put;
 import io.quorate.embedded.Quorate;
 import io.quorate.platform.freeports.FreePorts;
 import io.quorate.testkit.Stages;
+import io.quorate.testkit.SystemError;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
@@ -162,7 +163,9 @@ class InspectionTest {
     String dead = "http://127.0.0.1:" + FreePorts.find(1).get(0);
     CtlRun result = CtlRun.of(endpoint + "," + dead, "top", "--window=0s", "--limit=100");
     assertThat(result.out()).contains("  (all keys)\n");
-    assertThat(result.err()).contains(dead + ": Connection refused").hasLineCount(1);
+    assertThat(result.err())
+        .contains(dead + ": " + SystemError.ECONNREFUSED.text())
+        .hasLineCount(1);
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.ServerConfig.LogFormat;
 import io.quorate.server.config.ServerConfig.LogLevel;
+import io.quorate.testkit.SystemError;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -104,7 +105,7 @@ class JournalAppenderTest {
     assertThatThrownBy(this::open)
         .isInstanceOf(ConfigException.class)
         .hasMessage(
-            "can't find journal (dial unixgram %s/journal: connect: no such file or directory)",
-            dir);
+            "can't find journal (dial unixgram %s/journal: connect: %s)",
+            dir, SystemError.ENOENT.lowerCase());
   }
 }

@@ -14,6 +14,7 @@ import io.quorate.net.tls.TestAuthority;
 import io.quorate.net.tls.TlsContext.KeyFiles;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
+import io.quorate.testkit.SystemError;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -81,7 +82,8 @@ class DoctorIT {
     Consumer<DoctorRun> explains =
         run ->
             assertThat(run.text())
-                .contains("1 of 3 voters respond, and 2 are needed", "Connection refused");
+                .contains(
+                    "1 of 3 voters respond, and 2 are needed", SystemError.ECONNREFUSED.text());
     until(finds("QuorateNoLeader", "QuorateMemberDown").andThen(explains), endpoint, SOON);
   }
 
