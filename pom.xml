@@ -30,7 +30,6 @@
     <pekko.http.version>1.3.0</pekko.http.version>
     <pekko.grpc.version>1.1.1</pekko.grpc.version>
     <pekko.management.version>1.1.1</pekko.management.version>
-    <pekko.grpc.plugin.version>1.1.0</pekko.grpc.plugin.version>
     <scala.version>2.13.18</scala.version>
     <protobuf.version>3.25.9</protobuf.version>
     <grpc.version>1.67.1</grpc.version>
@@ -95,6 +94,8 @@
     <!-- Packing quorate-test takes half a minute, so only builds that need it do that. -->
     <test.artifact.phase>install</test.artifact.phase>
     <skipTests>false</skipTests>
+    <protoc.output>${build.folder}/protoc</protoc.output>
+    <protoc.descriptors>${build.folder}/descriptors.pb</protoc.descriptors>
     <generated.messages>${build.folder}/generated-sources/messages</generated.messages>
   </properties>
 
@@ -425,15 +426,23 @@
       </resource>
     </resources>
     <plugins>
+      <!-- Resolves protoc, which generates the messages. GenerateServices adds the services. -->
       <plugin>
-        <groupId>org.apache.pekko</groupId>
-        <artifactId>pekko-grpc-maven-plugin</artifactId>
-        <version>${pekko.grpc.plugin.version}</version>
+        <groupId>io.github.ascopes</groupId>
+        <artifactId>protobuf-maven-plugin</artifactId>
+        <version>3.10.3</version>
         <configuration>
-          <language>Java</language>
-          <generateClient>false</generateClient>
-          <generateServer>true</generateServer>
-          <outputDirectory>${project.build.directory}/protoc</outputDirectory>
+          <protocVersion>${protobuf.version}</protocVersion>
+          <sourceDirectories>
+            <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
+          </sourceDirectories>
+          <outputDirectory>${protoc.output}</outputDirectory>
+          <registerAsCompilationRoot>false</registerAsCompilationRoot>
+          <incrementalCompilation>false</incrementalCompilation>
+          <ignoreProjectDependencies>true</ignoreProjectDependencies>
+          <outputDescriptorFile>${protoc.descriptors}</outputDescriptorFile>
+          <outputDescriptorIncludeImports>true</outputDescriptorIncludeImports>
+          <outputDescriptorIncludeSourceInfo>true</outputDescriptorIncludeSourceInfo>
         </configuration>
         <executions>
           <execution>
@@ -449,6 +458,13 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.2.0</version>
+        <dependencies>
+          <dependency>
+            <groupId>org.apache.pekko</groupId>
+            <artifactId>pekko-grpc-codegen_2.12</artifactId>
+            <version>${pekko.grpc.version}</version>
+          </dependency>
+        </dependencies>
         <executions>
           <!-- The generator leaves the classes of removed messages behind. -->
           <execution>
@@ -459,7 +475,7 @@
             </goals>
             <configuration>
               <target>
-                <delete dir="${project.build.directory}/protoc/pekko-grpcjava"/>
+                <delete dir="${protoc.output}"/>
               </target>
             </configuration>
           </execution>
@@ -471,20 +487,26 @@
             </goals>
             <configuration>
               <target>
+                <java sourcefile="src/main/proto/GenerateServices.java" classpathref="maven.plugin.classpath"
+                      fork="true" failonerror="true">
+                  <jvmarg value="-XX:TieredStopAtLevel=1"/>
+                  <arg file="${protoc.descriptors}"/>
+                  <arg file="${protoc.output}"/>
+                </java>
                 <!-- StrictRequest says why. The build fails if the generator's template changes. -->
-                <replace dir="${project.build.directory}/protoc" includes="**/*HandlerFactory.java"
+                <replace dir="${protoc.output}" includes="**/*HandlerFactory.java"
                          token="GrpcMarshalling.unmarshal(" value="io.quorate.proto.StrictRequest.unmarshal("
-                         failOnNoReplacements="true"/>
+                         encoding="UTF-8" failOnNoReplacements="true"/>
                 <copy file="${project.basedir}/src/main/proto/StrictRequest.java"
                       todir="${generated.messages}/io/quorate/proto"/>
                 <copy todir="${generated.messages}">
-                  <fileset dir="${project.build.directory}/protoc/pekko-grpcjava" excludes="**/WatchHandlerFactory.java">
+                  <fileset dir="${protoc.output}" excludes="**/WatchHandlerFactory.java">
                     <different targetdir="${generated.messages}" ignoreFileTimes="true"/>
                   </fileset>
                 </copy>
                 <delete>
                   <fileset dir="${generated.messages}" excludes="**/StrictRequest.java">
-                    <present present="srconly" targetdir="${project.build.directory}/protoc/pekko-grpcjava"/>
+                    <present present="srconly" targetdir="${protoc.output}"/>
                   </fileset>
                 </delete>
               </target>
