@@ -19,6 +19,17 @@ defaults:
     shell: bash
 
 jobs:
+  gate:
+    if: github.event_name == 'push'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: ./.github/actions/ci-run
+
   # Without caches, so that nothing from another run gets into a release.
   build:
     runs-on: ubuntu-24.04
@@ -80,7 +91,6 @@ jobs:
           overwrite: true
 
   scan:
-    if: github.event_name != 'push'
     needs: build
     runs-on: ubuntu-24.04
     timeout-minutes: 30
@@ -93,14 +103,14 @@ jobs:
           init-shell: none
       - uses: actions/download-artifact@v5
         with:
-          name: rehearsal
+          name: ${{ github.event_name == 'push' && 'release' || 'rehearsal' }}
           path: target/release
       - run: .ci/release/scan
 
   # Only this job may write. It runs nothing that was built, and uses the runner's own programs.
   publish:
     if: github.event_name == 'push'
-    needs: build
+    needs: [gate, build, scan]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:
