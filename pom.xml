@@ -72,19 +72,20 @@
     <!-- Where everything is built; bin/quorate builds aside and moves the result. -->
     <build.folder>${project.basedir}/target</build.folder>
     <dist>${build.folder}/dist</dist>
-    <!-- Tests that mvn verify leaves out have a tag, and a profile of that name runs them alone. -->
+    <!-- The JUnit tags of the suites, which mvn verify leaves out. SuitesTest checks their use. -->
+    <test.suites>artifacts | chaos | clients | console | etcd | java-client | kubernetes | load | member | seeded | simulation | tools</test.suites>
     <test.groups/>
-    <test.excluded.groups>slow | clusters | proof | examples | browser</test.excluded.groups>
-    <!-- These tests need Playwright, which only the profile browser downloads. -->
+    <test.excluded.groups>slow | ${test.suites}</test.excluded.groups>
+    <!-- These tests need Playwright, which only the suite console downloads. -->
     <test.uncompiled>**/console/browser/**</test.uncompiled>
     <!-- One more than the cores that the build is made for, since many tests wait. -->
     <test.forks>3</test.forks>
     <!-- Tests and their members live for seconds, in which C2 costs more time than it saves. -->
-    <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
-    <test.member.flags>${test.compiler}</test.member.flags>
+    <test.jvm.flags>-XX:TieredStopAtLevel=1</test.jvm.flags>
+    <test.member.flags>${test.jvm.flags}</test.member.flags>
     <test.process.forks>2</test.process.forks>
     <!-- The JDK reads disabledSchemes once, which in a test JVM may be before HttpTransport sets it. -->
-    <test.flags>"@${build.folder}/test-jvm.options" "-Dtest.skips=${test.skips}" ${test.compiler} -Djdk.http.auth.tunneling.disabledSchemes=</test.flags>
+    <test.flags>"@${build.folder}/test-jvm.options" "-Dtest.skips=${test.skips}" ${test.jvm.flags} -Djdk.http.auth.tunneling.disabledSchemes=</test.flags>
     <!-- The file in which SkipRecorder lists the skipped tests. -->
     <test.skips/>
     <!-- Failsafe's verdict. Concurrent runs need separate files. -->
@@ -1351,7 +1352,7 @@
         </property>
       </activation>
       <properties>
-        <test.excluded.groups>clusters | proof | examples | browser</test.excluded.groups>
+        <test.excluded.groups>${test.suites}</test.excluded.groups>
       </properties>
     </profile>
     <!-- mvn -Pfast -Dtest=NAME: compiles only the changed files, without checks, and runs a test. -->
@@ -1374,56 +1375,80 @@
       <id>slow</id>
       <properties>
         <test.groups>slow</test.groups>
-        <test.excluded.groups>clusters | proof</test.excluded.groups>
+        <test.excluded.groups>${test.suites}</test.excluded.groups>
       </properties>
     </profile>
-    <!-- Clusters under faults, members as processes, etcd's own command line. -->
+    <!-- mvn verify -Dsuite=NAME: the tests of one suite, at full size. -->
     <profile>
-      <id>clusters</id>
+      <id>suite</id>
+      <activation>
+        <property>
+          <name>suite</name>
+        </property>
+      </activation>
       <properties>
-        <test.groups>clusters</test.groups>
-        <archive.skip>false</archive.skip>
+        <test.groups>${suite}</test.groups>
         <test.excluded.groups/>
-      </properties>
-    </profile>
-    <!-- Seeded bugs, long simulations, clients of others. -->
-    <profile>
-      <id>proof</id>
-      <properties>
-        <test.groups>proof | scaled</test.groups>
         <archive.skip>false</archive.skip>
         <argLine>-Dtest.full=true</argLine>
-        <test.compiler>-XX:TieredStopAtLevel=4</test.compiler>
-        <test.excluded.groups/>
-      </properties>
-    </profile>
-    <!-- The projects in examples, built against the artifacts and run through faults. -->
-    <profile>
-      <id>examples</id>
-      <properties>
-        <test.groups>examples</test.groups>
-        <test.artifact.phase>package</test.artifact.phase>
-        <test.excluded.groups/>
       </properties>
       <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>suite</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <fail message="there is no suite ${suite}, only ${test.suites}">
+                      <condition>
+                        <not><contains string=" ${test.suites} " substring=" ${suite} "/></not>
+                      </condition>
+                    </fail>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <skipTests>true</skipTests>
+              <failIfNoTests>false</failIfNoTests>
             </configuration>
           </plugin>
         </plugins>
       </build>
     </profile>
+    <!-- This suite builds other projects against quorate-test. -->
+    <profile>
+      <id>artifacts</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>artifacts</value>
+        </property>
+      </activation>
+      <properties>
+        <test.artifact.phase>package</test.artifact.phase>
+      </properties>
+    </profile>
     <!-- The console's page in the system's Chromium. Playwright's driver has 200 MB. -->
     <profile>
       <id>browser</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>console</value>
+        </property>
+      </activation>
       <properties>
-        <test.groups>browser</test.groups>
-        <archive.skip>false</archive.skip>
-        <test.excluded.groups/>
         <test.uncompiled>none</test.uncompiled>
       </properties>
       <dependencies>
@@ -1441,17 +1466,6 @@
           </exclusions>
         </dependency>
       </dependencies>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <failIfNoTests>false</failIfNoTests>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <!-- mvn package -DskipTests -Ppackages: what servers install, in target/packages. -->
     <profile>

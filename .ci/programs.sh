@@ -4,16 +4,6 @@
 install_minutes=20
 helm_package=kubernetes-helm=4.2.0
 
-# What this machine cannot provide, by the names in the reasons of skipped tests.
-missing=()
-permits_missing=false
-
-# Only the gate may skip the tests that this machine cannot run.
-permit_missing() {
-  permits_missing=true
-  [ "$EUID" = 0 ] || missing+=(mounts namespaces)
-}
-
 has() { command -v "$@" > /dev/null; }
 
 jdk() { # the folder of a JDK of major version $1, or nothing
@@ -39,12 +29,6 @@ install_with() { # installs $1 with $2..., in at most two attempts
   exit 1
 }
 
-cannot_install() { # the programs $@
-  $permits_missing || die "cannot install $*"
-  say "cannot install $*; tests that need it are skipped"
-  missing+=("$@")
-}
-
 # Installs the packages $2... of conda-forge into target/$1, and adds its programs to the PATH.
 from_conda() {
   has micromamba || return 1
@@ -60,29 +44,32 @@ from_apt() { # installs the package $1 into the system
 
 need_etcd() {
   [ -z "${QUORATE_PEERS:-}" ] || return 0
-  has go || return 1
+  need go
   install_with peers compat/with-etcd true
   export QUORATE_PEERS=$PWD/target/peers
 }
 
 # Builds the last release from the history, which a shallow clone or an exported tree lacks.
+# Up to 0.4.0, a build runs the protoc that it finds in the temporary directory, so it gets its own.
 need_release() {
   [ -z "${QUORATE_OLD:-}" ] || return 0
-  [ "$(git rev-parse --is-shallow-repository 2> /dev/null)" = false ] || return 1
+  [ "$(git rev-parse --is-shallow-repository 2> /dev/null)" = false ] \
+    || die "needs the Git history, or the bin/quorate of the last release in QUORATE_OLD"
   local commit
   # shellcheck disable=SC2016 # the backticks are Markdown
   commit=$(sed -nE 's/^\| [0-9.]+ \| `([0-9a-f]+)` .*/\1/p' docs/internals/release.md | sed 1q)
   install_with last-release sh -ec "mkdir target/last-release
     git archive $commit | tar -x -C target/last-release
     cd target/last-release
-    MAVEN_OPTS=-XX:TieredStopAtLevel=1 $(command -v mvn || echo ./mvnw) -B -ntp -DskipTests package"
+    mkdir tmp
+    MAVEN_OPTS='$MAVEN_OPTS -Djava.io.tmpdir=tmp' '$(command -v mvn || echo ./mvnw)' -B -ntp -DskipTests package"
   export QUORATE_OLD=$PWD/target/last-release/bin/quorate
 }
 
 need_kubernetes() {
   [ -z "${QUORATE_KUBERNETES:-}" ] || return 0
   from_conda kubernetes "$helm_package" kubernetes-client=1.34.3 kubernetes-server=1.34.3 \
-    docker-compose=5.5.1 || cannot_install helm kubectl kube-apiserver docker-compose
+    docker-compose=5.5.1 || return 1
   export QUORATE_KUBERNETES=$PWD/target/kubernetes/bin
 }
 
@@ -97,9 +84,11 @@ need_prometheus() {
   export QUORATE_PROMETHEUS=$PWD/target/prometheus/usr/bin/prometheus
 }
 
-need_wine() {
-  has wine || { from_apt wine64 && from_apt wine; } || return 1
-  has ip || from_apt iproute2
+need_wine() { has wine || { from_apt wine64 && from_apt wine; }; }
+
+need_jdk21() {
+  jdk21=$PWD/target/jdk21/lib/jvm
+  [ -d "$jdk21" ] || from_conda jdk21 openjdk=21
 }
 
 # JDK 24 crashes in Wine 8.
@@ -113,7 +102,10 @@ need_actionlint() { has actionlint || from_conda actionlint actionlint shellchec
 need_shellcheck() { has shellcheck || from_conda shellcheck shellcheck; }
 need_helm() { has helm || from_conda helm "$helm_package"; }
 need_grype() { has grype || from_conda grype grype; }
-need_go() { has go; }
+need_go() { has go || from_conda go go-nocgo=1.26; }
+need_root() { [ "$EUID" = 0 ] || die "needs root, since tests mount disks and create namespaces"; }
+need_ip() { has ip || from_apt iproute2; }
+need_locales() { [ -f /usr/share/i18n/locales/tr_TR ] || from_apt locales; }
 need_node() { { has node && has npm; } || from_conda node nodejs; }
 need_gradle() { has gradle || from_conda gradle gradle; }
 need_bindfs() { has bindfs || from_apt bindfs; }
@@ -126,16 +118,6 @@ need_chromium() {
 need() { # the programs $@
   local program
   for program in "$@"; do
-    "need_$program" || cannot_install "$program"
+    "need_$program" || die "cannot install $program; that needs micromamba, or apt-get as root"
   done
-}
-
-need_for() { # the programs that the tests in the files $@ need
-  ! grep -qE "$(.ci/select uses-etcd)" "$@" || need etcd
-  case $* in *S3ServerTest*) need weed ;; esac
-  case $* in */kubernetes/*) need kubernetes ;; esac
-  case $* in *PrometheusIT*) need prometheus ;; esac
-  case $* in */browser/* | *ReportIT*) need chromium ;; esac
-  case $* in *HostSettingsIT*) need bindfs ;; esac
-  case $* in *LocalClusterIT*) need faketime ;; esac
 }

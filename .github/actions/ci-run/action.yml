@@ -34,6 +34,9 @@ runs:
           sudo mkdir -p "$RUNNER_TEMP/cache/$folder" "/root/$folder"
           sudo mount --bind "$RUNNER_TEMP/cache/$folder" "/root/$folder"
         done
+    # Ubuntu denies user namespaces to the unprivileged user of the part portability.
+    - shell: bash
+      run: sudo sysctl -e -w kernel.apparmor_restrict_unprivileged_userns=0
     # As root, because the script installs packages, and tests mount disk images and create
     # namespaces.
     - shell: bash

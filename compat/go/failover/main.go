@@ -1,4 +1,4 @@
-// Command failover runs several kinds of clients until its input ends. See ClientFailoverCheck.
+// Command failover runs several kinds of clients until its input ends. See ClientFailoverIT.
 //
 //	failover ENDPOINT,ENDPOINT,... BALANCER BALANCER
 package main

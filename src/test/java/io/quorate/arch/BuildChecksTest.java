@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Proves that each check of the build can fail. Runs the real pom.xml on a small tree with one
  * mistake each for the formatter, Error Prone, NullAway and the warnings of the compiler.
  */
-@Tag("clusters")
+@Tag("artifacts")
 class BuildChecksTest {
   private static final long MAVEN_SECONDS_MAX = 300;
   private static final String COMPILE = "compiler:compile@default-compile";

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>The tutorials use fixed ports and leave processes behind if they fail, so the script runs in
  * its own network and PID namespaces. The test is skipped where these are unavailable.
  */
-@Tag("clusters")
+@Tag("artifacts")
 class TutorialsIT {
   private static final Pattern BLOCK = Pattern.compile("```(sh|text)\n(.*?)```", Pattern.DOTALL);
   private static final String ISOLATED =

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Each fault occurs at least once. {@code -Dchaos.seconds=900} sets a longer duration, {@code
  * -Dchaos.seed} the seed.
  */
-@Tag("clusters")
+@Tag("chaos")
 class ChaosIT {
   private static final int SECONDS = 1;
   private static final int KILLS = 5;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the chaos harness on a cluster that it did not start. */
-@Tag("proof")
+@Tag("chaos")
 class ExternalClusterIT {
   /** A hook that pauses members. The file {@code NAME.pid} has the pid of a member. */
   private static final String HOOK =

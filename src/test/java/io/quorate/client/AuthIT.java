@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests users, roles and logins of the client with Quorate and etcd. */
-@Tag("clusters")
+@Tag("java-client")
 class AuthIT {
   private static final Duration WITHIN = Duration.ofSeconds(60);
   private static final Duration TTL = Duration.ofMinutes(1);

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests the artifact of the client: one jar without dependencies or foreign classes. Programs run
  * on this JDK, and on the newest one that is installed beside it.
  */
-@Tag("clusters")
+@Tag("artifacts")
 class ClientArtifactIT {
   private static final Path JAR = Path.of("target/client/quorate-client.jar").toAbsolutePath();
   private static final Path DIST = Path.of("target/dist").toAbsolutePath();

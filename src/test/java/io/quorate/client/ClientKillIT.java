@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>{@code -Dcompat.client.kills=50} sets the number of kills, {@code -Dcompat.seed} the seed.
  */
-@Tag("clusters")
+@Tag("java-client")
 class ClientKillIT {
   private static final int WORKERS = 4;
   private static final int WATCHES = 3;

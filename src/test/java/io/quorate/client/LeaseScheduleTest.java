@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LeaseScheduleTest {
@@ -238,7 +237,6 @@ class LeaseScheduleTest {
   }
 
   @Test
-  @Tag(Scale.TAG)
   void neverHoldsLeaseThatMayHaveExpired() {
     for (int seed = 0; seed < Scale.of(60, 300); seed++) {
       Random random = new Random(seed);
@@ -287,7 +285,6 @@ class LeaseScheduleTest {
   }
 
   @Test
-  @Tag(Scale.TAG)
   void keepsLeasesWhileTheMemberAnswers() {
     for (int seed = 0; seed < Scale.of(10, 100); seed++) {
       Random random = new Random(seed);

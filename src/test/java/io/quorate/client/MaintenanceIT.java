@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the maintenance API of the client with Quorate and etcd. */
-@Tag("clusters")
+@Tag("java-client")
 class MaintenanceIT {
   private static final Duration WITHIN = Duration.ofSeconds(60);
   private static final int MEMBERS = 3;

@@ -11,7 +11,6 @@ import io.quorate.testkit.Scale;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class WatchCoreTest {
@@ -215,7 +214,6 @@ class WatchCoreTest {
   }
 
   @Test
-  @Tag(Scale.TAG)
   void deliversExactHistoryWhereverConnectionsBreak() {
     for (int seed = 0; seed < Scale.of(300, 2_000); seed++) {
       Random random = new Random(seed);

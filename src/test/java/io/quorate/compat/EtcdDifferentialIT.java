@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dcompat.requests} the number of requests for each, {@code -Dcompat.restarts} the restarts
  * on the way. No sync is needed, since only processes are killed.
  */
-@Tag("proof")
+@Tag("etcd")
 class EtcdDifferentialIT {
   /** Most of the time is spent waiting for etcd's watchers, so that several servers fit. */
   private static final int CONCURRENT_SERVERS_MAX = 6;

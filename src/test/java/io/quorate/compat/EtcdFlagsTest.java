@@ -16,7 +16,7 @@ import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
  * {@code compat/flags.txt} names a test for each flag, and the manual agrees with {@link Flag}.
- * {@code SeededFlagsCheck} shows that these tests see the effects of their flags.
+ * {@code SeededFlagsIT} shows that these tests see the effects of their flags.
  */
 class EtcdFlagsTest {
   private static final Path PAGE = Path.of("docs/reference/flags.md");

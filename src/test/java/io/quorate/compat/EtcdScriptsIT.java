@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What unit files, start scripts and backup scripts expect of etcd, on Quorate and on etcd. */
-@Tag("clusters")
+@Tag("etcd")
 class EtcdScriptsIT {
   private static final Duration WITHIN = Duration.ofMinutes(2);
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Set-ups in which Quorate replaces some of etcd's programs, and the others stay. */
-@Tag("clusters")
+@Tag("etcd")
 class EtcdSetupsIT {
   private static final String OWN_FLAGS =
       "--name $NAME --initial-cluster $NAME=$PEER --initial-advertise-peer-urls $PEER";

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code lines 3} is killed when it has printed three lines. {@code $lease} is the lease of the
  * last {@code lease grant}.
  */
-@Tag("clusters")
+@Tag("etcd")
 class EtcdctlIT {
   private static final Path COMMANDS = Path.of("compat/recorded/etcdctl.commands");
   private static final Path CLUSTER = Path.of("compat/recorded/etcdctl-cluster.commands");

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the artifacts of this build. They then run as processes against one cluster, and are never
  * restarted.
  */
-@Tag("examples")
+@Tag("artifacts")
 class ExamplesIT {
   private static final String QUORATE = Path.of("bin/quorate").toAbsolutePath().toString();
   private static final String JAVA = System.getProperty("java.home") + "/bin/java";

@@ -36,7 +36,6 @@ class GeneratedRequestsTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  @Tag(Scale.TAG)
   void memberAnswersAsTheModel(long seed) throws Exception {
     int requests = Servers.intProperty("compat.requests", 1200);
     try (InProcessServer member = new InProcessServer(folder, List.of())) {

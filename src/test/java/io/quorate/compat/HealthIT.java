@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests {@code /livez}, {@code /readyz}, {@code /health} and {@code /version} in each state of a
  * cluster. With {@code QUORATE_PEERS} the responses are compared with those of etcd.
  */
-@Tag("clusters")
+@Tag("etcd")
 class HealthIT {
   private static final Duration WITHIN = Duration.ofSeconds(60);
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * differently, so both build it. Either artifact may come first on the class path, so each test has
  * both orders.
  */
-@Tag("proof")
+@Tag("artifacts")
 @Timeout(value = 45, unit = TimeUnit.MINUTES) // A test builds the project and two programs.
 class InstallIT {
   /** Includes the download of all libraries and plugins. */

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a separate Maven project that embeds members in tests with JUnit 5. */
-@Tag("proof")
+@Tag("artifacts")
 class JUnit5IT {
   private static final Duration RUN_WITHIN = Duration.ofMinutes(5);
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The lock and election services, in one queue with clients that bring their own recipes. */
-@Tag("clusters")
+@Tag("etcd")
 class LockServiceIT extends SingleServerFixture {
   private static final Duration TTL = Duration.ofSeconds(60);
   private static final Pattern KEY = Pattern.compile("\"key\":\"([^\"]+)\"");

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the metrics of clusters, which alert rules and dashboards for etcd use. */
-@Tag("clusters")
+@Tag("etcd")
 class MonitoringIT {
   private static final Duration WITHIN = Duration.ofSeconds(60);
   private static final String STARTED = "grpc_server_started_total";

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Adds {@code quorate-test} to projects outside this tree whose libraries differ from a member's.
  */
-@Tag("examples")
+@Tag("artifacts")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class ProjectsIT {
   @TempDir static Path folder;
@@ -29,9 +30,13 @@ class ProjectsIT {
     repository = LocalRepository.create(folder);
   }
 
+  @Test
+  void plainProjectRunsEmbeddedAndChaosTests() throws Exception {
+    testsPassAndNoLibraryChanges("plain", "6.1.3", 2);
+  }
+
   @ParameterizedTest
   @CsvSource({
-    "plain, 6.1.3, 2",
     "jetcd, 0.7.7, 1",
     "jetcd, 0.8.6, 1",
     "spring, 3.5.7, 2",

@@ -24,9 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Compares responses with those of etcd, which are recorded in {@code compat/recorded/}.
  *
- * <p>By default the member runs in this JVM, unless {@code QUORATE_SERVER} names a program. Profile
- * {@code clusters} runs the cases with the packaged server, and with {@code QUORATE_PEERS} with
- * etcd, to find outdated records. {@code compat/record} records them again.
+ * <p>By default the member runs in this JVM, unless {@code QUORATE_SERVER} names a program. Suite
+ * {@code etcd} runs the cases with the packaged server, and with {@code QUORATE_PEERS} with etcd,
+ * to find outdated records. {@code compat/record} records them again.
  */
 class RecordedAnswersIT {
   private static final Path RECORDED = Path.of("compat/recorded");
@@ -56,13 +56,13 @@ class RecordedAnswersIT {
   }
 
   @TestFactory
-  @Tag("clusters")
+  @Tag("etcd")
   DynamicContainer packagedServerAnswersLikeEtcd() throws IOException {
     return containerOf("under test", TranscriptServer.process(Servers.underTest()), false);
   }
 
   @TestFactory
-  @Tag("clusters")
+  @Tag("etcd")
   DynamicContainer etcdAnswersAsRecorded() throws IOException {
     return containerOf(ETCD, TranscriptServer.process(Servers.etcd()), false);
   }

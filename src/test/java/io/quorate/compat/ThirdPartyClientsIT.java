@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests clients of other projects: small programs in {@code compat/} with their own build files use
  * keys, watches and leases of a running server.
  */
-@Tag("proof")
+@Tag("clients")
 class ThirdPartyClientsIT {
   private static final Duration BUILD_WITHIN = Duration.ofMinutes(5);
   private static final Duration RUN_WITHIN = Duration.ofMinutes(2);

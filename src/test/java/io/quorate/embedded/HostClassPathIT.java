@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
 /** Programs with the class path that Maven resolves for a project that depends on this one. */
-@Tag("proof")
+@Tag("artifacts")
 class HostClassPathIT {
   private static final Duration WITHIN = Duration.ofMinutes(5);
   private static final String PEKKO = "org.apache.pekko:";

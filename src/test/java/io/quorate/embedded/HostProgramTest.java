@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Programs that embed members, each in its own JVM. */
-@Tag("clusters")
+@Tag("artifacts")
 class HostProgramTest {
   /** Libraries that projects do not get with an embedded member. */
   private static final String OPTIONAL_JARS =

@@ -3,7 +3,7 @@ package io.quorate.examples;
 import org.junit.jupiter.api.Tag;
 
 /** {@link OnceTest} on etcd. */
-@Tag("clusters")
+@Tag("java-client")
 class OnceEtcdIT extends OnceTest {
   @Override
   protected boolean usesEtcd() {

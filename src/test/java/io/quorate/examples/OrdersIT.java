@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Tag("clusters")
+@Tag("java-client")
 @ChaosTest
 class OrdersIT {
   @Test

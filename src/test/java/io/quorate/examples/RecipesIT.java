@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the examples of {@code docs/develop/recipes.md} on a real server. */
-@Tag("clusters")
+@Tag("java-client")
 class RecipesIT extends SingleServerFixture {
   private static final Duration WITHIN = Duration.ofSeconds(30);
 

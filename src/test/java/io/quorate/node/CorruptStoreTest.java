@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests members with a corrupt store and an intact log. */
-@Tag("clusters")
+@Tag("member")
 class CorruptStoreTest extends SimulatedCluster {
 
   private static String metrics(Node node) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * separate JVM, with the copy first on the class path. The same command must pass without the copy.
  * {@code -Dseeded} selects bugs, as {@link SeededBug} says.
  */
-@Tag("proof")
+@Tag("seeded")
 class SeededScriptsTest {
   /** The time limit for one test. */
   private static final int SECONDS_MAX = 300;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The circuit breaker keeps a member alive whose heap account misses a queue: that of reads which
  * wait for a quorum although their client has cancelled them.
  */
-@Tag("proof")
+@Tag("load")
 class UncountedQueueIT {
   private static final String BUG = "cancelled-request-is-not-counted";
   private static final int FRAME_BYTES = 16_000;

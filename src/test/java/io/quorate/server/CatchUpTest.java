@@ -129,7 +129,7 @@ class CatchUpTest {
   }
 
   @Test
-  @Tag("clusters")
+  @Tag("member")
   void savesNothingWithoutALoginAndSaysThatALoginNeedsAMajority() throws Exception {
     try (TestMember member = survivor(true)) {
       assertThat(save(member, "--user=root:pw", "--command-timeout=1s"))

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests TLS between clients and a server, and the clients that it rejects. */
-@Tag("clusters")
+@Tag("member")
 class ClientTlsIT {
   private static final Duration WITHIN = Duration.ofSeconds(30);
   private static final String HOST = "127.0.0.1";

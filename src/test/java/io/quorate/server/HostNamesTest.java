@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Members whose hosts have names as Compose makes them. They are processes, since a JVM reads its
  * file of hosts only at its start.
  */
-@Tag("clusters")
+@Tag("member")
 class HostNamesTest {
   private static final List<String> HOSTS = List.of("shop_etcd", "shop_second");
 

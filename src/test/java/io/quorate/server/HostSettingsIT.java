@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Mounts, limits, variables and signals that etcd does not notice, and a JVM would. */
-@Tag("clusters")
+@Tag("member")
 class HostSettingsIT {
   private static final String LAUNCHER = Path.of("bin/quorate").toAbsolutePath().toString();
 

@@ -183,7 +183,7 @@ class ReadReplicaTest {
   }
 
   @Test
-  @Tag("clusters")
+  @Tag("member")
   void staysALearnerAcrossRestartsUntilAnOperatorPromotesIt() throws Exception {
     start("--auto-promote", REPLICA);
     await().during(PROMOTIONS).until(this::isLearner);
@@ -200,7 +200,7 @@ class ReadReplicaTest {
 
   /** The leader loses its quorum and falls silent, but its connections stay open. */
   @Test
-  @Tag("clusters")
+  @Tag("member")
   void endsWatchesAndFailsReadinessWithoutALeader() throws Exception {
     start("--strict-reconfig-check=false", REPLICA);
     TestCall watch = watchRequiringLeader();

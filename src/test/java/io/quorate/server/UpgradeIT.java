@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * from the last release to this version and back, and then all. Both have the same formats, so the
  * release can also take over again what this version has written.
  */
-@Tag("clusters")
+@Tag("member")
 class UpgradeIT {
   private static final int MEMBERS = 3;
   private static final int OPERATIONS_BETWEEN = 100;

@@ -79,7 +79,7 @@ class SimulationTest {
   }
 
   @Test
-  @Tag("proof")
+  @Tag("simulation")
   @Timeout(value = 2, unit = TimeUnit.HOURS) // The gate runs it at a low priority.
   void keepsAllInvariantsWithListedSeeds() {
     List<String> rows = new ArrayList<>(Seeds.subjects());
@@ -109,7 +109,7 @@ class SimulationTest {
     "DISASTERS, 3, 40",
     "DISASTERS, 5, 20"
   })
-  @Tag("proof")
+  @Tag("simulation")
   @Timeout(value = 2, unit = TimeUnit.HOURS) // A full run has hundreds of seeds.
   void keepsAllInvariantsWithNewSeeds(Workload workload, int size, int usualSeeds) {
     int count = usualSeeds * Integer.getInteger("sim.percent", 100) / 100;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Only what does not depend on the speed of the machine. */
-@Tag("clusters")
+@Tag("chaos")
 class TrialIT {
   @Test
   void aBlackHoleCostsEverythingAndThenHeals(@TempDir Path folder) throws Exception {

@@ -281,7 +281,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  @Tag("proof")
+  @Tag("chaos")
   void checksLongHistoriesOfFewKeysWithinItsMemory() {
     List<Operation> good = LinearizableHistory.of(new Random(7), 5, 100_000, 10);
     assertThat(find(new History(List.copyOf(good))).verdict()).isEqualTo(CheckVerdict.HELD);

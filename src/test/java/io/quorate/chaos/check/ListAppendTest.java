@@ -236,7 +236,7 @@ class ListAppendTest {
   }
 
   @Test
-  @Tag("proof")
+  @Tag("chaos")
   void oneStaleReadAmongAHundredThousandIsFound() {
     List<Fact.Operation> all = new ArrayList<>(many(100_000));
     assertThat(checker.check(new History(List.copyOf(all))))

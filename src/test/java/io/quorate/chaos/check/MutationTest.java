@@ -15,7 +15,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** All checkers accept good histories, and find a single altered fact. */
-@Tag(Scale.TAG)
 class MutationTest {
   private static final int SEEDS = Scale.of(2, 8);
   private static final int STEPS = 3_000;
@@ -65,7 +64,7 @@ class MutationTest {
   }
 
   @Test
-  @Tag("proof")
+  @Tag("chaos")
   void checksTwoHundredThousandFacts() {
     List<Fact> facts = ModelRun.facts(1, 640_000);
     assertThat(facts.size()).isGreaterThan(200_000);

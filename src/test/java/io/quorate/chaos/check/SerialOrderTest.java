@@ -160,7 +160,7 @@ class SerialOrderTest {
   }
 
   @Test
-  @Tag("proof")
+  @Tag("chaos")
   void checksLongHistoriesOfOneKey() {
     List<Fact> facts = new ArrayList<>();
     for (int i = 2; i < 50_000; i++) {

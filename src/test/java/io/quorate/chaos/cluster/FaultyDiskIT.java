@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests disks with the kernel of this machine. Skipped without the right to mount. */
-@Tag("clusters")
+@Tag("chaos")
 class FaultyDiskIT {
   private static final Duration LONG = Duration.ofSeconds(20);
   private static final long SYNC_SECONDS_MAX = 60;

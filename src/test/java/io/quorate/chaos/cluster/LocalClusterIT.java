@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that the faults of the chaos harness have their effect on real members. */
-@Tag("clusters")
+@Tag("chaos")
 class LocalClusterIT {
   private static final int MEMBERS = 3;
   private static final int PUTS = 300;

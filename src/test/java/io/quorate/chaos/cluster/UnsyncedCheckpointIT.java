@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checkpoints after a failed sync. Skipped without the right to mount. */
-@Tag("clusters")
+@Tag("chaos")
 class UnsyncedCheckpointIT {
   private static final long MAP_BYTES = 1 << 24;
   private static final int META_BYTES = 2 * 4096;

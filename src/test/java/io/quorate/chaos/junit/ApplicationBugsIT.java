@@ -18,7 +18,7 @@ import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
 /** The default faults expose typical bugs of applications, and spare their corrected versions. */
-@Tag("clusters")
+@Tag("chaos")
 class ApplicationBugsIT {
   /** As many as the example in the manual waits for. */
   private static final int FEW_FAULTS = 3;
@@ -52,7 +52,6 @@ class ApplicationBugsIT {
     assertFindsExactlyTheBugs(1, FEW_FAULTS);
   }
 
-  @Tag("proof")
   @ParameterizedTest
   @CsvSource({"2, 3", "3, 3", "4, 3", "5, 13"})
   @Timeout(600)

@@ -51,7 +51,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Configuration;
 
 /** Runs the nested chaos tests and checks their results. */
-@Tag("clusters")
+@Tag("chaos")
 class ChaosExtensionIT {
   private static final Duration WITHIN = Duration.ofMinutes(2);
   private static final int CONNECT_MILLIS_MAX = 1_000;

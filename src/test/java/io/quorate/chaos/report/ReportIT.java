@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Opens reports in a browser, if there is one. */
-@Tag("clusters")
+@Tag("chaos")
 class ReportIT {
   private static final long BROWSER_SECONDS_MAX = 120;
 

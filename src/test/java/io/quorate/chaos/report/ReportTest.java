@@ -194,7 +194,7 @@ class ReportTest {
   }
 
   @Test
-  @Tag("proof")
+  @Tag("chaos")
   void reportOfAMillionOperationsIsBelowAMebibyte() {
     Fact.Operation one =
         SampleRun.done("register-0", 0, 1, Request.of(new Step.Write("k", "v", 0)), 1);

@@ -3,7 +3,7 @@ package io.quorate.client.codec;
 import org.junit.jupiter.api.Tag;
 
 /** {@link TypedClientTest} on etcd. */
-@Tag("clusters")
+@Tag("java-client")
 class TypedClientEtcdIT extends TypedClientTest {
   @Override
   protected boolean usesEtcd() {

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import scala.jdk.javaapi.FutureConverters;
 
 /** Real Pekko clusters on the loopback interface, with the configuration of the manual. */
-@Tag("clusters")
+@Tag("java-client")
 class PekkoClusterIT extends SingleServerFixture {
   private static final Duration WITHIN = Duration.ofSeconds(90);
   private static final int SHARDS = 100;

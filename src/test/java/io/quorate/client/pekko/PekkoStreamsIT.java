@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the Pekko Streams API of the client with a real server. */
-@Tag("clusters")
+@Tag("java-client")
 class PekkoStreamsIT extends SingleServerFixture {
   private static final int PUTS = 200;
   private static final int PARALLELISM = 8;

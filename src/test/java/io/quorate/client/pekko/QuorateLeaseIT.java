@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The contract of Pekko's leases, with a real server. */
-@Tag("clusters")
+@Tag("java-client")
 class QuorateLeaseIT extends SingleServerFixture {
   /** Of all requests, only the write of the key has the name of the owner. */
   private static final String OWNER = "first-owner";

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Registrations and lookups with a real server. No host that is registered here is contacted. */
-@Tag("clusters")
+@Tag("java-client")
 class ServiceDiscoveryIT extends SingleServerFixture {
   private static final String REGISTERS = Manual.settings("SelfRegistration");
   private static final String REGISTRATION = "pekko.discovery.quorate.registration.";

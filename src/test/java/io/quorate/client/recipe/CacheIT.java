@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the cache of a prefix with the store. */
-@Tag("clusters")
+@Tag("java-client")
 class CacheIT extends SingleServerFixture {
   private static final Duration WITHIN = Duration.ofSeconds(30);
   private static final int KEYS = 20;

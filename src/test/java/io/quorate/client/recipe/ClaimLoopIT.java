@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests registrations and leader latches. */
-@Tag("clusters")
+@Tag("java-client")
 class ClaimLoopIT extends RecipeFixture {
   private static final Duration SHORT_TTL = Duration.ofSeconds(2);
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code withLock}, semaphores and read-write locks. */
-@Tag("clusters")
+@Tag("java-client")
 class DistributedLockIT extends RecipeFixture {
   /** Work under a lock that ends when the test says so. */
   private static final class Work implements Function<Held, CompletionStage<String>> {

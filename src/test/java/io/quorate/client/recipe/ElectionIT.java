@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests elections of the client on a real server, also together with those of etcdctl. */
-@Tag("clusters")
+@Tag("java-client")
 class ElectionIT extends SingleServerFixture {
   private static final Duration TTL = Duration.ofSeconds(60);
   private static final Duration WITHIN = Duration.ofSeconds(30);

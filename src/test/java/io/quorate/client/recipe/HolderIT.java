@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a contender and its key do not outlive each other. */
-@Tag("clusters")
+@Tag("java-client")
 class HolderIT extends RecipeFixture {
   @Test
   void leaderLearnsThatItsKeyWasDeleted() {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests locks of the client on a real server, also together with those of etcdctl. */
-@Tag("clusters")
+@Tag("java-client")
 class MutexIT extends SingleServerFixture {
   private static final Duration TTL = Duration.ofSeconds(15);
   private static final Duration LONG_TTL = Duration.ofSeconds(60);

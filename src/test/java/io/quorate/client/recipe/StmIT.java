@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests software transactional memory with a real server. */
-@Tag("clusters")
+@Tag("java-client")
 class StmIT extends SingleServerFixture {
   private static final int WRITERS = 8;
   private static final int INCREMENTS = 25;

@@ -19,7 +19,7 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 
 /** Tests which rights the health indicator needs with Quorate and etcd. */
-@Tag("clusters")
+@Tag("java-client")
 class HealthIndicatorIT {
   private static Health health(ClientBuilder builder) {
     try (Client client = builder.open()) {

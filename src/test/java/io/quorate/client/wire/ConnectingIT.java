@@ -45,7 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Connects to Quorate and to etcd in every way, and with every common mistake. */
-@Tag("clusters")
+@Tag("java-client")
 class ConnectingIT {
   private static final TestAuthority AUTHORITY = new TestAuthority("authority");
   private static final List<Member> MEMBERS = new ArrayList<>();

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A running client outlives a restart, a restore and a wipe of Quorate and of etcd. */
-@Tag("clusters")
+@Tag("java-client")
 class ReplacedStoreIT {
   private static final List<String> FLAGS = List.of("--bcrypt-cost=4");
 

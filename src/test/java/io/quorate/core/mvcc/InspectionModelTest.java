@@ -17,7 +17,6 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,7 +25,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Compares listings, histories and usage on the real store with a list of all writes. Keys are
  * strings with one character for each byte.
  */
-@Tag(Scale.TAG)
 class InspectionModelTest {
   private static final int STEPS = 150;
 

@@ -29,7 +29,6 @@ import org.apache.pekko.testkit.ExplicitlyTriggeredScheduler;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,7 +36,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import scala.concurrent.duration.FiniteDuration;
 
 /** Connects two stages by a flow that splits the data at random places. */
-@Tag(Scale.TAG)
 class TlsStageTest {
   private static final int BYTES = Scale.of(400_000, 3_000_000);
 

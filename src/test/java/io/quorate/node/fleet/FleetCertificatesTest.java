@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@link ChainTable} against the engines of the fleet, and expects the outcomes of etcd. */
-@Tag("clusters")
+@Tag("member")
 class FleetCertificatesTest {
   private static final String HERE = "127.0.0.1";
   private static final List<TlsContext> SHOWING = new ArrayList<>();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the fleet of members through {@code /fleet} and {@code /metrics}. */
-@Tag("clusters")
+@Tag("member")
 class FleetIT {
   private static final Duration WITHIN = Duration.ofSeconds(90);
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests whole fleets in one JVM, over real sockets, with a fake Raft group. */
-@Tag("clusters")
+@Tag("member")
 class FleetTest {
   private static final FleetTiming QUICK = new FleetTiming(Duration.ofMillis(400));
 

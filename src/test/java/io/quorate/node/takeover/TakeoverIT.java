@@ -44,7 +44,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Starts Quorate on the directories of real etcd members. {@code -Dtakeover.runs} repeats it. */
-@Tag("clusters")
+@Tag("etcd")
 class TakeoverIT {
   private static final int WRITERS = 4;
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
  * Runs the pool under Lincheck's model checker, which switches threads at every access to shared
  * memory. A lost wake-up leaves all threads waiting, which it reports with the interleaving.
  */
-@Tag("proof")
+@Tag("simulation")
 class RelayPoolInterleavingTest {
   /** With one worker. A missing second look at the queues before sleeping needs more than 100. */
   private static final int INTERLEAVINGS = 2_000;

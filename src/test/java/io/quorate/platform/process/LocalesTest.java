@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Starts the programs without the launcher, from a shell that can pass any bytes. In the output
  * each character is one byte.
  */
-@Tag("clusters")
+@Tag("member")
 class LocalesTest {
   /** Has Latin-1, and translated messages where the C library has them. */
   private static final String GERMAN = "de_DE.ISO-8859-1";

@@ -9,12 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A server under more load than it can take, with random calls that all come from one seed. */
-@Tag(Scale.TAG)
 class FairQueueSimulationTest {
   private static final int STEPS = 20_000;
   private static final int COST_MAX = 20;

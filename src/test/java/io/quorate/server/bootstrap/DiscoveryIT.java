@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests members that discover their initial cluster through DNS or Kubernetes. */
-@Tag("clusters")
+@Tag("kubernetes")
 class DiscoveryIT {
   private static final int MEMBERS = 3;
   private static final Duration WITHIN = Duration.ofSeconds(60);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Flips a bit in the store or in the log of one of three members. The member is repaired without an
  * operator.
  */
-@Tag("clusters")
+@Tag("member")
 class CorruptionIT {
   private static final int MEMBERS = 3;
   private static final int KEYS = 200;

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * server stay bounded, and it serves other clients. etcd exceeds the memory bound with unread
  * ranges, since it buffers each response as a whole; Quorate must not.
  */
-@Tag("clusters")
+@Tag("load")
 class HostileClientsIT {
   private static final int CANCELS = 10_000;
   private static final int CANCELS_AT_ONCE = 100;

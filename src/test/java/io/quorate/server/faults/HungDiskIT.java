@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A follower that withdraws while it can still forward proposals. */
-@Tag("clusters")
+@Tag("member")
 class HungDiskIT {
   @TempDir Path folder;
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a member with fewer file descriptors than a client opens connections to each port. */
-@Tag("clusters")
+@Tag("load")
 @EnabledOnOs(OS.LINUX)
 class LeakedConnectionsIT {
   private static final int LEAKED = 1_100;

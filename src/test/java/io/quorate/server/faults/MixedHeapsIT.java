@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two members with a heap of 1 GiB, and a follower with one of 64 MiB. */
-@Tag("clusters")
+@Tag("load")
 class MixedHeapsIT {
   private static final int MIB = 1 << 20;
 

@@ -65,13 +65,13 @@ class PortFuzzTest {
     fuzzPeerPort(1, seed -> seed < FIRST + SEEDS);
   }
 
-  @Tag("proof")
+  @Tag("member")
   @Test
   void clientsNoticeNothingForLong() throws Exception {
     fuzzClientPort(forLong());
   }
 
-  @Tag("proof")
+  @Tag("member")
   @Test
   void membersNoticeNothingForLong() throws Exception {
     fuzzPeerPort(Integer.getInteger("fuzz.members", 3), forLong());

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Calls and connections that have once handled a large message, and then wait. Together, these
  * messages exceed the heap. The circuit breaker is off, so each must be dropped or counted.
  */
-@Tag("clusters")
+@Tag("load")
 class RetainedBytesIT {
   private static final int CLIENTS = 80;
   private static final int LARGE_BYTES = 1_000_000;

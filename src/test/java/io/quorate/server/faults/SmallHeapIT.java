@@ -62,7 +62,7 @@ import org.junit.jupiter.api.io.TempDir;
  * memory could depend on the store, in its largest form. Each is answered, or refused with a text
  * that says what to change, and no member exits. The tests share the store, which they use up.
  */
-@Tag("proof")
+@Tag("load")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SmallHeapIT {
   private static final int LARGEST_VALUE_BYTES = 1_570_000;

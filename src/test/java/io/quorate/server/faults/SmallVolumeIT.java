@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Members whose data directory is a small tmpfs, in a mount namespace of its own. */
-@Tag("clusters")
+@Tag("member")
 class SmallVolumeIT {
   private static final String WAITS = "no space left on device; waiting for room";
   private static final List<String> FLAGS = List.of(BulkData.TXN_OPS_FLAG);

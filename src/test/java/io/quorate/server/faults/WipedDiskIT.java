@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deletes the data directory of one of three members while clients write. */
-@Tag("clusters")
+@Tag("member")
 class WipedDiskIT {
   private static final int MEMBERS = 3;
   private static final Duration WITHIN = Duration.ofSeconds(60);

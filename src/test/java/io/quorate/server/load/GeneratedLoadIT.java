@@ -31,8 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  *   <li>{@code load.margin}: the margin in MiB
  * </ul>
  */
-@Tag("clusters")
-@Tag(Scale.TAG)
+@Tag("load")
 class GeneratedLoadIT {
   private static final String SEEDS = System.getProperty("load.seeds", "");
   private static final int FULL_SEEDS = 100;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the archive that the build trains has the classes that a start loads. */
-@Tag("clusters")
+@Tag("member")
 class CdsArchiveIT {
   private static final String ARCHIVED = "shared objects file";
 

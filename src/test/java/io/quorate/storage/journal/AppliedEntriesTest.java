@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,7 +53,6 @@ class AppliedEntriesTest {
   }
 
   @Test
-  @Tag(Scale.TAG)
   void recoversTheSameLogAsAFullReplay() throws IOException {
     for (int seed = 1; seed <= Scale.of(10, 40); seed++) {
       Random random = new Random(seed);

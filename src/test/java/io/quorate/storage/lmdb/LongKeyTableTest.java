@@ -81,7 +81,7 @@ class LongKeyTableTest {
   }
 
   @Test
-  @Tag("proof")
+  @Tag("member")
   void keepsTenThousandKeysOfOneKibibyteInOrder() {
     List<Bytes> keys = new ArrayList<>();
     for (int i = 0; i < 10_000; i++) {

@@ -27,7 +27,6 @@ class BackupPropertyTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  @Tag(Scale.TAG)
   void restoresOnlyWhatTheClusterHasHad(long seed, @TempDir Path temp) throws Exception {
     try (BackupScenario scenario = new BackupScenario(seed, temp)) {
       List<String> faults = scenario.run(STEPS);

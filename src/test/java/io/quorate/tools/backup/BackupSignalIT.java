@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands for backups as processes that are stopped in the middle. */
-@Tag("clusters")
+@Tag("tools")
 class BackupSignalIT {
   private static final int VALUES = 24;
   private static final int SIGTERM_STATUS = 143;

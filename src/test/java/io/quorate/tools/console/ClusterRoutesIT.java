@@ -48,7 +48,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The routes for members, maintenance and users, over HTTP. */
-@Tag("clusters")
+@Tag("console")
 class ClusterRoutesIT {
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   @TempDir Path folder;

@@ -2,7 +2,7 @@ package io.quorate.tools.console;
 
 import org.junit.jupiter.api.Tag;
 
-@Tag("clusters")
+@Tag("console")
 class KeyRoutesOnEtcdIT extends KeyRoutesTest {
   @Override
   protected boolean usesEtcd() {

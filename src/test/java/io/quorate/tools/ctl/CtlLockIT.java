@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs {@code lock} and {@code elect} as processes, with the same expectations for etcdctl. */
-@Tag("clusters")
+@Tag("tools")
 class CtlLockIT extends SingleServerFixture {
   private static final Duration WITHIN = Duration.ofSeconds(60);
 

@@ -44,8 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Reverts random histories beside concurrent writers, kills {@code ctl} or the leader meanwhile,
  * and compares every write with a model.
  */
-@Tag("clusters")
-@Tag(Scale.TAG)
+@Tag("tools")
 class RevertIT {
   private static final int KEYS = 3_000;
   private static final int PHASES = 3;

@@ -3,7 +3,7 @@ package io.quorate.tools.inspect;
 import org.junit.jupiter.api.Tag;
 
 /** The same random data and the same model on etcd. */
-@Tag("clusters")
+@Tag("console")
 class InspectorIT extends InspectorTest {
   @Override
   protected boolean usesEtcd() {

@@ -53,7 +53,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The service and the ranges must both give the answers of a model. Strings stand for bytes here,
  * one for each character.
  */
-@Tag(Scale.TAG)
 @Tag("slow")
 class InspectorTest extends StoreFixture {
   private static final String LETTERS = "aAb//\0\u00ff\u00ff\u00c1\u00e1";

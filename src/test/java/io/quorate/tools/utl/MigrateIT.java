@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Moves a cluster to another one while a client writes: from etcd, and back to it. */
-@Tag("clusters")
+@Tag("etcd")
 class MigrateIT {
   private static final Duration WITHIN = Duration.ofSeconds(60);
   private static final int WRITES = 100;

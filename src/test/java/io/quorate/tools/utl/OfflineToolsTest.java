@@ -223,7 +223,7 @@ class OfflineToolsTest extends UtlFixture {
   }
 
   @Test
-  @Tag("clusters")
+  @Tag("tools")
   void verifyAndTheNextStartTellOfATruncatedLog() throws Exception {
     try (TestMember member = start("default")) {
       put(member, "a");
@@ -240,7 +240,7 @@ class OfflineToolsTest extends UtlFixture {
   }
 
   @Test
-  @Tag("clusters")
+  @Tag("tools")
   void saysWhyAStoreThatWasCutInHalfIsCorrupt() throws Exception {
     Path snapshot = SnapshotFixtures.save(dir.resolve("store"), dir.resolve("s.db"));
     Path data = dir.resolve("data");
@@ -252,7 +252,7 @@ class OfflineToolsTest extends UtlFixture {
   }
 
   @Test
-  @Tag("clusters")
+  @Tag("tools")
   void beginsANewLogAfterTheStore() throws Exception {
     String data = unzipped("killed.zip");
     assertThat(run("verify", data)).as(err.toString()).isZero();
@@ -273,7 +273,7 @@ class OfflineToolsTest extends UtlFixture {
   }
 
   @Test
-  @Tag("clusters")
+  @Tag("tools")
   void rebuildsADamagedStoreFromTheLog() throws Exception {
     try (TestMember member = start("default")) {
       put(member, "a");
@@ -291,7 +291,7 @@ class OfflineToolsTest extends UtlFixture {
   }
 
   @Test
-  @Tag("clusters")
+  @Tag("tools")
   void restoresKeysThatACompactionHasDropped() throws Exception {
     ReleasedData.BEFF47E1.unzip("dropped.zip", dir);
     assertThat(run("verify", dir.toString())).isEqualTo(1);
@@ -302,7 +302,7 @@ class OfflineToolsTest extends UtlFixture {
   }
 
   @Test
-  @Tag("clusters")
+  @Tag("tools")
   void endsAQuarantineWhoseStoreAnEarlierReleaseHasDiscarded() throws Exception {
     ReleasedData.BEFF47E1.unzip("quarantined.zip", dir);
     prints(
@@ -316,7 +316,7 @@ class OfflineToolsTest extends UtlFixture {
   }
 
   @Test
-  @Tag("clusters")
+  @Tag("tools")
   void takesAnIntactStoreBackFromQuarantine(@TempDir Path other) throws Exception {
     String data = unzipped("stopped.zip");
     ReleasedData.BEFF47E1.unzip("quarantined.zip", other);
@@ -331,7 +331,7 @@ class OfflineToolsTest extends UtlFixture {
   }
 
   @Test
-  @Tag("clusters")
+  @Tag("tools")
   void reportsAnEntryThatCannotBeApplied() throws Exception {
     try (TestMember member = start("default");
         Client client = Client.at("127.0.0.1:" + member.clients()).open()) {
@@ -357,7 +357,7 @@ class OfflineToolsTest extends UtlFixture {
   }
 
   @Test
-  @Tag("clusters")
+  @Tag("tools")
   void verifyPrintsTheTermOfTheLastEntryAndNotThatOfTheMember() throws Exception {
     LogEntry last = leaveAnUncommittedEntry();
     assertThat(run("verify", dir.toString())).as(err.toString()).isZero();

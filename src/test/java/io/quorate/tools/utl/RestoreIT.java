@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores a lost cluster from a snapshot that was saved under load. */
-@Tag("clusters")
+@Tag("tools")
 class RestoreIT {
   private static final int MEMBERS = 3;
   private static final Duration WITHIN = Duration.ofSeconds(60);

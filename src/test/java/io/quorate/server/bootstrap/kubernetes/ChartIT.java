@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
 /** Installs the chart in a real kube-apiserver. {@link StatefulSetIT} runs its pods. */
-@Tag("clusters")
+@Tag("kubernetes")
 class ChartIT {
   private static final String CHART = Helm.CHART.toString();
   private static final String PASSWORD = "--set=auth.rbac.create=true";

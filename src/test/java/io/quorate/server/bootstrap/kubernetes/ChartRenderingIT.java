@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what Helm renders without a cluster. */
-@Tag("clusters")
+@Tag("kubernetes")
 class ChartRenderingIT {
   /** The paths of labels and annotations that nothing selects. */
   private static final String ONLY_FOR_HELM =

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code compose.yaml} without a container engine. */
-@Tag("clusters")
+@Tag("kubernetes")
 class ComposeIT {
   @TempDir Path folder;
 

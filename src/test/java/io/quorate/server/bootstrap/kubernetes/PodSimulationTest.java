@@ -35,7 +35,6 @@ class PodSimulationTest {
   private static final int HEALTHY_SECONDS = 5;
 
   @Test
-  @Tag(Scale.TAG)
   @Timeout(value = 2, unit = TimeUnit.HOURS) // A full run has thousands of seeds.
   void keepsAllInvariants() {
     Long only = Long.getLong("sim.seed");
@@ -44,7 +43,7 @@ class PodSimulationTest {
   }
 
   @Test
-  @Tag("proof")
+  @Tag("simulation")
   @Timeout(value = 2, unit = TimeUnit.HOURS)
   void keepsAllInvariantsWithNewSeeds() {
     Seeds.fresh(NEW_SEEDS, TIME_SHARE)

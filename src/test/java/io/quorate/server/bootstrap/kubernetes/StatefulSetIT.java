@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests members in a StatefulSet, whose number of replicas controls the size of the cluster. */
-@Tag("clusters")
+@Tag("kubernetes")
 class StatefulSetIT {
   private static final Duration WITHIN = Duration.ofSeconds(90);
 

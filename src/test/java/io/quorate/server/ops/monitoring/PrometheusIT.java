@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
 /** The files in {@code conf/monitoring}, with a real Prometheus and its {@code promtool}. */
-@Tag("clusters")
+@Tag("kubernetes")
 class PrometheusIT {
   private static final Path FILES = Path.of("conf/monitoring").toAbsolutePath();
   private static final int QUOTA_BYTES = 1 << 20;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The launcher and the packed jars of the SDK, with the variables of a pod. */
-@Tag("clusters")
+@Tag("tools")
 class BucketIT {
   @Test
   void utlListsABucketWithAWebIdentity(@TempDir Path home) throws Exception {

@@ -35,7 +35,7 @@ import software.amazon.awssdk.services.s3.model.MultipartUpload;
  * Against SeaweedFS, a real server that speaks S3, if {@code QUORATE_WEED} names its program or the
  * {@code PATH} has {@code weed}.
  */
-@Tag("clusters")
+@Tag("tools")
 class S3ServerTest {
   private static final String BUCKET = BucketStandIn.BUCKET;
   private static final byte[] LARGE = S3TargetTest.random(S3Upload.PART_BYTES + 5);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Writes the pictures of the manual into the folder that {@code console.screenshots} names. */
-@Tag("browser")
+@Tag("console")
 class ScreenshotsIT {
   private static final String FOLDER = System.getProperty("console.screenshots", "");
 

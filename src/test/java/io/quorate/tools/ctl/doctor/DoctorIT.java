@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code doctor} at processes of Quorate and of etcd that have faults. */
-@Tag("clusters")
+@Tag("tools")
 class DoctorIT {
   private static final String SOON = "--command-timeout=2s";
 

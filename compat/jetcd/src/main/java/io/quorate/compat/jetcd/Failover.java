@@ -8,7 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Writes with jetcd's defaults until its input ends. See {@code ClientFailoverCheck}. */
+/** Writes with jetcd's defaults until its input ends. See {@code ClientFailoverIT}. */
 public final class Failover {
   private static final long TIMEOUT_MILLIS = 3_000;
   private static final long PAUSE_MILLIS = 100;

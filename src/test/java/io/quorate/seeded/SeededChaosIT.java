@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,12 +29,13 @@ import org.junit.jupiter.params.provider.MethodSource;
  * pass without the bug. Prints a line for each bug. Fails only for bugs whose file says that the
  * harness must find them.
  *
- * <p>Builds do not run it; select it by name. {@code -Dseeded} selects bugs, see {@link SeededBug};
- * {@code -Dseeded.runs} sets the number of seeds for each bug, {@code -Dseeded.seconds} the
- * duration of faults in each run. The server under test must be built from the same sources.
+ * <p>By default it tries only those. {@code -Dseeded} selects others, see {@link SeededBug}; {@code
+ * -Dseeded.runs} sets the number of seeds for each bug, {@code -Dseeded.seconds} the duration of
+ * faults in each run. The server under test must be built from the same sources.
  */
-class SeededChaosCheck {
-  private static final int RUNS = 2;
+@Tag("chaos")
+class SeededChaosIT {
+  private static final int RUNS = 3;
   private static final int SECONDS = 40;
 
   /** Faults for consensus; the file of a bug names further ones that it needs. */
@@ -45,7 +47,9 @@ class SeededChaosCheck {
   @TempDir Path folder;
 
   static List<SeededBug> bugs() throws IOException {
-    return SeededBug.all();
+    return System.getProperty("seeded") == null
+        ? SeededBug.foundBy(SeededBug.Ring.HARNESS)
+        : SeededBug.all();
   }
 
   @ParameterizedTest

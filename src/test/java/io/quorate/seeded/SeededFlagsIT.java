@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,12 +21,13 @@ import org.junit.jupiter.api.io.TempDir;
  * passes, and fails when its flag is ignored. A changed class in front of the others on the class
  * path ignores the flags of which there is a file.
  *
- * <p>Run it by name; the regular build does not. {@code -Dseeded} selects flags whose names contain
- * one of its texts, and {@code -Dseeded.seconds} sets how much longer a test may take without its
- * flag. An ignored flag means its default, which may be the port of somebody else, so the tests run
- * in a network of their own. That takes {@code unshare} and {@code ip}.
+ * <p>{@code -Dseeded} selects flags whose names contain one of its texts, and {@code
+ * -Dseeded.seconds} sets how much longer a test may take without its flag. An ignored flag means
+ * its default, which may be the port of somebody else, so the tests run in a network of their own.
+ * That takes {@code unshare} and {@code ip}.
  */
-class SeededFlagsCheck {
+@Tag("member")
+class SeededFlagsIT {
   private static final String ALONE = "ip link set lo up && exec \"$@\"";
 
   @TempDir Path folder;

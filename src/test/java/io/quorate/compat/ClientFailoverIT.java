@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -39,7 +40,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * know all members, that follower first. Each makes one call at a time, and prints {@code call NAME
  * BEGIN MILLIS OUTCOME} for it.
  */
-class ClientFailoverCheck {
+@Tag("clients")
+class ClientFailoverIT {
   private static final Duration BUILD_WITHIN = Duration.ofMinutes(10);
   private static final Duration FAULT = Duration.ofSeconds(20);
   private static final int WARM_UP_CALLS = 10;
@@ -129,7 +131,7 @@ class ClientFailoverCheck {
       cluster.startAll();
       List<MemberProcess> members =
           cluster.members().stream()
-              .sorted(Comparator.comparing(ClientFailoverCheck::isLeader))
+              .sorted(Comparator.comparing(ClientFailoverIT::isLeader))
               .toList();
       MemberProcess victim = members.get(0);
       clients.start(members.stream().map(MemberProcess::directEndpoint).collect(joining(",")));
