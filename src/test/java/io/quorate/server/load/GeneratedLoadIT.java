@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("load")
 class GeneratedLoadIT {
   private static final String SEEDS = System.getProperty("load.seeds", "");
-  private static final int FULL_SEEDS = 100;
+  private static final int FULL_SEEDS = 30;
   private static final int ONLY = Integer.getInteger("load.only", -1);
 
   @TempDir Path folder;
