@@ -8,13 +8,15 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -33,7 +35,7 @@ class SeededScriptsTest {
   private static final String CLASS_PATH = System.getProperty("java.class.path");
 
   /** The tests that have passed without a bug. */
-  private static final Set<String> PASSED = new HashSet<>();
+  private static final Set<String> PASSED = ConcurrentHashMap.newKeySet();
 
   @TempDir Path folder;
 
@@ -43,6 +45,7 @@ class SeededScriptsTest {
 
   @ParameterizedTest
   @MethodSource("bugs")
+  @Execution(ExecutionMode.CONCURRENT) // Many runs only wait for their time limit.
   void itsUnitTestFinds(SeededBug bug) throws Exception {
     if (!PASSED.contains(bug.test())) {
       run(bug.test(), "without a bug", CLASS_PATH, ScriptsRun.PASSED);

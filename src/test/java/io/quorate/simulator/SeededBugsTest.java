@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * selects some, as {@link SeededBug} says, {@code -Dseeded.last} lowers the last seed, and {@code
  * -Dseeded.record} writes the seed that found a bug to its file.
  */
-@Tag("seeded")
+@Tag("simulation")
 class SeededBugsTest {
   /**
    * The jars of the class path, without any class of Quorate. All bugs share them, so that the
