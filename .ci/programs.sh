@@ -49,6 +49,13 @@ need_etcd() {
   export QUORATE_PEERS=$PWD/target/peers
 }
 
+need_older_etcd() {
+  [ -z "${QUORATE_OLDER_ETCD:-}" ] || return 0
+  need go
+  install_with older-etcd compat/older-etcd target/older-etcd
+  export QUORATE_OLDER_ETCD=$PWD/target/older-etcd
+}
+
 # Builds the last release from the history, which a shallow clone or an exported tree lacks.
 # Up to 0.4.0, a build runs the protoc that it finds in the temporary directory, so it gets its own.
 need_release() {
