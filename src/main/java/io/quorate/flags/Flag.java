@@ -384,6 +384,12 @@ public enum Flag {
       STRING,
       "YAML file with flag names as keys; if set, all other flags and environment variables are\n"
           + "ignored"),
+  DRY_RUN(
+      QUORATE_ONLY,
+      BOOL,
+      "false",
+      "check whether this member can take over the data directory of etcd, print a\n"
+          + "report and exit; only on the command line, where it also works with --config-file"),
   VERSION(BOOL, "false", "print the version and exit"),
 
   CLUSTER_ACTIVE_SIZE(IGNORED, BOOL, "", ""),
@@ -406,7 +412,7 @@ public enum Flag {
 
       Starts a member of a Quorate cluster. Each flag can also be set by an environment variable
       (ETCD_DATA_DIR for --data-dir) or in a YAML file (--config-file). If a flag is repeated, the
-      last value wins.
+      last value wins. The former flags of etcd 3.5 and 3.6 are accepted too, with a warning.
       """;
 
   private final String key = name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -446,11 +452,11 @@ public enum Flag {
     GATES,
     /** Stages of the removal of etcd's old store. */
     STAGES,
-    /** What to do without discovery: only to exit. */
+    /** What to do if discovery fails. */
     FALLBACK;
 
     private static final Set<String> STAGE_NAMES =
-        Set.of("write-only", "write-only-skip-check", "write-only-drop-data", "gone");
+        Set.of("not-yet", "write-only", "write-only-skip-check", "write-only-drop-data", "gone");
 
     /** Refuses the values that etcd refuses, with the same message. */
     public void check(String value) throws BadValueException {
@@ -478,9 +484,8 @@ public enum Flag {
         case GATES -> FeatureGates.parse(value);
         case STAGES -> checkStages(value);
         case FALLBACK -> {
-          if (!value.equals("exit")) {
-            throw new BadValueException(
-                value.equals("proxy") ? "v2 proxy is deprecated" : "invalid value");
+          if (!value.equals("exit") && !value.equals("proxy")) {
+            throw new BadValueException("invalid value");
           }
         }
         case STRING -> {}
@@ -588,9 +593,9 @@ public enum Flag {
     return defaultValue;
   }
 
-  /** Whether the flag is a boolean, so that it needs no value. */
-  public boolean isBool() {
-    return kind == BOOL;
+  /** Whether the flag selects another action than serving, so that no variable or file sets it. */
+  public boolean isAction() {
+    return this == VERSION || this == DRY_RUN;
   }
 
   /**

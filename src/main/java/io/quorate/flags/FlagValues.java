@@ -7,11 +7,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The values that were set, as checked text by flag. Not thread-safe. */
 public final class FlagValues {
   private final Map<Flag, String> set = new LinkedHashMap<>();
   private final Map<Flag, List<String>> lists = new LinkedHashMap<>();
+  private final Map<FormerFlag, String> former = new LinkedHashMap<>();
   private final List<String> ignoredKeys = new ArrayList<>();
 
   /** Checks and sets {@code value}; it replaces an earlier one of the same flag. */
@@ -27,6 +29,19 @@ public final class FlagValues {
   public void put(Flag flag, List<String> items) throws BadValueException {
     put(flag, String.join(",", items));
     lists.put(flag, List.copyOf(items));
+  }
+
+  /** Checks and keeps the value of a former flag. This does not set its successor. */
+  public void put(FormerFlag flag, String value) throws BadValueException {
+    if (!(flag instanceof FormerFlag.Ignored)) {
+      flag.kind().check(value);
+    }
+    former.put(flag, value);
+  }
+
+  /** The value of a former flag, if it was set. */
+  public Optional<String> former(FormerFlag flag) {
+    return Optional.ofNullable(former.get(flag));
   }
 
   public void remove(Flag flag) {

@@ -3,6 +3,7 @@ package io.quorate.server;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.flags.Flag;
+import io.quorate.flags.FlagValues;
 import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
 import io.quorate.node.datadir.DataDirLayout;
@@ -13,6 +14,8 @@ import io.quorate.server.bootstrap.StartMode;
 import io.quorate.server.config.CommandLine;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ConfigResolver;
+import io.quorate.server.config.FlagNotice;
+import io.quorate.server.config.FormerSettings;
 import io.quorate.server.config.ServerConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,6 +55,7 @@ public final class EmbeddedMember {
           Flag.LOG_OUTPUTS,
           Flag.ENABLE_LOG_ROTATION,
           Flag.CONFIG_FILE,
+          Flag.DRY_RUN,
           Flag.VERSION);
 
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -77,7 +81,6 @@ public final class EmbeddedMember {
   public static ServerConfig config(List<String> given, List<String> own, Path workingDir)
       throws StartException {
     CommandLine line = CommandLine.parse(given);
-    line.checkNoArguments();
     if (line.isHelp()) {
       throw ConfigException.verify("--help is not supported by an embedded member");
     }
@@ -88,8 +91,9 @@ public final class EmbeddedMember {
     }
     List<String> all = new ArrayList<>(given);
     all.addAll(own);
-    ServerConfig config =
-        new ConfigResolver(CommandLine.parse(all).values(), false, workingDir).resolve();
+    FlagValues values = CommandLine.parse(all).values();
+    FormerSettings.translate(values).forEach(FlagNotice::log);
+    ServerConfig config = new ConfigResolver(values, false, workingDir).resolve();
     if (!DataDirLayout.isInitialized(config.dataDir())) {
       config.checkInitialCluster();
     }

@@ -2,7 +2,6 @@ package io.quorate.server;
 
 import com.typesafe.config.Config;
 import io.quorate.flags.Flag;
-import io.quorate.flags.FlagValues;
 import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
 import io.quorate.node.datadir.DataDirLayout;
@@ -13,20 +12,17 @@ import io.quorate.node.integrity.RebuildException;
 import io.quorate.node.members.MemberGoneException;
 import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.pekko.ApplicationConf;
-import io.quorate.platform.process.PlatformText;
 import io.quorate.server.Signals.Signal;
 import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.bootstrap.RunningMember;
 import io.quorate.server.bootstrap.SoundMajority;
 import io.quorate.server.bootstrap.StartMode;
-import io.quorate.server.config.CommandLine;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ConfigException.Kind;
 import io.quorate.server.config.ConfigResolver;
-import io.quorate.server.config.Environment;
+import io.quorate.server.config.GivenFlags;
 import io.quorate.server.config.Secrets;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.config.YamlFile;
 import io.quorate.server.ops.log.LogFormatter;
 import io.quorate.server.ops.log.LogOutputs;
 import io.quorate.storage.journal.CorruptJournalException;
@@ -35,7 +31,6 @@ import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -128,23 +123,22 @@ public final class Serve {
   }
 
   private ExitStatus serve(List<String> args, LogFormatHolder format) throws StartException {
-    CommandLine line = CommandLine.parse(args);
-    if (line.isHelp()) {
+    GivenFlags given = GivenFlags.read(args, context.env(), context.workingDir());
+    if (given.isHelp()) {
       context.out().print(Flag.usage());
       return ExitStatus.exit(0);
     }
-    line.checkNoArguments();
-    if (line.values().isTrue(Flag.VERSION)) {
+    if (given.isVersion()) {
       context.out().print(Version.text());
       return ExitStatus.exit(0);
     }
-    List<Runnable> deferredLogs = new ArrayList<>();
-    ConfigResolver resolver = resolver(line.values(), deferredLogs);
+    given.throwFirstProblem();
+    ConfigResolver resolver = given.resolver();
     ServerConfig.Logging logging = resolver.logging();
     format.value = logging.format();
     Logs.configure(
         logging, new LogOutputs.Destinations(context.out(), context.err(), context.workingDir()));
-    deferredLogs.forEach(Runnable::run);
+    given.log();
     LOG.atInfo().addKeyValue("args", Secrets.hide(args)).log("running");
     Config overrides = ApplicationConf.load();
     ServerConfig config = resolver.resolve();
@@ -168,39 +162,6 @@ public final class Serve {
       return serve(new MemberStarter.Request(config, mode, dataDir, context.stop(), overrides));
     } finally {
       LOG.debug("ended");
-    }
-  }
-
-  private ConfigResolver resolver(FlagValues flags, List<Runnable> deferredLogs)
-      throws StartException {
-    String file = flags.text(Flag.CONFIG_FILE);
-    if (file.isEmpty()) {
-      file = context.env().getOrDefault("ETCD_CONFIG_FILE", "");
-    }
-    if (file.isEmpty()) {
-      deferredLogs.addAll(Environment.apply(context.env(), flags));
-      return new ConfigResolver(checked(flags), false, context.workingDir());
-    }
-    String path = file;
-    deferredLogs.add(
-        () ->
-            LOG.atInfo()
-                .addKeyValue("path", path)
-                .log("loaded server configuration; flags and variables are ignored"));
-    throwIfPresent(PlatformText.refusal(Map.of("--" + Flag.CONFIG_FILE.key(), path)));
-    FlagValues values = YamlFile.read(context.workingDir().resolve(path).toString());
-    return new ConfigResolver(checked(values), true, context.workingDir());
-  }
-
-  /** Refuses paths and names that the encoding of the locale would change. */
-  private static FlagValues checked(FlagValues values) throws StartException {
-    throwIfPresent(PlatformText.refusal(values.given()));
-    return values;
-  }
-
-  private static void throwIfPresent(Optional<String> refusal) throws StartException {
-    if (refusal.isPresent()) {
-      throw ConfigException.verify(refusal.get());
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.flags.Flag;
 import io.quorate.flags.Flag.Support;
+import io.quorate.flags.FormerFlag;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.junit.platform.commons.support.AnnotationSupport;
 class EtcdFlagsTest {
   private static final Path PAGE = Path.of("docs/reference/flags.md");
   private static final String WITHOUT_EFFECT = "## Flags without effect";
+  private static final String FORMER = "## Flags of etcd 3.5 and 3.6";
   private static final Pattern FLAG = Pattern.compile("`--([a-z0-9-]+)`");
 
   private static List<EtcdFlags.Row> rows;
@@ -58,9 +60,18 @@ class EtcdFlagsTest {
   @Test
   void pageListsTheFlagsWithoutEffect() throws Exception {
     String page = Files.readString(PAGE);
-    assertThat(FLAG.matcher(page.substring(page.indexOf(WITHOUT_EFFECT))).results())
+    assertThat(
+            FLAG.matcher(page.substring(page.indexOf(WITHOUT_EFFECT), page.indexOf(FORMER)))
+                .results())
         .extracting(found -> found.group(1))
         .containsExactlyInAnyOrderElementsOf(flags(Support.WITHOUT_EFFECT).map(Flag::key).toList());
+  }
+
+  @Test
+  void pageListsTheFormerFlags() throws Exception {
+    String page = Files.readString(PAGE);
+    assertThat(page.substring(page.indexOf(FORMER)))
+        .contains(FormerFlag.ALL.stream().map(flag -> "`--" + flag.key() + "`").toList());
   }
 
   @Test

@@ -107,8 +107,8 @@ class IneffectiveFlagsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "--v2-deprecation=not-yet | invalid value \"not-yet\" for flag -v2-deprecation:"
-            + " invalid value \"not-yet\"",
+        "--v2-deprecation=never | invalid value \"never\" for flag -v2-deprecation:"
+            + " invalid value \"never\"",
         "--feature-gates=Foo=true | invalid value \"Foo=true\" for flag -feature-gates:"
             + " unrecognized feature gate: Foo",
         "--feature-gates=Foo | invalid value \"Foo\" for flag -feature-gates:"
@@ -118,8 +118,8 @@ class IneffectiveFlagsTest {
             + " parsing \"x\": invalid syntax",
         "--feature-gates=LeaseCheckpointPersist=true | enabling feature gate"
             + " LeaseCheckpointPersist requires enabling feature gate LeaseCheckpoint",
-        "--discovery-fallback=proxy | invalid value \"proxy\" for flag -discovery-fallback:"
-            + " v2 proxy is deprecated",
+        "--discovery-fallback=x | invalid value \"x\" for flag -discovery-fallback:"
+            + " invalid value",
         "--logger=capnslog | --logger=capnslog is removed in v3.5",
         "--logger=x | unknown logger option \"x\"",
         "--logger= | unknown logger option \"\"",

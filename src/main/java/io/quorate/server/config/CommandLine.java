@@ -4,17 +4,20 @@ import io.quorate.base.BadValueException;
 import io.quorate.base.GoText;
 import io.quorate.flags.Flag;
 import io.quorate.flags.FlagValues;
+import io.quorate.flags.FormerFlag;
 import io.quorate.server.config.ConfigException.Kind;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The command line, parsed as by Go's flag package: one dash or two, {@code --flag=value} or {@code
- * --flag value}, and booleans without a value. The last value of a flag counts. Parsing ends at the
- * first argument that is not a flag.
+ * --flag value}, and booleans without a value. The last value of a flag counts. An argument that is
+ * not a flag is an error.
  */
 public final class CommandLine {
   private final List<String> args;
+  private final List<ConfigException> problems = new ArrayList<>();
   private final FlagValues values = new FlagValues();
   private boolean help;
   private int at;
@@ -25,11 +28,28 @@ public final class CommandLine {
 
   /** Parses {@code args}. The error messages and their order are those of etcd. */
   public static CommandLine parse(List<String> args) throws ConfigException {
-    CommandLine line = new CommandLine(args);
-    while (!line.help && line.at < args.size() && line.parseOne()) {
-      // Each iteration consumes at least one argument.
+    CommandLine line = read(args);
+    if (!line.problems.isEmpty()) {
+      throw line.problems.get(0);
     }
     return line;
+  }
+
+  /** Parses all that is valid in {@code args}, and collects the {@link #problems}. */
+  static CommandLine read(List<String> args) {
+    CommandLine line = new CommandLine(args);
+    while (!line.help && line.at < args.size()) {
+      try {
+        line.parseOne(args.get(line.at++));
+      } catch (ConfigException e) {
+        line.problems.add(e);
+      }
+    }
+    return line;
+  }
+
+  List<ConfigException> problems() {
+    return List.copyOf(problems);
   }
 
   /** The values that were set. */
@@ -37,29 +57,24 @@ public final class CommandLine {
     return values;
   }
 
-  /** Whether the arguments contain {@code --help}; flags after it are not parsed. */
+  /** Whether {@code --help} precedes any problem; flags after it are not parsed. */
   public boolean isHelp() {
     return help;
   }
 
-  /**
-   * Refuses arguments that are not flags. Like etcd, call this after the check for {@code --help}
-   * and before the one for {@code --version}.
-   */
-  public void checkNoArguments() throws ConfigException {
-    if (at < args.size()) {
-      throw ConfigException.verify(GoText.quote(args.get(at)) + " is not a valid flag");
-    }
+  boolean isVersion() {
+    return problems.isEmpty() && values.isTrue(Flag.VERSION);
   }
 
-  private boolean parseOne() throws ConfigException {
-    String arg = args.get(at);
-    if (arg.length() < 2 || arg.charAt(0) != '-') {
-      return false;
+  private void parseOne(String arg) throws ConfigException {
+    if (!isFlag(arg)) {
+      throw stray(arg);
     }
-    at++;
     if (arg.equals("--")) {
-      return false;
+      if (at < args.size() && isFlag(args.get(at))) {
+        throw stray(args.get(at));
+      }
+      return;
     }
     String body = arg.substring(arg.charAt(1) == '-' ? 2 : 1);
     if (body.startsWith("-") || body.startsWith("=")) {
@@ -67,39 +82,58 @@ public final class CommandLine {
     }
     int equals = body.indexOf('=');
     String name = equals < 0 ? body : body.substring(0, equals);
+    String attached = equals < 0 ? null : body.substring(equals + 1);
     Flag flag = Flag.find(name);
-    if (flag == null) {
-      if (name.equals("help") || name.equals("h")) {
-        help = true;
-        return false;
+    FormerFlag former = FormerFlag.find(name);
+    if (flag != null) {
+      set(name, flag.kind(), attached, value -> values.put(flag, value));
+    } else if (former != null) {
+      set(name, former.kind(), attached, value -> values.put(former, value));
+    } else if (name.equals("help") || name.equals("h")) {
+      help = problems.isEmpty();
+    } else {
+      // The value of an unknown flag is not a second problem.
+      if (attached == null && at < args.size() && !isFlag(args.get(at))) {
+        at++;
       }
       throw usage("flag provided but not defined: -" + name);
     }
-    set(flag, value(flag, equals < 0 ? null : body.substring(equals + 1)));
-    return true;
   }
 
-  private String value(Flag flag, @Nullable String attached) throws ConfigException {
-    if (attached != null) {
-      return attached;
+  private static boolean isFlag(String arg) {
+    return arg.length() > 1 && arg.charAt(0) == '-';
+  }
+
+  private interface Setter {
+    void set(String value) throws BadValueException;
+  }
+
+  private void set(String name, Flag.Kind kind, @Nullable String attached, Setter setter)
+      throws ConfigException {
+    boolean isBool = kind == Flag.Kind.BOOL;
+    String value = attached;
+    if (value == null) {
+      value = isBool ? "true" : nextValue(name);
     }
-    if (flag.isBool()) {
-      return "true";
+    try {
+      setter.set(value);
+    } catch (BadValueException e) {
+      String what = isBool ? "invalid boolean value " : "invalid value ";
+      String where = isBool ? " for -" : " for flag -";
+      throw usage(what + GoText.quote(value) + where + name + ": " + e.getMessage());
     }
-    if (at == args.size()) {
-      throw usage("flag needs an argument: -" + flag.key());
+  }
+
+  /** A flag that lacks its value must not consume {@code --dry-run}, and so start a member. */
+  private String nextValue(String name) throws ConfigException {
+    if (at == args.size() || args.get(at).matches("--?" + Flag.DRY_RUN.key() + "(=.*)?")) {
+      throw usage("flag needs an argument: -" + name);
     }
     return args.get(at++);
   }
 
-  private void set(Flag flag, String value) throws ConfigException {
-    try {
-      values.put(flag, value);
-    } catch (BadValueException e) {
-      String what = flag.isBool() ? "invalid boolean value " : "invalid value ";
-      String where = flag.isBool() ? " for -" : " for flag -";
-      throw usage(what + GoText.quote(value) + where + flag.key() + ": " + e.getMessage());
-    }
+  private static ConfigException stray(String arg) {
+    return ConfigException.verify(GoText.quote(arg) + " is not a valid flag");
   }
 
   private static ConfigException usage(String message) {

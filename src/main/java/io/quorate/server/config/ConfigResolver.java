@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -275,7 +276,10 @@ public final class ConfigResolver {
   }
 
   private void checkAdvertised() throws ConfigException {
+    // etcd 3.5 does not ask this of a process that might become a proxy.
     if (!fromFile
+        && !FormerSettings.asksForProxy(values)
+        && !FormerSettings.asksForDiscovery(values)
         && values.isSet(Flag.LISTEN_CLIENT_URLS)
         && !values.isSet(Flag.ADVERTISE_CLIENT_URLS)) {
       throw ConfigException.verify(
@@ -336,9 +340,8 @@ public final class ConfigResolver {
 
   private static AutoCompaction.Mode mode(String text) throws ConfigException {
     return switch (text) {
-      case "periodic" -> AutoCompaction.Mode.PERIODIC;
+      case "periodic", "" -> AutoCompaction.Mode.PERIODIC;
       case "revision" -> AutoCompaction.Mode.REVISION;
-      case "" -> throw ConfigException.verify("undefined auto-compaction-mode");
       default -> throw ConfigException.verify("unknown auto-compaction-mode " + GoText.quote(text));
     };
   }
@@ -348,6 +351,11 @@ public final class ConfigResolver {
    * in both modes.
    */
   private long retention(AutoCompaction.Mode mode) throws ConfigException {
+    if (values.text(Flag.AUTO_COMPACTION_MODE).isEmpty()) {
+      // As in etcd 3.5; later versions refuse it.
+      LOG.warn("--auto-compaction-mode is empty; auto-compaction is off");
+      return 0;
+    }
     String text = values.text(Flag.AUTO_COMPACTION_RETENTION);
     String given = text.isEmpty() ? "0" : text;
     try {
@@ -366,13 +374,13 @@ public final class ConfigResolver {
   }
 
   private static LogLevel level(String text) throws ConfigException {
-    return switch (text) {
-      case "debug", "DEBUG" -> LogLevel.DEBUG;
-      case "info", "INFO", "" -> LogLevel.INFO;
-      case "warn", "WARN", "warning", "WARNING" -> LogLevel.WARN;
-      case "error", "ERROR" -> LogLevel.ERROR;
-      case "dpanic", "DPANIC", "panic", "PANIC" -> LogLevel.PANIC;
-      case "fatal", "FATAL" -> LogLevel.FATAL;
+    return switch (text.toLowerCase(Locale.ROOT)) {
+      case "debug" -> LogLevel.DEBUG;
+      case "info", "" -> LogLevel.INFO;
+      case "warn", "warning" -> LogLevel.WARN;
+      case "error" -> LogLevel.ERROR;
+      case "dpanic", "panic" -> LogLevel.PANIC;
+      case "fatal" -> LogLevel.FATAL;
       default -> throw new ConfigException(Kind.PLAIN, "unrecognized level: " + GoText.quote(text));
     };
   }

@@ -114,13 +114,34 @@ public final class InitialCluster {
       throws ConfigException {
     String text = values.text(Flag.INITIAL_CLUSTER);
     boolean preset = text.equals(Flag.INITIAL_CLUSTER.defaultValue());
-    if (isSearched() && !DataDirLayout.isInitialized(dataDir) && !TakeoverDir.isDue(dataDir)) {
-      return parsed(discover(name, advertised));
+    if (!DataDirLayout.isInitialized(dataDir) && !TakeoverDir.isDue(dataDir)) {
+      checkFormer(dataDir);
+      if (isSearched()) {
+        return parsed(discover(name, advertised));
+      }
     }
     if (discovers() || (preset && !name.equals(DEFAULT_NAME))) {
       return new TreeMap<>(Map.of(name.isEmpty() ? DEFAULT_NAME : name, advertised));
     }
     return parsed(text);
+  }
+
+  /** Without data, ignoring these flags would give clients an empty cluster instead of theirs. */
+  private void checkFormer(Path dataDir) throws ConfigException {
+    if (FormerSettings.asksForProxy(values)) {
+      throw ConfigException.verify(
+          "--proxy is set and "
+              + dataDir
+              + " has no member, but Quorate has no v2 proxy: connect the clients to the members,"
+              + " or remove the flag to start a new member");
+    }
+    if (FormerSettings.asksForDiscovery(values) && !isGiven(Flag.INITIAL_CLUSTER) && !discovers()) {
+      throw ConfigException.verify(
+          "--discovery is set and "
+              + dataDir
+              + " has no member, but Quorate has no v2 discovery: use --initial-cluster, or"
+              + " --discovery-token and --discovery-endpoints");
+    }
   }
 
   /** Whether the members are found in any way, instead of being listed. */

@@ -1,6 +1,7 @@
 package io.quorate.server.config;
 
 import io.quorate.flags.Flag;
+import io.quorate.flags.FormerFlag;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -11,7 +12,10 @@ public final class Secrets {
 
   /** Flags whose values are passwords, or may contain one. */
   private static final Set<String> FLAGS =
-      Set.of(Flag.DISCOVERY_USER.key(), Flag.DISCOVERY_PASSWORD.key());
+      Set.of(
+          Flag.DISCOVERY_USER.key(),
+          Flag.DISCOVERY_PASSWORD.key(),
+          FormerFlag.DISCOVERY_PROXY.key());
 
   private Secrets() {}
 

@@ -4,6 +4,7 @@ import io.quorate.base.BadValueException;
 import io.quorate.base.GoText;
 import io.quorate.flags.Flag;
 import io.quorate.flags.FlagValues;
+import io.quorate.flags.FormerFlag;
 import io.quorate.platform.files.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,7 +29,7 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
  * <p>etcd reads TLS settings only from their two sections. Here the names of their flags count too,
  * but only where they neither replace a key of a section nor turn a check off.
  */
-public final class YamlFile {
+final class YamlFile {
   /** The key of a mapping whose keys, and those of the mappings within, are flags of discovery. */
   private static final String DISCOVERY_CONFIG = "discovery-config";
 
@@ -66,39 +67,67 @@ public final class YamlFile {
           "admission-exempt-keys",
           "audit-log-exclude-keys");
 
+  /** In a file, etcd treats these values as if their keys were absent. */
+  private static final Map<Flag, String> PLACEHOLDERS =
+      Map.of(
+          Flag.INITIAL_CLUSTER, Flag.INITIAL_CLUSTER.defaultValue(),
+          Flag.SELF_SIGNED_CERT_VALIDITY, "0",
+          Flag.HOST_WHITELIST, "",
+          Flag.LOG_OUTPUTS, "");
+
   /** An alias can make a mapping contain itself. */
   private static final int DISCOVERY_DEPTH_MAX = 3;
 
   private static final int FILE_BYTES_MAX = 3 * 1024 * 1024;
 
   private final String path;
+  private final Findings findings;
   private final FlagValues values = new FlagValues();
 
   /** What etcd's keys of the two sections have set. */
   private final Map<Flag, Node> security = new LinkedHashMap<>();
 
-  private YamlFile(String path) {
+  private YamlFile(String path, Findings findings) {
     this.path = path;
+    this.findings = findings;
   }
 
-  /** Parses the file at {@code path}. */
-  public static FlagValues read(String path) throws ConfigException {
+  /** The valid settings of the file at {@code path}. Adds the others to {@code findings}. */
+  static FlagValues read(String path, Findings findings) {
+    YamlFile file = new YamlFile(path, findings);
+    try {
+      file.parse();
+    } catch (ConfigException e) {
+      findings.problems().add(e);
+    }
+    return file.values;
+  }
+
+  private void parse() throws ConfigException {
     Node root;
     try {
       root = YamlDocument.parse(bytes(path)).orElse(null);
     } catch (BadValueException e) {
       throw ConfigException.verify("config file " + path + " is not valid YAML: " + e.getMessage());
     }
-    YamlFile file = new YamlFile(path);
     if (root instanceof MappingNode) {
-      for (Map.Entry<String, Node> entry : file.section("the document", root).entrySet()) {
-        file.put(entry.getKey(), entry.getValue());
+      for (Map.Entry<String, Node> entry : section("the document", root).entrySet()) {
+        put(entry.getKey(), entry.getValue());
       }
-      file.applySecurity();
+      applySecurity();
+      dropPlaceholders();
     } else if (root != null && !YamlValues.isNull(root)) {
       throw ConfigException.verify("config file " + path + " does not contain a mapping");
     }
-    return file.values;
+  }
+
+  private void dropPlaceholders() {
+    PLACEHOLDERS.forEach(
+        (flag, value) -> {
+          if (values.text(flag).equals(value)) {
+            values.remove(flag);
+          }
+        });
   }
 
   private static byte[] bytes(String path) throws ConfigException {
@@ -115,7 +144,7 @@ public final class YamlFile {
     }
   }
 
-  private void put(String key, Node value) throws ConfigException {
+  private void put(String key, Node value) {
     if (YamlValues.isNull(value)) {
       return;
     }
@@ -127,11 +156,27 @@ public final class YamlFile {
           putFlag("socket-" + entry.getKey(), entry.getValue());
         }
       }
-      default -> putFlag(key, value);
+      default -> {
+        FormerFlag former = FormerFlag.find(key);
+        if (former == null) {
+          putFlag(key, value);
+        } else {
+          putFormer(former, value);
+        }
+      }
     }
   }
 
-  private void putFlag(String key, Node value) throws ConfigException {
+  /** Refuses nothing, for the reason that {@link FormerSettings} gives. */
+  private void putFormer(FormerFlag flag, Node value) {
+    try {
+      values.put(flag, text(flag.key(), flag.kind(), value));
+    } catch (BadValueException e) {
+      findings.notices().add(FlagNotice.ignored(flag.key(), String.valueOf(e.getMessage())));
+    }
+  }
+
+  private void putFlag(String key, Node value) {
     Flag flag = Flag.find(key);
     if (flag == null || isIgnored(flag) || YamlValues.isNull(value)) {
       return;
@@ -141,7 +186,7 @@ public final class YamlFile {
         values.put(flag, names(value));
         return;
       }
-      String text = text(flag, value);
+      String text = text(key, flag.kind(), value);
       if (flag.kind() == Flag.Kind.STATE) {
         checkState(text);
       }
@@ -149,13 +194,19 @@ public final class YamlFile {
         values.put(flag, text);
       }
     } catch (BadValueException e) {
-      throw flag.kind() == Flag.Kind.URLS
-          ? ConfigException.verify("unexpected error setting up " + key + ": " + e.getMessage())
-          : refused(key, e);
+      findings
+          .problems()
+          .add(
+              flag.kind() == Flag.Kind.URLS
+                  ? ConfigException.verify(
+                      "unexpected error setting up " + key + ": " + e.getMessage())
+                  : refused(key, e));
+    } catch (ConfigException e) {
+      findings.problems().add(e);
     }
   }
 
-  private void putSecurity(String key, Node settings) throws ConfigException {
+  private void putSecurity(String key, Node settings) {
     for (Map.Entry<String, Node> entry : section(key, settings).entrySet()) {
       String inner = entry.getKey();
       try {
@@ -163,7 +214,8 @@ public final class YamlFile {
           YamlValues.strings(entry.getValue());
         }
       } catch (BadValueException e) {
-        throw refused(key + ": " + inner, e);
+        findings.problems().add(refused(key + ": " + inner, e));
+        continue;
       }
       String name = key.equals(PEER_SECURITY) ? peerFlag(inner) : clientFlag(inner);
       if (!SECURITY_KEYS.contains(inner)) {
@@ -175,7 +227,7 @@ public final class YamlFile {
   }
 
   /** Lets the sections win over what other keys have set, wherever those are in the file. */
-  private void applySecurity() throws ConfigException {
+  private void applySecurity() {
     Map<String, String> outside = values.given();
     dropIfTrue(Flag.PEER_SKIP_CLIENT_SAN_VERIFICATION);
     for (Map.Entry<Flag, Node> entry : security.entrySet()) {
@@ -212,7 +264,7 @@ public final class YamlFile {
     return text.isEmpty() ? List.of() : List.of(text.split(",", -1));
   }
 
-  private void putDiscovery(Node settings, int depth) throws ConfigException {
+  private void putDiscovery(Node settings, int depth) {
     for (Map.Entry<String, Node> entry : section(DISCOVERY_CONFIG, settings).entrySet()) {
       String key = entry.getKey();
       if (entry.getValue() instanceof MappingNode && depth < DISCOVERY_DEPTH_MAX) {
@@ -223,11 +275,12 @@ public final class YamlFile {
     }
   }
 
-  private Map<String, Node> section(String key, Node value) throws ConfigException {
+  private Map<String, Node> section(String key, Node value) {
     try {
       return YamlValues.mapping(value);
     } catch (BadValueException e) {
-      throw refused(key, e);
+      findings.problems().add(refused(key, e));
+      return Map.of();
     }
   }
 
@@ -250,7 +303,7 @@ public final class YamlFile {
         || flag.kind() == Flag.Kind.STAGES
         || flag == Flag.DISCOVERY_FALLBACK
         || flag == Flag.CONFIG_FILE
-        || flag == Flag.VERSION;
+        || flag.isAction();
   }
 
   private static void checkState(String text) throws ConfigException {
@@ -260,9 +313,9 @@ public final class YamlFile {
   }
 
   /** The value as the command line would have it. */
-  private static String text(Flag flag, Node value) throws BadValueException {
-    boolean mayBeList = LISTS.contains(flag.key());
-    return switch (flag.kind()) {
+  private static String text(String key, Flag.Kind kind, Node value) throws BadValueException {
+    boolean mayBeList = LISTS.contains(key);
+    return switch (kind) {
       case BOOL -> Boolean.toString(YamlValues.bool(value));
       case UINT, UINT32, INT -> YamlValues.whole(value, "an integer");
       case DURATION -> YamlValues.whole(value, "an integer number of nanoseconds") + "ns";

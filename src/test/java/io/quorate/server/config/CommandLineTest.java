@@ -89,15 +89,15 @@ class CommandLineTest {
 
   @Test
   void bareBooleanDoesNotTakeTheNextWord() {
-    assertThatThrownBy(() -> CommandLine.parse(List.of("--version", "false")).checkNoArguments())
+    assertThatThrownBy(() -> CommandLine.parse(List.of("--version", "false")))
         .hasMessage("\"false\" is not a valid flag");
   }
 
   @ParameterizedTest
   @CsvSource({"bar,bar", "-- bar,bar", "-,-", "--name a b,b"})
   void refusesPositionalArguments(String args, String word) throws Exception {
-    CommandLine line = CommandLine.parse(Arrays.asList(args.split(" ")));
-    assertThatThrownBy(line::checkNoArguments).hasMessage("\"" + word + "\" is not a valid flag");
+    assertThatThrownBy(() -> CommandLine.parse(Arrays.asList(args.split(" "))))
+        .hasMessage("\"" + word + "\" is not a valid flag");
   }
 
   @Test

@@ -69,7 +69,6 @@ public class ConfigResolverTest {
         "--election-timeout=0 --auto-compaction-mode=x"
             + " | --election-timeout must be >0 (set to 0ms)",
         "--auto-compaction-mode=x | unknown auto-compaction-mode \"x\"",
-        "--auto-compaction-mode= | undefined auto-compaction-mode",
         "--auto-compaction-retention=x"
             + " | error parsing CompactionRetention: time: invalid duration \"x\"",
         "--auto-compaction-retention=-1"

@@ -13,7 +13,9 @@ class EnvironmentTest {
 
   private static FlagValues apply(Map<String, String> env, String... args) throws Exception {
     FlagValues values = CommandLine.parse(List.of(args)).values();
-    Environment.apply(env, values);
+    Findings findings = new Findings();
+    Environment.apply(env, values, findings);
+    findings.throwFirstProblem();
     return values;
   }
 
@@ -53,7 +55,9 @@ class EnvironmentTest {
     FlagValues values = CommandLine.parse(List.of()).values();
     Map<String, String> env =
         Map.of("ETCD_FOO", "x", "ETCD_VERSION", "y", "ETCDCTL_API", "3", "GOFAIL_HTTP", "z");
-    assertThat(Environment.apply(env, values)).hasSize(2);
+    Findings findings = new Findings();
+    Environment.apply(env, values, findings);
+    assertThat(findings.notices()).hasSize(2);
     assertThat(values.isTrue(Flag.VERSION)).isFalse();
   }
 }

@@ -80,7 +80,8 @@ class StatefulSetPodsTest {
 
   private static boolean skipsAddressCheck(String yaml, Path dir) throws Exception {
     Path file = Files.writeString(dir.resolve("c.yaml"), yaml);
-    ServerConfig config = new ConfigResolver(YamlFile.read(file.toString()), true, dir).resolve();
+    ServerConfig config =
+        new ConfigResolver(YamlFile.read(file.toString(), new Findings()), true, dir).resolve();
     return config.urls().peerSecurity().settings().trust().skipsAddressCheck();
   }
 

@@ -153,7 +153,9 @@ class TlsHandshakeFlagsTest {
   void emptyVariableOfAllowedNamesIsNotSet() throws Exception {
     FlagValues values = new FlagValues();
     Environment.apply(
-        Map.of("ETCD_PEER_CERT_ALLOWED_CN", "", "ETCD_PEER_CERT_ALLOWED_HOSTNAME", "a,"), values);
+        Map.of("ETCD_PEER_CERT_ALLOWED_CN", "", "ETCD_PEER_CERT_ALLOWED_HOSTNAME", "a,"),
+        values,
+        new Findings());
     assertThat(values.list(Flag.PEER_CERT_ALLOWED_CN)).isEmpty();
     assertThat(values.list(Flag.PEER_CERT_ALLOWED_HOSTNAME)).containsExactly("a", "");
   }

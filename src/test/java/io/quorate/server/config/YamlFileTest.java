@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.flags.Flag;
+import io.quorate.flags.FlagValues;
 import io.quorate.net.peer.LogCapture;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.net.urls.EtcdUrl;
@@ -23,9 +24,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class YamlFileTest {
   @TempDir Path dir;
 
+  private static FlagValues read(String path) throws ConfigException {
+    Findings findings = new Findings();
+    FlagValues values = YamlFile.read(path, findings);
+    findings.throwFirstProblem();
+    return values;
+  }
+
   private ServerConfig resolve(String text) throws Exception {
     Path file = Files.writeString(dir.resolve("c.yaml"), text);
-    return new ConfigResolver(YamlFile.read(file.toString()), true, dir).resolve();
+    return new ConfigResolver(read(file.toString()), true, dir).resolve();
   }
 
   @Test
@@ -258,7 +266,7 @@ class YamlFileTest {
       })
   void readsWhatEtcdReads(String text, String flag, String value) throws Exception {
     Path file = Files.writeString(dir.resolve("c.yaml"), text);
-    assertThat(YamlFile.read(file.toString()).text(Flag.get(flag))).isEqualTo(value);
+    assertThat(read(file.toString()).text(Flag.get(flag))).isEqualTo(value);
   }
 
   @ParameterizedTest
@@ -266,13 +274,13 @@ class YamlFileTest {
   void byteOrderMarkSelectsTheEncoding(String charset) throws Exception {
     String text = "\ufeffname: \u00e4\r\npre-vote: false\r\n";
     Path file = Files.write(dir.resolve("c.yaml"), text.getBytes(charset));
-    assertThat(YamlFile.read(file.toString()).text(Flag.NAME)).isEqualTo("\u00e4");
+    assertThat(read(file.toString()).text(Flag.NAME)).isEqualTo("\u00e4");
   }
 
   @Test
   void namesTheLineThatIsNotUtf8() throws Exception {
     Path file = Files.write(dir.resolve("c.yaml"), "a: b\nname: \u00e4".getBytes("ISO-8859-1"));
-    assertThatThrownBy(() -> YamlFile.read(file.toString()))
+    assertThatThrownBy(() -> read(file.toString()))
         .hasMessageEndingWith("line 2: not valid UTF-8; save the file with this encoding");
   }
 
@@ -344,7 +352,7 @@ class YamlFileTest {
 
   @Test
   void namesTheFileThatIsNotThere() {
-    assertThatThrownBy(() -> YamlFile.read("/nonexistent"))
+    assertThatThrownBy(() -> read("/nonexistent"))
         .hasMessage("open /nonexistent: no such file or directory");
   }
 }
