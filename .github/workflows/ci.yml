@@ -69,6 +69,7 @@ jobs:
           - portability
           - seeded
           - simulation
+          - takeover
           - tools
           - undo
           - unit

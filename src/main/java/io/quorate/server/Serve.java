@@ -10,8 +10,10 @@ import io.quorate.node.datadir.TakeoverDir;
 import io.quorate.node.integrity.QuarantinedException;
 import io.quorate.node.integrity.RebuildException;
 import io.quorate.node.members.MemberGoneException;
+import io.quorate.node.takeover.DryRun;
 import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.pekko.ApplicationConf;
+import io.quorate.platform.threads.Daemons;
 import io.quorate.server.Signals.Signal;
 import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.bootstrap.RunningMember;
@@ -132,6 +134,9 @@ public final class Serve {
       context.out().print(Version.text());
       return ExitStatus.exit(0);
     }
+    if (given.isDryRun()) {
+      return dryRun(given);
+    }
     given.throwFirstProblem();
     ConfigResolver resolver = given.resolver();
     ServerConfig.Logging logging = resolver.logging();
@@ -163,6 +168,19 @@ public final class Serve {
     } finally {
       LOG.debug("ended");
     }
+  }
+
+  /** A signal ends it at once, since there is nothing to clean up. */
+  private ExitStatus dryRun(GivenFlags given) {
+    Config overrides = ApplicationConf.load();
+    CompletableFuture<DryRun> run =
+        Daemons.call("quorate-dry-run", () -> TakeoverStart.dryRun(given, overrides));
+    if (CompletableFuture.anyOf(run, context.stop().toCompletableFuture()).join()
+        instanceof Signal) {
+      return ExitStatus.exit(1);
+    }
+    run.join().report().forEach(context.out()::println);
+    return ExitStatus.exit(run.join().isReady() ? 0 : 1);
   }
 
   private static void logStart(ServerConfig config, StartMode mode) {

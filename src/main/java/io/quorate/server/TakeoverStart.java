@@ -1,50 +1,158 @@
 package io.quorate.server;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
+import io.quorate.net.tls.TlsContext;
 import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.config.StartException;
+import io.quorate.node.takeover.DryRun;
 import io.quorate.node.takeover.Takeover;
+import io.quorate.server.config.GivenFlags;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.TlsFlags;
+import io.quorate.server.login.TokenProviders;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
-/** Runs a {@link Takeover} with the flags of a member, unless they would prevent its start. */
+/** Runs a {@link Takeover} or its {@link DryRun} with the flags of a member. */
 final class TakeoverStart {
-  private TakeoverStart() {}
+  private static final long LOG_MILLIS_MAX = 10_000;
+
+  private final ServerConfig config;
+  private final boolean isDryRun;
+
+  private TakeoverStart(ServerConfig config, boolean isDryRun) {
+    this.config = config;
+    this.isDryRun = isDryRun;
+  }
 
   static void run(ServerConfig config, Config overrides, CompletionStage<?> stop)
       throws StartException {
-    Takeover.Settings settings =
-        new Takeover.Settings(
-            config.dataDir(),
-            config.storage().walDir(),
-            config.name(),
-            config.bootstrap().forceNew(),
-            config.bootstrap().expectsOthers(),
-            new NodeSettings.Peers(NodeFlags.endpoints(config), TlsFlags.openPeers(config)),
-            overrides);
-    Takeover.run(settings, () -> check(config), stop);
+    TakeoverStart start = new TakeoverStart(config, false);
+    Takeover.run(start.settings(overrides), start.checks(), stop);
   }
 
-  private static void check(ServerConfig config) throws StartException, IOException {
-    TlsFlags.openClients(config);
-    CallContext calls = CallContext.of(config);
-    calls.closeAudit().thenCompose(closed -> calls.tracing().close()).toCompletableFuture().join();
-    for (List<EtcdUrl> urls :
-        List.of(config.urls().listenClient(), config.http().listen(), config.metrics().listen())) {
-      for (EtcdUrl url : urls) {
-        if (url.address() instanceof InetSocketAddress tcp && !config.connections().reusePort()) {
-          try (ServerSocketChannel trial = ServerSocketChannel.open()) {
-            trial.bind(new InetSocketAddress(tcp.getHostString(), tcp.getPort()));
-          } catch (IOException e) {
-            throw new IOException("cannot listen at " + url + ": " + e.getMessage(), e);
-          }
-        }
+  /** Logged warnings become part of the report, since the log outputs still belong to etcd. */
+  static DryRun dryRun(GivenFlags given, Config overrides) {
+    ByteArrayOutputStream log = new ByteArrayOutputStream();
+    Logs.configure(
+        new ServerConfig.Logging(ServerConfig.LogLevel.WARN, ServerConfig.LogFormat.JSON), log);
+    given.log();
+    DryRun run = new DryRun();
+    Consumer<StartException> invalid =
+        problem -> run.addObstacle("correct or remove a setting: " + problem.getMessage());
+    given.problems().forEach(invalid);
+    try {
+      given.resolver().logging();
+    } catch (StartException e) {
+      invalid.accept(e);
+    }
+    try {
+      TakeoverStart start = new TakeoverStart(given.resolver().resolve(), true);
+      run.inspect(start.settings(overrides), start.checks());
+    } catch (StartException e) {
+      invalid.accept(e);
+    }
+    Logs.close(LOG_MILLIS_MAX);
+    log.toString(StandardCharsets.UTF_8).lines().map(TakeoverStart::plain).forEach(run::addWarning);
+    return run;
+  }
+
+  /** The message and the fields of a log line. */
+  private static String plain(String line) {
+    try {
+      ObjectNode event = (ObjectNode) new ObjectMapper().readTree(line);
+      StringJoiner fields = new StringJoiner(", ", " (", ")").setEmptyValue("");
+      String message = event.path("msg").asText();
+      event
+          .remove(List.of("level", "ts", "logger", "caller", "msg"))
+          .forEachEntry(
+              (name, value) ->
+                  fields.add(name + ": " + (value.isTextual() ? value.asText() : value)));
+      return message + fields;
+    } catch (JsonProcessingException e) {
+      return line;
+    }
+  }
+
+  private Takeover.Settings settings(Config overrides) {
+    ServerConfig.Bootstrap bootstrap = config.bootstrap();
+    return new Takeover.Settings(
+        config.dataDir(),
+        config.storage().walDir(),
+        config.name(),
+        bootstrap.forceNew(),
+        bootstrap.expectsOthers(),
+        urls -> bootstrap.pods().map(pods -> pods.ordinalOf(urls).isPresent()).orElse(true),
+        config.space().quotaBytes(),
+        () -> new NodeSettings.Peers(NodeFlags.endpoints(config), peerTls()),
+        overrides);
+  }
+
+  /** Opening a self-signed certificate can replace it in the data directory. */
+  private boolean mayOpen(ServerConfig.Security security) {
+    return !isDryRun || !security.selfSigned();
+  }
+
+  private TlsContext peerTls() throws StartException, IOException {
+    ServerConfig.Security security = config.urls().peerSecurity();
+    return mayOpen(security)
+        ? TlsFlags.openPeers(config)
+        : TlsContext.open(
+            new TlsContext.Settings(
+                Optional.empty(),
+                Optional.empty(),
+                TlsContext.TrustPolicy.TRUST_ALL,
+                security.settings().protocol()));
+  }
+
+  /** What would prevent the start of the member after the takeover. */
+  private List<Takeover.Check> checks() {
+    List<Takeover.Check> checks = new ArrayList<>();
+    if (mayOpen(config.urls().clientSecurity())) {
+      checks.add(() -> TlsFlags.openClients(config));
+    }
+    checks.add(this::checkCalls);
+    Stream.of(config.urls().listenClient(), config.http().listen(), config.metrics().listen())
+        .flatMap(List::stream)
+        .forEach(url -> checks.add(() -> checkListener(url)));
+    return checks;
+  }
+
+  private void checkCalls() throws StartException {
+    if (isDryRun) {
+      // Opening the audit log would create it.
+      TokenProviders.open(config.logins().tokens());
+    } else {
+      CallContext calls = CallContext.of(config);
+      calls
+          .closeAudit()
+          .thenCompose(closed -> calls.tracing().close())
+          .toCompletableFuture()
+          .join();
+    }
+  }
+
+  /** A dry run tests only the address, since etcd has the port. */
+  private void checkListener(EtcdUrl url) throws IOException {
+    if (url.address() instanceof InetSocketAddress tcp && !config.connections().reusePort()) {
+      try (ServerSocketChannel trial = ServerSocketChannel.open()) {
+        trial.bind(new InetSocketAddress(tcp.getHostString(), isDryRun ? 0 : tcp.getPort()));
+      } catch (IOException e) {
+        throw new IOException("cannot listen at " + url + ": " + e.getMessage(), e);
       }
     }
   }

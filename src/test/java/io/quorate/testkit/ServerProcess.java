@@ -162,7 +162,8 @@ public final class ServerProcess implements AutoCloseable {
     return Duration.ofNanos(System.nanoTime() - begin);
   }
 
-  private List<String> commandLine() {
+  /** The program with all its arguments. */
+  public List<String> commandLine() {
     List<String> line = new ArrayList<>(command);
     line.addAll(
         List.of(

@@ -23,7 +23,7 @@ public record PeerUrl(boolean tls, String host, int port, SocketAddress address,
   private static final String THIS_MACHINE = "localhost";
 
   /** Reads {@code url}; throws {@link IllegalArgumentException} if it has another form. */
-  static PeerUrl of(String url) {
+  public static PeerUrl of(String url) {
     return of(Url.parse(url));
   }
 

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -66,8 +67,8 @@ public final class TakeoverDir implements AutoCloseable {
             .anyMatch(dir -> Files.exists(dir.resolve(DataDirLayout.IDENTITY)));
   }
 
-  /** Refuses a directory in which {@link #finish} would fail, or mix the files of two takeovers. */
-  public void checkMovable() throws IOException {
+  /** Reports why {@link #finish} would fail, or mix the files of two takeovers. */
+  public void checkMovable(Consumer<String> obstacles) throws IOException {
     List<Path> targets = new ArrayList<>(List.of(aside));
     List<Path> changed = new ArrayList<>(List.of(member.resolveSibling(""), member));
     separateWal.ifPresent(
@@ -75,21 +76,27 @@ public final class TakeoverDir implements AutoCloseable {
     separateWal.ifPresent(changed::add);
     for (Path target : targets) {
       if (Files.exists(target) && !DataDir.list(target).isEmpty()) {
-        throw new IOException(target + " is left from an earlier takeover: move it away");
+        obstacles.accept(target + " is left from an earlier takeover: move it away");
       }
     }
     for (Path dir : OF_ETCD.stream().map(member::resolve).filter(Files::exists).toList()) {
       if (Files.isSymbolicLink(dir)
           || !Files.getFileStore(dir).equals(Files.getFileStore(member))) {
-        throw new IOException(
-            dir + " is a link or a mount point: for a separate disk, use --wal-dir");
+        obstacles.accept(dir + " is a link or a mount point: for a separate disk, use --wal-dir");
       }
       changed.add(dir);
     }
-    for (Path dir : changed) {
-      if (!Files.isWritable(dir)) {
-        throw new IOException(dir + " is not writable: run as the user that ran etcd");
-      }
+    changed.stream()
+        .filter(dir -> Files.exists(dir) && !Files.isWritable(dir))
+        .findFirst()
+        .ifPresent(
+            dir -> obstacles.accept(dir + " is not writable: run as the user that runs etcd"));
+  }
+
+  /** The size of the converted store, complete or not. */
+  public long storeBytes() throws IOException {
+    try (Stream<Path> files = Files.exists(store()) ? Files.walk(store()) : Stream.empty()) {
+      return files.mapToLong(file -> file.toFile().length()).sum();
     }
   }
 

@@ -166,7 +166,8 @@ final class BackendCodec {
   private static String name(Bytes name) {
     String text = name.utf8();
     if (!Bytes.utf8(text).equals(name)) {
-      throw new IllegalArgumentException("the name of user or role " + name + " is not UTF-8");
+      throw new IllegalArgumentException(
+          "the name of user or role " + name + " is not UTF-8: delete it in etcd");
     }
     return text;
   }

@@ -15,6 +15,7 @@ import io.quorate.node.etcdformat.bbolt.BoltCursor;
 import io.quorate.node.etcdformat.bbolt.BoltException;
 import io.quorate.node.etcdformat.bbolt.BoltFile;
 import io.quorate.storage.lmdb.StoreBuilder;
+import io.quorate.storage.lmdb.StoreEstimate;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * revision. The members of the former cluster stay behind.
  */
 final class BackendImport {
-  /** The most rows of attached keys or of times that are written at once. */
+  /** The most rows of times that are written at once. */
   private static final int BATCH_ROWS_MAX = 20_000;
 
   /**
@@ -68,7 +69,8 @@ final class BackendImport {
     Map<String, Bytes> meta = checkedMeta(file);
     long finished = compactRevision(meta.get("finishedCompactRev"));
     long compacted = Math.max(finished, compactRevision(meta.get("scheduledCompactRev")));
-    long revision = Math.max(copyRevisions(), Math.max(KvStore.FIRST_REVISION, compacted));
+    long newest = readRevisions(file, store::add, progress);
+    long revision = Math.max(newest, Math.max(KvStore.FIRST_REVISION, compacted));
     copyTimes();
     copyLeases();
     copyAlarmsAndUsers();
@@ -100,6 +102,11 @@ final class BackendImport {
     return positionOf(readAll(file, "meta"));
   }
 
+  /** The version of the oldest member, such as {@code 3.5.0}; empty until it is decided. */
+  static String clusterVersionIn(BoltFile file) throws IOException {
+    return readAll(file, "cluster").getOrDefault("clusterVersion", Bytes.EMPTY).utf8();
+  }
+
   private static Position positionOf(Map<String, Bytes> meta) {
     Bytes index = meta.get("consistent_index");
     Bytes term = meta.get("term");
@@ -119,8 +126,25 @@ final class BackendImport {
     return revision == null ? KvStore.NEVER_COMPACTED : RevisionKey.decode(revision).main();
   }
 
-  /** Copies bucket {@code key}; returns the newest revision. */
-  private long copyRevisions() throws IOException {
+  /** Reads what {@link #run} would copy, and predicts its size. */
+  static StoreEstimate estimate(BoltFile file, LongConsumer progress) throws IOException {
+    StoreEstimate estimate = new StoreEstimate();
+    readRevisions(file, estimate::add, progress);
+    for (String bucket : List.of("lease", "authUsers", "authRoles", BackendExport.TIMES)) {
+      for (BoltCursor rows = file.bucket(bucket); rows.next(); ) {
+        estimate.addOther((long) rows.key().size() + rows.value().size());
+      }
+    }
+    return estimate;
+  }
+
+  private interface RevisionSink {
+    void add(MvccKeyValue kv, int sub) throws IOException;
+  }
+
+  /** Reads bucket {@code key}; returns the newest revision. */
+  private static long readRevisions(BoltFile file, RevisionSink sink, LongConsumer progress)
+      throws IOException {
     long newest = 0;
     long bytes = 0;
     BoltCursor revisions = file.bucket("key");
@@ -130,7 +154,7 @@ final class BackendImport {
       newest = revision.main();
       // Restoring a snapshot with --bump-revision leaves a revision without a key.
       if (!value.isEmpty()) {
-        store.add(
+        sink.add(
             BackendCodec.keyValue(value, revision.main(), revision.tombstone()), revision.sub());
       }
       bytes += value.size();
@@ -167,24 +191,14 @@ final class BackendImport {
 
   /** Attaches each key to the lease of its newest revision, if that lease exists. */
   private void attachKeys(Set<Long> leases) throws IOException {
-    List<MvccKeyValue> attached = new ArrayList<>();
     store.forEachKey(
-        kv -> {
-          if (leases.contains(kv.lease())) {
-            attached.add(kv);
-            if (attached.size() == BATCH_ROWS_MAX) {
-              attach(attached);
-              attached.clear();
-            }
-          }
+        keys -> {
+          ImportedState state = new ImportedState();
+          keys.stream()
+              .filter(kv -> leases.contains(kv.lease()))
+              .forEach(kv -> state.attach(kv.lease(), kv.key()));
+          store.add(state.toMemtable());
         });
-    attach(attached);
-  }
-
-  private void attach(List<MvccKeyValue> keys) throws IOException {
-    ImportedState state = new ImportedState();
-    keys.forEach(kv -> state.attach(kv.lease(), kv.key()));
-    store.add(state.toMemtable());
   }
 
   private void copyAlarmsAndUsers() throws IOException {

@@ -3,8 +3,8 @@ package io.quorate.node.etcdformat;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
-import io.quorate.core.statemachine.CommandCodec.DecodedCommand;
-import io.quorate.core.statemachine.StateMachine;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.core.statemachine.ClusterVersion;
 import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.datadir.StoreSource;
 import io.quorate.node.etcdformat.bbolt.BoltException;
@@ -16,12 +16,12 @@ import io.quorate.storage.lmdb.BadSnapshotException;
 import io.quorate.storage.lmdb.SnapshotFile;
 import io.quorate.storage.lmdb.StoreBuilder;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -38,7 +38,7 @@ public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> war
 
   @Override
   public Opened open(Progress progress) throws IOException {
-    OpenDir dir = openFiles();
+    OpenDir dir = openFiles(false);
     long imported = Math.max(dir.applied().index(), dir.committed());
     if (dir.log().lastIndex() > imported) {
       warnings.accept(
@@ -48,17 +48,21 @@ public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> war
     return dir;
   }
 
-  /** Opens the store and the log, and checks that they belong together. */
-  OpenDir openFiles() throws IOException {
+  /**
+   * Opens the store and the log, and checks that they belong together.
+   *
+   * @param isLive whether etcd may be running; then they can be inspected, but not converted
+   */
+  OpenDir openFiles(boolean isLive) throws IOException {
     Path db = path.resolve("member").resolve("snap").resolve("db");
     if (Files.notExists(db)) {
       throw new BadSnapshotException(path + " is not an etcd data directory: it has no " + db);
     }
     try {
-      BoltFile store = BoltFile.open(db, Files.size(db));
+      BoltFile store = isLive ? BoltFile.openLive(db) : BoltFile.open(db, Files.size(db));
       try {
-        return openLog(db, store);
-      } catch (IOException e) {
+        return openLog(db, store, isLive);
+      } catch (IOException | RuntimeException e) {
         store.close();
         throw e;
       }
@@ -70,34 +74,51 @@ public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> war
                       + " \"quorate utl snapshot restore\""
                   : ""));
     } catch (FileSystemException e) {
-      throw new BadSnapshotException("cannot read " + e.getFile() + ": " + FileErrors.reason(e));
+      throw new BadSnapshotException(
+          "cannot read "
+              + e.getFile()
+              + ": "
+              + FileErrors.reason(e)
+              + (e instanceof AccessDeniedException ? "; run as the user that runs etcd" : ""));
     }
   }
 
-  private OpenDir openLog(Path db, BoltFile store) throws IOException {
-    BackendImport.Position position = BackendImport.positionIn(store);
-    long applied = position.index();
-    Map<String, Bytes> members = BackendImport.readAll(store, "members");
-    Set<String> removed = BackendImport.readAll(store, "members_removed").keySet();
+  private OpenDir openLog(Path db, BoltFile store, boolean isLive) throws IOException {
+    BackendImport.Position applied = BackendImport.positionIn(store);
     Path dir = walDir.orElse(path.resolve("member").resolve("wal"));
-    EtcdLog log = EtcdLog.open(dir, applied);
-    String self = MemberIdentity.hex(log.member());
-    if (!members.isEmpty() && !members.containsKey(self) && !removed.contains(self)) {
+    EtcdLog log = EtcdLog.open(dir, applied.index(), isLive);
+    try {
+      // etcd 3.4 stores no term, and its restore leaves that of the former cluster.
+      if (log.isRestored()) {
+        applied = new BackendImport.Position(applied.index(), log.appliedTerm());
+      }
+      // An idle etcd may not commit its backend until it stops.
+      long last = Math.max(applied.index(), isLive ? log.lastIndex() : 0);
+      Optional<RaftSnapshot> snapshot = RaftSnapshot.newest(db.resolveSibling(""), log, last);
+      // A restore by an earlier version keeps the storage version of its snapshot.
+      boolean usesV2 =
+          log.isRestored()
+              || !BackendImport.readAll(store, "meta").containsKey("storageVersion")
+              || BackendImport.clusterVersionIn(store).matches("3\\.[45]\\..*");
+      EtcdMembership membership = EtcdMembership.read(store, snapshot, usesV2);
+      List<String> ids =
+          membership.members().stream().map(member -> MemberIdentity.hex(member.id())).toList();
+      if (!ids.isEmpty() && !membership.knows(log.member())) {
+        throw new BadSnapshotException(
+            "the log in %s is that of member %s, but the store in %s has the members %s"
+                .formatted(dir, MemberIdentity.hex(log.member()), path, String.join(", ", ids)));
+      }
+      if (applied.term() != 0 && log.appliedTerm() != 0 && applied.term() != log.appliedTerm()) {
+        throw new BadSnapshotException(
+            "the log in %s has entry %d of term %d, but the store in %s has term %d"
+                .formatted(dir, applied.index(), log.appliedTerm(), path, applied.term()));
+      }
+      boolean hasV2Keys = usesV2 && snapshot.filter(RaftSnapshot::hasV2Keys).isPresent();
+      return new OpenDir(path, db, store, applied, log, membership, hasV2Keys);
+    } catch (IOException | RuntimeException e) {
       log.close();
-      throw new BadSnapshotException(
-          "the log in %s is that of member %s, but the store in %s has the members %s"
-              .formatted(dir, self, path, String.join(", ", members.keySet())));
+      throw e;
     }
-    // The store of etcd 3.4 has no term.
-    if (position.term() != 0 && log.appliedTerm() != 0 && position.term() != log.appliedTerm()) {
-      log.close();
-      throw new BadSnapshotException(
-          "the log in %s has entry %d of term %d, but the store in %s has term %d"
-              .formatted(dir, applied, log.appliedTerm(), path, position.term()));
-    }
-    members.values().removeIf(member -> member.utf8().contains("\"isLearner\":true"));
-    long committed = log.committed(members.keySet().equals(Set.of(self)));
-    return new OpenDir(path, db, store, position, log, committed);
   }
 
   record OpenDir(
@@ -106,8 +127,19 @@ public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> war
       BoltFile store,
       BackendImport.Position applied,
       EtcdLog log,
-      long committed)
+      EtcdMembership membership,
+      boolean hasV2Keys)
       implements Opened {
+    /** The last entry that is certainly committed. */
+    long committed() {
+      return log.committed(
+          membership.members().stream()
+              .filter(member -> !member.learner())
+              .map(ClusterMember::id)
+              .toList()
+              .equals(List.of(log.member())));
+    }
+
     @Override
     public Bytes writeTo(Path dir, Progress progress) throws IOException {
       long bytes = store.pagesBytes();
@@ -115,8 +147,8 @@ public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> war
       try (SnapshotFile whole = SnapshotFile.open(db)) {
         digest = whole.digest(false, read -> progress.copied(read, 2 * bytes));
       }
-      build(dir, committed, read -> progress.copied(bytes + read, 2 * bytes));
-      return new ByteWriter(64).putRaw(digest).putLong(committed).toBytes();
+      build(dir, committed(), read -> progress.copied(bytes + read, 2 * bytes));
+      return new ByteWriter(64).putRaw(digest).putLong(committed()).toBytes();
     }
 
     /** Writes the store with the entries up to {@code index} to {@code dir}. */
@@ -126,21 +158,13 @@ public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> war
           new BackendImport(store, builder, progress).run();
         }
         try (StoppedStore target = StoppedStore.open(dir)) {
-          log.replay(index, entry -> target.apply(machine -> apply(machine, entry)));
+          boolean hasSameRules =
+              BackendImport.clusterVersionIn(store).equals(ClusterVersion.SUPPORTED.withPatch());
+          log.replay(index, new LogReplay(target, hasSameRules)::apply);
           target.checkpoint();
         }
       } catch (BoltException | InvalidProtocolBufferException | IllegalArgumentException e) {
         throw new BadSnapshotException("cannot import " + path + ": " + e.getMessage());
-      }
-    }
-
-    private static void apply(StateMachine machine, EtcdLog.Entry entry) {
-      DecodedCommand command = entry.normal() ? RaftRequestCodec.decode(entry.data()) : null;
-      if (command == null) {
-        machine.applyNoOp(entry.index(), entry.term());
-      } else {
-        RaftRequestCodec.checkSameEffect(command.command(), machine.auth());
-        machine.apply(entry.index(), entry.term(), command, null);
       }
     }
 

@@ -4,21 +4,21 @@ import io.quorate.base.Bytes;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The write-ahead log of a stopped member of etcd, locked against its start. It may hold an index
- * several times, since a leader replaces what others did not commit. So a first pass finds out
- * which entries are valid, and {@link #replay} passes on only these, in bounded memory.
+ * The write-ahead log of a member of etcd. It may hold an index several times, since a leader
+ * replaces what others did not commit. So a first pass finds out which entries are valid, and
+ * {@link #replay} passes on only these, in bounded memory.
  */
 final class EtcdLog implements AutoCloseable {
   /** The numbers in the name of a file are that of the file, and the index of its first entry. */
@@ -51,6 +51,14 @@ final class EtcdLog implements AutoCloseable {
     }
   }
 
+  /**
+   * What the entries after a snapshot do to the v2 store.
+   *
+   * @param memberChanges the data of the membership changes, in order
+   * @param writesV2Key whether an entry, applied or not, writes a key of the v2 API
+   */
+  record Suffix(List<Bytes> memberChanges, boolean writesV2Key) {}
+
   /** Receives entries. */
   interface Sink {
     /** The next entry. */
@@ -76,7 +84,9 @@ final class EtcdLog implements AutoCloseable {
   private long lastIndex;
   private long committed;
   private long appliedTerm;
+  private long unappliedBytes;
   private boolean membersChange;
+  private boolean hasSnapshotOfStore;
 
   /** The first snapshot that the log names and the store does not contain. */
   private long missingSnapshot = Long.MAX_VALUE;
@@ -91,22 +101,24 @@ final class EtcdLog implements AutoCloseable {
    * Opens the log in {@code dir}.
    *
    * @param applied the last entry that the store contains
+   * @param isLive whether etcd may be running; otherwise the log is locked against its start
    * @throws BadSnapshotException if it is damaged, does not continue the store, or a process of
    *     etcd uses it
    */
-  static EtcdLog open(Path dir, long applied) throws IOException {
+  static EtcdLog open(Path dir, long applied, boolean isLive) throws IOException {
     List<Path> files = filesAfter(dir, applied);
     Path tail = files.get(files.size() - 1);
     FileChannel channel = FileChannel.open(tail, StandardOpenOption.READ);
     EtcdLog log = new EtcdLog(files, channel, applied);
     try {
       // etcd holds an exclusive lock of the same kind while it runs.
-      @Nullable FileLock lock = channel.tryLock(0, Long.MAX_VALUE, true);
-      if (lock == null) {
+      if (!isLive && channel.tryLock(0, Long.MAX_VALUE, true) == null) {
         throw new BadSnapshotException("a running etcd uses " + dir);
       }
       log.scan();
-      log.checkContinuesStore();
+      if (!isLive) {
+        log.checkContinuesStore();
+      }
       return log;
     } catch (IOException e) {
       channel.close();
@@ -140,38 +152,26 @@ final class EtcdLog implements AutoCloseable {
       while (records.next()) {
         switch (records.type()) {
           case WalReader.METADATA -> {
-            member = number(records.data(), 1);
-            cluster = number(records.data(), 2);
+            member = Fields.varint(records.data(), 1);
+            cluster = Fields.varint(records.data(), 2);
           }
           case WalReader.STATE -> {
-            term = number(records.data(), 1);
-            committed = number(records.data(), 3);
+            term = Fields.varint(records.data(), 1);
+            committed = Fields.varint(records.data(), 3);
           }
           case WalReader.ENTRY -> add(Entry.decode(records.data()), ordinal++);
           case WalReader.SNAPSHOT ->
-              addSnapshot(number(records.data(), 1), number(records.data(), 2));
+              addSnapshot(Fields.varint(records.data(), 1), Fields.varint(records.data(), 2));
           default -> {}
         }
       }
     }
   }
 
-  private static long number(Bytes message, int field) throws IOException {
-    long number = 0;
-    Fields fields = new Fields(message);
-    while (fields.next()) {
-      if (fields.number() == field) {
-        number = fields.varint();
-      } else {
-        fields.skip();
-      }
-    }
-    return number;
-  }
-
   private void addSnapshot(long index, long ofTerm) {
     if (index == applied) {
       appliedTerm = ofTerm;
+      hasSnapshotOfStore = true;
     }
     if (index > applied) {
       missingSnapshot = Math.min(missingSnapshot, index);
@@ -203,6 +203,7 @@ final class EtcdLog implements AutoCloseable {
     if (entry.index() <= applied) {
       appliedTerm = entry.index() == applied ? entry.term() : 0;
     }
+    unappliedBytes += entry.index() > applied ? entry.data().size() : 0;
     lastIndex = entry.index();
     lastTerm = entry.term();
     membersChange |= !entry.normal() && entry.index() > applied;
@@ -226,6 +227,11 @@ final class EtcdLog implements AutoCloseable {
   /** The term that the log has for the last entry of the store; 0 if it has none. */
   long appliedTerm() {
     return appliedTerm;
+  }
+
+  /** The size of the entries that the store does not contain. */
+  long unappliedBytes() {
+    return unappliedBytes;
   }
 
   /** The id of the member that wrote the log. */
@@ -252,20 +258,48 @@ final class EtcdLog implements AutoCloseable {
     return membersChange;
   }
 
-  /** Whether an entry after {@code index}, applied or not, writes a key of the v2 API. */
-  boolean writesV2KeyAfter(long index) throws IOException {
-    try (WalReader records =
-        new WalReader(filesAfter(files.get(0).resolveSibling(""), index), last)) {
+  /** Whether a restore has created the log and the store, and etcd has not used them since. */
+  boolean isRestored() {
+    return term == 1 && hasSnapshotOfStore && lastIndex == applied;
+  }
+
+  /**
+   * Reads the entries after a snapshot, up to {@code to}. Empty unless the log names that snapshot,
+   * and has all these entries. Index 0 stands for the start of the cluster.
+   */
+  Optional<Suffix> after(long ofTerm, long index, long to) throws IOException {
+    Path tail = files.get(files.size() - 1);
+    // A running etcd may have added files.
+    List<Path> older = filesAfter(tail.resolveSibling(""), index);
+    older.removeIf(file -> file.compareTo(tail) >= 0);
+    older.add(tail);
+    TreeMap<Long, Bytes> changes = new TreeMap<>();
+    boolean isNamed = index == 0;
+    boolean writesV2Key = false;
+    long end = index;
+    try (WalReader records = new WalReader(older, last)) {
       while (records.next()) {
-        if (records.type() == WalReader.ENTRY) {
-          Entry entry = Entry.decode(records.data());
-          if (entry.index() > index && entry.normal() && LegacyRequest.writesKey(entry.data())) {
-            return true;
+        Bytes data = records.data();
+        if (records.type() == WalReader.SNAPSHOT) {
+          isNamed |= Fields.varint(data, 1) == index && Fields.varint(data, 2) == ofTerm;
+        } else if (records.type() == WalReader.ENTRY) {
+          Entry entry = Entry.decode(data);
+          if (entry.index() > end + 1) {
+            return Optional.empty();
+          }
+          end = Math.max(index, entry.index());
+          changes.tailMap(entry.index()).clear();
+          if (entry.index() > index && entry.normal()) {
+            writesV2Key |= LegacyRequest.writesKey(entry.data());
+          } else if (entry.index() > index && entry.index() <= to) {
+            changes.put(entry.index(), entry.data());
           }
         }
       }
     }
-    return false;
+    return isNamed && end >= Math.min(to, lastIndex)
+        ? Optional.of(new Suffix(List.copyOf(changes.values()), writesV2Key))
+        : Optional.empty();
   }
 
   /** Passes the entries up to {@code to} that are not applied yet to {@code sink}. */

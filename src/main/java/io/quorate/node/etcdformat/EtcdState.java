@@ -23,9 +23,10 @@ public record EtcdState(
     LogEnd last,
     long applied,
     long revision) {
+  static final String RESTORE = "restore all members from one snapshot";
+
   /** What to do about members whose histories differ. */
-  public static final String REMEDY =
-      "restore all members from one snapshot, or run etcd and replace the outdated ones";
+  public static final String REMEDY = RESTORE + ", or run etcd and replace the outdated ones";
 
   /** The last entry of a log. The greater log is the more up-to-date one, as in a Raft election. */
   public record LogEnd(long term, long index) implements Comparable<LogEnd> {

@@ -18,6 +18,28 @@ final class Fields {
     this.in = CodedInputStream.newInstance(message.unsafeArray());
   }
 
+  /** The number in field {@code number} of {@code message}; 0 if it is absent. */
+  static long varint(Bytes message, int number) throws InvalidProtocolBufferException {
+    Fields fields = new Fields(message);
+    return fields.find(number) ? fields.varint() : 0;
+  }
+
+  /** The string or message in field {@code number} of {@code message}; empty if it is absent. */
+  static Bytes bytes(Bytes message, int number) throws InvalidProtocolBufferException {
+    Fields fields = new Fields(message);
+    return fields.find(number) ? fields.bytes() : Bytes.EMPTY;
+  }
+
+  private boolean find(int number) throws InvalidProtocolBufferException {
+    while (next()) {
+      if (number() == number) {
+        return true;
+      }
+      skip();
+    }
+    return false;
+  }
+
   /** Moves to the next field; false at the end. */
   boolean next() throws InvalidProtocolBufferException {
     try {

@@ -7,8 +7,6 @@ import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.core.auth.AuthChange;
 import io.quorate.core.auth.AuthInfo;
-import io.quorate.core.auth.AuthState;
-import io.quorate.core.auth.Permission;
 import io.quorate.core.auth.User;
 import io.quorate.core.statemachine.Alarm;
 import io.quorate.core.statemachine.CommandCodec.DecodedCommand;
@@ -88,28 +86,7 @@ final class RaftRequestCodec {
       if (LegacyRequest.isOfMetadata(entry)) {
         return null;
       }
-      throw new IllegalArgumentException("it is not a request of etcd 3.5 to 3.7");
-    }
-  }
-
-  /**
-   * Refuses a repeated grant that may have another effect on {@code auth} here. Of the permissions
-   * that begin with one key, etcd replaces only the first, and their order is not defined.
-   */
-  static void checkSameEffect(StateMachineCommand command, AuthState auth) {
-    if (command instanceof StateMachineCommand.ChangeAuth change
-        && change.change() instanceof AuthChange.RoleGrantPermission grant) {
-      List<Bytes> ends =
-          auth.roles().stream()
-              .filter(role -> role.name().equals(grant.role()))
-              .flatMap(role -> role.permissions().stream())
-              .filter(present -> present.key().equals(grant.permission().key()))
-              .map(Permission::rangeEnd)
-              .toList();
-      if (ends.size() > 1 && ends.contains(grant.permission().rangeEnd())) {
-        throw unsupported(
-            "a repeated grant to role " + grant.role() + " with a different effect in Quorate");
-      }
+      throw unsupported("an entry that is not a v3 request");
     }
   }
 
@@ -251,7 +228,8 @@ final class RaftRequestCodec {
     return AuthRequests.hash(hashed);
   }
 
-  private static IllegalArgumentException unsupported(String what) {
-    return new IllegalArgumentException("its log has " + what + ": import a snapshot instead");
+  static IllegalArgumentException unsupported(String what) {
+    return new IllegalArgumentException(
+        "its log has " + what + ": start etcd and stop it gracefully, or import a snapshot");
   }
 }

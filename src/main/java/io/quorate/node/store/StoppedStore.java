@@ -1,5 +1,6 @@
 package io.quorate.node.store;
 
+import io.quorate.core.auth.AuthState;
 import io.quorate.core.lease.LeaseLimits;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.Memtable;
@@ -7,6 +8,7 @@ import io.quorate.core.mvcc.WriteLimits;
 import io.quorate.core.raft.LogEntry;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.StateMachine;
+import io.quorate.core.statemachine.StateMachine.Applied;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.config.NodeLimits;
 import io.quorate.storage.journal.StoppedLog;
@@ -15,7 +17,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The store of a member that is stopped, for tools. One thread; blocks.
@@ -105,28 +108,36 @@ public final class StoppedStore implements AutoCloseable {
     return machine.members();
   }
 
+  /** The users and roles. */
+  public AuthState auth() {
+    return machine.auth();
+  }
+
   /** The incarnation of the cluster. */
   public long incarnation() {
     return machine.incarnation();
   }
 
   /** Applies one entry, which {@code begin} passes to the state machine, with all its steps. */
-  public void apply(Consumer<StateMachine> begin) {
-    step(begin);
-    while (machine.isPaused()) {
-      step(StateMachine::proceed);
+  public Applied apply(Function<StateMachine, @Nullable Applied> begin) {
+    Applied applied = step(begin);
+    while (applied == null) {
+      applied = step(StateMachine::proceed);
     }
+    return applied;
   }
 
-  private void step(Consumer<StateMachine> batch) {
+  private @Nullable Applied step(Function<StateMachine, @Nullable Applied> batch) {
+    Applied applied;
     try (DiskView view = disk.openView()) {
       machine.beginBatch(view);
-      batch.accept(machine);
+      applied = batch.apply(machine);
       machine.endBatch();
     }
     if (machine.activeMemtable().heapBytes() >= NodeLimits.DEFAULT.memtableBytes()) {
       checkpoint();
     }
+    return applied;
   }
 
   /** Writes to disk what was applied. */

@@ -40,11 +40,7 @@ sealed interface NextStep {
     List<String> missing = new ArrayList<>();
     for (ClusterMember member : self.etcd().members()) {
       PeerStatus status = others.get(member.id());
-      String name =
-          "member "
-              + MemberIdentity.hex(member.id())
-              + " at "
-              + String.join(",", member.peerUrls());
+      String name = name(member);
       if (status instanceof Running running) {
         if (self.prepared()
             .filter(store -> store.incarnation() == running.incarnation())
@@ -56,8 +52,7 @@ sealed interface NextStep {
         missing.add(name + " is down or still runs etcd (" + absent.reason() + ")");
       } else if (status instanceof Pending pending) {
         if (!pending.etcd().members().equals(self.etcd().members())) {
-          return new Refuse(
-              name + " has another member list: run etcd until all members have caught up");
+          return new Refuse(hasOtherMembers(member));
         }
         if (pending.etcd().contradicts(self.etcd())
             || pending.etcd().isUnused() != self.etcd().isUnused()) {
@@ -67,6 +62,17 @@ sealed interface NextStep {
       }
     }
     return missing.isEmpty() ? withAll(self, all) : new Wait(String.join("; ", missing));
+  }
+
+  static String name(ClusterMember member) {
+    return "member "
+        + MemberIdentity.hex(member.id())
+        + " at "
+        + String.join(",", member.peerUrls());
+  }
+
+  static String hasOtherMembers(ClusterMember member) {
+    return name(member) + " has another member list: run etcd until all members have caught up";
   }
 
   private static NextStep withAll(Pending self, List<Pending> all) {

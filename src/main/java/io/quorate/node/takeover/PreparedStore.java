@@ -3,8 +3,8 @@ package io.quorate.node.takeover;
 import io.quorate.base.Bytes;
 import io.quorate.base.Incarnation;
 import io.quorate.node.datadir.TakeoverDir;
+import io.quorate.node.etcdformat.EtcdMember;
 import io.quorate.node.etcdformat.EtcdState;
-import io.quorate.node.etcdformat.StoppedEtcd;
 import io.quorate.node.store.RestoredStore;
 import io.quorate.node.takeover.PeerStatus.Pending;
 import io.quorate.node.takeover.PeerStatus.Store;
@@ -29,19 +29,21 @@ final class PreparedStore {
   private static final int CHUNK_BYTES = 1 << 20;
 
   private final TakeoverDir dir;
-  private final StoppedEtcd etcd;
+  private final EtcdMember etcd;
   private volatile Pending status;
 
   /** Keeps the store of an earlier attempt if it is current, since others may have committed it. */
-  PreparedStore(TakeoverDir dir, StoppedEtcd etcd) throws IOException {
+  PreparedStore(TakeoverDir dir, EtcdMember etcd) throws IOException {
     this.dir = dir;
     this.etcd = etcd;
-    this.status =
-        Files.exists(dir.prepared())
-            ? Pending.decode(Bytes.wrap(Files.readAllBytes(dir.prepared())))
-                .restartedWith(etcd.state())
-            : new Pending(etcd.state(), Optional.empty());
+    this.status = statusIn(dir, etcd.state());
     discardIncomplete();
+  }
+
+  static Pending statusIn(TakeoverDir dir, EtcdState etcd) throws IOException {
+    return Files.exists(dir.prepared())
+        ? Pending.decode(Bytes.wrap(Files.readAllBytes(dir.prepared()))).restartedWith(etcd)
+        : new Pending(etcd, Optional.empty());
   }
 
   Pending status() {

@@ -8,15 +8,13 @@ import io.quorate.node.datadir.DataDirException;
 import io.quorate.node.datadir.DataDirLayout;
 import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.datadir.TakeoverDir;
+import io.quorate.node.etcdformat.EtcdMember;
 import io.quorate.node.etcdformat.EtcdState;
-import io.quorate.node.etcdformat.StoppedEtcd;
 import io.quorate.node.members.MembersClient;
-import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.files.Volume;
 import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.pekko.TemporarySystem;
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 
 /** Turns etcd's data directory into that of a member with the same IDs; see {@link NextStep}. */
@@ -40,9 +39,6 @@ public final class Takeover {
   /** How much is converted between two checks of the free space. */
   private static final long SPACE_CHECK_BYTES = 16 << 20;
 
-  /** The converted store in percent of etcd's, if most values are large. Small ones need more. */
-  private static final int SPACE_PERCENT = 150;
-
   private static final Logger LOG = FieldLogger.of(Takeover.class);
 
   /**
@@ -50,6 +46,8 @@ public final class Takeover {
    *
    * @param isAlone whether {@code --force-new-cluster} drops the other members
    * @param expectsOthers whether the flags name or discover other members
+   * @param isOwnPod false for the peer URLs of a member outside of {@code --stateful-set}
+   * @param quotaBytes negative for no quota
    */
   public record Settings(
       Path dataDir,
@@ -57,12 +55,19 @@ public final class Takeover {
       String name,
       boolean isAlone,
       boolean expectsOthers,
-      NodeSettings.Peers peers,
+      Predicate<List<String>> isOwnPod,
+      long quotaBytes,
+      PeerSettings peers,
       Config overrides) {}
 
   /** Finds what would prevent the start of the member, while etcd can still return. */
-  public interface Preflight {
-    void check() throws StartException, IOException;
+  public interface Check {
+    void run() throws StartException, IOException;
+  }
+
+  /** Loads the certificates of the peer ports. */
+  public interface PeerSettings {
+    NodeSettings.Peers open() throws StartException, IOException;
   }
 
   private final Settings settings;
@@ -82,11 +87,11 @@ public final class Takeover {
    * @throws StartException with the reason in one line
    * @throws CancellationException if {@code stop} completes first
    */
-  public static void run(Settings settings, Preflight preflight, CompletionStage<?> stop)
+  public static void run(Settings settings, List<Check> ofFlags, CompletionStage<?> stop)
       throws StartException {
     try (TakeoverDir dir = new TakeoverDir(settings.dataDir(), settings.walDir())) {
       if (!dir.isCommitted()) {
-        new Takeover(settings, stop).prepareAndCommit(dir, preflight);
+        new Takeover(settings, stop).prepareAndCommit(dir, ofFlags);
       }
       List<Path> aside = dir.finish();
       LOG.atWarn()
@@ -95,28 +100,26 @@ public final class Takeover {
     } catch (CancellationException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
-      String reason =
-          e instanceof FileSystemException file
-              ? file.getFile() + ": " + FileErrors.reason(file)
-              : e.getMessage();
       throw new DataDirException(
-          "cannot take over etcd's data directory " + settings.dataDir() + ": " + reason);
+          "cannot take over etcd's data directory "
+              + settings.dataDir()
+              + ": "
+              + Inspection.reason(e));
     }
   }
 
-  private void prepareAndCommit(TakeoverDir dir, Preflight preflight)
+  private void prepareAndCommit(TakeoverDir dir, List<Check> ofFlags)
       throws IOException, StartException {
-    try (StoppedEtcd etcd =
-        StoppedEtcd.open(settings.dataDir(), settings.walDir(), settings.isAlone())) {
-      checkRestoredAlone(etcd.state());
-      dir.checkMovable();
-      preflight.check();
-      PreparedStore store = new PreparedStore(dir, etcd);
-      if (store.status().prepared().isEmpty()) {
-        checkSpace(etcd.storeBytes() * SPACE_PERCENT / 100);
+    try (Inspection inspection = new Inspection(settings, dir, ofFlags, false)) {
+      inspection.checkSize(bytes -> checkStop());
+      if (!inspection.obstacles().isEmpty()) {
+        throw new IOException(String.join("; ", inspection.obstacles()));
       }
+      EtcdMember etcd = inspection.etcd().orElseThrow();
+      PreparedStore store = new PreparedStore(dir, etcd);
       try (TemporarySystem system = MembersClient.temporarySystem(settings.overrides());
-          TakeoverPeers peers = new TakeoverPeers(system.get(), settings.peers(), store, stop)) {
+          TakeoverPeers peers =
+              new TakeoverPeers(system.get(), settings.peers().open(), store, stop)) {
         while (!step(store, peers, etcd.storeBytes())) {
           LockSupport.parkNanos(ASK_EVERY.toNanos());
         }
@@ -130,26 +133,11 @@ public final class Takeover {
     }
   }
 
-  /** Members that were each restored without flags would each serve a cluster of their own. */
-  private void checkRestoredAlone(EtcdState etcd) throws IOException {
-    if (etcd.isUnused()
-        && etcd.members().size() == 1
-        && settings.expectsOthers()
-        && !settings.isAlone()) {
-      throw new IOException(
-          "it was restored as a single-member cluster, but the flags expect other members:"
-              + " restore it with the flags of this member, or pass --force-new-cluster");
-    }
-  }
-
-  private void checkSpace(long neededBytes) {
-    long missing =
-        neededBytes - Volume.of(settings.dataDir().resolve(DataDirLayout.MEMBER)).spareBytes();
-    if (missing > 0) {
-      throw new IllegalStateException(
-          "the disk needs at least "
-              + ((missing >> 20) + 1)
-              + " MiB more: free that, or run etcdutl defrag");
+  /** Leaves etcd room to start again, if something else has taken the predicted space. */
+  private void checkSpace() {
+    Volume volume = Volume.of(settings.dataDir().resolve(DataDirLayout.MEMBER));
+    if (volume.spareBytes() < 0) {
+      throw new IllegalStateException("the disk has filled up meanwhile: provide more space");
     }
   }
 
@@ -181,7 +169,7 @@ public final class Takeover {
     checkStop();
     if (bytes / SPACE_CHECK_BYTES != checkedStep) {
       checkedStep = bytes / SPACE_CHECK_BYTES;
-      checkSpace(0);
+      checkSpace();
     }
     if (isTimeToLog(message)) {
       LOG.atInfo().addKeyValue("bytes", bytes).addKeyValue("total-bytes", total).log(message);

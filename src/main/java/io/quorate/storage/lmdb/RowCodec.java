@@ -66,6 +66,18 @@ final class RowCodec {
     return out.flip();
   }
 
+  /** About how much a row of {@code kv} takes beyond its key and value, in bytes. */
+  static int overheadBytes(MvccKeyValue kv, int sub) {
+    int revisions = 3 * varLongBytes(kv.modRevision()) + 2 * varLongBytes(sub);
+    int lengths = varLongBytes(kv.key().size()) + varLongBytes(kv.value().size());
+    int lease = kv.lease() == 0 ? 0 : Long.BYTES;
+    return 1 + revisions + varLongBytes(kv.version()) + lease + lengths + Integer.BYTES;
+  }
+
+  private static int varLongBytes(long value) {
+    return (Long.SIZE - Long.numberOfLeadingZeros(value | 1) + 6) / 7;
+  }
+
   /** {@code value} as it is, in memory that LMDB can read; valid until the next call. */
   ByteBuffer unencoded(Bytes value) {
     clear(value.size());

@@ -24,16 +24,16 @@ import org.lmdbjava.LmdbException;
 public final class StoreBuilder implements AutoCloseable {
   /**
    * The bounds of one transaction, in rows and in bytes. Each row changes a few pages of 4 KiB
-   * anywhere in the table of keys, and LMDB keeps these in memory until it commits.
+   * anywhere in the table of keys, and their former versions stay in the file.
    */
-  private static final int BATCH_ROWS_MAX = 20_000;
+  static final int BATCH_ROWS_MAX = 2_000;
 
   private static final long BATCH_BYTES_MAX = 32L << 20;
 
   /** Receives keys; may add rows of system tables meanwhile. */
   public interface KeySink {
-    /** Takes the newest revision of a key. */
-    void take(MvccKeyValue kv) throws IOException;
+    /** Takes the newest revisions of the next keys. */
+    void take(List<MvccKeyValue> keys) throws IOException;
   }
 
   private final Path dir;
@@ -80,15 +80,28 @@ public final class StoreBuilder implements AutoCloseable {
   /** Passes the newest revision of each key that is not deleted to {@code sink}, without values. */
   public void forEachKey(KeySink sink) throws IOException {
     flush();
+    for (List<MvccKeyValue> keys = keysFrom(Bytes.EMPTY); !keys.isEmpty(); ) {
+      sink.take(keys);
+      keys = keysFrom(keys.get(keys.size() - 1).key().concat(Bytes.wrap(new byte[1])));
+    }
+  }
+
+  /** Closes its view before the next write, which could otherwise reuse no pages. */
+  private List<MvccKeyValue> keysFrom(Bytes from) {
+    List<MvccKeyValue> found = new ArrayList<>();
     generation.retain();
     try (LmdbView view = generation.view();
-        KeyCursor keys = view.keys(Bytes.EMPTY, null)) {
-      while (keys.next()) {
+        KeyCursor keys = view.keys(from, null)) {
+      long bytes = 0;
+      while (found.size() < BATCH_ROWS_MAX && bytes < BATCH_BYTES_MAX && keys.next()) {
         if (!keys.isTombstone()) {
-          sink.take(keys.row(false).kv());
+          RevisionRow row = keys.row(false);
+          found.add(row.kv());
+          bytes += row.countedBytes();
         }
       }
     }
+    return found;
   }
 
   /** Adds rows of system tables. */

@@ -276,13 +276,13 @@ class EtcdDataDirTest {
   @Test
   void refusesARepeatedGrantThatEtcdKeepsBesideTheFirst() throws Exception {
     imported(grants("c", "c", "d")).close();
-    refused(grants("c", "d", "d"), ".* a repeated grant to role r .*: import a snapshot instead");
+    refused(grants("c", "d", "d"), ".* a repeated grant to role r .* or import a snapshot");
   }
 
   private void refusedEntry(int field, Message request, String why) throws IOException {
     refused(
         new EtcdDirs(1, 1).entry(2, EtcdDirs.field(field, request.toByteArray())).write(dir),
-        "cannot import .*: its log has " + why + ".*: import a snapshot instead");
+        "cannot import .*: its log has " + why + ".* or import a snapshot");
   }
 
   @Test
@@ -316,7 +316,7 @@ class EtcdDataDirTest {
         new EtcdDirs(1, 1)
             .row("authUsers", Bytes.wrap(latin1), EtcdDirs.field(1, latin1))
             .write(dir),
-        ".* the name of user or role .* is not UTF-8");
+        ".* the name of user or role .* is not UTF-8: .*");
   }
 
   @Test

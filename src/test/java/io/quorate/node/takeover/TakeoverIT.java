@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -44,7 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Starts Quorate on the directories of real etcd members. {@code -Dtakeover.runs} repeats it. */
-@Tag("etcd")
+@Tag("takeover")
 class TakeoverIT {
   private static final int WRITERS = 4;
 
@@ -83,7 +84,7 @@ class TakeoverIT {
     return quorate;
   }
 
-  private static Client client(List<ServerProcess> members) {
+  static Client client(List<ServerProcess> members) {
     return Client.at(members.stream().map(ServerProcess::clientUrl).toList())
         .withoutMemberSync()
         .withoutConnectionLog()
@@ -151,7 +152,7 @@ class TakeoverIT {
     List<ServerProcess> majority = new ArrayList<>(etcd);
     ServerProcess lagging = majority.remove(random.nextInt(etcd.size()));
     try (Client client = client(majority)) {
-      IntStream.range(0, WRITERS).forEach(writer -> writeFrom(client, writer));
+      IntStream.range(0, WRITERS).forEach(writer -> write(client, writer + "/", 0, acknowledged));
       await().until(() -> acknowledged.size() > 50);
       run("kill", "-STOP", lagging.pid());
       int enough = acknowledged.size() + 50 + random.nextInt(300);
@@ -161,20 +162,22 @@ class TakeoverIT {
     }
   }
 
-  private void writeFrom(Client client, int number) {
-    String key = "k" + number;
+  /** Puts numbered keys until the client is closed, and records their revisions. */
+  static void write(Client client, String prefix, int number, Map<String, Long> acknowledged) {
+    String key = prefix + number;
     client
         .put(key, "v".repeat(2_000))
-        .whenComplete(
+        .whenCompleteAsync(
             (result, failure) -> {
               if (failure == null) {
                 acknowledged.put(key, result.revision());
               }
               if (failure == null
                   || !(ClientException.unwrap(failure) instanceof ClientException.Closed)) {
-                writeFrom(client, number + WRITERS);
+                write(client, prefix, number + 1, acknowledged);
               }
-            });
+            },
+            CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS));
   }
 
   /** Kills all members once one of them has reached a random step. */
@@ -197,7 +200,7 @@ class TakeoverIT {
   }
 
   /** The hash on which all members agree. */
-  private static long hashOf(List<ServerProcess> members) {
+  static long hashOf(List<ServerProcess> members) {
     Set<Long> hashes = new HashSet<>();
     for (ServerProcess member : members) {
       try (Client client = client(List.of(member))) {

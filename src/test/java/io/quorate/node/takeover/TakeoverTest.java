@@ -48,6 +48,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TakeoverTest {
   @TempDir Path folder;
   private List<Integer> ports = List.of();
+  private boolean isOwnPod = true;
+  private long quotaBytes = -1;
   private final CompletableFuture<Void> stop = new CompletableFuture<>();
 
   @BeforeEach
@@ -61,20 +63,15 @@ class TakeoverTest {
   }
 
   private EtcdDirs member(int self, int members) {
-    EtcdDirs dir = new EtcdDirs(self).row("meta", Bytes.utf8("term"), Bytes.ofLong(1));
-    for (int id = 1; id <= members; id++) {
-      row(dir, id, false);
-    }
-    return dir;
+    return new EtcdDirs(self)
+        .row("meta", Bytes.utf8("term"), Bytes.ofLong(1))
+        .v2Store(
+            1, IntStream.rangeClosed(1, members).mapToObj(id -> attributes(id, false)).toList());
   }
 
-  private EtcdDirs row(EtcdDirs dir, int id, boolean isLearner) {
-    return dir.row(
-        "members",
-        Bytes.utf8("" + id),
-        Bytes.utf8(
-            "{\"peerURLs\":[\"http://127.0.0.1:%d\"],\"isLearner\":%b}"
-                .formatted(ports.get(id - 1), isLearner)));
+  private String attributes(int id, boolean isLearner) {
+    return "{\"peerURLs\":[\"http://127.0.0.1:%d\"],\"isLearner\":%b}"
+        .formatted(ports.get(id - 1), isLearner);
   }
 
   private static EtcdDirs puts(EtcdDirs dir, long term, int first, int last) {
@@ -95,9 +92,11 @@ class TakeoverTest {
             "m" + id,
             isAlone,
             expectsOthers,
-            new NodeSettings.Peers(List.of(endpoint), TlsContext.none()),
+            urls -> isOwnPod,
+            quotaBytes,
+            () -> new NodeSettings.Peers(List.of(endpoint), TlsContext.none()),
             ConfigFactory.empty()),
-        () -> {},
+        List.of(),
         stop);
   }
 
@@ -149,7 +148,11 @@ class TakeoverTest {
             IntStream.rangeClosed(1, 3)
                 .mapToObj(
                     id ->
-                        row(row(member(id, 1), 2, true), 3, true)
+                        member(id, 3)
+                            .v2Store(
+                                1,
+                                List.of(
+                                    attributes(1, false), attributes(2, true), attributes(3, true)))
                             .row("meta", Bytes.utf8("confState"), Bytes.utf8("{\"voters\":[1,2]}")))
                 .toList());
     assertThat(meta.membership().voters()).containsExactly(1L, 2L);
@@ -187,12 +190,13 @@ class TakeoverTest {
     assertThat(meta(root).revision()).isEqualTo(3);
   }
 
-  private void assertRefused(Path root, boolean expectsOthers, String reason) throws IOException {
+  private void assertRefused(Path root, boolean expectsOthers, String... reasons)
+      throws IOException {
     Map<String, Integer> before = TakeoverIT.contents(root);
     assertThatThrownBy(() -> run(root, 1, false, expectsOthers))
         .isInstanceOf(DataDirException.class)
         .message()
-        .contains(reason)
+        .contains(reasons)
         .hasLineCount(1);
     assertThat(TakeoverIT.contents(root)).isEqualTo(before);
   }
@@ -209,23 +213,28 @@ class TakeoverTest {
     assertRefused(
         member(1, 1).row("meta", Bytes.utf8("storageVersion"), Bytes.utf8("3.8.0")),
         "storage version 3.8");
-    assertRefused(member(2, 1).row("members_removed", Bytes.utf8("2"), Bytes.EMPTY), "was removed");
+    assertRefused(
+        member(2, 2)
+            .change(1, 2, 1, 2, "")
+            .row("meta", Bytes.utf8("consistent_index"), Bytes.ofLong(2)),
+        "was removed");
     assertRefused(member(1, 1).entry(2, Bytes.utf8("\22\3PUT\32\4/1/k")), "keys of the v2 API");
     assertRefused(member(1, 1).write(folder), true, "restored as a single-member cluster");
 
     assertRefused(
         member(1, 3).row("alarm", Bytes.utf8("\10\3\20\2"), Bytes.EMPTY), "CORRUPT alarm");
-    assertRefused(
-        puts(member(1, 1), 2, 2, 2)
-            .row("meta", Bytes.utf8("confState"), Bytes.utf8("{\"voters\":[1,2]}")),
-        "member lists differ");
 
-    Path root = member(1, 1).write(folder);
+    isOwnPod = false;
+    quotaBytes = 0;
+    Path root = member(1, 1).v2Store(1, List.of(attributes(1, false)), "k").write(folder);
     Files.createDirectories(root.resolve("member/etcd/snap"));
-    assertRefused(root, false, "left from an earlier takeover");
-    Files.writeString(
-        root.resolve("member/snap/%016x-%016x.snap".formatted(1, 1)), "{\"Path\":\"/1/k\"}");
-    assertRefused(root, false, "keys of the v2 API");
+    assertRefused(
+        root,
+        false,
+        "belongs to another StatefulSet",
+        "keys of the v2 API",
+        "left from an earlier takeover",
+        "raise --quota-backend-bytes");
   }
 
   /** Takes back the last {@code undone} steps of a takeover, as if it had crashed before them. */

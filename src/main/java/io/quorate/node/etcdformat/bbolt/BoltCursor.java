@@ -4,6 +4,7 @@ import io.quorate.base.Bytes;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over the elements of a bucket, by key. Keys must ascend from above the empty one, and
@@ -13,6 +14,9 @@ import java.util.Deque;
 public final class BoltCursor {
   /** The most levels of a tree; each page of a branch has at least two children. */
   private static final int LEVELS_MAX = 64;
+
+  /** How often one move is tried in a file that is being written. */
+  private static final int ATTEMPTS_MAX = 1_000;
 
   /** A page on the way from the root, and the index of its present element. */
   private static final class Step {
@@ -24,13 +28,18 @@ public final class BoltCursor {
     }
   }
 
-  private final BoltFile file;
+  private final @Nullable String bucket;
   private final Deque<Step> steps = new ArrayDeque<>();
+  private BoltFile file;
+  private boolean isPositioned;
   private Bytes key = Bytes.EMPTY;
 
-  BoltCursor(BoltFile file, BoltPage root) {
+  /**
+   * @param bucket null for the bucket of buckets
+   */
+  BoltCursor(BoltFile file, @Nullable String bucket) {
     this.file = file;
-    steps.push(new Step(root));
+    this.bucket = bucket;
   }
 
   /**
@@ -39,6 +48,54 @@ public final class BoltCursor {
    * @throws BoltException if the file is damaged
    */
   public boolean next() throws IOException {
+    return move(false);
+  }
+
+  /** Moves a new cursor to the last element; false if there is none. */
+  public boolean last() throws IOException {
+    return move(true);
+  }
+
+  private boolean move(boolean isToLast) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        if (!isPositioned) {
+          position();
+          isPositioned = true;
+        }
+        return isToLast ? toLast() : toNext();
+      } catch (BoltException e) {
+        if (attempt == ATTEMPTS_MAX || !file.isOutdated()) {
+          throw e;
+        }
+        file = file.newest();
+        isPositioned = false;
+      }
+    }
+  }
+
+  /** Descends from the root to the last element that does not exceed {@link #key}, if any. */
+  private void position() throws IOException {
+    steps.clear();
+    BoltPage root = file.root(bucket);
+    if (root == null) {
+      return;
+    }
+    steps.push(new Step(root));
+    while (!key.isEmpty()) {
+      Step step = steps.element();
+      while (step.index + 1 < step.page.count()
+          && step.page.key(step.index + 1).compareTo(key) <= 0) {
+        step.index++;
+      }
+      if (step.page.isLeaf() || step.index < 0) {
+        return;
+      }
+      descend(step);
+    }
+  }
+
+  private boolean toNext() throws IOException {
     while (!steps.isEmpty()) {
       Step step = steps.peek();
       step.index++;
@@ -54,8 +111,7 @@ public final class BoltCursor {
     return false;
   }
 
-  /** Moves a new cursor to the last element; false if there is none. */
-  public boolean last() throws IOException {
+  private boolean toLast() throws IOException {
     while (!steps.isEmpty() && steps.element().page.count() > 0) {
       Step step = steps.element();
       step.index = step.page.count() - 1;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A file of bbolt, open for reading. It reads one page at a time and trusts none: whatever the
  * content is, it ends with an element or a {@link BoltException}. Nobody may write the file
- * meanwhile. Not thread-safe; blocks.
+ * meanwhile, except after {@link #openLive}. Not thread-safe; blocks.
  */
 public final class BoltFile implements AutoCloseable {
   /** bbolt uses the page size of the machine that created the file, in bytes. */
@@ -22,6 +22,9 @@ public final class BoltFile implements AutoCloseable {
 
   /** The largest page with those that continue it, in bytes; etcd's requests are smaller. */
   private static final long RUN_BYTES_MAX = 1L << 30;
+
+  /** The size of a file that is being written. */
+  private static final long GROWING = Long.MAX_VALUE;
 
   private final Path path;
   private final FileChannel channel;
@@ -53,6 +56,24 @@ public final class BoltFile implements AutoCloseable {
       channel.close();
       throw e;
     }
+  }
+
+  /**
+   * Opens a file that bbolt may be writing. A cursor returns only committed elements, but continues
+   * in the newest transaction, so it does not show the state at one time.
+   */
+  public static BoltFile openLive(Path path) throws IOException {
+    return open(path, GROWING);
+  }
+
+  /** Whether a writer may have reused the pages of this transaction. */
+  boolean isOutdated() throws IOException {
+    return bytes == GROWING && !newestMeta().equals(meta);
+  }
+
+  /** The newest transaction, which shares the channel of this one. */
+  BoltFile newest() throws IOException {
+    return new BoltFile(path, channel, bytes);
   }
 
   /** The size of all pages, in bytes. */
@@ -106,19 +127,27 @@ public final class BoltFile implements AutoCloseable {
   }
 
   /** A cursor whose keys are the names of the buckets. */
-  public BoltCursor buckets() throws IOException {
-    return new BoltCursor(this, page(meta.root()));
+  public BoltCursor buckets() {
+    return new BoltCursor(this, null);
   }
 
   /** Whether there is a bucket {@code name}. */
   public boolean hasBucket(String name) throws IOException {
-    return find(new BoltCursor(this, page(meta.root())), name);
+    return find(buckets(), name);
   }
 
   /** The content of bucket {@code name}; nothing if there is no such bucket. */
-  public BoltCursor bucket(String name) throws IOException {
-    BoltCursor buckets = new BoltCursor(this, page(meta.root()));
-    return find(buckets, name) ? new BoltCursor(this, rootOf(buckets.value())) : buckets;
+  public BoltCursor bucket(String name) {
+    return new BoltCursor(this, name);
+  }
+
+  /** The root of bucket {@code name}, or of the bucket of buckets; null if there is none. */
+  @Nullable BoltPage root(@Nullable String name) throws IOException {
+    if (name == null) {
+      return page(meta.root());
+    }
+    BoltCursor buckets = buckets();
+    return find(buckets, name) ? rootOf(buckets.value()) : null;
   }
 
   private static boolean find(BoltCursor buckets, String name) throws IOException {
@@ -141,6 +170,15 @@ public final class BoltFile implements AutoCloseable {
 
   /** Page {@code id} of a tree. */
   BoltPage page(long id) throws IOException {
+    BoltPage page = readPage(id);
+    // bbolt reuses a page only after the transaction that frees it has committed.
+    if (isOutdated()) {
+      throw new BoltException(path + " changes too fast to be read: try again under less load");
+    }
+    return page;
+  }
+
+  private BoltPage readPage(long id) throws IOException {
     int pageBytes = meta.pageBytes();
     if (id < 2 || id >= meta.pages()) {
       throw new BoltException(path + " is damaged: it has no page " + Long.toUnsignedString(id));

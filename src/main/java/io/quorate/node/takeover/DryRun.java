@@ -1,0 +1,169 @@
+package io.quorate.node.takeover;
+
+import io.quorate.base.SafeText;
+import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.net.tls.TlsContext;
+import io.quorate.node.config.StartException;
+import io.quorate.node.datadir.DataDirLayout;
+import io.quorate.node.datadir.MemberIdentity;
+import io.quorate.node.datadir.TakeoverDir;
+import io.quorate.node.etcdformat.EtcdState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Reports beside a running etcd whether a {@link Takeover} would succeed: the result of its {@link
+ * Inspection}, and whether the other members are ready for it. Not thread-safe; blocks.
+ */
+public final class DryRun {
+  /** The start of the members, their handshakes and the first election. */
+  private static final double FIXED_SECONDS = 8;
+
+  /** The takeover's inspection and conversion, as a multiple of the time of this inspection. */
+  private static final double CONVERSION_FACTOR = 3;
+
+  /** The assumed throughput of the disks and the network. */
+  private static final int MEGABYTES_PER_SECOND = 100;
+
+  private final List<String> facts = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
+  private final List<String> unknown = new ArrayList<>();
+  private final List<String> obstacles = new ArrayList<>();
+
+  /** Adds an obstacle, in one line with its remedy. */
+  public void addObstacle(String obstacle) {
+    obstacles.add(obstacle);
+  }
+
+  /** Adds something that does not prevent the takeover. */
+  public void addWarning(String warning) {
+    warnings.add(warning);
+  }
+
+  /** Inspects the member and its cluster. */
+  public void inspect(Takeover.Settings settings, List<Takeover.Check> ofFlags) {
+    Path root = settings.dataDir();
+    try (TakeoverDir dir = new TakeoverDir(root, settings.walDir())) {
+      if (DataDirLayout.isInitialized(root) || dir.isCommitted()) {
+        obstacles.add(root + " already belongs to Quorate: start the member without --dry-run");
+        return;
+      }
+      long begin = System.nanoTime();
+      try (Inspection inspection = new Inspection(settings, dir, ofFlags, true)) {
+        inspection.checkSize(bytes -> {});
+        Duration reading = Duration.ofNanos(System.nanoTime() - begin);
+        obstacles.addAll(inspection.obstacles());
+        if (inspection.etcd().isPresent()) {
+          EtcdState state = inspection.etcd().get().state();
+          describe(state, inspection, reading);
+          checkOwner(root.resolve(DataDirLayout.MEMBER));
+          checkCluster(state, settings);
+        }
+      }
+    } catch (IOException e) {
+      obstacles.add(Inspection.reason(e));
+    }
+  }
+
+  private void describe(EtcdState state, Inspection inspection, Duration reading) {
+    facts.add(
+        "Cluster " + MemberIdentity.hex(state.clusterId()) + " at revision " + state.revision());
+    for (ClusterMember member : state.members()) {
+      facts.add(
+          "  "
+              + NextStep.name(member)
+              + (member.learner() ? " (learner)" : "")
+              + (member.id() == state.memberId() ? " (this member)" : ""));
+    }
+    inspection.spaces().forEach(space -> facts.add("Disk space: " + space));
+    // One member writes the store, and then sends it to each of the others.
+    double megabytes = inspection.storeBytes() / 1e6 * state.members().size();
+    double seconds =
+        FIXED_SECONDS
+            + CONVERSION_FACTOR * reading.toMillis() / 1e3
+            + megabytes / MEGABYTES_PER_SECOND;
+    facts.add(
+        "Expected downtime: about "
+            + Math.round(seconds)
+            + " s, plus the time from stopping etcd to starting the last member");
+    if (inspection.hasNoSpaceAlarm()) {
+      warnings.add(
+          "the NOSPACE alarm stays after the takeover: free space, and run"
+              + " \"etcdctl alarm disarm\"");
+    }
+    unknown.add(
+        "the speed of the disks and the network; the estimate assumes "
+            + MEGABYTES_PER_SECOND
+            + " MB/s");
+    unknown.add("the memory limit, start timeout, probes and hooks of the service or pod");
+    unknown.add("later changes, and the requests in flight if etcd does not stop gracefully");
+  }
+
+  private void checkOwner(Path member) throws IOException {
+    String owner = Files.getOwner(member).getName();
+    if (System.getProperty("user.name").equals("root") && !owner.equals("root")) {
+      warnings.add(
+          "permissions were checked for root, but the data belongs to "
+              + owner
+              + ": repeat the dry run as the user that runs etcd");
+    }
+  }
+
+  private void checkCluster(EtcdState state, Takeover.Settings settings) {
+    if (state.members().size() == 1) {
+      return;
+    }
+    unknown.add("the flags, disks and heaps of the other members: run this command on each");
+    String skipped = "whether the other members respond and have the same data, because ";
+    if (state.isUnused()) {
+      unknown.add(skipped + "etcd has not served from this directory");
+    } else if (!RunningEtcd.canAsk(state)) {
+      unknown.add(skipped + "they use Unix sockets");
+    } else {
+      try {
+        TlsContext tls = settings.peers().open().tls();
+        List<String> found = RunningEtcd.check(state, tls);
+        obstacles.addAll(found);
+        if (found.isEmpty()) {
+          facts.add("All members respond, and their hashes are equal.");
+        }
+      } catch (StartException | IOException reportedByInspection) {
+        unknown.add(skipped + "the peer certificates cannot be loaded");
+      }
+    }
+  }
+
+  /** Whether no obstacle was found. */
+  public boolean isReady() {
+    return obstacles.isEmpty();
+  }
+
+  /** The lines of the report. The last one is the verdict. */
+  public List<String> report() {
+    List<String> lines = new ArrayList<>(facts);
+    addSection(lines, "Warnings:", warnings);
+    addSection(
+        lines,
+        "Not checked:",
+        facts.isEmpty() ? List.of("the data, the disk space and the other members") : unknown);
+    addSection(lines, "Obstacles:", obstacles);
+    lines.add("");
+    lines.add(
+        isReady()
+            ? "This member is ready for the takeover. Nothing was changed."
+            : "This member is NOT ready for the takeover. Nothing was changed.");
+    return lines.stream().dropWhile(String::isEmpty).map(SafeText::escapeInvisible).toList();
+  }
+
+  private static void addSection(List<String> lines, String title, List<String> items) {
+    if (!items.isEmpty()) {
+      lines.add("");
+      lines.add(title);
+      items.stream().distinct().forEach(item -> lines.add("  - " + item));
+    }
+  }
+}

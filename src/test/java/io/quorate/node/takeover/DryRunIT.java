@@ -1,0 +1,141 @@
+package io.quorate.node.takeover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.base.WaitLimit;
+import io.quorate.client.Client;
+import io.quorate.node.etcdformat.bbolt.BoltCursor;
+import io.quorate.node.etcdformat.bbolt.BoltFile;
+import io.quorate.testkit.ProgramRunner;
+import io.quorate.testkit.ServerProcess;
+import io.quorate.testkit.Servers;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code serve --dry-run} beside real etcd members. */
+@Tag("takeover")
+class DryRunIT {
+  @TempDir Path folder;
+  private List<ServerProcess> etcd = List.of();
+
+  @AfterEach
+  void stop() {
+    etcd.forEach(ServerProcess::close);
+  }
+
+  /** The obstacles in a report, whose verdict and exit status must agree with them. */
+  static List<String> obstacles(ProgramRunner.Result report) {
+    List<String> obstacles =
+        report
+            .output()
+            .lines()
+            .dropWhile(line -> !line.equals("Obstacles:"))
+            .filter(line -> line.startsWith("  - "))
+            .map(line -> line.substring("  - ".length()))
+            .toList();
+    assertThat(report.output()).contains(obstacles.isEmpty() ? "is ready" : "is NOT ready");
+    assertThat(report.exit()).isEqualTo(obstacles.isEmpty() ? 0 : 1);
+    return obstacles;
+  }
+
+  private ServerProcess startEtcd(int members, String... flags) throws IOException {
+    etcd = ServerProcess.cluster(members, Servers.etcd(), folder, List.of(flags));
+    ServerProcess.startAll(etcd);
+    return etcd.get(0);
+  }
+
+  private ProgramRunner.Result dryRun(String... flags) throws Exception {
+    List<String> command =
+        etcd.get(0)
+            .withCommand(Servers.underTest())
+            .withFlags(List.of(flags))
+            .withFlags(List.of("--dry-run"))
+            .commandLine();
+    return ProgramRunner.run(command, folder, folder.resolve("report"), "", WaitLimit.MAX);
+  }
+
+  @Test
+  void reportsAllObstaclesAtOnce() throws Exception {
+    ServerProcess first = startEtcd(3);
+    try (Client client = TakeoverIT.client(etcd)) {
+      client.blocking().put("k", "the right value");
+    }
+    TakeoverIT.hashOf(etcd);
+    assertThat(obstacles(dryRun())).isEmpty();
+
+    first.terminate();
+    Path db = first.dataDir().resolve("member/snap/db");
+    String pages = Files.readString(db, StandardCharsets.ISO_8859_1);
+    Files.writeString(db, pages.replace("the right", "the wrong"), StandardCharsets.ISO_8859_1);
+    first.start();
+    etcd.get(2).kill();
+    Files.createDirectories(first.dataDir().resolve("member/etcd/snap"));
+
+    List<String> obstacles =
+        obstacles(
+            dryRun(
+                "--no-such-flag",
+                "--max-txn-ops=many",
+                "--cert-file=missing.crt",
+                "--key-file=missing.key",
+                "--quota-backend-bytes=10"));
+    assertThat(obstacles).hasSize(7);
+    assertThat(String.join("\n", obstacles))
+        .contains(
+            "no-such-flag",
+            "max-txn-ops",
+            "left from an earlier takeover",
+            "missing.",
+            "raise --quota-backend-bytes",
+            etcd.get(2).peerUrl() + " does not respond",
+            "the hashes of the members differ");
+  }
+
+  @Test
+  void changesNoFile() throws Exception {
+    ServerProcess member = startEtcd(1);
+    member.terminate();
+    Map<String, Integer> before = TakeoverIT.contents(member.dataDir());
+    ProgramRunner.Result report =
+        dryRun(
+            "--auto-tls",
+            "--peer-auto-tls",
+            "--enable-v2",
+            "--log-outputs=" + member.dataDir().resolve("etcd.log"));
+    assertThat(obstacles(report)).isEmpty();
+    assertThat(report.output()).contains("--enable-v2", "MiB needed", "Expected downtime");
+    assertThat(TakeoverIT.contents(member.dataDir())).isEqualTo(before);
+  }
+
+  @Test
+  void readsABackendWhosePagesAreReusedMeanwhile() throws Exception {
+    ServerProcess member = startEtcd(1, "--backend-batch-limit=1", "--unsafe-no-fsync");
+    Map<String, Long> written = new ConcurrentHashMap<>();
+    try (Client client = TakeoverIT.client(etcd)) {
+      TakeoverIT.write(client, "k", 0, written);
+      await().until(() -> written.size() > 1_000);
+      try (BoltFile file = BoltFile.openLive(member.dataDir().resolve("member/snap/db"))) {
+        BoltCursor rows = file.bucket("key");
+        for (long revision = 2; revision < 1_000; revision++) {
+          assertThat(rows.next()).isTrue();
+          assertThat(rows.key().longAt(0)).isEqualTo(revision);
+          if (revision % 97 == 0) {
+            int enough = written.size() + 10;
+            await().until(() -> written.size() > enough);
+          }
+        }
+      }
+      assertThat(obstacles(dryRun())).isEmpty();
+    }
+  }
+}
