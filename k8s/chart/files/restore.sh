@@ -7,6 +7,11 @@ shift 6
 cluster=${pod%-*}
 mark=$claim/.restored-$cluster
 
+if [ -e "$data/member/snap/db" ] && [ ! -e "$data/member/identity" ]; then
+  echo "the volume of $pod has etcd's data, so it belongs to another StatefulSet; restore into a" \
+    "release with another name, see docs/operate/helm.md#volumes-of-another-chart" >&2
+  exit 1
+fi
 [ "$pod" = "$cluster-0" ] || exit 0
 if [ -e "$data/member/identity" ] \
   || quorate ctl "$@" --dial-timeout=15s --command-timeout=15s endpoint health; then

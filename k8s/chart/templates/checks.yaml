@@ -66,6 +66,22 @@ it.
 {{- end }}
 {{- end }}
 
+{{- /*
+A claim has the labels that its StatefulSet selects, which here is only the name. Bitnami's chart
+selects the name "etcd" and the instance. A member checks the contents of its volume itself.
+*/}}
+{{- if ne (lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "serviceName" "") (print $name "-peers") }}
+{{- range until (int .Values.replicaCount | max 1 | int) }}
+{{- with lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "data-%s-%d" $name .) }}
+{{- $labels := .metadata.labels | default dict }}
+{{- $owner := get $labels "app.kubernetes.io/name" | default $name }}
+{{- if or (ne $owner $name) (and (eq $owner "etcd") (hasKey $labels "app.kubernetes.io/instance")) }}
+{{- fail (printf "by its labels, the claim %s belongs to another StatefulSet; restore a snapshot into a release with another name, see docs/operate/helm.md#volumes-of-another-chart" .metadata.name) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{- /* The members know each other by URLs, which are stored on the volumes. */}}
 {{- with lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" $name) }}
 {{- $scheme := dig "metadata" "annotations" "quorate/scheme" "https" . }}

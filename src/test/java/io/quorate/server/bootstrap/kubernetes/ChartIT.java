@@ -255,6 +255,40 @@ class ChartIT {
   }
 
   @Test
+  void claimsOfAnotherStatefulSetAreRefused() throws IOException {
+    String bitnami = "app.kubernetes.io/name: etcd, app.kubernetes.io/instance: shop";
+    createClaim("data-shop-etcd-0", bitnami);
+    createClaim("data-etcd-0", bitnami);
+    createClaim("data-store-2", "app.kubernetes.io/name: other");
+    for (String values : List.of("shop-etcd,tls.mode=none", "etcd", "store")) {
+      assertThat(failed(helm("install", "a", CHART, "--set=fullnameOverride=" + values)))
+          .contains("belongs to another StatefulSet", "restore a snapshot");
+    }
+    assertThat(get(KINDS)).isEmpty();
+  }
+
+  @Test
+  void ownClaimsAreAccepted() throws IOException {
+    createClaim("data-etcd-0", "app.kubernetes.io/name: etcd");
+    createClaim("data-etcd-1", "");
+    passed(helm("install", "a", CHART, "--set=fullnameOverride=etcd"));
+    // A running release stays upgradable, however its claims are labeled.
+    createClaim("data-etcd-2", "app.kubernetes.io/name: other");
+    passed(helm("upgrade", "a", CHART, "--reuse-values"));
+  }
+
+  private void createClaim(String name, String labels) throws IOException {
+    String claim =
+        """
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata: {name: %s, labels: {%s}}
+        spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 8Gi}}}
+        """;
+    passed(apply(claim.formatted(name, labels)));
+  }
+
+  @Test
   void upgradeThatForgetsTheNameStartsNoEmptyCluster() {
     passed(helm("install", "a", CHART, "--set=fullnameOverride=store"));
     assertThat(failed(helm("upgrade", "a", CHART, "--set=heap=1g")))
