@@ -1,19 +1,28 @@
 package io.quorate.node.takeover;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.base.Bytes;
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
+import io.quorate.node.etcdformat.EtcdDirs;
 import io.quorate.node.etcdformat.bbolt.BoltCursor;
 import io.quorate.node.etcdformat.bbolt.BoltFile;
+import io.quorate.platform.files.Volume;
+import io.quorate.testkit.BulkData;
+import io.quorate.testkit.EtcdClient;
 import io.quorate.testkit.ProgramRunner;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
+import io.quorate.testkit.SmallVolume;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -55,12 +64,11 @@ class DryRunIT {
   }
 
   private ProgramRunner.Result dryRun(String... flags) throws Exception {
-    List<String> command =
-        etcd.get(0)
-            .withCommand(Servers.underTest())
-            .withFlags(List.of(flags))
-            .withFlags(List.of("--dry-run"))
-            .commandLine();
+    return dryRun(etcd.get(0).withCommand(Servers.underTest()).withFlags(List.of(flags)));
+  }
+
+  private ProgramRunner.Result dryRun(ServerProcess quorate) throws Exception {
+    List<String> command = quorate.withFlags(List.of("--dry-run")).commandLine();
     return ProgramRunner.run(command, folder, folder.resolve("report"), "", WaitLimit.MAX);
   }
 
@@ -99,6 +107,56 @@ class DryRunIT {
             "raise --quota-backend-bytes",
             etcd.get(2).peerUrl() + " does not respond",
             "the hashes of the members differ");
+  }
+
+  @Test
+  void statedSpaceSufficesAndIsAskedForOnce() throws Exception {
+    ServerProcess member =
+        ServerProcess.cluster(1, List.of(), folder, List.of(BulkData.TXN_OPS_FLAG)).get(0);
+    try (SmallVolume volume = new SmallVolume(member.dataDir(), 500);
+        ServerProcess old = member.withCommand(volume.enter(Servers.etcd()));
+        ServerProcess quorate = member.withCommand(volume.enter(Servers.underTest()))) {
+      old.start();
+      write(old, new BulkData("/a/", 50_000, 0, 300, 0));
+      old.terminate();
+      long stated =
+          Long.parseLong(dryRun(quorate).output().replaceFirst("(?s).* (\\d+) MiB needed.*", "$1"));
+
+      leaveFree(volume, stated - 1);
+      assertThatThrownBy(quorate::start).hasMessageContaining("provide 1 MiB more");
+      leaveFree(volume, stated);
+      quorate.start();
+      write(quorate, new BulkData("/b/", 1_000, 0, 300, 0));
+      long spare = Volume.of(volume.path()).spareBytes() >> 20;
+      assertThat(spare).isBetween(0L, stated / 3);
+    }
+  }
+
+  private static void write(ServerProcess server, BulkData data) {
+    try (EtcdClient client = new EtcdClient(server.endpoint())) {
+      data.write(client);
+    }
+  }
+
+  private static void leaveFree(SmallVolume volume, long mib) throws IOException {
+    Path ballast = Files.write(volume.path().resolve("ballast"), new byte[0]);
+    while (Volume.of(volume.path()).freeBytes() >> 20 > mib) {
+      Files.write(ballast, new byte[1 << 20], StandardOpenOption.APPEND);
+    }
+  }
+
+  @Test
+  void reportsUsersThatExceedTheHeap() throws Exception {
+    EtcdDirs dir = new EtcdDirs(1, 1);
+    for (int user = 0; user < 50_000; user++) {
+      Bytes name = Bytes.utf8("user" + user);
+      dir.row("authUsers", name, EtcdDirs.field(1, name.unsafeArray()));
+    }
+    List<String> command = new ArrayList<>(List.of("env", "QUORATE_HEAP=128m"));
+    command.addAll(Servers.underTest());
+    List<String> flags = List.of("--data-dir=" + dir.write(folder));
+    assertThat(obstacles(dryRun(ServerProcess.cluster(1, command, folder, flags).get(0))))
+        .anyMatch(line -> line.endsWith("raise QUORATE_HEAP"));
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.quorate.server.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
@@ -22,9 +21,9 @@ import io.quorate.testkit.BulkData;
 import io.quorate.testkit.EtcdClient;
 import io.quorate.testkit.GrpcCalls;
 import io.quorate.testkit.ProgramRunner;
-import io.quorate.testkit.Programs;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
+import io.quorate.testkit.SmallVolume;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -47,33 +46,23 @@ class SmallVolumeIT {
 
   @TempDir Path folder;
   private final List<ServerProcess> servers = new ArrayList<>();
-  private Process namespace;
+  private SmallVolume volume;
   private Path ballast;
 
   @AfterEach
   void stop() {
     servers.forEach(ServerProcess::close);
-    if (namespace != null) {
-      namespace.destroy();
+    if (volume != null) {
+      volume.close();
     }
   }
 
   /** Starts a cluster, and returns its one member with a volume of {@code mib}. */
   private ServerProcess start(int members, int mib) throws IOException {
-    Programs.require("unshare");
-    Programs.require("nsenter");
     servers.addAll(ServerProcess.cluster(members, Servers.underTest(), folder, FLAGS));
-    Path dir = Files.createDirectory(servers.get(0).dataDir());
-    String mount =
-        "mount -t tmpfs -o size=%sm,mode=700 tmpfs \"$0\" && echo && exec cat".formatted(mib);
-    namespace = new ProcessBuilder("unshare", "-rm", "sh", "-c", mount, dir.toString()).start();
-    assumeTrue(namespace.getInputStream().read() >= 0, "missing namespaces: unshare failed");
-    String pid = Long.toString(namespace.pid());
-    ballast = Path.of("/proc", pid, "root", dir.toString(), "ballast");
-    List<String> command =
-        new ArrayList<>(List.of("nsenter", "-U", "-m", "--preserve-credentials", "-t", pid));
-    command.addAll(Servers.underTest());
-    servers.set(0, servers.get(0).withCommand(command));
+    volume = new SmallVolume(servers.get(0).dataDir(), mib);
+    ballast = volume.path().resolve("ballast");
+    servers.set(0, servers.get(0).withCommand(volume.enter(Servers.underTest())));
     ServerProcess.startAll(servers);
     return servers.get(0);
   }
