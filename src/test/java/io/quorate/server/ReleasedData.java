@@ -15,7 +15,9 @@ public enum ReleasedData {
   BEFF47E1,
   /** A name cannot begin with a digit. */
   AT_30EF7B04,
-  AT_014E9C08;
+  AT_014E9C08,
+  /** The first with a snapshot in the format of etcd, and with a checkpoint of the lease. */
+  AT_6BCEE727;
 
   private Path file(String name) {
     return Path.of(

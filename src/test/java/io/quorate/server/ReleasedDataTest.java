@@ -126,6 +126,8 @@ class ReleasedDataTest {
         Client client = client(member)) {
       // One more write followed the snapshot.
       checkHash(client, said, number(said, "revision") - 1);
+      long id = Long.parseUnsignedLong(said.getProperty("lease"), 16);
+      assertThat(get(client.leases().timeToLive(id, true)).keys()).hasSize(3);
       awaitKeyCount(member, client);
     }
   }
@@ -158,7 +160,7 @@ class ReleasedDataTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"BEFF47E1, 2", "AT_30EF7B04, 3", "AT_014E9C08, 4"})
+  @CsvSource({"BEFF47E1, 2", "AT_30EF7B04, 3", "AT_014E9C08, 4", "AT_6BCEE727, 4"})
   void opensUsersAndTheWritesOfAUser(ReleasedData release, int format) throws Exception {
     release.unzip("users.zip", dir);
     assertThat(identity()).startsWith("format=" + format + "\n");
