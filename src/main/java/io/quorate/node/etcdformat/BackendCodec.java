@@ -61,13 +61,14 @@ final class BackendCodec {
     return new ReplicatedLease(id, ttl, remaining);
   }
 
+  /** Omits the checkpoint: by default etcd never clears one, and renews a lease only that far. */
   static Bytes encode(ReplicatedLease lease) {
-    ByteWriter out = new ByteWriter(32).put(0x08).putVarLong(lease.id());
-    out.put(0x10).putVarLong(lease.ttl());
-    if (lease.remainingTtl() != 0) {
-      out.put(0x18).putVarLong(lease.remainingTtl());
-    }
-    return out.toBytes();
+    return new ByteWriter(32)
+        .put(0x08)
+        .putVarLong(lease.id())
+        .put(0x10)
+        .putVarLong(lease.ttl())
+        .toBytes();
   }
 
   /** An alarm, which is a key in bucket {@code alarm}. */
