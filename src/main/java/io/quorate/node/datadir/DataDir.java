@@ -35,6 +35,7 @@ import org.slf4j.Logger;
  *   member/snap/, wal/    for scripts that were written for etcd; see {@link EtcdPaths}
  *   member/stamp          see {@link WalStamp}
  *   member/restored       left by a restore, until the member creates its log
+ *   member/twin           see {@link RestoredTwin}
  *   member/force-new      makes the next start continue the cluster alone
  *   member/damaged/       identity, journal and store of before the member was replaced
  *   member/etcd/          the files of etcd; see {@link TakeoverDir}
@@ -213,6 +214,14 @@ public final class DataDir implements AutoCloseable {
                   + " or member/restored, if an earlier release has run since the restore")
               .formatted(root));
     }
+    try {
+      DefaultDataDir.linkTwinTo(root);
+    } catch (IOException e) {
+      LOG.atWarn()
+          .addKeyValue("data-dir", root)
+          .addKeyValue("error", FileErrors.reason(e))
+          .log("cannot remove the second directory of the restore");
+    }
     DurableFile.remove(restored);
   }
 
@@ -306,6 +315,11 @@ public final class DataDir implements AutoCloseable {
 
   private static void refuseForeign(Path root) throws IOException, DataDirException {
     if (!Files.exists(root)) {
+      if (Files.isSymbolicLink(root)) {
+        throw new DataDirException(
+            "data directory %s links to %s, which does not exist: replace the link with its target"
+                .formatted(root, Files.readSymbolicLink(root)));
+      }
       return;
     }
     List<String> names = list(root);

@@ -80,6 +80,13 @@ public final class FileSpace {
         || (countsLinks && (int) Files.getAttribute(file, "unix:nlink") > 1);
   }
 
+  /** The number of {@code file} in its file system; its time of creation where there is none. */
+  public static long inode(Path file) throws IOException {
+    return file.getFileSystem().supportedFileAttributeViews().contains("unix")
+        ? (long) Files.getAttribute(file, "unix:ino")
+        : Files.readAttributes(file, BasicFileAttributes.class).creationTime().toMillis();
+  }
+
   /** A value that is equal for all names of a file. On Windows, a write changes it. */
   public static Object identity(BasicFileAttributes file) {
     Object key = file.fileKey();

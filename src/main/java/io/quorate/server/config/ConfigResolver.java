@@ -196,6 +196,12 @@ public final class ConfigResolver {
           "%s links to a data directory of etcd: remove the link, or pass --data-dir to use it"
               .formatted(dir.ofQuorate()));
     }
+    if (dir.isLeftOver()) {
+      throw ConfigException.start(
+          dir.path()
+              + " is left over from a restore whose other directory was moved, removed or used:"
+              + " delete it, or pass --data-dir to use it");
+    }
     if (dir.ignoresData()) {
       LOG.atWarn()
           .addKeyValue("data-dir", dir.path())

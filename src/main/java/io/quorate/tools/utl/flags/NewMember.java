@@ -8,7 +8,6 @@ import io.quorate.node.datadir.StoreSource;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import io.quorate.tools.cli.ProgressBar;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -22,7 +21,7 @@ public final class NewMember {
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "must not exist, or be empty; default NAME.quorate, as etcdutl NAME.etcd")
+      description = "must not exist, or be empty; default NAME.quorate, as etcdutl also NAME.etcd")
   private String dataDir = "";
 
   @Option(
@@ -100,18 +99,6 @@ public final class NewMember {
       description = "accepted without effect")
   private String mapSize = "";
 
-  private DefaultDataDir defaultDir() {
-    return DefaultDataDir.of(Path.of(""), name);
-  }
-
-  private void linkOtherName(PrintWriter err) {
-    try {
-      defaultDir().linkOtherName();
-    } catch (IOException e) {
-      err.println("Warning: cannot link the directory's other name: " + e.getMessage());
-    }
-  }
-
   /** The value of {@code --wal-dir}. */
   public Optional<Path> walDir() {
     return walDir.isEmpty() ? Optional.empty() : Optional.of(Path.of(walDir));
@@ -139,26 +126,31 @@ public final class NewMember {
           Exit.BAD_ARGUMENTS, "--mark-compacted required if --revision-bump > 0");
     }
     ProgressBar bar = ProgressBar.of(err, what);
-    Path dir = dataDir.isEmpty() ? defaultDir().path() : Path.of(dataDir);
+    DefaultDataDir.Restore restore =
+        dir -> {
+          MemberIdentity identity =
+              SnapshotRestore.restore(
+                  new SnapshotRestore.Request(
+                      source,
+                      dir,
+                      new SnapshotRestore.ClusterFlags(name, initialCluster, token, advertised),
+                      revisions),
+                  bar::show);
+          bar.end();
+          err.println(
+              "restored member "
+                  + MemberIdentity.hex(identity.memberId())
+                  + " of cluster "
+                  + MemberIdentity.hex(identity.clusterId())
+                  + " in "
+                  + dir);
+        };
     try {
-      MemberIdentity identity =
-          SnapshotRestore.restore(
-              new SnapshotRestore.Request(
-                  source,
-                  dir,
-                  new SnapshotRestore.ClusterFlags(name, initialCluster, token, advertised),
-                  revisions),
-              bar::show);
-      bar.end();
-      err.println(
-          "restored member "
-              + MemberIdentity.hex(identity.memberId())
-              + " of cluster "
-              + MemberIdentity.hex(identity.clusterId())
-              + " in "
-              + dir);
       if (dataDir.isEmpty()) {
-        linkOtherName(err);
+        DefaultDataDir.of(Path.of(""), name)
+            .restore(restore, text -> err.println("Warning: " + text));
+      } else {
+        restore.into(Path.of(dataDir));
       }
       err.flush();
     } catch (DataDirException e) {
