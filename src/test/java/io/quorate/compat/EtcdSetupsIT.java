@@ -2,8 +2,10 @@ package io.quorate.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.server.ReleasedData;
 import io.quorate.testkit.EtcdClient;
 import io.quorate.testkit.GrpcCalls;
+import io.quorate.testkit.OlderEtcd;
 import io.quorate.testkit.ProgramRunner;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
@@ -13,12 +15,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Set-ups in which Quorate replaces some of etcd's programs, and the others stay. */
@@ -137,6 +142,24 @@ class EtcdSetupsIT {
   }
 
   @Test
+  void aRestoreScriptMovesTheDefaultDirectoryOfQuorate() throws Exception {
+    ServerProcess server = start("etcd");
+    script("etcdctl put k v; etcdctl snapshot save snapshot.db");
+    server.kill();
+    script(
+        """
+        ./etcdutl snapshot restore snapshot.db
+        rm -r $D
+        mv default.quorate $D
+        timeout 60 ./etcd --listen-peer-urls $PEER --listen-client-urls http://127.0.0.1:0 \\
+          --advertise-client-urls http://127.0.0.1:1 2>&1 | grep 'default.etcd is left over'
+        rm -r default.etcd
+        """);
+    start("./etcd");
+    assertHas("k");
+  }
+
+  @Test
   void aBackupJobChecksItsSnapshotAndEtcdServesIt() throws Exception {
     ServerProcess server = start("./etcd", "--bcrypt-cost=4");
     try (EtcdClient client = new EtcdClient(member.endpoint())) {
@@ -176,6 +199,36 @@ class EtcdSetupsIT {
         etcdutl snapshot status later.db -w json > status
         ./etcdutl snapshot status later.db -w json | diff status -
         """);
+  }
+
+  /**
+   * The lease has a TTL of 1,000,000,000 s, and a checkpoint 300 s below. Null is the newest etcd.
+   */
+  @ParameterizedTest
+  @NullSource
+  @EnumSource(names = {"V3_5_EARLY", "V3_5", "V3_6"})
+  void aLeaseHasItsFullTtlOnEtcdAndAfterTheNextTakeover(@Nullable OlderEtcd older)
+      throws Exception {
+    String etcd = older == null ? "etcd" : "'" + older.program("etcd") + "'";
+    String etcdutl = older == null ? "etcdutl" : "'" + older.program("etcdutl") + "'";
+    String restore = " snapshot restore backup.db --data-dir $D " + OWN_FLAGS;
+    String read =
+        """
+        lease=$(etcdctl lease list | tail -n 1)
+        left=$(etcdctl lease timetolive $lease -w fields | sed -n 's/^"TTL" : //p')
+        etcdctl get --prefix '' -w fields | grep -vE 'ClusterID|MemberID|RaftTerm' > keys
+        """;
+    ReleasedData.AT_6BCEE727.unzip("backup.zip", folder);
+    script("./etcdutl" + restore);
+    ServerProcess server = start("./etcd");
+    script(read + "test $left -lt 999999750; mv keys before; etcdctl snapshot save backup.db");
+    server.kill();
+    script("rm -r $D; " + etcdutl + restore);
+    for (String program : List.of(etcd, "./etcd")) {
+      server = start(program);
+      script(read + "test $left -gt 999999750; cmp keys before");
+      server.terminate();
+    }
   }
 
   @Test
