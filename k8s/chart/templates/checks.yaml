@@ -74,8 +74,7 @@ selects the name "etcd" and the instance. A member checks the contents of its vo
 {{- range until (int .Values.replicaCount | max 1 | int) }}
 {{- with lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "data-%s-%d" $name .) }}
 {{- $labels := .metadata.labels | default dict }}
-{{- $owner := get $labels "app.kubernetes.io/name" | default $name }}
-{{- if or (ne $owner $name) (and (eq $owner "etcd") (hasKey $labels "app.kubernetes.io/instance")) }}
+{{- if and (eq (get $labels "app.kubernetes.io/name") "etcd") (hasKey $labels "app.kubernetes.io/instance") }}
 {{- fail (printf "by its labels, the claim %s belongs to another StatefulSet; restore a snapshot into a release with another name, see docs/operate/helm.md#volumes-of-another-chart" .metadata.name) }}
 {{- end }}
 {{- end }}

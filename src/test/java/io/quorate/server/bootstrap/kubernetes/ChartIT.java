@@ -31,6 +31,8 @@ import org.yaml.snakeyaml.Yaml;
 /** Installs the chart in a real kube-apiserver. {@link StatefulSetIT} runs its pods. */
 @Tag("kubernetes")
 class ChartIT {
+  private static final String BITNAMI_LABELS =
+      "app.kubernetes.io/name: etcd, app.kubernetes.io/instance: shop";
   private static final String CHART = Helm.CHART.toString();
   private static final String PASSWORD = "--set=auth.rbac.create=true";
   private static final String EXTRAS =
@@ -256,10 +258,9 @@ class ChartIT {
 
   @Test
   void claimsOfAnotherStatefulSetAreRefused() throws IOException {
-    String bitnami = "app.kubernetes.io/name: etcd, app.kubernetes.io/instance: shop";
-    createClaim("data-shop-etcd-0", bitnami);
-    createClaim("data-etcd-0", bitnami);
-    createClaim("data-store-2", "app.kubernetes.io/name: other");
+    createClaim("data-shop-etcd-0", BITNAMI_LABELS);
+    createClaim("data-etcd-0", BITNAMI_LABELS);
+    createClaim("data-store-2", BITNAMI_LABELS);
     for (String values : List.of("shop-etcd,tls.mode=none", "etcd", "store")) {
       assertThat(failed(helm("install", "a", CHART, "--set=fullnameOverride=" + values)))
           .contains("belongs to another StatefulSet", "restore a snapshot");
@@ -270,10 +271,10 @@ class ChartIT {
   @Test
   void ownClaimsAreAccepted() throws IOException {
     createClaim("data-etcd-0", "app.kubernetes.io/name: etcd");
-    createClaim("data-etcd-1", "");
+    createClaim("data-etcd-1", "app.kubernetes.io/name: other");
     passed(helm("install", "a", CHART, "--set=fullnameOverride=etcd"));
     // A running release stays upgradable, however its claims are labeled.
-    createClaim("data-etcd-2", "app.kubernetes.io/name: other");
+    createClaim("data-etcd-2", BITNAMI_LABELS);
     passed(helm("upgrade", "a", CHART, "--reuse-values"));
   }
 
