@@ -151,8 +151,6 @@ class EtcdSetupsIT {
         ./etcdutl snapshot restore snapshot.db
         rm -r $D
         mv default.quorate $D
-        timeout 60 ./etcd --listen-peer-urls $PEER --listen-client-urls http://127.0.0.1:0 \\
-          --advertise-client-urls http://127.0.0.1:1 2>&1 | grep 'default.etcd is left over'
         rm -r default.etcd
         """);
     start("./etcd");

@@ -57,9 +57,12 @@ public record DefaultDataDir(Path ofQuorate, Path ofEtcd, boolean asEtcd) {
         && !DataDirLayout.isInitialized(ofEtcd);
   }
 
-  /** Whether {@link #path} remains from a restore whose other directory was taken away or used. */
+  /**
+   * Whether {@link #path} remains from a restore whose other directory was taken away or used. As
+   * {@code etcd}, {@code NAME.etcd} is served regardless, since scripts may remove the other name.
+   */
   public boolean isLeftOver() {
-    return isLeftOver(path());
+    return !(asEtcd && path().equals(ofEtcd) && Files.notExists(ofQuorate)) && isLeftOver(path());
   }
 
   private boolean isLeftOver(Path dir) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.node.etcdformat.AnySnapshot;
 import io.quorate.node.etcdformat.bbolt.EtcdFiles;
+import io.quorate.platform.files.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,6 +115,15 @@ class DefaultDataDirTest {
     start(dir.resolve("n.quorate"));
     assertThat(called(false).isLeftOver()).isFalse();
     assertThatThrownBy(this::restore).hasMessageContaining("not empty");
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void aScriptForEtcdMayRemoveTheOtherName() throws Exception {
+    restore();
+    FileTrees.delete(dir.resolve("n.quorate"));
+    assertThat(called(true).path()).hasFileName("n.etcd");
+    assertThat(called(true).isLeftOver()).isFalse();
   }
 
   @Test
