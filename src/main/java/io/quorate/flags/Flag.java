@@ -389,7 +389,7 @@ public enum Flag {
       BOOL,
       "false",
       "check whether this member can take over the data directory of etcd, print a\n"
-          + "report and exit; only on the command line, where it also works with --config-file"),
+          + "report and exit; also works beside --config-file"),
   VERSION(BOOL, "false", "print the version and exit"),
 
   CLUSTER_ACTIVE_SIZE(IGNORED, BOOL, "", ""),
@@ -591,11 +591,6 @@ public enum Flag {
   /** The default as text; may be empty. */
   public String defaultValue() {
     return defaultValue;
-  }
-
-  /** Whether the flag selects another action than serving, so that no variable or file sets it. */
-  public boolean isAction() {
-    return this == VERSION || this == DRY_RUN;
   }
 
   /**

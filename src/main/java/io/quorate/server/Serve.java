@@ -174,7 +174,8 @@ public final class Serve {
   private ExitStatus dryRun(GivenFlags given) {
     Config overrides = ApplicationConf.load();
     CompletableFuture<DryRun> run =
-        Daemons.call("quorate-dry-run", () -> TakeoverStart.dryRun(given, overrides));
+        Daemons.call(
+            "quorate-dry-run", () -> TakeoverStart.dryRun(given, context.workingDir(), overrides));
     if (CompletableFuture.anyOf(run, context.stop().toCompletableFuture()).join()
         instanceof Signal) {
       return ExitStatus.exit(1);

@@ -14,11 +14,13 @@ import io.quorate.server.config.GivenFlags;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.TlsFlags;
 import io.quorate.server.login.TokenProviders;
+import io.quorate.server.ops.log.LogOutputs;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +48,7 @@ final class TakeoverStart {
   }
 
   /** Logged warnings become part of the report, since the log outputs still belong to etcd. */
-  static DryRun dryRun(GivenFlags given, Config overrides) {
+  static DryRun dryRun(GivenFlags given, Path workingDir, Config overrides) {
     ByteArrayOutputStream log = new ByteArrayOutputStream();
     Logs.configure(
         new ServerConfig.Logging(ServerConfig.LogLevel.WARN, ServerConfig.LogFormat.JSON), log);
@@ -56,7 +58,7 @@ final class TakeoverStart {
         problem -> run.addObstacle("correct or remove a setting: " + problem.getMessage());
     given.problems().forEach(invalid);
     try {
-      given.resolver().logging();
+      LogOutputs.checkWritable(given.resolver().logging(), workingDir);
     } catch (StartException e) {
       invalid.accept(e);
     }
@@ -94,6 +96,7 @@ final class TakeoverStart {
         config.dataDir(),
         config.storage().walDir(),
         config.name(),
+        EtcdUrl.texts(config.urls().advertisePeer()),
         bootstrap.forceNew(),
         bootstrap.expectsOthers(),
         urls -> bootstrap.pods().map(pods -> pods.ordinalOf(urls).isPresent()).orElse(true),

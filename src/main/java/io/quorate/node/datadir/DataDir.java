@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -102,6 +103,13 @@ public final class DataDir implements AutoCloseable {
       create(root);
       create(root.resolve(DataDirLayout.MEMBER));
       return lock(root);
+    } catch (AccessDeniedException e) {
+      throw new DataDirException(
+          "cannot write to data directory "
+              + root
+              + ": permission denied for "
+              + e.getFile()
+              + "; check its owner");
     } catch (IOException e) {
       throw new DataDirException(
           "cannot write to data directory " + root + ": " + FileErrors.reason(e));

@@ -9,7 +9,6 @@ import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.datadir.TakeoverDir;
 import io.quorate.node.etcdformat.EtcdState;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,6 +48,7 @@ public final class DryRun {
     Path root = settings.dataDir();
     try (TakeoverDir dir = new TakeoverDir(root, settings.walDir())) {
       if (DataDirLayout.isInitialized(root) || dir.isCommitted()) {
+        obstacles.clear();
         obstacles.add(root + " already belongs to Quorate: start the member without --dry-run");
         return;
       }
@@ -56,11 +56,11 @@ public final class DryRun {
       try (Inspection inspection = new Inspection(settings, dir, ofFlags, true)) {
         inspection.checkSize(bytes -> {});
         Duration reading = Duration.ofNanos(System.nanoTime() - begin);
+        warnings.addAll(inspection.warnings());
         obstacles.addAll(inspection.obstacles());
         if (inspection.etcd().isPresent()) {
           EtcdState state = inspection.etcd().get().state();
           describe(state, inspection, reading);
-          checkOwner(root.resolve(DataDirLayout.MEMBER));
           checkCluster(state, settings);
         }
       }
@@ -80,6 +80,9 @@ public final class DryRun {
               + (member.id() == state.memberId() ? " (this member)" : ""));
     }
     inspection.spaces().forEach(space -> facts.add("Disk space: " + space));
+    if (inspection.spaces().size() > 1) {
+      facts.add("  If both are on one file system, the first amount suffices.");
+    }
     // One member writes the store, and then sends it to each of the others.
     double megabytes = inspection.storeBytes() / 1e6 * state.members().size();
     double seconds =
@@ -90,27 +93,13 @@ public final class DryRun {
         "Expected downtime: about "
             + Math.round(seconds)
             + " s, plus the time from stopping etcd to starting the last member");
-    if (inspection.hasNoSpaceAlarm()) {
-      warnings.add(
-          "the NOSPACE alarm stays after the takeover: free space, and run"
-              + " \"etcdctl alarm disarm\"");
-    }
     unknown.add(
         "the speed of the disks and the network; the estimate assumes "
             + MEGABYTES_PER_SECOND
             + " MB/s");
+    unknown.add("how long the restart takes; a kubelet without its API needs about two minutes");
     unknown.add("the memory limit, start timeout, probes and hooks of the service or pod");
     unknown.add("later changes, and the requests in flight if etcd does not stop gracefully");
-  }
-
-  private void checkOwner(Path member) throws IOException {
-    String owner = Files.getOwner(member).getName();
-    if (System.getProperty("user.name").equals("root") && !owner.equals("root")) {
-      warnings.add(
-          "permissions were checked for root, but the data belongs to "
-              + owner
-              + ": repeat the dry run as the user that runs etcd");
-    }
   }
 
   private void checkCluster(EtcdState state, Takeover.Settings settings) {

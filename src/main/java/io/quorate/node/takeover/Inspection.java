@@ -2,6 +2,8 @@ package io.quorate.node.takeover;
 
 import io.quorate.core.statemachine.Alarm;
 import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.net.peer.PeerUrl;
+import io.quorate.node.config.NodeSettings;
 import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDirLayout;
 import io.quorate.node.datadir.TakeoverDir;
@@ -12,9 +14,12 @@ import io.quorate.platform.files.Volume;
 import io.quorate.storage.lmdb.NativeLibraries;
 import io.quorate.storage.lmdb.StoreEstimate;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -64,6 +69,7 @@ final class Inspection implements AutoCloseable {
   private final Takeover.Settings settings;
   private final TakeoverDir dir;
   private final List<String> obstacles = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
   private final List<Space> spaces = new ArrayList<>();
   private @Nullable EtcdMember etcd;
   private long storeBytes;
@@ -85,10 +91,18 @@ final class Inspection implements AutoCloseable {
           etcd = opened;
           checkIntent(opened.state());
           hasNoSpaceAlarm = opened.hasAlarm(Alarm.Type.NOSPACE);
+          if (hasNoSpaceAlarm) {
+            warnings.add("the NOSPACE alarm stays: free space, and run \"etcdctl alarm disarm\"");
+          }
           opened.check(obstacles::add);
+          checkOwner();
         });
     attempt(() -> dir.checkMovable(obstacles::add));
-    attempt(settings.peers()::open);
+    attempt(
+        () -> {
+          NodeSettings.Peers peers = settings.peers().open();
+          etcd().ifPresent(member -> checkPeerUrls(member.state(), peers));
+        });
     ofFlags.forEach(this::attempt);
   }
 
@@ -108,9 +122,44 @@ final class Inspection implements AutoCloseable {
         : String.valueOf(e.getMessage());
   }
 
+  private void checkOwner() throws IOException {
+    String owner = Files.getOwner(settings.dataDir().resolve(DataDirLayout.MEMBER)).getName();
+    if (System.getProperty("user.name").equals("root") && !owner.equals("root")) {
+      warnings.add(
+          "this process runs as root, but the data belongs to "
+              + owner
+              + ": run as that user, or run chown -R after the takeover");
+    }
+  }
+
+  /** Only warns, since a proxy may forward the port, and etcd ignores outdated initial URLs. */
+  private void checkPeerUrls(EtcdState state, NodeSettings.Peers peers) {
+    List<Integer> ports =
+        peers.listen().stream()
+            .map(each -> each.address() instanceof InetSocketAddress tcp ? tcp.getPort() : 0)
+            .toList();
+    for (ClusterMember member : state.members()) {
+      if (member.id() != state.memberId()) {
+        if (!Collections.disjoint(member.peerUrls(), settings.peerUrls())) {
+          warnings.add(
+              "the flags describe "
+                  + NextStep.name(member)
+                  + ", but the data belongs to another member: check --data-dir");
+        }
+      } else if (state.members().size() > 1
+          && member.peerUrls().stream().noneMatch(url -> ports.contains(PeerUrl.of(url).port()))) {
+        warnings.add(
+            "--listen-peer-urls lacks the port of "
+                + NextStep.name(member)
+                + ": unless that port is forwarded, the others will wait for this member");
+      }
+    }
+  }
+
   /** Refuses a directory that the flags show to be here by mistake. */
   private void checkIntent(EtcdState state) {
     if (settings.isAlone()) {
+      warnings.add("--force-new-cluster drops all other members: remove it unless they are lost");
       return;
     }
     // Members that were each restored without flags would each serve a cluster of their own.
@@ -187,8 +236,8 @@ final class Inspection implements AutoCloseable {
     return storeBytes;
   }
 
-  boolean hasNoSpaceAlarm() {
-    return hasNoSpaceAlarm;
+  List<String> warnings() {
+    return List.copyOf(warnings);
   }
 
   @Override

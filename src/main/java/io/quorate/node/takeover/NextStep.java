@@ -87,7 +87,10 @@ sealed interface NextStep {
     if (store.isEmpty()) {
       return source.equals(self)
           ? new Convert(all.stream().mapToLong(each -> each.etcd().term()).max().orElseThrow())
-          : new Wait("member " + MemberIdentity.hex(from) + " is converting its data");
+          : new Wait(
+              "member "
+                  + MemberIdentity.hex(from)
+                  + " is converting its data, or cannot reach a member");
     }
     if (!self.prepared().equals(store)) {
       return new Copy(from, store.get());

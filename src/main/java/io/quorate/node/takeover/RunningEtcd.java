@@ -41,6 +41,9 @@ final class RunningEtcd {
   private final TlsContext tls;
   private final List<String> obstacles = new ArrayList<>();
 
+  /** The errors of the members that do not respond. */
+  private final List<String> silent = new ArrayList<>();
+
   private RunningEtcd(TlsContext tls) {
     this.tls = tls;
   }
@@ -57,6 +60,12 @@ final class RunningEtcd {
     cluster.compareHashes(
         state.members().stream().filter(member -> cluster.agrees(member, state)).toList(),
         state.revision());
+    if (cluster.silent.size() == state.members().size()) {
+      return List.of(
+          "no member responds ("
+              + cluster.silent.get(0)
+              + "): the dry run needs a running etcd, and the member's --peer-* flags");
+    }
     return cluster.obstacles;
   }
 
@@ -69,11 +78,12 @@ final class RunningEtcd {
             each.path("peerURLs").valueStream().map(JsonNode::asText).sorted().toList());
       }
     } catch (IOException e) {
+      silent.add(TlsContext.describeFailure(e));
       obstacles.add(
           NextStep.name(member)
               + " does not respond ("
               + TlsContext.describeFailure(e)
-              + "): start it, correct its peer URL or the certificates, or remove it with"
+              + "): start it, correct its peer URL or the certificates, or, if it is lost, run"
               + " \"etcdctl member remove\"");
       return false;
     }

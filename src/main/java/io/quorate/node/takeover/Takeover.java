@@ -53,6 +53,7 @@ public final class Takeover {
       Path dataDir,
       Optional<Path> walDir,
       String name,
+      List<String> peerUrls,
       boolean isAlone,
       boolean expectsOthers,
       Predicate<List<String>> isOwnPod,
@@ -112,6 +113,13 @@ public final class Takeover {
       throws IOException, StartException {
     try (Inspection inspection = new Inspection(settings, dir, ofFlags, false)) {
       inspection.checkSize(bytes -> checkStop());
+      inspection
+          .warnings()
+          .forEach(
+              warning ->
+                  LOG.atWarn()
+                      .addKeyValue("reason", warning)
+                      .log("the takeover may need attention"));
       if (!inspection.obstacles().isEmpty()) {
         throw new IOException(String.join("; ", inspection.obstacles()));
       }

@@ -26,7 +26,7 @@ final class Environment {
     for (Flag flag : Flag.values()) {
       String variable = VARIABLES.name(flag.key());
       String value = env.getOrDefault(variable, "");
-      if (value.isEmpty() || flag.isAction()) {
+      if (value.isEmpty() || flag == Flag.VERSION) {
         continue;
       }
       used.add(variable);

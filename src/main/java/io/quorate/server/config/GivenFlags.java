@@ -14,11 +14,14 @@ import java.util.Optional;
  */
 public final class GivenFlags {
   private final CommandLine line;
+  private final boolean isDryRun;
   private final Findings findings;
   private final ConfigResolver resolver;
 
-  private GivenFlags(CommandLine line, Findings findings, ConfigResolver resolver) {
+  private GivenFlags(
+      CommandLine line, boolean isDryRun, Findings findings, ConfigResolver resolver) {
     this.line = line;
+    this.isDryRun = isDryRun;
     this.findings = findings;
     this.resolver = resolver;
   }
@@ -47,7 +50,13 @@ public final class GivenFlags {
       }
       findings.notices().addAll(FormerSettings.translate(values));
     }
-    return new GivenFlags(line, findings, new ConfigResolver(values, !file.isEmpty(), workingDir));
+    // A file hides the other settings, but must not turn a dry run into a takeover.
+    boolean isDryRun =
+        values.isTrue(Flag.DRY_RUN)
+            || line.values().isTrue(Flag.DRY_RUN)
+            || env.getOrDefault("ETCD_DRY_RUN", "").matches("(?i)1|t|true");
+    return new GivenFlags(
+        line, isDryRun, findings, new ConfigResolver(values, !file.isEmpty(), workingDir));
   }
 
   private static FlagValues readFile(String path, Path workingDir, Findings findings) {
@@ -84,9 +93,9 @@ public final class GivenFlags {
     return line.isVersion();
   }
 
-  /** Whether the command line has {@code --dry-run}, even after a problem. */
+  /** Whether any setting asks for a dry run, even after a problem. */
   public boolean isDryRun() {
-    return line.values().isTrue(Flag.DRY_RUN);
+    return isDryRun;
   }
 
   /**

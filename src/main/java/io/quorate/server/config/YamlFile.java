@@ -303,7 +303,7 @@ final class YamlFile {
         || flag.kind() == Flag.Kind.STAGES
         || flag == Flag.DISCOVERY_FALLBACK
         || flag == Flag.CONFIG_FILE
-        || flag.isAction();
+        || flag == Flag.VERSION;
   }
 
   private static void checkState(String text) throws ConfigException {

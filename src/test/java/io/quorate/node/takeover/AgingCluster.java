@@ -125,6 +125,13 @@ final class AgingCluster implements AutoCloseable {
   void startEtcd() throws IOException {
     for (Member member : launch(List.of(release.program("etcd")))) {
       member.process.awaitReady(WaitLimit.MAX);
+      // Only then does SIGTERM stop it gracefully. 3.4 does not log that.
+      member.process.await(
+          "started",
+          WaitLimit.MAX,
+          () ->
+              release == Release.V3_4
+                  || Files.readString(member.process.logFile()).contains("notified init daemon"));
     }
   }
 
@@ -156,6 +163,11 @@ final class AgingCluster implements AutoCloseable {
     member.isLearner = isLearner;
     member.clusterFlags = List.of(initialCluster(), "--initial-cluster-state=existing");
     startEtcd();
+    if (hasLogins && release == Release.V3_4) {
+      // It rejects all tokens if a snapshot has enabled authentication.
+      member.process.terminate();
+      startEtcd();
+    }
     return member;
   }
 
@@ -268,8 +280,7 @@ final class AgingCluster implements AutoCloseable {
             () -> run(etcdctl(arguments), input),
             result ->
                 result.exit() == 0 || Stream.of(tolerated).anyMatch(result.output()::contains))
-        .output()
-        .replaceAll("(?m)^\\{\"level\".*\n", "");
+        .output();
   }
 
   /** Rotates the endpoint, since only the leader serves some calls. */
@@ -291,7 +302,10 @@ final class AgingCluster implements AutoCloseable {
   }
 
   ProgramRunner.Result run(List<String> command, String input) throws Exception {
-    return ProgramRunner.run(command, folder, folder.resolve("output"), input, WaitLimit.MAX);
+    ProgramRunner.Result result =
+        ProgramRunner.run(command, folder, folder.resolve("output"), input, WaitLimit.MAX);
+    return new ProgramRunner.Result(
+        result.exit(), result.output().replaceAll("(?m)^\\{\"level\".*\n", ""));
   }
 
   @Override

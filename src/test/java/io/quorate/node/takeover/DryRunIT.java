@@ -79,7 +79,11 @@ class DryRunIT {
       client.blocking().put("k", "the right value");
     }
     TakeoverIT.hashOf(etcd);
-    assertThat(obstacles(dryRun())).isEmpty();
+    String other = etcd.get(1).peerUrl();
+    ProgramRunner.Result mixedUp =
+        dryRun("--listen-peer-urls=" + other, "--initial-advertise-peer-urls=" + other);
+    assertThat(obstacles(mixedUp)).isEmpty();
+    assertThat(mixedUp.output()).contains("lacks the port", "belongs to another member");
 
     first.terminate();
     Path db = first.dataDir().resolve("member/snap/db");
@@ -94,19 +98,24 @@ class DryRunIT {
             dryRun(
                 "--no-such-flag",
                 "--max-txn-ops=many",
+                "--log-outputs=no/log",
                 "--cert-file=missing.crt",
                 "--key-file=missing.key",
                 "--quota-backend-bytes=10"));
-    assertThat(obstacles).hasSize(7);
+    assertThat(obstacles).hasSize(8);
     assertThat(String.join("\n", obstacles))
         .contains(
             "no-such-flag",
             "max-txn-ops",
+            "no/log is not writable",
             "left from an earlier takeover",
             "missing.",
             "raise --quota-backend-bytes",
             etcd.get(2).peerUrl() + " does not respond",
             "the hashes of the members differ");
+
+    stop();
+    assertThat(dryRun().output()).contains("needs a running etcd").doesNotContain("member remove");
   }
 
   @Test
@@ -169,9 +178,11 @@ class DryRunIT {
             "--auto-tls",
             "--peer-auto-tls",
             "--enable-v2",
+            "--force-new-cluster",
             "--log-outputs=" + member.dataDir().resolve("etcd.log"));
     assertThat(obstacles(report)).isEmpty();
-    assertThat(report.output()).contains("--enable-v2", "MiB needed", "Expected downtime");
+    assertThat(report.output())
+        .contains("--enable-v2", "drops all other members", "MiB needed", "Expected downtime");
     assertThat(TakeoverIT.contents(member.dataDir())).isEqualTo(before);
   }
 

@@ -90,6 +90,7 @@ class TakeoverTest {
             root,
             Optional.empty(),
             "m" + id,
+            List.of(),
             isAlone,
             expectsOthers,
             urls -> isOwnPod,

@@ -65,9 +65,13 @@ class GivenFlagsTest {
   }
 
   @Test
-  void onlyTheCommandLineAsksForADryRun() throws Exception {
-    assertThat(read("--name=a", Map.of("ETCD_DRY_RUN", "true")).isDryRun()).isFalse();
-    Files.writeString(dir.resolve("c"), "dry-run: x");
-    assertThat(read("--config-file=c", Map.of()).problems()).isEmpty();
+  void aVariableOrTheFileAsksForADryRunToo() throws Exception {
+    Files.writeString(dir.resolve("yes"), "dry-run: true");
+    Files.writeString(dir.resolve("no"), "name: a");
+    assertThat(read("--config-file=yes", Map.of()).isDryRun()).isTrue();
+    for (String line : new String[] {"--name=a", "--config-file=no"}) {
+      assertThat(read(line, Map.of("ETCD_DRY_RUN", "true")).isDryRun()).isTrue();
+      assertThat(read(line, Map.of("ETCD_DRY_RUN", "false")).isDryRun()).isFalse();
+    }
   }
 }

@@ -6,6 +6,7 @@ import ch.qos.logback.core.Context;
 import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.rolling.RollingFileAppender;
+import io.quorate.platform.files.FileErrors;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.ServerConfig.LogFormat;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Clock;
@@ -57,6 +57,18 @@ public final class LogOutputs {
     return outputs;
   }
 
+  /** Refuses a file that {@link #open} could not write, without creating it. */
+  public static void checkWritable(ServerConfig.Logging logging, Path workingDir)
+      throws ConfigException {
+    for (String output : logging.outputs()) {
+      Path file = workingDir.resolve(output);
+      if (!List.of(ServerConfig.Logging.JOURNAL, "stdout", "stderr", "default", "").contains(output)
+          && !Files.isWritable(Files.exists(file) ? file : file.resolveSibling(""))) {
+        throw ConfigException.verify("--log-outputs: " + file + " is not writable");
+      }
+    }
+  }
+
   /** An output to {@code out}, which stays open. */
   public static Appender<ILoggingEvent> stream(
       OutputStream out, LogFormat format, Context context) {
@@ -97,7 +109,7 @@ public final class LogOutputs {
       }
     } catch (IOException | InvalidPathException e) {
       String reason =
-          e instanceof NoSuchFileException ? "no such file or directory" : e.getMessage();
+          e instanceof IOException failure ? FileErrors.reason(failure) : e.getMessage();
       throw ConfigException.verify("open sink \"" + path + "\": open " + path + ": " + reason);
     }
   }
