@@ -63,6 +63,8 @@ jobs:
           - console
           - etcd
           - java-client
+          - kubeadm
+          - kubeadm-takeover
           - kubernetes
           - load
           - member

@@ -68,7 +68,7 @@ node_isolate() {
   local path
   mount --make-rshared /
   for path in $(findmnt -ln -t cgroup,cgroup2 -o TARGET); do mount -o remount,bind,ro "$path"; done
-  mkdir "$NODE"/{kernel,log}
+  mkdir -p "$NODE"/{kernel,log}
   for path in /proc/sys/{vm/{overcommit_memory,panic_on_oom},kernel/{panic,panic_on_oops,keys/root_*}}
   do
     [ -e "$path" ] || continue
@@ -76,13 +76,16 @@ node_isolate() {
     mount --bind "$NODE/kernel/${path##*/}" "$path"
   done
   if [ -e /dev/kmsg ]; then
-    mkfifo "$NODE/kernel/kmsg"
+    [ -p "$NODE/kernel/kmsg" ] || mkfifo "$NODE/kernel/kmsg"
     exec 9<> "$NODE/kernel/kmsg"
     mount --bind "$NODE/kernel/kmsg" /dev/kmsg
   fi
   mount -t tmpfs tmpfs /run
   mount -t tmpfs tmpfs /var/lib
   mount --bind "$NODE/log" /var/log
+}
+
+node_start_network() {
   hostname node
   ip link set lo up
   # A bridge without a fixed hardware address changes it as pods come and go.
@@ -94,10 +97,15 @@ node_isolate() {
 
 node_import() { ctr -n k8s.io images import "$1" >> "$NODE/images.log"; }
 
+# Writes the archive $1 of the image $2, which has BusyBox and the programs $3...
 node_make_image() (
-  mkdir -p "$NODE/image/root/bin"
-  cd "$NODE/image" || exit
-  cp "$(command -v busybox)" root/bin
+  mkdir -p "$1.parts"/root/{bin,tmp}
+  cd "$1.parts" || exit
+  cp "$(command -v busybox)" "${@:3}" root/bin
+  # ldd omits the loader of a program that needs no library, but lists that of "true".
+  for library in $(ldd /bin/true "${@:3}" 2> /dev/null | grep -oP '/\S+(?= \(0x)'); do
+    cp --parents "$library" root
+  done
   for applet in $(busybox --list | grep -vx busybox); do ln -s busybox "root/bin/$applet"; done
   tar -C root -cf layer.tar .
   cat > config.json << END
@@ -105,13 +113,14 @@ node_make_image() (
  "config": {"Env": ["PATH=/bin"], "Cmd": ["sleep", "infinity"]},
  "rootfs": {"type": "layers", "diff_ids": ["sha256:$(sha256sum layer.tar | cut -d ' ' -f 1)"]}}
 END
-  echo '[{"Config": "config.json", "RepoTags": ["'$node_image'"], "Layers": ["layer.tar"]}]' \
+  echo '[{"Config": "config.json", "RepoTags": ["'"$2"'"], "Layers": ["layer.tar"]}]' \
     > manifest.json
-  tar -cf busybox.tar ./*.json layer.tar
+  tar -cf "$1" ./*.json layer.tar
+  rm -r "$1.parts"
 )
 
 node_start_runtime() {
-  mkdir "$NODE/cni"
+  mkdir -p "$NODE/cni"
   cat > "$NODE/cni/pods.conflist" << END
 {"cniVersion": "0.4.0", "name": "pods", "plugins": [{"type": "bridge", "bridge": "pods",
  "ipam": {"type": "host-local", "subnet": "${node_address%.*}.0/24", "routes": [{"dst": "0.0.0.0/0"}]}}]}
@@ -134,8 +143,8 @@ runtime_type = "io.containerd.runc.v2"
 options = {BinaryName = "$NODE/runc"}
 END
   node_spawn containerd containerd --config "$NODE/containerd.toml"
-  node_make_image
-  await node_import "$NODE/image/busybox.tar"
+  node_make_image "$NODE/busybox.tar" $node_image
+  await node_import "$NODE/busybox.tar"
 }
 
 node_start_control_plane() { # with the flags $@ for the API server
@@ -167,15 +176,12 @@ END
   node_spawn dns python3 "$node_sources/dns.py" $node_address "$ca" "$token"
 }
 
-node_start_kubelet() {
-  cat > "$NODE/kubelet.yaml" << END
+node_kubelet_configuration() {
+  cat << END
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
-authentication: {anonymous: {enabled: true}, webhook: {enabled: false}}
-authorization: {mode: AlwaysAllow}
+cgroupDriver: cgroupfs
 cgroupsPerQOS: false
-clusterDNS: [$node_address]
-clusterDomain: cluster.local
 enforceNodeAllocatable: []
 evictionHard: {memory.available: 1Mi}
 failSwapOn: false
@@ -185,6 +191,16 @@ makeIPTablesUtilChains: false
 oomScoreAdj: 0
 resolvConf: ""
 volumePluginDir: $NODE/plugins
+END
+}
+
+node_start_kubelet() {
+  cat > "$NODE/kubelet.yaml" << END
+$(node_kubelet_configuration)
+authentication: {anonymous: {enabled: true}, webhook: {enabled: false}}
+authorization: {mode: AlwaysAllow}
+clusterDNS: [$node_address]
+clusterDomain: cluster.local
 END
   node_spawn kubelet kubelet --config "$NODE/kubelet.yaml" --kubeconfig "$KUBECONFIG" \
     --node-ip $node_address --root-dir "$NODE/kubelet" --cert-dir "$NODE/kubelet/pki"
@@ -221,6 +237,7 @@ END
 node_start() {
   node_is_entered || fail "node_start needs node_enter"
   node_isolate
+  node_start_network
   node_spawn store "$1" serve --data-dir "$NODE/store"
   node_start_runtime
   await busybox wget -O - http://127.0.0.1:2379/health
