@@ -19,6 +19,7 @@ home=$(realpath "$node_sources/../..")
 kubernetes_repository=registry.example/k8s
 request_seconds_max=10
 writes_min=5
+pause_seconds_min=5
 # The nodes have neither iptables nor DNS, and their image "pause" is only BusyBox.
 lenient=--ignore-preflight-errors=SystemVerification,FileContent--proc-sys-net-ipv4-ip_forward
 lenient+=,FileExisting-iptables,CoreDNSUnsupportedPlugins,CoreDNSMigration,CreateJob
@@ -242,7 +243,7 @@ has_written() { [ "$(wc -l < "$NODE/written")" -ge "$1" ]; }
 list_config_maps() { kubectl -s "https://10.0.0.$1:6443" get configmaps -o name > "$NODE/found"; }
 
 # Checks after the step $1 that the nodes $3... are the cluster, run the store $2, and have every
-# acknowledged write. Sets pause_seconds to the longest time between two writes during the step.
+# acknowledged write. Sets pause_seconds to the sum of the pauses between writes during the step.
 held() {
   local n
   for n in "${@:3}"; do await serves "$n" "$2"; done
@@ -255,7 +256,8 @@ held() {
       "$(cut -d ' ' -f 2 "$NODE/expected" | grep -cvxFf "$NODE/found")"
   done
   pause_seconds=$(tail -n "+$writes_checked" "$NODE/expected" \
-    | awk 'NR > 1 && $1 - last > most { most = $1 - last } { last = $1 } END { print most }')
+    | awk -v least=$pause_seconds_min 'NR > 1 && $1 - last >= least { sum += $1 - last }
+        { last = $1 } END { print sum + 0 }')
   writes_checked=$(wc -l < "$NODE/expected")
-  say "held: $1; all $writes_checked writes exist, the longest pause was $pause_seconds s"
+  say "held: $1; all $writes_checked writes exist, and the writer has paused for $pause_seconds s"
 }
