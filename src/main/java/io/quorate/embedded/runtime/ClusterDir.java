@@ -93,7 +93,9 @@ final class ClusterDir implements AutoCloseable {
     List<Path> candidates;
     try (Stream<Path> all = Files.list(parent)) {
       candidates =
-          all.filter(path -> String.valueOf(path.getFileName()).startsWith(PREFIX))
+          all.filter(path -> String.valueOf(path.getFileName()).matches(PREFIX + "[0-9]+-[0-9]+"))
+              // A given folder may have such a name too, but has no lock file.
+              .filter(path -> Files.exists(path.resolve(LOCK)))
               .limit(ABANDONED_MAX)
               .toList();
     }

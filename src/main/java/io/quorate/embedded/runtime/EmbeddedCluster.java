@@ -11,6 +11,7 @@ import io.quorate.server.config.ServerConfig;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +85,12 @@ public final class EmbeddedCluster implements RunningCluster {
       QuorateOptions options, ClusterDir dir, PortAllocator allocator)
       throws IOException, StartException {
     boolean isNew = !ClusterLayout.existsIn(dir.path());
+    // Another try deletes the members, so this start must have created them.
+    boolean mayRetry =
+        isNew
+            && ClusterLayout.names(options).stream()
+                .map(dir.path()::resolve)
+                .allMatch(Files::notExists);
     for (int tries = 1; ; tries++) {
       ClusterLayout layout =
           isNew ? allocator.allocate(options) : ClusterLayout.read(dir.path(), options);
@@ -96,7 +103,7 @@ public final class EmbeddedCluster implements RunningCluster {
       } catch (IOException | StartException | RuntimeException e) {
         releasePorts.run();
         stopAll(members, false);
-        if (!isNew || tries == PORT_TRIES_MAX || !isPortTaken(e)) {
+        if (!mayRetry || tries == PORT_TRIES_MAX || !isPortTaken(e)) {
           throw e;
         }
         dir.removeMembers(ClusterLayout.names(options));

@@ -197,7 +197,8 @@ public final class NativeLibraries {
     Instant before = Instant.now().minus(ABANDONED_AFTER);
     try (DirectoryStream<Path> folders = Files.newDirectoryStream(parent, PREFIX + "*")) {
       for (Path folder : folders) {
-        if (Files.getLastModifiedTime(folder).toInstant().isBefore(before)) {
+        if (String.valueOf(folder.getFileName()).matches(PREFIX + "[0-9]+")
+            && Files.getLastModifiedTime(folder).toInstant().isBefore(before)) {
           FileTrees.tryDelete(folder);
         }
       }

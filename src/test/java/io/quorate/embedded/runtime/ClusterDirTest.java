@@ -34,7 +34,7 @@ class ClusterDirTest {
 
   @Test
   void removesOnlyAbandonedFolders() throws Exception {
-    Path left = Files.createDirectories(dir.resolve(ClusterDir.PREFIX + "left"));
+    Path left = Files.createTempDirectory(dir, ClusterDir.prefixOf(ProcessHandle.current()));
     Files.writeString(left.resolve("lock"), "");
     Path other = Files.createDirectories(dir.resolve("other"));
     try (ClusterDir used = ClusterDir.inMemory(dir)) {
@@ -48,5 +48,15 @@ class ClusterDirTest {
           .isFalse();
       assertThat(other).exists();
     }
+  }
+
+  @Test
+  void keepsFoldersThatOnlyHaveASimilarName() throws Exception {
+    Path named = Files.createDirectory(dir.resolve(ClusterDir.PREFIX + "data"));
+    Files.createFile(named.resolve("lock"));
+    Path dated = Files.createDirectory(dir.resolve(ClusterDir.PREFIX + "2026-12"));
+    ClusterDir.removeAbandoned(dir, Instant.MAX);
+    assertThat(named).exists();
+    assertThat(dated).isEmptyDirectory();
   }
 }

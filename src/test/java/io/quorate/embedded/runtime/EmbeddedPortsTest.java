@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,5 +118,21 @@ class EmbeddedPortsTest {
       socket.setReuseAddress(false);
       socket.bind(new InetSocketAddress("127.0.0.1", port));
     }
+  }
+
+  @Test
+  void takenPortDeletesNoMemberThatWasThereBefore() throws Exception {
+    QuorateOptions options = QuorateOptions.defaults().inFolder(dir);
+    Path member = Files.createDirectory(dir.resolve(ClusterLayout.names(options).get(0)));
+    Path saved = Files.writeString(member.resolve("saved.db"), "precious");
+    try (ServerSocket other = taken()) {
+      assertThatThrownBy(
+              () ->
+                  EmbeddedCluster.start(
+                      options,
+                      ignored -> with(ClusterLayout.allocate(options), other.getLocalPort(), true)))
+          .hasMessageContaining("cannot listen for clients");
+    }
+    assertThat(saved).hasContent("precious");
   }
 }

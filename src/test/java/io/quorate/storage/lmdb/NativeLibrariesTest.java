@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -75,12 +76,25 @@ class NativeLibrariesTest {
 
   @Test
   void removesOnlyOldFoldersOfOthers() throws IOException {
-    Path old = Files.createDirectory(dir.resolve(NativeLibraries.PREFIX + "old"));
+    Path old = Files.createDirectory(dir.resolve(NativeLibraries.PREFIX + "1"));
     Files.writeString(old.resolve("library"), "text");
     Files.setLastModifiedTime(old, FileTime.fromMillis(0));
-    Path loading = Files.createDirectory(dir.resolve(NativeLibraries.PREFIX + "loading"));
+    Path loading = Files.createDirectory(dir.resolve(NativeLibraries.PREFIX + "2"));
     NativeLibraries.createFolder(List.of(dir));
     assertThat(old).doesNotExist();
     assertThat(loading).exists();
+  }
+
+  @Test
+  void removesOnlyTheFoldersOfEarlierLoads() throws Exception {
+    Path temporary = Files.createDirectory(dir.resolve("tmp"));
+    Path left = Files.createTempDirectory(temporary, NativeLibraries.PREFIX);
+    Path similar = Files.createDirectory(temporary.resolve(NativeLibraries.PREFIX + "image"));
+    for (Path folder : List.of(left, similar)) {
+      Files.setLastModifiedTime(folder, FileTime.from(Instant.EPOCH));
+    }
+    assertThat(openStore(temporary, Files.createDirectory(dir.resolve("store")))).contains("done");
+    assertThat(left).doesNotExist();
+    assertThat(similar).exists();
   }
 }
