@@ -27,7 +27,7 @@ import java.util.SortedMap;
  * of {@code etcdutl snapshot restore}.
  *
  * <p>The files are written to {@code member.part} in the data directory, which is renamed at the
- * end. Before that no member can start there, and a failure removes everything.
+ * end. A failure removes them, and nothing else.
  */
 public final class SnapshotRestore {
   /** The directory that is renamed to {@code member}. */
@@ -108,18 +108,23 @@ public final class SnapshotRestore {
     Path part = dataDir.resolve(PARTIAL);
     Path member = dataDir.resolve(DataDirLayout.MEMBER);
     boolean isNew = !Files.exists(dataDir);
+    Path written = part;
     boolean done = false;
     try {
       DataDir.create(dataDir);
       MemberIdentity identity = build(source, part);
-      DurableFile.rename(part, member);
+      written = DurableFile.rename(part, member);
       DurableFile.syncName(member);
       DurableFile.syncName(dataDir);
       done = true;
       return identity;
     } finally {
       if (!done) {
-        FileTrees.delete(isNew ? dataDir : part);
+        FileTrees.delete(written);
+        // A member or another restore may have used the directory meanwhile.
+        if (isNew && Files.isDirectory(dataDir) && DataDir.list(dataDir).isEmpty()) {
+          Files.delete(dataDir);
+        }
       }
     }
   }

@@ -274,4 +274,21 @@ class SnapshotRestoreTest {
     // The file is read twice: to verify it, and to copy it.
     assertThat(progress).last().isEqualTo(2 * store + " of " + 2 * store);
   }
+
+  @Test
+  void failureKeepsAMemberThatHasStartedMeanwhile() {
+    SnapshotRestore.Request request = request(file, "a", 0);
+    Path part = request.dataDir().resolve("member.part");
+    Path log = request.dataDir().resolve("member/journal");
+    StoreSource.Progress startsMember =
+        (bytes, total) -> {
+          if (Files.exists(part) && Files.notExists(log)) {
+            assertThat(log.toFile().mkdirs()).isTrue();
+          }
+        };
+    assertThatThrownBy(() -> SnapshotRestore.restore(request, startsMember))
+        .isInstanceOf(DataDirException.class);
+    assertThat(log).exists();
+    assertThat(part).doesNotExist();
+  }
 }
