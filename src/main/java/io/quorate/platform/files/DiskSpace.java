@@ -125,8 +125,20 @@ public final class DiskSpace {
     if (lacking <= 0 || expendableBytes() == 0) {
       return now;
     }
-    expendable.ifPresent(files -> files.shrinkTo(files.bytes() - lacking));
+    shrinkExpendableTo(expendableBytes() - lacking);
     return storeVolume();
+  }
+
+  private void shrinkExpendableTo(long bytesMax) {
+    long before = expendableBytes();
+    expendable.ifPresent(files -> files.shrinkTo(bytesMax));
+    long left = expendableBytes();
+    if (left < before) {
+      LOG.atWarn()
+          .addKeyValue("deleted-bytes", before - left)
+          .addKeyValue("remaining-bytes", left)
+          .log("deleted undo history to free disk space");
+    }
   }
 
   private boolean isBefore(long deadlineNanos) {
@@ -185,10 +197,11 @@ public final class DiskSpace {
    */
   public Runnable admitCopy(long bytes) {
     Volume found = storeVolume();
-    Volume before = bytes - expendableBytes() < found.freeBytes() ? makeRoom(bytes) : found;
+    long needed = bytes + Math.min(bytes, found.reserveBytes() / 2);
+    // Nothing is deleted for a copy that would be refused anyway.
+    Volume before = needed - expendableBytes() <= found.freeBytes() ? makeRoom(bytes) : found;
     long leftBytes = Math.min(before.reserveBytes(), before.freeBytes()) / 2;
     if (bytes > before.freeBytes() - leftBytes) {
-      long needed = bytes + Math.min(bytes, before.reserveBytes() / 2);
       throw new DiskFullException(store, needed, before.freeBytes());
     }
     return () -> {
@@ -245,7 +258,7 @@ public final class DiskSpace {
     long ofStore = storeVolume().freeBytes();
     // A quota may not show in the free space. A separate disk of the log gains nothing.
     if (ofStore / 2 <= ofLog) {
-      expendable.ifPresent(files -> files.shrinkTo(0));
+      shrinkExpendableTo(0);
     }
     for (int polls = 0; polls < POLLS_MAX; polls++) {
       clock.park(POLL_INTERVAL);

@@ -23,6 +23,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.lmdbjava.Cursor;
 import org.slf4j.Logger;
@@ -36,6 +38,8 @@ public final class UndoDirectory implements DiskSpace.Expendable {
 
   /** How often a read starts again because files were rewritten or damaged. */
   private static final int ATTEMPTS_MAX = 2 * UndoBudget.FILES_MAX;
+
+  private static final Pattern END_IN_NAME = Pattern.compile("-([0-9]{1,18})\\.([0-9]{1,9})");
 
   private interface Content {
     /** Returns what it has evicted. */
@@ -63,18 +67,11 @@ public final class UndoDirectory implements DiskSpace.Expendable {
   public void load(long compacted) throws IOException {
     List<UndoFile> found = new ArrayList<>();
     for (Path path : paths()) {
-      try {
-        UndoFile file = path.toString().endsWith(UndoFile.SUFFIX) ? UndoFile.open(path) : null;
-        if (file != null
-            && file.cluster() == cluster
-            && !Revision.firstOf(compacted + 1).isBefore(file.span().to())) {
-          found.add(file);
-          continue;
-        }
-      } catch (IOException | IllegalArgumentException e) {
-        warnUnreadable(path, e);
+      if (path.toString().endsWith(UndoFile.SUFFIX)) {
+        openOrDelete(path, Revision.firstOf(compacted + 1)).ifPresent(found::add);
+      } else if (path.toString().endsWith(UndoFile.SUFFIX + DurableFile.PART)) {
+        FileTrees.tryDelete(path);
       }
-      FileTrees.tryDelete(path);
     }
     // A crash may have left the parts of a merged file.
     found.sort(
@@ -87,6 +84,35 @@ public final class UndoDirectory implements DiskSpace.Expendable {
         replace(List.of(), List.of(file));
       }
     }
+  }
+
+  private Optional<UndoFile> openOrDelete(Path path, Revision endMax) {
+    try {
+      UndoFile file = UndoFile.open(path);
+      if (file.cluster() == cluster && !endMax.isBefore(file.span().to())) {
+        return Optional.of(file);
+      }
+      LOG.atInfo()
+          .addKeyValue("path", path)
+          .log("deleting undo history that does not belong to this store");
+    } catch (IllegalArgumentException damaged) {
+      warnUnreadable(path, damaged);
+    } catch (IOException e) {
+      warnUnreadable(path, e);
+      // The failure may pass. But a later start could no longer tell that a file is too new.
+      if (isNamedUpTo(path, endMax)) {
+        return Optional.empty();
+      }
+    }
+    FileTrees.tryDelete(path);
+    return Optional.empty();
+  }
+
+  private static boolean isNamedUpTo(Path path, Revision endMax) {
+    Matcher end = END_IN_NAME.matcher(String.valueOf(path.getFileName()));
+    return end.find()
+        && !endMax.isBefore(
+            new Revision(Long.parseLong(end.group(1)), Integer.parseInt(end.group(2))));
   }
 
   private List<Path> paths() throws IOException {
@@ -255,8 +281,12 @@ public final class UndoDirectory implements DiskSpace.Expendable {
   /** Deletes everything, durably, or fails. */
   public void purge() throws IOException {
     replace(files, List.of());
-    for (Path path : paths()) {
+    List<Path> all = paths();
+    for (Path path : all) {
       DurableFile.remove(path);
+    }
+    if (!all.isEmpty()) {
+      LOG.atInfo().addKeyValue("files", all.size()).log("deleted the undo history");
     }
   }
 }

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.WaitLimit;
+import io.quorate.net.peer.LogCapture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -154,5 +156,45 @@ class DiskSpaceTest {
           return "written";
         };
     assertThatThrownBy(() -> space.whenRoom(write)).hasMessage("Input/output error");
+  }
+
+  private AtomicLong expendable(long bytes) {
+    AtomicLong left = new AtomicLong(bytes);
+    space.yieldFirst(
+        new DiskSpace.Expendable() {
+          @Override
+          public long bytes() {
+            return left.get();
+          }
+
+          @Override
+          public void shrinkTo(long bytesMax) {
+            left.set(Math.max(0, bytesMax));
+            free = 100 + bytes - left.get();
+          }
+        });
+    free = 100;
+    return left;
+  }
+
+  @Test
+  void aCopyThatCannotFitCostsNoHistory() {
+    AtomicLong history = expendable(100);
+    assertThatThrownBy(() -> space.admitCopy(151)).isInstanceOf(DiskFullException.class);
+    assertThat(history).hasValue(100);
+    space.admitCopy(150).run();
+    assertThat(history).hasValue(0);
+  }
+
+  @Test
+  void warnsOnceOfTheHistoryThatItDeletes() {
+    AtomicLong history = expendable(80);
+    try (LogCapture log = LogCapture.of(DiskSpace.class.getName())) {
+      space.measure(0);
+      space.measure(0);
+      assertThat(history).hasValue(30);
+      assertThat(log.withValues())
+          .containsExactly("deleted undo history to free disk space: 50: 30");
+    }
   }
 }
