@@ -50,7 +50,10 @@ public record LogTruncation(Path file, long offset) {
     }
     disk.createDirectories(aside);
     for (Path segment : changed) {
-      Files.copy(segment, aside.resolve(segment.getFileName()));
+      Path copy = Files.copy(segment, aside.resolve(segment.getFileName()));
+      try (JournalDisk.DiskFile open = disk.open(copy)) {
+        open.force();
+      }
     }
     disk.force(aside);
     disk.delete(SyncedOffset.pathIn(directory));
