@@ -261,10 +261,10 @@ public final class DataDir implements AutoCloseable {
 
   private void setAside(Path aside) throws DataDirException {
     try {
-      FileTrees.delete(aside);
+      deleteEarlier(aside);
       Files.createDirectories(aside);
       // Without an identity, this directory would be taken for that of etcd.
-      etcdPaths.remove();
+      etcdPaths.remove(aside);
       clearForceNew();
       // Without the identity first, a crash would leave a member that has forgotten its votes.
       moveTo(aside, DataDirLayout.IDENTITY);
@@ -272,6 +272,16 @@ public final class DataDir implements AutoCloseable {
     } catch (IOException e) {
       throw new DataDirException(
           "cannot write to data directory " + root + ": " + FileErrors.reason(e));
+    }
+  }
+
+  /** Makes room at {@code aside} for the data of this repair. */
+  static void deleteEarlier(Path aside) throws IOException {
+    if (Files.exists(aside)) {
+      LOG.atInfo()
+          .addKeyValue("path", aside)
+          .log("deleting the data that an earlier repair set aside");
+      FileTrees.delete(aside);
     }
   }
 

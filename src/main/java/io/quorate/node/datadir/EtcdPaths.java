@@ -285,9 +285,15 @@ final class EtcdPaths {
     stamp.remove();
   }
 
-  /** Removes the paths from a member that gives up its data. */
-  synchronized void remove() throws IOException {
+  /**
+   * Removes the paths from a member that gives up its data. An operator's file in place of the link
+   * moves to the directory {@code aside}.
+   */
+  synchronized void remove(Path aside) throws IOException {
     forget();
+    if (Files.exists(db) && !Objects.equals(fileKey(db), ownFile)) {
+      Files.move(db, aside.resolve(db.getFileName()));
+    }
     for (Path file : List.of(db, placeholder)) {
       Files.deleteIfExists(file);
       Path dir = file.resolveSibling("");

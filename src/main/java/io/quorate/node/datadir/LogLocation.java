@@ -1,7 +1,6 @@
 package io.quorate.node.datadir;
 
 import io.quorate.platform.files.DurableFile;
-import io.quorate.platform.files.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -70,7 +69,7 @@ final class LogLocation {
     if (Files.isSymbolicLink(inDataDir)) {
       Path damaged = target().resolveSibling(aside.resolveSibling("").getFileName());
       if (Files.exists(target())) {
-        FileTrees.delete(damaged);
+        DataDir.deleteEarlier(damaged);
         Files.move(target(), damaged);
       }
       Files.deleteIfExists(aside);

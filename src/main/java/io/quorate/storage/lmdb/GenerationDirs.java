@@ -80,7 +80,12 @@ final class GenerationDirs {
    */
   static void opened(Path dir, Path current) throws IOException {
     DurableFile.syncDirectory(current);
-    freeAll(dir, PREFIX, current);
+    for (Path other : others(dir, PREFIX, current)) {
+      if (isGeneration(other)) {
+        LOG.atInfo().addKeyValue("path", other).log("deleting a store that is not the current one");
+        free(other);
+      }
+    }
     sweep(dir, current);
   }
 
@@ -164,6 +169,11 @@ final class GenerationDirs {
     return next;
   }
 
+  /** False for an operator's copy, such as {@code gen-1.bak}. */
+  private static boolean isGeneration(Path path) {
+    return path.getFileName().toString().matches(PREFIX + "[0-9]{1,18}");
+  }
+
   private static long number(Path generation) {
     return Long.parseLong(generation.getFileName().toString().substring(PREFIX.length()));
   }
@@ -205,7 +215,7 @@ final class GenerationDirs {
     try {
       for (Path each : others(dir, "", current)) {
         String name = each.getFileName().toString();
-        boolean former = name.matches(PREFIX + "[0-9]{1,18}") && number(each) < number(current);
+        boolean former = isGeneration(each) && number(each) < number(current);
         if (former || name.startsWith(SNAPSHOT_COPY)) {
           FileTrees.tryDelete(each);
         }

@@ -1,12 +1,14 @@
 package io.quorate.storage.lmdb;
 
 import io.quorate.platform.files.DurableFile;
+import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
 
 /**
  * A store in quarantine, which is kept in a folder of its directory while a replacement is built in
@@ -14,6 +16,8 @@ import java.util.stream.Stream;
  * repeated after a crash. The store must not be open. Blocks.
  */
 public final class QuarantinedStore {
+  private static final Logger LOG = FieldLogger.of(QuarantinedStore.class);
+
   static final String KEPT = "quarantined";
 
   /** The folder while generations move into it, or out of it. */
@@ -67,6 +71,9 @@ public final class QuarantinedStore {
     }
     Path aside = dir.resolve(ASIDE);
     if (Files.exists(aside)) {
+      LOG.atInfo()
+          .addKeyValue("path", aside)
+          .log("deleting the data that an earlier repair set aside");
       remove(aside);
     }
     rename(dir.resolve(KEPT), aside);

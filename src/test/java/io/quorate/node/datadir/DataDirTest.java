@@ -407,4 +407,34 @@ class DataDirTest {
     QuarantinedStore.keep(dir.resolve("member/store"));
     assertThatThrownBy(() -> DataDir.open(dir)).hasMessageEndingWith("move member/snap/db away");
   }
+
+  @Test
+  void setsAsideAFileThatAnOperatorHasPutInPlaceOfTheLink() throws Exception {
+    Path db = initializeWithStore();
+    try (DataDir data = DataDir.open(dir)) {
+      Files.delete(db);
+      Files.writeString(db, "precious");
+      data.setAside();
+    }
+    assertThat(dir.resolve("member/damaged/db")).hasContent("precious");
+    DataDir.open(dir).close();
+  }
+
+  @Test
+  void namesWhatAnEarlierRepairHadSetAsideWhenItDeletesThat() throws Exception {
+    Path wal = temp.resolve("wal");
+    try (LogCapture log = LogCapture.of(DataDir.class.getName())) {
+      for (int repairs = 0; repairs < 2; repairs++) {
+        initialize(dir, A);
+        try (DataDir data = DataDir.open(dir)) {
+          data.journal(Optional.of(wal));
+          data.setAside();
+        }
+      }
+      String deleting = "deleting the data that an earlier repair set aside: ";
+      assertThat(log.withValues())
+          .containsExactly(
+              deleting + dir.resolve("member/damaged"), deleting + wal.resolve("damaged"));
+    }
+  }
 }

@@ -7,6 +7,7 @@ import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.KvStoreHarness;
+import io.quorate.net.peer.LogCapture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,5 +88,30 @@ class GenerationDirsTest {
     assertThat(hasKey(dir)).isFalse();
     QuarantinedStore.keep(dir);
     assertThat(hasKey(QuarantinedStore.setAside(dir).orElseThrow())).isFalse();
+  }
+
+  @Test
+  void namesTheReplacedStoreThatItDeletes() throws IOException {
+    try (LogCapture log = LogCapture.of(QuarantinedStore.class.getName())) {
+      for (int repairs = 0; repairs < 2; repairs++) {
+        QuarantinedStore.keep(dir);
+        assertThat(QuarantinedStore.setAside(dir)).isPresent();
+      }
+      assertThat(log.withValues())
+          .containsExactly(
+              "deleting the data that an earlier repair set aside: " + dir.resolve("damaged"));
+    }
+  }
+
+  @Test
+  void startNamesTheGenerationsThatItDeletesAndKeepsAnOperatorsCopy() throws IOException {
+    Path copy = Files.createDirectory(dir.resolve("gen-2.bak"));
+    Path unfinished = Files.createDirectory(dir.resolve("gen-3"));
+    try (LogCapture log = LogCapture.of(GenerationDirs.class.getName())) {
+      assertThat(hasKey(dir)).isTrue();
+      assertThat(copy).exists();
+      assertThat(log.withValues())
+          .containsExactly("deleting a store that is not the current one: " + unfinished);
+    }
   }
 }
