@@ -87,6 +87,7 @@ public final class RotatedFiles {
               && Files.getLastModifiedTime(backups.get(i)).toInstant().isBefore(oldest);
       if (tooMany || tooOld) {
         Files.delete(backups.get(i));
+        LOG.atInfo().addKeyValue("path", backups.get(i)).log("deleted an old log file");
       }
     }
   }

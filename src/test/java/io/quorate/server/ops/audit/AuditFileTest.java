@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.net.peer.LogCapture;
 import io.quorate.server.config.LogRotation;
 import io.quorate.server.ops.log.RotatedFiles;
 import java.io.IOException;
@@ -149,5 +150,17 @@ class AuditFileTest {
   void refusesALink() throws IOException {
     Path link = Files.createSymbolicLink(dir.resolve("link"), Files.createFile(dir.resolve("a")));
     assertThatThrownBy(() -> open(link, Long.MAX_VALUE)).hasMessage("not a regular file");
+  }
+
+  @Test
+  void rotationNamesTheFileThatItDeletes() throws IOException {
+    Path oldest = Files.createFile(dir.resolve("audit-2026-01-01T00-00-00.000.log"));
+    Clock clock = Clock.fixed(Instant.parse("2026-01-02T03:04:05Z"), ZoneOffset.UTC);
+    LogRotation keepsOne = new LogRotation(LINE_BYTES, Duration.ZERO, 1, false, false);
+    try (LogCapture log = LogCapture.of(RotatedFiles.class.getName())) {
+      new RotatedFiles(Files.createFile(dir.resolve("audit.log")), keepsOne, clock, Runnable::run)
+          .rotate();
+      assertThat(log.withValues()).containsExactly("deleted an old log file: " + oldest);
+    }
   }
 }
