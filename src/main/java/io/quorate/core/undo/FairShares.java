@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -44,11 +43,11 @@ public final class FairShares {
   private final VersionSample sample;
   private final double largeBytes;
 
-  /** Fits the versions of {@code sample} that match {@code filter} into {@code budget} bytes. */
-  public FairShares(VersionSample sample, Predicate<Item> filter, double budget) {
+  /** Fits the versions of {@code sample} into {@code budget} bytes. */
+  public FairShares(VersionSample sample, double budget) {
     this.sample = sample;
     this.largeBytes = Math.max(budget / SHARES_MAX, ITEMS_MIN * sample.resolution());
-    divide(sample.items(filter), 0, budget);
+    divide(sample.items(any -> true), 0, budget);
   }
 
   /** Whether to evict the version of {@code key} that revision {@code until} has retired. */

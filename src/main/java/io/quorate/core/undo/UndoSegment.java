@@ -23,12 +23,19 @@ public interface UndoSegment {
       Revision to,
       Bytes times,
       List<Bytes> excluded,
-      Map<Bytes, Evictions.Last> evicted) {
+      Map<Bytes, Evictions.Last> evicted,
+      Shrinkage shrinkage) {
     /** This span and the one that follows it. */
     public Span plus(Span next) {
       List<TimeMark> marks = new ArrayList<>(TimeMark.decode(times));
       marks.addAll(TimeMark.decode(next.times));
-      return new Span(from, next.to, TimeMark.encode(marks), excluded, evicted)
+      return new Span(
+              from,
+              next.to,
+              TimeMark.encode(marks),
+              excluded,
+              evicted,
+              shrinkage.plus(next.shrinkage))
           .withEvicted(next.evicted);
     }
 
@@ -37,7 +44,7 @@ public interface UndoSegment {
       Evictions all = new Evictions();
       evicted.forEach(all::add);
       more.forEach(all::add);
-      return new Span(from, to, times, excluded, all.byPrefix());
+      return new Span(from, to, times, excluded, all.byPrefix(), shrinkage);
     }
   }
 

@@ -5,6 +5,7 @@ import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.undo.Evictions;
 import io.quorate.core.undo.Harvest;
+import io.quorate.core.undo.Shrinkage;
 import io.quorate.core.undo.UndoSegment;
 import io.quorate.node.config.UndoSettings;
 import io.quorate.platform.files.DiskSpace;
@@ -86,6 +87,7 @@ final class Archiver {
     long bytes = Math.min(STEP_BYTES_MAX, Math.max(bytesMax, current.bytes()) / STEP_PARTS);
     Evictions evicted = new Evictions();
     Harvest harvest;
+    Shrinkage shrinkage;
     try (DiskView view = store.openView()) {
       from = Collections.max(List.of(from, MetaRows.firstIntact(view)));
       harvest =
@@ -99,13 +101,16 @@ final class Archiver {
                 onProgress.run();
                 return current.admit(row, evicted);
               });
+      shrinkage = Shrinkage.between(view, from, harvest.to(), onProgress);
     }
     if (harvest.to().equals(from)) {
       skipTo(current.last());
       return current.last();
     }
     directory.append(
-        span(from, harvest.to()).withEvicted(evicted.byPrefix()), harvest.entries(), now);
+        span(from, harvest.to(), shrinkage).withEvicted(evicted.byPrefix()),
+        harvest.entries(),
+        now);
     position = harvest.to();
     plan = position.main() > current.last() ? null : current;
     return position.main() - 1;
@@ -120,8 +125,9 @@ final class Archiver {
     return current;
   }
 
-  private UndoSegment.Span span(Revision from, Revision to) {
-    return new UndoSegment.Span(from, to, times.take(from, to), settings.excluded(), Map.of());
+  private UndoSegment.Span span(Revision from, Revision to, Shrinkage shrinkage) {
+    return new UndoSegment.Span(
+        from, to, times.take(from, to), settings.excluded(), Map.of(), shrinkage);
   }
 
   /** Leaves a gap up to revision {@code last}. */
@@ -134,9 +140,8 @@ final class Archiver {
   void purge(long compacted, long now) throws IOException {
     skipTo(compacted);
     directory.purge();
-    budget.filesDeleted();
     if (settings.isOn() && compacted > 0 && bytesMax() > 0) {
-      directory.append(span(position, position), List.of(), now);
+      directory.append(span(position, position, Shrinkage.NONE), List.of(), now);
     }
   }
 
@@ -150,7 +155,6 @@ final class Archiver {
       isExpired = age >= retention || (age < 0 && isExpired);
       if (isExpired) {
         directory.delete(files.get(i));
-        budget.filesDeleted();
       }
     }
   }

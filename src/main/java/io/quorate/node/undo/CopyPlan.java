@@ -50,7 +50,7 @@ record CopyPlan(long first, long last, long bytes, FairShares shares) {
                       + (size == null ? 0 : size.valueBytes());
               sizes.accept(bytes);
               if (isOptional(row, from.main())) {
-                sample.add(row.kv(), row.main(), false, 0, (double) bytes);
+                sample.add(row.kv(), row.main(), 0, (double) bytes);
               }
               return false;
             };
@@ -63,8 +63,7 @@ record CopyPlan(long first, long last, long bytes, FairShares shares) {
     long limit =
         Math.max(COPIED_BYTES_MIN, settings.bytesMax() / BUDGET_PARTS)
             + Math.min(sizes.getCount() * COPIED_BYTES_PER_ROW, settings.bytesMax() / 2);
-    return new CopyPlan(
-        from.main(), last, sizes.getSum(), new FairShares(sample, any -> true, (double) limit));
+    return new CopyPlan(from.main(), last, sizes.getSum(), new FairShares(sample, (double) limit));
   }
 
   /** Keys with a lease are not kept anyway, so they take no share. */

@@ -117,6 +117,11 @@ final class Frames implements Closeable {
     }
   }
 
+  /** The offset that follows the block at {@code offset}, which has been {@link #read}. */
+  long end(long offset) throws IOException {
+    return offset + HEAD_BYTES + new ByteReader(readRaw(offset, Integer.BYTES)).getInt();
+  }
+
   Bytes readRaw(long offset, int size) throws IOException {
     require(offset >= 0 && size >= 0 && offset <= file.size() - size);
     byte[] bytes = new byte[size];

@@ -3,17 +3,19 @@ package io.quorate.storage.undo;
 import io.quorate.base.Bytes;
 import io.quorate.core.undo.FairShares;
 import io.quorate.core.undo.Retired;
+import io.quorate.core.undo.Shrinkage;
 import io.quorate.core.undo.UndoSegment;
 import io.quorate.core.undo.VersionSample;
-import io.quorate.core.undo.VersionSample.Deletions;
 import io.quorate.core.undo.VersionSample.Item;
 import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 
 /**
@@ -54,12 +56,10 @@ public final class UndoBudget {
   private final Map<Path, Long> plainBytes = new HashMap<>();
 
   private int filesMax = FILES_MAX;
-  private long extraBytes;
   private long evictedDeletion;
 
   /**
-   * @param budget in bytes; only the {@linkplain VersionSample#largestDeletions largest deletions}
-   *     exceed it
+   * @param budget in bytes; the history exceeds it by at most what the live data has shrunk by
    * @param spanSecondsMax how far apart files may have been written to be merged; they expire
    *     together
    */
@@ -67,11 +67,6 @@ public final class UndoBudget {
     this.directory = directory;
     this.budget = budget;
     this.spanSecondsMax = spanSecondsMax;
-  }
-
-  /** Takes back the room for large deletions, whose files may be gone, until the next pass. */
-  public void filesDeleted() {
-    extraBytes = 0;
   }
 
   /** The last revision whose deleted keys were evicted; 0 for none. */
@@ -109,7 +104,25 @@ public final class UndoBudget {
   }
 
   private long limit(long bytesMax) {
-    return Math.min(bytesMax, budget + extraBytes);
+    List<UndoFile> files = directory.files();
+    long[] shrunk = shrunkBytes(files);
+    long extra = 0;
+    for (int i = 0; i < shrunk.length; i++) {
+      extra += Math.min(shrunk[i], files.get(i).fileBytes());
+    }
+    return Math.min(bytesMax - extra, budget) + extra;
+  }
+
+  /** The part of each file in what the live data has shrunk by since its peak. */
+  private static long[] shrunkBytes(List<UndoFile> files) {
+    long[] shrunk = new long[files.size()];
+    Shrinkage later = Shrinkage.NONE;
+    for (int i = shrunk.length - 1; i >= 0; i--) {
+      Shrinkage sum = files.get(i).span().shrinkage().plus(later);
+      shrunk[i] = sum.sincePeak() - later.sincePeak();
+      later = sum;
+    }
+    return shrunk;
   }
 
   private void truncate(long bytesMax) {
@@ -119,43 +132,55 @@ public final class UndoBudget {
     }
   }
 
-  private void evict(long bytesMax) throws IOException {
-    List<UndoFile> files = directory.files();
-    VersionSample all = sample(files, Deletions.NONE);
-    Deletions largest = budget < bytesMax ? all.largestDeletions(budget / 4.0) : Deletions.NONE;
-    double reserved = all.bytes(all.items(largest::contains));
-    VersionSample rest = all;
-    if (reserved > budget / 2.0) {
-      // They have crowded the other versions out of the sample.
-      rest = sample(files, largest);
-      reserved = all.total() - rest.total();
+  /**
+   * The entries that take the room which {@code file} adds to the budget. These are its deleted
+   * values, of the oldest keys first, since keys that come and go do not shrink the data.
+   */
+  private Predicate<Retired> beyondBudget(UndoFile file, long shrunkBytes) {
+    if (shrunkBytes == 0) {
+      return entry -> false;
     }
-    extraBytes = Math.max(0, (long) reserved - budget / 2);
-    long limit = limit(bytesMax);
-    if (directory.bytes() > limit) {
-      boolean hasRoom = budget + extraBytes <= bytesMax;
-      double target = (limit - (hasRoom ? reserved : 0)) * FILL_RATIO;
-      double overhead = Math.min(target / 2, directory.bytes() - all.total());
-      evict(files, hasRoom ? rest : all, hasRoom ? largest : Deletions.NONE, target - overhead);
-    }
+    VersionSample deleted = new VersionSample(shrunkBytes);
+    sample(file, 0, Retired::wasDeleted, deleted);
+    long created = deleted.createdBefore((double) shrunkBytes);
+    return entry -> entry.wasDeleted() && entry.kv().createRevision() < created;
   }
 
-  private void evict(List<UndoFile> files, VersionSample sample, Deletions kept, double target)
+  private void evict(long bytesMax) throws IOException {
+    long limit = limit(bytesMax);
+    if (directory.bytes() <= limit) {
+      return;
+    }
+    List<UndoFile> files = directory.files();
+    plainBytes.keySet().retainAll(files.stream().map(UndoFile::path).toList());
+    boolean hasRoom = limit < bytesMax;
+    long[] shrunk = shrunkBytes(files);
+    List<Predicate<Retired>> kept = new ArrayList<>();
+    VersionSample sample = new VersionSample(directory.bytes());
+    double overhead = directory.bytes();
+    for (int i = 0; i < files.size(); i++) {
+      kept.add(beyondBudget(files.get(i), hasRoom ? shrunk[i] : 0));
+      overhead -= sample(files.get(i), i, kept.get(i).negate(), sample);
+    }
+    double target = (hasRoom ? budget : limit) * FILL_RATIO;
+    evict(files, kept, sample, target - Math.min(target / 2, overhead));
+  }
+
+  private void evict(
+      List<UndoFile> files, List<Predicate<Retired>> kept, VersionSample sample, double target)
       throws IOException {
-    FairShares shares =
-        new FairShares(sample, it -> !kept.contains(it), Math.max(target, sample.total() / PARTS));
+    FairShares shares = new FairShares(sample, Math.max(target, sample.total() / PARTS));
     double[] freed = new double[files.size()];
-    for (Item item :
-        sample.items(it -> !kept.contains(it) && shares.evicts(it.key(), it.until()))) {
+    for (Item item : sample.items(it -> shares.evicts(it.key(), it.until()))) {
       freed[item.source()] += sample.bytes(List.of(item));
     }
     for (int i = 0; i < files.size(); i++) {
       if (freed[i] * PARTS >= files.get(i).fileBytes()) {
+        Predicate<Retired> isKept = kept.get(i);
         directory.rewrite(
             List.of(files.get(i)),
             entry -> {
-              boolean isEvicted =
-                  !kept.contains(entry) && shares.evicts(entry.key(), entry.until());
+              boolean isEvicted = !isKept.test(entry) && shares.evicts(entry.key(), entry.until());
               if (isEvicted && entry.wasDeleted()) {
                 evictedDeletion = Math.max(evictedDeletion, entry.until());
               }
@@ -165,24 +190,22 @@ public final class UndoBudget {
     }
   }
 
-  /** Reads no values, and assumes that the entries of a file compress equally well. */
-  private VersionSample sample(List<UndoFile> files, Deletions omitted) {
-    plainBytes.keySet().retainAll(files.stream().map(UndoFile::path).toList());
-    VersionSample sample = new VersionSample(directory.bytes());
-    for (int i = 0; i < files.size(); i++) {
-      int source = i;
-      UndoFile file = files.get(i);
-      long plain = plainBytes.computeIfAbsent(file.path(), any -> scan(file, (entry, bytes) -> {}));
-      double ratio = Math.min(1, (double) file.fileBytes() / plain);
-      scan(
-          file,
-          (entry, bytes) -> {
-            if (!omitted.contains(entry)) {
-              sample.add(entry.kv(), entry.until(), entry.wasDeleted(), source, bytes * ratio);
-            }
-          });
-    }
-    return sample;
+  /**
+   * Offers the matching entries to {@code sample}, and returns the size of all entries. Reads no
+   * values, and assumes that the entries of a file compress equally well.
+   */
+  private double sample(
+      UndoFile file, int source, Predicate<Retired> filter, VersionSample sample) {
+    long plain = plainBytes.computeIfAbsent(file.path(), any -> scan(file, (entry, bytes) -> {}));
+    double ratio = Math.min(1, (double) file.fileBytes() / plain);
+    scan(
+        file,
+        (entry, bytes) -> {
+          if (filter.test(entry)) {
+            sample.add(entry.kv(), entry.until(), source, bytes * ratio);
+          }
+        });
+    return plain * ratio;
   }
 
   /** Visits each entry with its size before compression; returns the sum. */

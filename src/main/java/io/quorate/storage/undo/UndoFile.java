@@ -8,6 +8,7 @@ import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.undo.Evictions;
 import io.quorate.core.undo.Retired;
+import io.quorate.core.undo.Shrinkage;
 import io.quorate.core.undo.UndoSegment;
 import io.quorate.platform.files.DiskSpace;
 import java.io.IOException;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A segment on disk: {@link Frames} of values and of entries, an index of the latter, this summary,
- * and the offsets of the last two. Each read opens the file. Thread-safe; blocks.
+ * the {@link Shrinkage}, and the offsets of the index and the summary. Each read opens the file.
+ * Thread-safe; blocks.
  *
  * @param written when its first and its last entry were compacted
  * @param valueBytes the size of its values before compression
@@ -61,7 +63,8 @@ public record UndoFile(
   /** Reads the summary; throws {@link IllegalArgumentException} if that is damaged. */
   static UndoFile open(Path path) throws IOException {
     try (Frames frames = new Frames(FileChannel.open(path))) {
-      ByteReader in = new ByteReader(frames.read(trailer(frames).longAt(Long.BYTES)));
+      long offset = trailer(frames).longAt(Long.BYTES);
+      ByteReader in = new ByteReader(frames.read(offset));
       int format = in.get();
       if (format != FormatVersions.UNDO && format != FormatVersions.UNDO_WITH_EVICTIONS) {
         throw new IllegalArgumentException("the format is unknown");
@@ -80,9 +83,23 @@ public record UndoFile(
       while (!in.isAtEnd()) {
         excluded.add(in.getBytes());
       }
-      Span span = new Span(from, to, times, excluded, evicted);
+      Span span =
+          new Span(from, to, times, excluded, evicted, shrinkageAt(frames, frames.end(offset)));
       return new UndoFile(path, cluster, span, written, valueBytes, frames.size());
     }
+  }
+
+  /** Up to 0.4.0, a file has no such block. It may hold a deletion, so it counts as one. */
+  private static Shrinkage shrinkageAt(Frames frames, long offset) throws IOException {
+    if (offset == frames.size() - TRAILER_BYTES) {
+      return Shrinkage.of(frames.size());
+    }
+    ByteReader in = new ByteReader(frames.read(offset));
+    return new Shrinkage(in.getLong(), in.getLong());
+  }
+
+  static Bytes encode(Shrinkage shrinkage) {
+    return Bytes.ofLong(shrinkage.sinceStart()).concat(Bytes.ofLong(shrinkage.sincePeak()));
   }
 
   static Bytes summary(long cluster, Span span, Written written, long valueBytes) {

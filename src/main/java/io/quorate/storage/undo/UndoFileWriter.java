@@ -72,6 +72,7 @@ final class UndoFileWriter implements Closeable {
     flush(true);
     long indexOffset = frames.append(index.toBytes());
     long summaryOffset = frames.append(UndoFile.summary(cluster, span, written, valueBytes));
+    frames.append(UndoFile.encode(span.shrinkage()));
     frames.appendRaw(Bytes.ofLong(indexOffset).concat(Bytes.ofLong(summaryOffset)));
     frames.sync();
   }

@@ -8,9 +8,11 @@ import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.Revision;
+import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.RevisionTimes.TimeMark;
 import io.quorate.core.undo.Evictions;
 import io.quorate.core.undo.Retired;
+import io.quorate.core.undo.Shrinkage;
 import io.quorate.core.undo.UndoSegment;
 import io.quorate.core.undo.UndoView;
 import java.io.IOException;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +47,7 @@ class UndoBudgetTest {
   private long revision = 1;
   private long compacted = 1;
   private int copied;
+  private Shrinkage shrinkage = Shrinkage.NONE;
   private Runnable onProgress = () -> {};
 
   private void open(long hardLimit) throws IOException {
@@ -58,6 +62,7 @@ class UndoBudgetTest {
     random.nextBytes(value);
     revision++;
     MvccKeyValue old = retire(key, false);
+    shrinkage = shrinkage.plus(Shrinkage.of(-RevisionRow.countedBytes(key.length(), size)));
     live.put(
         key,
         new MvccKeyValue(
@@ -72,6 +77,8 @@ class UndoBudgetTest {
   private MvccKeyValue retire(String key, boolean isDeleted) {
     MvccKeyValue old = live.remove(key);
     if (old != null) {
+      shrinkage =
+          shrinkage.plus(Shrinkage.of(RevisionRow.countedBytes(key.length(), old.value().size())));
       retired.add(
           new Retired(old.withoutValue(), old.value().size(), revision, isDeleted, old::value));
     }
@@ -94,9 +101,11 @@ class UndoBudgetTest {
             Revision.firstOf(revision + 1),
             times,
             List.of(),
-            Map.of()),
+            Map.of(),
+            shrinkage),
         retired.stream().skip(copied).sorted(Retired.ORDER).toList(),
         1);
+    shrinkage = Shrinkage.NONE;
     copied = retired.size();
     compacted = revision;
     budget.enforce(bytesMax);
@@ -241,17 +250,51 @@ class UndoBudgetTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void onlyLargeDeletionsExceedTheDefaultBudget(boolean isOneByOne) throws IOException {
+    long lastPod = RevisionRow.countedBytes(10, 1000);
     open(Long.MAX_VALUE);
     churn("pods/%d", 8);
-    assertThat(directory.bytes()).isLessThanOrEqualTo(BUDGET);
-    deleteMany(1000, isOneByOne);
-    deleteMany(500, isOneByOne);
+    assertThat(directory.bytes()).isLessThanOrEqualTo(BUDGET + lastPod);
+    deleteMany(1500, isOneByOne);
+    open(Long.MAX_VALUE);
     churn("pods/%d", 8);
     assertThat(missing("big/")).isEmpty();
-    assertThat(directory.bytes()).isLessThan(1_500_000 + BUDGET);
+    assertThat(directory.bytes()).isLessThan(1_600_000 + BUDGET);
     directory.purge();
-    budget.filesDeleted();
     churn("pods/%d", 8);
+    assertThat(directory.bytes()).isLessThanOrEqualTo(BUDGET + lastPod);
+  }
+
+  @Test
+  void storeOfConstantSizeStaysWithinTheBudget() throws IOException {
+    open(Long.MAX_VALUE);
+    for (int i = 1; i <= 1500; i++) {
+      revision++;
+      retire("reports/" + (i - 200), true);
+      put("reports/" + i, 1000);
+      if (i % 50 == 0) {
+        compact();
+        assertThat(directory.bytes()).isLessThanOrEqualTo(BUDGET);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 4})
+  void slowDeletionAmongOtherWritesIsKeptUntilTheStoreGrowsAgain(int others) throws IOException {
+    open(Long.MAX_VALUE);
+    IntStream.range(0, 1000).forEach(i -> put("big/" + i, 1000));
+    for (int i = 0; i < 1000; i++) {
+      comeAndGo("pods/" + i, others, 700);
+      retire("big/" + i, true);
+      if (i % 50 == 49) {
+        compact();
+      }
+    }
+    churn("pods/%d", 8);
+    assertThat(missing("big/").size()).isZero();
+
+    IntStream.range(0, 1000).forEach(i -> put("other/" + i, 1000));
+    compact();
     assertThat(directory.bytes()).isLessThanOrEqualTo(BUDGET);
   }
 

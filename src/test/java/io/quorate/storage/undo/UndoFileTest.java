@@ -19,17 +19,34 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files that Quorate 0.3.0 wrote, with an excluded prefix and a budget of 16 KiB. */
+/** Released files; by default those of 0.3.0, with an excluded prefix and a budget of 16 KiB. */
 class UndoFileTest {
   private UndoDirectory directory;
 
   @BeforeEach
   void load(@TempDir Path dir) throws IOException {
-    for (File file : new File("src/test/resources/golden/undo-1").listFiles()) {
+    load("undo-1", dir, 5355385380292809659L, 9);
+  }
+
+  private void load(String name, Path dir, long cluster, long compacted) throws IOException {
+    for (File file : new File("src/test/resources/golden", name).listFiles()) {
       Files.copy(file.toPath(), dir.resolve(file.getName()));
     }
-    directory = new UndoDirectory(dir, 5355385380292809659L, () -> {});
-    directory.load(9);
+    directory = new UndoDirectory(dir, cluster, () -> {});
+    directory.load(compacted);
+  }
+
+  @Test
+  void filesOf040OpenWholeAndKeepTheirRoom(@TempDir Path dir) throws IOException {
+    load("undo-2", dir, 7917503190553121132L, 11);
+    new UndoBudget(directory, 100, 3600).enforce(Long.MAX_VALUE);
+    List<Long> retired = new ArrayList<>();
+    directory.files().forEach(file -> file.scan(Bytes.EMPTY, it -> retired.add(it.until())));
+    assertThat(retired).containsExactly(3L, 9L, 10L, 11L);
+    assertThat(
+            new UndoView(directory.files(), 11, List.of())
+                .evictedAfter(1, KeyRange.prefix(Bytes.EMPTY)))
+        .isEqualTo(Map.of(Bytes.utf8("/busy/k"), new Evictions.Last(8, 0)));
   }
 
   private void assertWhole() {

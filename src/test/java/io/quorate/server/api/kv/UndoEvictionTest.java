@@ -10,6 +10,7 @@ import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionTimes.TimeMark;
 import io.quorate.core.undo.Evictions;
 import io.quorate.core.undo.Retired;
+import io.quorate.core.undo.Shrinkage;
 import io.quorate.core.undo.UndoSegment;
 import io.quorate.core.undo.UndoView;
 import io.quorate.proto.own.Coverage;
@@ -37,7 +38,8 @@ class UndoEvictionTest {
                 Bytes.utf8("a/"),
                 new Evictions.Last(5, 5),
                 Bytes.utf8("b/x"),
-                new Evictions.Last(7, 3)));
+                new Evictions.Last(7, 3)),
+            Shrinkage.NONE);
     UndoView view = new UndoView(List.of(new Empty(span)), 9, List.of());
     return InspectResponses.reach(view, revision, KeyRange.prefix(Bytes.utf8(prefix)));
   }
