@@ -79,13 +79,19 @@ resources:
 backup:
   enabled: false
   schedule: "*/4 * * * *"
+  # The number of chains to keep, and of days with a restore point, up to seven.
   keep: 7
+  # A period to keep as well, such as 90d, or 0 for none. If empty, the target keeps its period.
+  keepFor: ""
+  # The interval between full backups. 24h if empty.
+  baseEvery: ""
   # With target, endpoint, key, credentials and optionally region. NAME-backup if empty.
   existingSecret: ""
   # An account with a web identity, which replaces the credentials in the secret.
   serviceAccountName: ""
 
 # Backups to a volume instead, without encryption. Nothing restores them automatically.
+# backup.keepFor and backup.baseEvery also apply to them.
 disasterRecovery:
   enabled: false
   # backup.schedule and backup.keep if empty.

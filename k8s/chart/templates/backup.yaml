@@ -74,6 +74,13 @@ spec:
                 - --encryption-key-file=/etc/quorate/backup/key
                 {{- end }}
                 - --keep={{ $cronjob.snapshotHistoryLimit | default $backup.keep | int64 }}
+                {{- /* The number 0 is a setting; the values of earlier releases have none. */}}
+                {{- with list $backup.keepFor | join "" }}
+                - --keep-for={{ . }}
+                {{- end }}
+                {{- with $backup.baseEvery }}
+                - --base-every={{ . }}
+                {{- end }}
                 {{- include "quorate.connect" . | nindent 16 }}
               {{- if or $backup.enabled .Values.auth.rbac.create }}
               env:

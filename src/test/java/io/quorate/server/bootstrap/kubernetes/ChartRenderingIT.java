@@ -196,6 +196,14 @@ class ChartRenderingIT {
     assertThat(set.at("metadata", "annotations", "quorate/warnings").text()).contains(message);
   }
 
+  @ParameterizedTest
+  @CsvSource({"backup, 90d", "disasterRecovery, 0"})
+  void passesAllRetentionSettings(String kind, String period) {
+    String values = kind + ".enabled=true,backup.keep=3,backup.baseEvery=6h,backup.keepFor=";
+    assertThat(Node.only(helm.template("--set", values + period), "CronJob").text())
+        .contains("--keep=3,", "--keep-for=" + period + ",", "--base-every=6h,");
+  }
+
   @Test
   void passesValuesThroughAndRendersThemAlike() {
     List<Node> chart = helm.template("--set=renderOnce=false", "--set", Helm.PASS_THROUGH);
