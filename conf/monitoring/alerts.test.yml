@@ -472,3 +472,20 @@ tests:
             value: 1
           - labels: '{alertname="QuorateBackupTooOld", severity="warning", instance="host"}'
             value: 1
+
+  - name: a backup job deletes no old backups
+    interval: 1m
+    input_series:
+      - series: quorate_backup_retention_stopped{instance="good"}
+        values: 1x10 0x60
+      - series: quorate_backup_retention_stopped{instance="host"}
+        values: 1x70
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 50m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 70m
+        exp_samples:
+          - labels: '{alertname="QuorateBackupRetentionStopped", severity="warning", instance="host"}'
+            value: 1

@@ -268,3 +268,12 @@ groups:
             The last good backup of Quorate at {{ $labels.instance }} is
             {{ $value | humanizeDuration }} old.
           runbook: docs/operate/runbook.md#quoratebackuptooold
+
+      - alert: QuorateBackupRetentionStopped
+        expr: quorate_backup_retention_stopped == 1
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: The backup job of Quorate at {{ $labels.instance }} deletes no old backups.
+          runbook: docs/operate/runbook.md#quoratebackupretentionstopped

@@ -30,3 +30,10 @@ spec:
             summary: >-
               The last good backup of Quorate at {{ $labels.instance }} is
               {{ $value | humanizeDuration }} old.
+        - alert: QuorateBackupRetentionStopped
+          expr: quorate_backup_retention_stopped == 1
+          for: 1h
+          labels:
+            severity: warning
+          annotations:
+            summary: The backup job of Quorate at {{ $labels.instance }} deletes no old backups.

@@ -73,6 +73,9 @@ public final class FormatVersions {
   /** A part of a backup that begins with fingerprints, users and roles. */
   public static final int BACKUP_WITH_HEAD = 2;
 
+  /** The retention policy in a backup target. Earlier releases ignore this file. */
+  public static final int BACKUP_RETENTION = 1;
+
   /** The users and roles in a backup. */
   public static final int AUTH_STATE = 1;
 

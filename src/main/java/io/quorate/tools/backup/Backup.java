@@ -6,7 +6,7 @@ import io.quorate.core.auth.AuthState;
 import io.quorate.core.mvcc.Fingerprint;
 import io.quorate.core.mvcc.RevisionTimes.TimeMark;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.io.OutputStream;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Makes backups of one cluster. Each {@link #run} adds the changes since the last part, or a new
+ * Makes backups of one cluster. Each {@link #backUp} adds the changes since the last part, or a new
  * base, and reads the part back. For one thread.
  *
  * <p>A cluster that was restored, or forced to go on without its majority, may have other writes
@@ -34,27 +34,72 @@ public final class Backup {
   /** How far the clock of another job may be ahead without a note. */
   static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
 
+  /** The most bases within the interval of one that need no warning. */
+  private static final int RECENT_BASES_MAX = 3;
+
+  /** What a cluster has written. All methods block. */
+  interface History {
+    /** The id of the cluster, unsigned. */
+    long clusterId() throws BackupException;
+
+    /** The time of the cluster; empty if it does not tell. */
+    Optional<Instant> time();
+
+    /** The newest revision; linearizable. */
+    long revision() throws BackupException;
+
+    /**
+     * The history after revision {@code after}, up to {@code to}, which is 0 for the newest one.
+     *
+     * @return empty if the cluster has other keys than {@code expected} at that revision, or has
+     *     not reached one of both
+     * @throws BackupException.Discontinued if the cluster cannot tell
+     */
+    Optional<Maintenance.Proof> continuation(long after, Fingerprint expected, long to)
+        throws BackupException;
+
+    /**
+     * Writes the changes after revision {@code after}, up to and including {@code to}.
+     *
+     * @return the fingerprint of these writes
+     * @throws BackupException.Discontinued if some of them are compacted
+     */
+    Fingerprint writeChanges(long after, long to, OutputStream out) throws IOException;
+  }
+
+  /** The snapshots of a cluster. */
+  interface Bases {
+    /** Passes a snapshot of the present to {@code writer}, and returns its result. Blocks. */
+    Base save(BaseWriter writer, Consumer<String> notes) throws IOException;
+  }
+
+  /** Adds a snapshot to the target. */
+  interface BaseWriter {
+    Base write(long revision, PartHead head, BackupTarget.Content snapshot) throws IOException;
+  }
+
   private final BackupFiles files;
-  private final ClusterHistory cluster;
-  private final BaseSaver bases;
+  private final LostWrites losses;
+  private final History cluster;
+  private final Bases bases;
   private final Duration baseEvery;
   private final Clock ownClock;
   private Clock clock;
   private final Consumer<String> notes;
 
   /** A base that was added. */
-  private record Base(BackupPart part, PartHead head) {}
+  record Base(BackupPart part, PartHead head) {}
 
   /**
    * Makes backups of {@code cluster} in {@code files}.
    *
    * @param baseEvery the age of a base after which a new one is made
-   * @param notes gets a line for each chain that ends early, and other warnings
+   * @param notes gets a line for each chain that ends early, for all that is deleted, and warnings
    */
   public Backup(
       BackupFiles files,
-      ClusterHistory cluster,
-      BaseSaver bases,
+      History cluster,
+      Bases bases,
       Duration baseEvery,
       Clock clock,
       Consumer<String> notes) {
@@ -65,6 +110,20 @@ public final class Backup {
     this.ownClock = clock;
     this.clock = clock;
     this.notes = notes;
+    this.losses = new LostWrites(files, cluster, notes);
+  }
+
+  /** Makes a backup, which {@link #expire} follows; returns the part that it has added. Blocks. */
+  public BackupPart backUp(Retention.Flags flags) throws IOException {
+    checkClock(cluster.time());
+    Listing listing = files.listing();
+    if (!listing.hasPolicy()) {
+      long id = cluster.clusterId();
+      losses.markEarlierLosses(listing, id);
+      // Before the first part, or an interruption would leave a new target without a policy.
+      new Expiry(files, flags, notes).adoptDefault(files.listing(), id, clock.instant());
+    }
+    return run();
   }
 
   /**
@@ -73,7 +132,7 @@ public final class Backup {
    * therefore counts, and the parts of a run that is in the future by both get the present time.
    * Blocks.
    */
-  public void checkClock(Optional<Instant> clusterTime) throws IOException {
+  void checkClock(Optional<Instant> clusterTime) throws IOException {
     clock = ownClock;
     if (clusterTime.isEmpty()) {
       return;
@@ -83,18 +142,24 @@ public final class Backup {
       notes.accept("this clock is ahead of the cluster's, which is used instead; check the clocks");
       clock = Clock.offset(ownClock, ahead.negated());
     } else if (ahead.abs().compareTo(CLOCK_SKEW_MAX) <= 0) {
-      new FutureParts(files, clock.instant()).redate(notes);
+      new FutureParts(files, losses, clock.instant()).redate(notes);
     }
   }
 
-  /** Deletes the backups of the cluster that {@code kept} does not keep. Blocks. */
-  public void deleteObsolete(Retention kept) throws IOException {
-    Instant now = clock.instant();
-    files.delete(kept.obsolete(files.list(), cluster.clusterId(), now), now);
+  /**
+   * Stores the policy of {@code flags} after the backup {@code added}, and deletes what has
+   * expired. Blocks.
+   *
+   * @return false after a warning that nothing can expire
+   */
+  public boolean expire(Retention.Flags flags, BackupPart added) throws IOException {
+    boolean isApplied = new Expiry(files, flags, notes).run(added, clock.instant());
+    files.deleteUnfinished(clock.instant(), notes);
+    return isApplied;
   }
 
-  /** Makes a backup; returns the part that it has added. Blocks. */
-  public BackupPart run() throws IOException {
+  /** Adds a part, and returns it. Blocks. */
+  BackupPart run() throws IOException {
     long id = cluster.clusterId();
     List<BackupPart> parts = files.list();
     Instant latest =
@@ -107,7 +172,24 @@ public final class Backup {
     if (added.isBase() && isOvertaken(added, parts)) {
       added = follow(new Chain(added, List.of(), Optional.empty()), added.time());
     }
+    if (added.isBase()) {
+      warnOfManyBases(added, parts);
+    }
     return added;
+  }
+
+  private void warnOfManyBases(BackupPart added, List<BackupPart> before) {
+    Instant since = added.time().minus(baseEvery);
+    long recent =
+        before.stream()
+            .filter(part -> part.isBase() && part.cluster() == added.cluster())
+            .filter(part -> part.time().isAfter(since))
+            .count();
+    if (recent >= RECENT_BASES_MAX) {
+      notes.accept(
+          "Warning: more than %d bases since %s; unscheduled bases displace older chains"
+              .formatted(RECENT_BASES_MAX, since));
+    }
   }
 
   /**
@@ -194,10 +276,12 @@ public final class Backup {
     }
   }
 
-  private Maintenance.Proof prove(BackupPart last, Fingerprint start, long to)
-      throws BackupException {
+  private Maintenance.Proof prove(BackupPart last, Fingerprint start, long to) throws IOException {
     Optional<Maintenance.Proof> proof = cluster.continuation(last.revision(), start, to);
     if (proof.isEmpty()) {
+      if (!files.listing().isMarked(last)) {
+        losses.mark(last);
+      }
       throw new BackupException.Discontinued(
           "the cluster does not have the keys of revision %d in %s; it was restored, or lost writes"
               .formatted(last.revision(), last.name()));
@@ -210,20 +294,23 @@ public final class Backup {
   }
 
   private Base addBase(long id, Instant latest) throws IOException {
-    try (ScratchFolder scratch = bases.scratch()) {
-      BaseSaver.Saved saved = bases.save(scratch.snapshot());
-      BackupPart part = BackupPart.base(id, saved.revision(), now(latest));
-      files.write(part, saved.head(), out -> Files.copy(scratch.snapshot(), out));
-      verify(part);
-      return new Base(part, saved.head());
-    }
+    losses.markBeforeBase(id);
+    return bases.save(
+        (revision, head, snapshot) -> {
+          BackupPart part = BackupPart.base(id, revision, now(latest));
+          files.write(part, head, snapshot);
+          verify(part);
+          return new Base(part, head);
+        },
+        notes);
   }
 
   private void verify(BackupPart part) throws IOException {
     try {
       files.verify(part);
     } catch (BackupException.Damaged e) {
-      files.delete(List.of(part), clock.instant());
+      notes.accept("deleting " + part.name() + ", which was not stored as it was written");
+      files.delete(List.of(part));
       throw e;
     }
   }

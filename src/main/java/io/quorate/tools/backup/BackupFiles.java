@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The parts in a target, sealed. A part begins with a text that names its format:
@@ -40,7 +41,17 @@ public final class BackupFiles {
 
   /** Lists all parts. */
   public List<BackupPart> list() throws IOException {
-    return target.names().stream().map(BackupPart::parse).flatMap(Optional::stream).toList();
+    return listing().parts();
+  }
+
+  /** Lists the target. */
+  public Listing listing() throws IOException {
+    return Listing.of(target.names());
+  }
+
+  /** The target, for the files that are not parts. */
+  BackupTarget target() {
+    return target;
   }
 
   /** Adds {@code part}; it is whole and durable when this returns. */
@@ -158,11 +169,17 @@ public final class BackupFiles {
     }
   }
 
-  /** Deletes {@code parts}, in their order, and parts that are unfinished for longer than a day. */
-  void delete(Collection<BackupPart> parts, Instant now) throws IOException {
+  /** Deletes {@code parts}, in their order. */
+  void delete(Collection<BackupPart> parts) throws IOException {
     for (BackupPart part : parts) {
       target.delete(part.name());
     }
-    target.deleteUnfinished(now.minus(UNFINISHED_MAX));
+  }
+
+  /** Deletes the unfinished files to which nothing was written for a day. */
+  void deleteUnfinished(Instant now, Consumer<String> notes) throws IOException {
+    target.deleteUnfinished(
+        now.minus(UNFINISHED_MAX),
+        name -> notes.accept("deleted the unfinished upload " + name + " of an earlier run"));
   }
 }

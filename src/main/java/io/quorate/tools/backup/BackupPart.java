@@ -47,6 +47,8 @@ public record BackupPart(long cluster, Instant baseTime, long after, long revisi
           "([0-9a-f]{16})-(\\d{8}T\\d{9}Z)-(\\d{1,18})"
               + "(?:\\.base|-(\\d{1,18})-(\\d{8}T\\d{9}Z)\\.changes)");
 
+  private static final Pattern MARK = Pattern.compile("[0-9a-f]{16}-\\d{8}T\\d{9}Z\\.lost");
+
   private static final int RADIX = 16;
 
   /** The base of a new chain. */
@@ -101,9 +103,29 @@ public record BackupPart(long cluster, Instant baseTime, long after, long revisi
     return Long.toHexString(cluster);
   }
 
+  /** What the names of all files of this part's chain begin with. */
+  String chainName() {
+    return "%016x-%s".formatted(cluster, TIME.format(baseTime));
+  }
+
+  /** The name of the file with which {@link LostWrites} marks this part's chain. */
+  String markName() {
+    return chainName() + ".lost";
+  }
+
+  static boolean isMarkName(String name) {
+    return MARK.matcher(name).matches();
+  }
+
+  /** What that mark means, in one line. */
+  public String markText() {
+    return "the chain of %s has writes that the cluster has lost; it is kept until you delete %s"
+        .formatted(baseTime, markName());
+  }
+
   /** The name of the file or object. */
   public String name() {
-    String chain = "%016x-%s-".formatted(cluster, TIME.format(baseTime));
+    String chain = chainName() + "-";
     return isBase()
         ? chain + revision + ".base"
         : chain + after + "-" + revision + "-" + TIME.format(time) + ".changes";

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Where the parts of backups are kept. All methods block. */
 public interface BackupTarget extends AutoCloseable {
@@ -17,9 +18,7 @@ public interface BackupTarget extends AutoCloseable {
   /** The names of all parts, in any order; those of other files may be among them. */
   List<String> names() throws IOException;
 
-  /**
-   * Adds a part. It is whole and durable when this returns; after a failure there is no such part.
-   */
+  /** Adds or replaces a file. It is durable when this returns, and never visible in part. */
   void write(String name, Content content) throws IOException;
 
   /** Reads a part from its beginning. */
@@ -28,8 +27,11 @@ public interface BackupTarget extends AutoCloseable {
   /** Deletes a part, if it exists. */
   void delete(String name) throws IOException;
 
-  /** Deletes what processes have left that were killed while they wrote before {@code since}. */
-  void deleteUnfinished(Instant since) throws IOException;
+  /**
+   * Deletes what processes have left that were killed while they wrote before {@code since}, and
+   * passes each name to {@code deleted}.
+   */
+  void deleteUnfinished(Instant since, Consumer<String> deleted) throws IOException;
 
   @Override
   void close();

@@ -5,6 +5,7 @@ import io.quorate.node.datadir.SnapshotRestore;
 import io.quorate.node.datadir.SnapshotSource;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /** Finds out whether a chain can be restored, by doing it. */
 public final class BackupTrial {
@@ -16,11 +17,13 @@ public final class BackupTrial {
    * Restores the last revision of {@code chain} in {@code workDir}, and deletes the result. Reads
    * every row of the base and every part after it. Blocks.
    *
+   * @param notes hears of the abandoned copies that are deleted there
    * @return whether the chain has fingerprints, with which the keys were compared
    * @throws BackupException if it cannot be restored
    */
-  public static boolean restore(BackupFiles files, Chain chain, Path workDir) throws IOException {
-    try (ScratchFolder scratch = new ScratchFolder(workDir)) {
+  public static boolean restore(
+      BackupFiles files, Chain chain, Path workDir, Consumer<String> notes) throws IOException {
+    try (ScratchFolder scratch = new ScratchFolder(workDir, notes)) {
       RestorePoint point = RestorePoint.endOf(chain);
       SnapshotRestore.restore(
           new SnapshotRestore.Request(

@@ -12,13 +12,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Saves the snapshot for a base. Any member serves snapshots, even one that lags or has left the
  * cluster. So a snapshot counts only if it has all that was acknowledged before, and the keys that
  * the cluster had at its revision. For one thread.
  */
-public final class BaseSaver {
+public final class BaseSaver implements Backup.Bases {
   /** How many snapshots are tried; the client takes the members in turn. */
   private static final int ATTEMPTS_MAX = 5;
 
@@ -29,7 +30,7 @@ public final class BaseSaver {
   }
 
   /** What a snapshot contains. */
-  record Saved(long revision, long appliedIndex, PartHead head) {}
+  private record Saved(long revision, long appliedIndex, PartHead head) {}
 
   private final ClusterHistory cluster;
   private final Snapshots snapshots;
@@ -46,13 +47,17 @@ public final class BaseSaver {
     this.workDir = workDir;
   }
 
-  /** A new folder for {@link #save}. */
-  ScratchFolder scratch() throws BackupException {
-    return new ScratchFolder(workDir);
+  @Override
+  public Backup.Base save(Backup.BaseWriter writer, Consumer<String> notes) throws IOException {
+    try (ScratchFolder scratch = new ScratchFolder(workDir, notes)) {
+      Saved saved = saveTo(scratch.snapshot());
+      return writer.write(
+          saved.revision(), saved.head(), out -> Files.copy(scratch.snapshot(), out));
+    }
   }
 
   /** Saves a snapshot of the present to {@code file}, and verifies its rows. Blocks. */
-  Saved save(Path file) throws IOException {
+  private Saved saveTo(Path file) throws IOException {
     long revision = cluster.revision();
     long index = cluster.appliedIndex();
     for (int attempt = 1; ; attempt++) {

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A base, and changes of which each begins where the one before ends. Two jobs may have made
@@ -105,6 +106,11 @@ public record Chain(BackupPart base, List<BackupPart> changes, Optional<BackupPa
     return chains.stream()
         .filter(chain -> chain.base().cluster() == cluster)
         .reduce((older, newer) -> newer);
+  }
+
+  /** The base and the changes. */
+  List<BackupPart> parts() {
+    return Stream.concat(Stream.of(base), changes.stream()).toList();
   }
 
   /** The last part. */

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
 /** Reads what a running cluster has written. All methods block. */
-public final class ClusterHistory {
+public final class ClusterHistory implements Backup.History {
   /** The longest time without a signal of the watch, which requests one after five seconds. */
   private static final Duration SILENCE_MAX = Duration.ofMinutes(1);
 
@@ -57,12 +57,12 @@ public final class ClusterHistory {
     this.clients = clients;
   }
 
-  /** The id of the cluster, unsigned. */
-  long clusterId() throws BackupException {
+  @Override
+  public long clusterId() throws BackupException {
     return await(clients.quick().cluster().id());
   }
 
-  /** The time of the cluster; empty if it does not tell. */
+  @Override
   public Optional<Instant> time() {
     try {
       return Optional.of(await(clients.quick().maintenance().time()));
@@ -71,8 +71,8 @@ public final class ClusterHistory {
     }
   }
 
-  /** The newest revision; linearizable. */
-  long revision() throws BackupException {
+  @Override
+  public long revision() throws BackupException {
     return await(clients.quick().range(Range.of(ANY_KEY))).revision();
   }
 
@@ -85,14 +85,8 @@ public final class ClusterHistory {
     }
   }
 
-  /**
-   * The history after revision {@code after}, up to {@code to}, which is 0 for the newest one.
-   *
-   * @return empty if the cluster has other keys than {@code expected} at that revision, or has not
-   *     reached one of both
-   * @throws BackupException.Discontinued if the cluster cannot tell
-   */
-  Optional<Maintenance.Proof> continuation(long after, Fingerprint expected, long to)
+  @Override
+  public Optional<Maintenance.Proof> continuation(long after, Fingerprint expected, long to)
       throws BackupException {
     try {
       return Optional.of(proof(after, expected, to))
@@ -127,13 +121,8 @@ public final class ClusterHistory {
     return new BackupException.Discontinued("revision " + after + " is compacted", cause);
   }
 
-  /**
-   * Writes the changes after revision {@code after}, up to and including {@code to}.
-   *
-   * @return the fingerprint of these writes
-   * @throws BackupException.Discontinued if some of them are compacted
-   */
-  Fingerprint writeChanges(long after, long to, OutputStream out) throws IOException {
+  @Override
+  public Fingerprint writeChanges(long after, long to, OutputStream out) throws IOException {
     Fingerprint written = Fingerprint.EMPTY;
     if (after == to) {
       return written;

@@ -13,6 +13,7 @@ import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -88,13 +89,14 @@ public final class FolderTarget implements BackupTarget {
   }
 
   @Override
-  public void deleteUnfinished(Instant since) throws IOException {
+  public void deleteUnfinished(Instant since, Consumer<String> deleted) throws IOException {
     for (String name : names()) {
       Matcher unfinished = UNFINISHED.matcher(name);
       if (unfinished.matches()
-          && BackupPart.parse(unfinished.group(1)).isPresent()
+          && Listing.isOwn(unfinished.group(1))
           && isOlder(folder.resolve(name), since)) {
         delete(name);
+        deleted.accept(name);
       }
     }
   }

@@ -12,14 +12,15 @@ import java.util.function.UnaryOperator;
  * The parts that one run has dated into the future, and those that later runs have appended to them
  * a millisecond apart. Parts of several times are left alone: then the present clock may be behind.
  */
-record FutureParts(BackupFiles files, Instant now) {
+record FutureParts(BackupFiles files, LostWrites losses, Instant now) {
   /** A smaller error soon passes by itself. */
   private static final Duration AHEAD_MIN = Duration.ofMinutes(10);
 
   /** Renames them to the present, in their order. Each copy is verified before any is deleted. */
   void redate(Consumer<String> notes) throws IOException {
+    Listing listing = files.listing();
     List<BackupPart> future =
-        files.list().stream()
+        listing.parts().stream()
             .filter(part -> part.time().isAfter(now))
             .sorted(BackupPart.IN_ORDER)
             .toList();
@@ -52,13 +53,19 @@ record FutureParts(BackupFiles files, Instant now) {
         }
         copies.add(copy);
         files.verify(copy);
+        if (part.isBase() && listing.isMarked(part)) {
+          losses.mark(copy);
+        }
       }
     } catch (BackupException e) {
-      files.delete(copies, now);
+      files.delete(copies);
       notes.accept("cannot correct the time of the last backups: " + e.getMessage());
       return;
     }
-    files.delete(future, now);
+    for (int i = 0; i < future.size(); i++) {
+      notes.accept("renaming " + future.get(i).name() + " to " + copies.get(i).name());
+    }
+    files.delete(future);
     notes.accept(
         "%d parts were dated %s by a wrong clock, and now have the present time"
             .formatted(future.size(), times.get(0)));

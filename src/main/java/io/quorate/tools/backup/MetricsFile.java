@@ -13,8 +13,9 @@ import java.nio.file.Path;
 public final class MetricsFile {
   private MetricsFile() {}
 
-  /** Replaces {@code file} after the backup {@code part}. */
-  public static void write(Path file, BackupPart part) throws BackupException {
+  /** Replaces {@code file} after the backup {@code part}, and the deletion of expired ones. */
+  public static void write(Path file, BackupPart part, boolean isRetentionApplied)
+      throws BackupException {
     String text =
         """
         # HELP quorate_backup_last_success_timestamp_seconds The time of the last successful backup.
@@ -23,8 +24,11 @@ public final class MetricsFile {
         # HELP quorate_backup_last_success_revision The last revision in it.
         # TYPE quorate_backup_last_success_revision gauge
         quorate_backup_last_success_revision %d
+        # HELP quorate_backup_retention_stopped Whether old backups are no longer deleted.
+        # TYPE quorate_backup_retention_stopped gauge
+        quorate_backup_retention_stopped %d
         """
-            .formatted(part.time().getEpochSecond(), part.revision());
+            .formatted(part.time().getEpochSecond(), part.revision(), isRetentionApplied ? 0 : 1);
     try {
       DurableFile.replace(file, text.getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {

@@ -14,6 +14,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -37,6 +38,11 @@ public final class ScratchFolder implements AutoCloseable {
 
   /** Creates a folder in {@code parent}, which exists. */
   public ScratchFolder(Path parent) throws BackupException {
+    this(parent, note -> {});
+  }
+
+  /** The same; {@code notes} gets a line for each abandoned folder that is deleted. */
+  public ScratchFolder(Path parent, Consumer<String> notes) throws BackupException {
     try {
       this.path = Files.createTempDirectory(parent, PREFIX);
       this.lock = lock(path);
@@ -50,7 +56,7 @@ public final class ScratchFolder implements AutoCloseable {
       deleteAtOnce();
       throw new BackupException("interrupted", exiting);
     }
-    deleteAbandoned(parent);
+    deleteAbandoned(parent, notes);
   }
 
   private static ProcessLock lock(Path folder) throws IOException {
@@ -69,15 +75,15 @@ public final class ScratchFolder implements AutoCloseable {
     }
   }
 
-  private void deleteAbandoned(Path parent) {
+  private void deleteAbandoned(Path parent, Consumer<String> notes) {
     try (DirectoryStream<Path> folders = Files.newDirectoryStream(parent, PREFIX + "*")) {
-      folders.forEach(this::deleteIfAbandoned);
+      folders.forEach(folder -> deleteIfAbandoned(folder, notes));
     } catch (IOException | DirectoryIteratorException e) {
       // A folder may permit writes, and no list.
     }
   }
 
-  private void deleteIfAbandoned(Path folder) {
+  private void deleteIfAbandoned(Path folder, Consumer<String> notes) {
     try {
       if (Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)
           && Files.getOwner(folder, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(path))
@@ -85,6 +91,7 @@ public final class ScratchFolder implements AutoCloseable {
         Optional<ProcessLock> free = ProcessLock.tryLock(folder.resolve(LOCK));
         if (free.isPresent()) {
           deleteAndUnlock(folder, free.get(), FileSpace::deleteAndWait);
+          notes.accept("deleted " + folder + ", the temporary copy of a run that was killed");
         }
       }
     } catch (IOException | UncheckedIOException e) {

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -171,7 +172,7 @@ class BackupFilesTest {
         HEAD,
         out -> {
           files.write(PART, HEAD, other -> other.write(content));
-          files.delete(List.of(), Instant.now());
+          files.deleteUnfinished(Instant.now(), note -> {});
           out.write(content);
         });
     assertThat(read(files, PART)).isEqualTo(content);
@@ -183,7 +184,10 @@ class BackupFilesTest {
     Files.createFile(folder.resolve(PART.name() + ".part"));
     Files.createFile(folder.resolve(PART.name() + ".0123456789abcdef.part"));
     Files.createFile(folder.resolve("notes.part"));
-    files(false).delete(List.of(), Instant.now().plus(Duration.ofHours(25)));
+    Files.createFile(folder.resolve(RetentionFile.NAME + ".0123456789abcdef.part"));
+    List<String> notes = new ArrayList<>();
+    files(false).deleteUnfinished(Instant.now().plus(Duration.ofHours(25)), notes::add);
+    assertThat(notes).hasSize(3).allMatch(note -> note.startsWith("deleted the unfinished"));
     assertThat(new FolderTarget(folder).names()).containsExactly("notes.part");
   }
 
@@ -193,7 +197,9 @@ class BackupFilesTest {
     Files.write(killed.resolve("lock"), new byte[1]);
     Files.write(killed.resolve("snapshot.db"), content);
     Path foreign = Files.createDirectory(folder.resolve("quorate-backup-2"));
-    try (ScratchFolder running = new ScratchFolder(folder)) {
+    List<String> notes = new ArrayList<>();
+    try (ScratchFolder running = new ScratchFolder(folder, notes::add)) {
+      assertThat(notes).singleElement().asString().startsWith("deleted " + killed);
       Files.write(running.snapshot(), content);
       new ScratchFolder(folder).close();
       assertThat(running.snapshot()).exists();

@@ -54,8 +54,11 @@ abstract class BackupFixture {
     return client.put(key, value).toCompletableFuture().join().revision();
   }
 
+  /** All files but the policy. */
   List<String> names() throws IOException {
-    return Folders.names(backups);
+    return Folders.names(backups).stream()
+        .filter(name -> !name.equals(RetentionFile.NAME))
+        .toList();
   }
 
   BackupFiles files() throws IOException {

@@ -72,13 +72,28 @@ class BackupHistoryTest extends BackupFixture {
     put("a", "3");
     backUp();
     assertThat(text.toString())
-        .startsWith("starting a new base: the cluster does not have the keys of revision ")
+        .contains("starting a new base: the cluster does not have the keys of revision ")
         .contains(lost.name());
     assertThat(names()).filteredOn(name -> name.endsWith(".base")).hasSize(2);
     put("a", "4");
     backUp();
     assertThat(names()).filteredOn(name -> name.endsWith(".base")).hasSize(2);
     assertThat(run("backup", "verify", "--target=" + backups)).as("%s", text).isZero();
+  }
+
+  @Test
+  void aScheduledBaseMarksALossAfterTheClusterHasPassedItsRevision() throws Exception {
+    put("a", "1");
+    backUp();
+    BackupPart lost = addLostWrite("x", "x");
+    put("a", "2");
+    put("a", "3");
+    backUp("--base-every=1ms", "--keep=1");
+    assertThat(text.toString()).containsOnlyOnce("kept until you delete " + lost.markName());
+    backUp("--base-every=1ms");
+    assertThat(names()).hasSize(4).contains(lost.name(), lost.markName());
+    assertThat(run("backup", "list", "--target=" + backups)).isZero();
+    assertThat(text.toString()).contains(lost.markName());
   }
 
   @Test
@@ -325,8 +340,8 @@ class BackupHistoryTest extends BackupFixture {
           Backup backup = backup(this::save, Clock.systemUTC());
           for (int i = 0; i < 10; i++) {
             put("a", "1");
-            backup.run();
-            backup.deleteObsolete(new Retention(1, Duration.ZERO));
+            Retention.Flags flags = new Retention.Flags(Optional.of(1), Optional.empty(), true);
+            backup.expire(flags, backup.backUp(flags));
           }
           return backup.run();
         };

@@ -193,7 +193,7 @@ final class BackupScenario implements AutoCloseable {
         age,
         endpoint(),
         "--user=root:root");
-    String name = output.strip().replaceFirst("(?s).* ", "");
+    String name = output.replaceFirst("(?s).*backed up [^\\n]* as (\\S+).*", "$1");
     backups.add(new Made(BackupPart.parse(name).orElseThrow(), key, keys(), users));
     steps.add(output.strip());
   }

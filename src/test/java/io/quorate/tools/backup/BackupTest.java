@@ -226,7 +226,7 @@ class BackupTest extends BackupFixture {
     await().until(() -> text.toString().lines().filter(line -> line.endsWith(".base")).count() > 2);
     schedule.interrupt();
     schedule.join();
-    assertThat(text.toString()).containsPattern("^\\d{4}-\\S+Z backed up revision ");
+    assertThat(text.toString()).containsPattern("(?m)^\\d{4}-\\S+Z backed up revision ");
     assertThat(metrics).content().contains("\nquorate_backup_last_success_timestamp_seconds 1");
     assertThat(names()).filteredOn(name -> name.endsWith(".base")).hasSizeLessThan(3);
     assertThat(run("backup", "verify", "--target=" + backups, "--encryption-key-file=" + key))
@@ -236,13 +236,33 @@ class BackupTest extends BackupFixture {
   }
 
   @Test
+  void reportsThatRetentionHasStopped() throws Exception {
+    Path metrics = temp.resolve("backup.prom");
+    String report = "--metrics-file=" + metrics;
+    backUp();
+    Files.delete(backups.resolve(RetentionFile.NAME));
+    backUp(report);
+    assertThat(metrics).content().endsWith("\nquorate_backup_retention_stopped 1\n");
+    backUp(report, "--keep-for=0");
+    assertThat(metrics).content().endsWith("\nquorate_backup_retention_stopped 0\n");
+    Files.writeString(backups.resolve(RetentionFile.NAME), "keep 1");
+    long revision = put("a", "1");
+    assertThat(run("backup", "--target=" + backups, "--endpoints=" + endpoint, report)).isOne();
+    assertThat(metrics).content().contains("_revision " + revision).endsWith("_stopped 1\n");
+    assertThat(run("backup", "list", "--target=" + backups)).isZero();
+    assertThat(restore(revision)).exists();
+  }
+
+  @Test
   void verifyFindsADamagedPart() throws Exception {
     put("a", "1");
     backUp();
     put("a", "2");
     backUp();
     assertThat(run("backup", "list", "--target=" + backups, "--max-age=1h")).isZero();
-    assertThat(text.toString().lines()).hasSize(2);
+    assertThat(text.toString().lines())
+        .hasSize(3)
+        .endsWith("the retention policy of the target is --keep 7 --keep-for 0");
     String changes = names().stream().filter(name -> name.endsWith(".changes")).toList().get(0);
     byte[] damaged = Files.readAllBytes(backups.resolve(changes));
     damaged[30] ^= 1;

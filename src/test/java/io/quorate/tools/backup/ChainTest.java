@@ -81,7 +81,7 @@ class ChainTest {
     BackupPart orphan = changes(BackupPart.base(CLUSTER, 5, minute(60)), 5, 6, 61);
     List<BackupPart> parts = List.of(old, orphan);
     assertThat(Chain.of(parts).get(0).beyond()).contains(orphan);
-    assertThat(new Retention(1, Duration.ZERO).obsolete(parts, CLUSTER, minute(62))).isEmpty();
+    assertThat(new Retention(1, Duration.ZERO).expired(parts, CLUSTER, minute(62))).isEmpty();
     assertThat(Chain.of(List.of(old, orphan, BackupPart.base(CLUSTER, 7, minute(62)))))
         .extracting(Chain::beyond)
         .containsExactly(Optional.of(orphan), Optional.empty());
@@ -122,22 +122,14 @@ class ChainTest {
     parts.add(orphan);
     Instant now = minute(4 * 60 + 45);
 
-    assertThat(new Retention(4, Duration.ZERO).obsolete(parts, CLUSTER, now))
-        .containsExactly(orphan, bases.get(0), parts.get(0));
-    assertThat(new Retention(1, Duration.ZERO).obsolete(parts, CLUSTER, now))
+    // The first chain of the day stays.
+    assertThat(new Retention(3, Duration.ZERO).expired(parts, CLUSTER, now))
+        .containsExactly(orphan, bases.get(1), parts.get(1));
+    assertThat(new Retention(1, Duration.ZERO).expired(parts, CLUSTER, now))
         .hasSize(1 + 2 * 4)
         .doesNotContain(bases.get(4), parts.get(4), foreign);
-    // At 14:45 the base of 14:00 was the last one.
-    assertThat(new Retention(1, Duration.ofHours(2)).obsolete(parts, CLUSTER, now))
+    // Two hours and the longest pause before the last backup, the base of 14:00 was the last one.
+    assertThat(new Retention(1, Duration.ofHours(2)).expired(parts, CLUSTER, now))
         .containsExactly(orphan, bases.get(0), parts.get(0), bases.get(1), parts.get(1));
-  }
-
-  @Test
-  void keepsAChainWhoseWritesTheClusterHasLost() {
-    BackupPart full = BackupPart.base(CLUSTER, 100, minute(0));
-    BackupPart empty = BackupPart.base(CLUSTER, 1, minute(1));
-    List<BackupPart> parts = List.of(full, empty, BackupPart.base(CLUSTER, 2, minute(2)));
-    assertThat(new Retention(1, Duration.ZERO).obsolete(parts, CLUSTER, minute(3)))
-        .containsExactly(empty);
   }
 }

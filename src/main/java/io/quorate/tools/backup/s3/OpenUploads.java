@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.s3.model.ListMultipartUploadsRequest;
@@ -48,7 +49,8 @@ final class OpenUploads {
    * Aborts the uploads of chosen keys that have been idle from before {@code since}. A backup needs
    * neither the permissions for this nor a server that supports it, so refusals are no failure.
    */
-  void abortIdle(Instant since, Predicate<String> isChosen) throws BackupException {
+  void abortIdle(Instant since, Predicate<String> isChosen, Consumer<String> aborted)
+      throws BackupException {
     try {
       List<MultipartUpload> uploads = list(bucket.prefix(), isChosen);
       if (uploads.isEmpty() && !bucket.prefix().isEmpty()) {
@@ -58,6 +60,7 @@ final class OpenUploads {
       for (MultipartUpload upload : uploads) {
         if (isIdle(upload, since)) {
           abort(upload.key(), upload.uploadId());
+          aborted.accept(upload.key());
         }
       }
     } catch (Bucket.Failed e) {

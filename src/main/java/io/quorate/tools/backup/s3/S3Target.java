@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import software.amazon.awssdk.retries.api.BackoffStrategy;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
@@ -87,9 +88,9 @@ public final class S3Target implements BackupTarget {
   }
 
   @Override
-  public void deleteUnfinished(Instant since) throws BackupException {
+  public void deleteUnfinished(Instant since, Consumer<String> deleted) throws BackupException {
     new OpenUploads(bucket)
-        .abortIdle(since, key -> isOwn(key) && BackupPart.parse(nameOf(key)).isPresent());
+        .abortIdle(since, key -> isOwn(key) && BackupPart.parse(nameOf(key)).isPresent(), deleted);
   }
 
   @Override

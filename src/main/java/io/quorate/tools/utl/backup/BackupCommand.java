@@ -62,14 +62,20 @@ public final class BackupCommand implements Callable<Integer> {
   @Option(
       names = "--keep",
       paramLabel = "N",
-      defaultValue = "7",
-      description = "keep the last N bases with their changes; default ${DEFAULT-VALUE}")
-  private int keep;
+      description = {
+        "keep the last N bases with their changes, and a restore point for",
+        "each of the last N days, up to 7; stored in the target; default the",
+        "stored value, or 7 in a new target"
+      })
+  private Optional<Integer> keep = Optional.empty();
 
   @Option(
       names = "--keep-for",
       paramLabel = "TIME",
-      description = "also keep older bases that are needed to restore to this long ago")
+      description = {
+        "also keep older bases that are needed to restore to this long ago,",
+        "or 0 for none; stored in the target; default the stored value"
+      })
   private Optional<String> keepFor = Optional.empty();
 
   @Option(
@@ -87,7 +93,7 @@ public final class BackupCommand implements Callable<Integer> {
 
   private void run() throws IOException {
     Duration baseAge = TimeSpan.parse("--base-every", baseEvery);
-    Retention kept = retention();
+    Retention.Flags kept = retention();
     try (BackupTarget open = target.openToWrite();
         BackupClients clients = new BackupClients(member)) {
       ClusterHistory cluster = new ClusterHistory(clients);
@@ -102,7 +108,7 @@ public final class BackupCommand implements Callable<Integer> {
       if (every.isPresent()) {
         repeat(backup, clients, kept, TimeSpan.parse("--every", every.get()));
       } else {
-        backUp(backup, clients, kept);
+        backUp(backup, kept);
       }
     }
   }
@@ -114,16 +120,18 @@ public final class BackupCommand implements Callable<Integer> {
     to.flush();
   }
 
-  private Retention retention() {
-    if (keep < 1) {
+  private Retention.Flags retention() {
+    if (keep.isPresent() && keep.get() < 1) {
       throw new CommandException(
-          Exit.BAD_ARGUMENTS, "--keep is " + keep + ", but must be at least 1");
+          Exit.BAD_ARGUMENTS, "--keep is " + keep.get() + ", but must be at least 1");
     }
-    return new Retention(
-        keep, keepFor.isPresent() ? TimeSpan.parse("--keep-for", keepFor.get()) : Duration.ZERO);
+    return new Retention.Flags(
+        keep,
+        keepFor.map(age -> age.equals("0") ? Duration.ZERO : TimeSpan.parse("--keep-for", age)),
+        every.isPresent());
   }
 
-  private void repeat(Backup backup, BackupClients clients, Retention kept, Duration pause)
+  private void repeat(Backup backup, BackupClients clients, Retention.Flags kept, Duration pause)
       throws BackupException {
     PrintWriter err = spec.commandLine().getErr();
     try (BackupSchedule schedule =
@@ -137,10 +145,10 @@ public final class BackupCommand implements Callable<Integer> {
     }
   }
 
-  private void backUpOrReconnect(Backup backup, BackupClients clients, Retention kept)
+  private void backUpOrReconnect(Backup backup, BackupClients clients, Retention.Flags kept)
       throws IOException {
     try {
-      backUp(backup, clients, kept);
+      backUp(backup, kept);
     } catch (BackupException e) {
       try {
         clients.reopen();
@@ -151,17 +159,20 @@ public final class BackupCommand implements Callable<Integer> {
     }
   }
 
-  private void backUp(Backup backup, BackupClients clients, Retention kept) throws IOException {
-    backup.checkClock(new ClusterHistory(clients).time());
-    BackupPart part = backup.run();
-    if (metrics.isPresent()) {
-      MetricsFile.write(metrics.get(), part);
-    }
+  private void backUp(Backup backup, Retention.Flags kept) throws IOException {
+    BackupPart part = backup.backUp(kept);
     print(
         spec.commandLine().getOut(),
         "backed up revision %d of cluster %s as %s"
             .formatted(part.revision(), part.clusterText(), part.name()));
-    backup.deleteObsolete(kept);
+    boolean isRetentionApplied = false;
+    try {
+      isRetentionApplied = backup.expire(kept, part);
+    } finally {
+      if (metrics.isPresent()) {
+        MetricsFile.write(metrics.get(), part, isRetentionApplied);
+      }
+    }
   }
 
   private void save(Client client, Path file) throws BackupException {

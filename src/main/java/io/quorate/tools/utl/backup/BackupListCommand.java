@@ -3,7 +3,9 @@ package io.quorate.tools.utl.backup;
 import io.quorate.tools.backup.BackupException;
 import io.quorate.tools.backup.BackupTarget;
 import io.quorate.tools.backup.Chain;
+import io.quorate.tools.backup.Listing;
 import io.quorate.tools.backup.RestorePoint;
+import io.quorate.tools.backup.RetentionFile;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import io.quorate.tools.utl.flags.TimeSpan;
@@ -44,7 +46,8 @@ final class BackupListCommand implements Callable<Integer> {
   public Integer call() {
     PrintWriter out = spec.commandLine().getOut();
     try (BackupTarget open = target.open()) {
-      List<Chain> chains = Chain.of(target.files(open).list());
+      Listing listing = target.files(open).listing();
+      List<Chain> chains = Chain.of(listing.parts());
       out.printf(ROW, "CLUSTER", "FROM", "TO", "FIRST", "LAST", "PARTS", "BACKUP");
       for (Chain chain : chains) {
         out.printf(
@@ -58,6 +61,7 @@ final class BackupListCommand implements Callable<Integer> {
             chain.last().name());
       }
       out.flush();
+      printRetention(open, listing, chains);
       if (ageMax.isPresent()) {
         checkAge(chains, TimeSpan.parse("--max-age", ageMax.get()));
       }
@@ -65,6 +69,24 @@ final class BackupListCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /** Scripts read the table, and may have no permission but to list, so this only adds notes. */
+  private void printRetention(BackupTarget open, Listing listing, List<Chain> chains) {
+    PrintWriter err = spec.commandLine().getErr();
+    try {
+      err.println(
+          RetentionFile.read(open, listing)
+              .map(policy -> "the retention policy of the target is " + policy)
+              .orElse("the target has no retention policy"));
+    } catch (IOException e) {
+      err.println("Warning: " + e.getMessage());
+    }
+    chains.stream()
+        .map(Chain::base)
+        .filter(listing::isMarked)
+        .forEach(base -> err.println(base.markText()));
+    err.flush();
   }
 
   private static void checkAge(List<Chain> chains, Duration most) throws BackupException {

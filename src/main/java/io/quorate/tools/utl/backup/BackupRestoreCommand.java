@@ -66,7 +66,8 @@ final class BackupRestoreCommand implements Callable<Integer> {
   private void run() throws IOException {
     PrintWriter err = spec.commandLine().getErr();
     try (BackupTarget open = target.open();
-        ScratchFolder scratch = new ScratchFolder(target.workDir())) {
+        ScratchFolder scratch =
+            new ScratchFolder(target.workDir(), spec.commandLine().getErr()::println)) {
       BackupFiles files = target.files(open);
       RestorePoint point = point(files, cluster.chains(files));
       err.println("restoring from the base " + point.chain().base().name());

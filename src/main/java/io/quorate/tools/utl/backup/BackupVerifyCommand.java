@@ -47,7 +47,8 @@ final class BackupVerifyCommand implements Callable<Integer> {
         String result;
         try {
           result =
-              BackupTrial.restore(files, chain, target.workDir())
+              BackupTrial.restore(
+                      files, chain, target.workDir(), spec.commandLine().getErr()::println)
                   ? "good"
                   : "readable, but have no fingerprints to compare with";
         } catch (BackupException e) {

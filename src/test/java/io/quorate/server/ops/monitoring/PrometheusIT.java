@@ -68,7 +68,7 @@ class PrometheusIT {
     JsonNode component = yaml(Path.of("k8s/components/backup-alert/rules.yaml"));
     List<JsonNode> rules = yaml(FILES.resolve("alerts.yml")).findParents("alert");
     assertThat(conditions(rules))
-        .filteredOn(rule -> rule.startsWith("QuorateBackupTooOld"))
+        .filteredOn(rule -> rule.startsWith("QuorateBackup"))
         .isNotEmpty()
         .isEqualTo(conditions(component.findParents("alert")));
   }

@@ -9,7 +9,9 @@ import io.quorate.client.Client;
 import io.quorate.embedded.Quorate;
 import io.quorate.junit.QuorateTest;
 import io.quorate.platform.freeports.FreePorts;
+import io.quorate.testkit.ProgramRunner;
 import io.quorate.testkit.Programs;
+import io.quorate.testkit.Servers;
 import io.quorate.tools.backup.BackupTarget;
 import io.quorate.tools.utl.UtlRun;
 import java.io.IOException;
@@ -147,7 +149,7 @@ class S3ServerTest {
           out.write(LARGE);
           assertThatThrownBy(() -> second.write("other", interrupted)).hasMessage("interrupted");
           assertThat(Thread.interrupted()).isTrue();
-          second.deleteUnfinished(Instant.now().minus(Duration.ofDays(1)));
+          second.deleteUnfinished(Instant.now().minus(Duration.ofDays(1)), name -> {});
           assertThat(uploads("two/")).containsExactly("two/" + PART);
         });
     assertThat(second.names()).containsExactly(PART);
@@ -168,20 +170,70 @@ class S3ServerTest {
                 to -> to.bucket(BUCKET).key(key).uploadId(id).partNumber(1),
                 RequestBody.fromString("half")));
     assertThat(uploads(key)).hasSize(1);
-    S3Target.open(options("killed").build()).deleteUnfinished(Instant.now().plusSeconds(60));
+    S3Target.open(options("killed").build())
+        .deleteUnfinished(Instant.now().plusSeconds(60), name -> {});
     assertThat(uploads(key)).isEmpty();
   }
 
   @Nested
   @QuorateTest
   class WithACluster {
-    private String backup(String... args) throws IOException {
+    private final String prefix = UUID.randomUUID().toString();
+
+    private List<String> arguments(String... args) throws IOException {
       String key = "aws_access_key_id = variable\naws_secret_access_key = a/secret+key\n";
       List<String> all = new ArrayList<>(List.of("backup"));
       all.addAll(List.of(args));
-      all.addAll(List.of("--target=s3://" + BUCKET + "/cluster", "--s3-endpoint=" + endpoint));
+      all.addAll(List.of("--target=s3://" + BUCKET + "/" + prefix, "--s3-endpoint=" + endpoint));
       all.add("--s3-credentials-file=" + Files.writeString(folder.resolve("key"), key));
-      return UtlRun.ok(all.toArray(String[]::new));
+      return all;
+    }
+
+    private String backup(String... args) throws IOException {
+      return UtlRun.ok(arguments(args).toArray(String[]::new));
+    }
+
+    private String released(String... args) throws Exception {
+      List<String> command = new ArrayList<>(List.of(Servers.released().get(0), "utl"));
+      command.addAll(arguments(args));
+      ProgramRunner.Result result =
+          ProgramRunner.run(command, folder, folder.resolve("output"), "", Duration.ofMinutes(5));
+      assertThat(result.exit()).as(result.output()).isZero();
+      return result.output();
+    }
+
+    @Test
+    void sharesItsTargetWithAJobOfTheLastRelease(Quorate quorate, Client client) throws Exception {
+      String member = "--endpoints=" + quorate.endpoints().get(0);
+      String base = "--base-every=1ms";
+      BackupTarget target = S3Target.open(options(prefix).build());
+      released(member, "--keep-for=90d", "--command-timeout=60s");
+      for (int i = 0; i < 9; i++) {
+        client.put("k", "v" + i).toCompletableFuture().join();
+        backup(member, base);
+      }
+      assertThat(backup(member, "--keep-for=90d")).doesNotContain("deleting");
+      assertThat(backup(member)).doesNotContain("deleting", "Warning");
+      List<String> bases = bases(target);
+      assertThat(bases).hasSize(10);
+
+      String mark = bases.get(1).replaceFirst("-\\d+\\.base", ".lost");
+      target.write(mark, out -> out.write(1));
+      assertThat(backup(member, "--keep=1", "--keep-for=0").lines())
+          .filteredOn(line -> line.startsWith("deleting chain "))
+          .hasSize(8);
+      assertThat(bases(target)).containsExactly(bases.get(1), bases.get(9));
+
+      long revision = client.put("k", "last").toCompletableFuture().join().revision();
+      assertThat(released(member, "--command-timeout=60s")).contains(".changes");
+      assertThat(target.names()).contains(mark, "quorate.retention");
+      assertThat(released("restore", "--data-dir=" + folder.resolve(prefix)))
+          .contains("restored revision " + revision);
+      backup("verify");
+    }
+
+    private List<String> bases(BackupTarget target) throws IOException {
+      return target.names().stream().filter(name -> name.endsWith(".base")).sorted().toList();
     }
 
     @Test

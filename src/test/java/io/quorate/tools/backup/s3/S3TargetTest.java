@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -287,15 +288,17 @@ class S3TargetTest {
             bucket.begin("p/below/" + PART, old, old),
             bucket.begin("q/" + PART, old, old));
     bucket.begin("p/" + PART, old, old);
-    target.deleteUnfinished(now.minus(Duration.ofDays(1)));
+    List<String> aborted = new ArrayList<>();
+    target.deleteUnfinished(now.minus(Duration.ofDays(1)), aborted::add);
+    assertThat(aborted).containsExactly("p/" + PART);
     assertThat(bucket.uploads).containsOnlyKeys(kept);
   }
 
   @Test
   void backupNeedsNoPermissionToListUploads() throws Exception {
     bucket.answer(Call.LIST_UPLOADS, error(403, "AccessDenied"), error(501, "NotImplemented"));
-    target.deleteUnfinished(Instant.now());
-    target.deleteUnfinished(Instant.now());
+    target.deleteUnfinished(Instant.now(), name -> {});
+    target.deleteUnfinished(Instant.now(), name -> {});
     assertThat(bucket.requests).hasSize(2);
   }
 
