@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.Revision;
+import io.quorate.core.undo.Shrinkage;
 import io.quorate.core.undo.UndoSegment;
 import io.quorate.net.peer.LogCapture;
 import java.io.IOException;
@@ -30,7 +31,12 @@ class UndoDirectoryTest {
     UndoDirectory directory = load(1, 9);
     directory.append(
         new UndoSegment.Span(
-            Revision.firstOf(2), Revision.firstOf(10), Bytes.EMPTY, List.of(), Map.of()),
+            Revision.firstOf(2),
+            Revision.firstOf(10),
+            Bytes.EMPTY,
+            List.of(),
+            Map.of(),
+            Shrinkage.NONE),
         List.of(),
         0);
     return directory.files().get(0).path();

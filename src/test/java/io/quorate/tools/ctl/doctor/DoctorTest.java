@@ -71,7 +71,7 @@ class DoctorTest {
     Path file = folder.resolve("backup.prom");
     assertThat(LastBackup.in(file, Optional.empty()).reason()).containsIgnoringCase("no such");
     Instant time = Instant.ofEpochSecond(1_800_000_000);
-    MetricsFile.write(file, BackupPart.base(1, 1, time));
+    MetricsFile.write(file, BackupPart.base(1, 1, time), true);
     assertThat(LastBackup.in(file, Optional.empty()).value()).contains(time);
     assertThat(LastBackup.in(folder, Optional.empty()).reason()).contains("no backup");
   }
