@@ -10,12 +10,13 @@ import io.quorate.tools.inspect.Inspector;
 import io.quorate.tools.inspect.PastReads;
 import io.quorate.tools.inspect.TimeText;
 import io.quorate.tools.revert.ClusterTimeline;
-import io.quorate.tools.revert.DeletionBurst;
+import io.quorate.tools.revert.Deletion;
 import io.quorate.tools.revert.DeletionId;
+import io.quorate.tools.revert.Deletions;
 import io.quorate.tools.revert.KeyState;
 import io.quorate.tools.revert.KubernetesNamespace;
 import io.quorate.tools.revert.LatestDeletion;
-import io.quorate.tools.revert.RecycleBin;
+import io.quorate.tools.revert.Remainder;
 import io.quorate.tools.revert.Revert;
 import io.quorate.tools.revert.Scope;
 import io.quorate.tools.revert.Selection;
@@ -33,7 +34,9 @@ import java.util.function.Function;
 /** The preview and the execution of a revert, and the list of deletions. Thread-safe. */
 final class Reverts {
   private static final int KEYS_OF_A_KIND_MAX = 50;
-  private static final int BURSTS_MAX = 50;
+  private static final int DELETIONS_MAX = 50;
+  private static final int REMAINDER_ITEMS_MAX = 5;
+  private static final int REMAINDER_NAMES_MAX = 3;
 
   /** Each reads a whole prefix twice. */
   private static final int RUNNING_MAX = 2;
@@ -58,18 +61,19 @@ final class Reverts {
         cluster,
         timeline -> {
           Scope scope = scope(timeline, request);
-          RecycleBin.Span span = span(timeline, request);
-          RecycleBin bin =
-              RecycleBin.read(timeline, scope, timeline.present(scope.keys()), span.until());
-          RecycleBin.Listing found =
-              bin.list(span, optional(request, "namespace"), optional(request, "kind"), BURSTS_MAX);
+          Deletions.Span span = span(timeline, request);
+          Deletions history =
+              Deletions.read(timeline, scope, timeline.present(scope.keys()), span.until());
+          Deletions.Listing found =
+              history.list(
+                  span, optional(request, "namespace"), optional(request, "kind"), DELETIONS_MAX);
           return new Json()
-              .bytes("prefix", ByteString.copyFrom(bin.prefix().unsafeArray()))
+              .bytes("prefix", ByteString.copyFrom(history.prefix().unsafeArray()))
               .labels("notes", found.notes())
               .objects(
                   "deletions",
-                  found.bursts().stream()
-                      .map(it -> of(it).flag("existsAgain", bin.isUndone(it)))
+                  found.deletions().stream()
+                      .map(it -> of(it).flag("existsAgain", history.isUndone(it)))
                       .toList());
         });
   }
@@ -78,8 +82,8 @@ final class Reverts {
     return request.has(name) ? request.text(name) : "";
   }
 
-  private static RecycleBin.Span span(ClusterTimeline timeline, Request request) {
-    return RecycleBin.Span.parse(
+  private static Deletions.Span span(ClusterTimeline timeline, Request request) {
+    return Deletions.Span.parse(
         optional(request, "from"),
         optional(request, "to"),
         request.isSet("all"),
@@ -100,14 +104,14 @@ final class Reverts {
     if (request.has("deletion")) {
       DeletionId id = DeletionId.parse(request.text("deletion"));
       answer.text("deletion", id.toString());
-      return RecycleBin.select(timeline, scope, present, id, request.isSet("all"));
+      return Deletions.select(timeline, scope, present, id, request.isSet("all"));
     }
     if (request.has("from")) {
-      RecycleBin.Span span = span(timeline, request);
+      Deletions.Span span = span(timeline, request);
       answer
           .text("from", TimeText.of(span.since()))
           .text("to", request.has("to") ? TimeText.of(span.until()) : "");
-      return RecycleBin.read(timeline, scope, present, span.until()).select(span);
+      return Deletions.read(timeline, scope, present, span.until()).select(span);
     }
     if (request.has(point)) {
       return Selection.of(
@@ -142,6 +146,8 @@ final class Reverts {
                               .bytes("key", ByteString.copyFrom(step.key().unsafeArray())));
                     }
                   });
+          revert.requireKeys();
+          json.object("remainder", of(past.remainder()));
           List<Json> counts = new ArrayList<>();
           tally.counts().forEach((kind, count) -> counts.add(of(kind).integer("keys", count)));
           revert.expectation().ifPresent(writes -> json.integer("expected", writes));
@@ -197,7 +203,8 @@ final class Reverts {
               .span()
               .ifPresent(
                   span -> json.integer("before", span.before()).integer("after", span.after()));
-          return json.labels("problems", result.problems());
+          return json.labels("problems", result.problems())
+              .object("remainder", of(past.remainderNow().get()));
         });
   }
 
@@ -262,24 +269,54 @@ final class Reverts {
         .orElse(Scope.of(Interval.of(key)));
   }
 
-  private static Json of(DeletionBurst burst) {
+  private static Json of(Deletion deletion) {
     Optional<Bytes> only =
-        burst.keys() == 1
-            ? Optional.of(burst.prefix())
-            : burst.namespaces().stream()
-                .filter(any -> burst.namespaces().size() == 1)
+        deletion.keys() == 1
+            ? Optional.of(deletion.prefix())
+            : deletion.namespaces().stream()
+                .filter(any -> deletion.namespaces().size() == 1)
                 .findFirst()
                 .map(name -> Bytes.utf8(KubernetesNamespace.ROOT + "namespaces/" + name));
     return new Json()
         .bytes(
             only.isPresent() ? "key" : "prefix",
-            ByteString.copyFrom(only.orElse(burst.prefix()).unsafeArray()))
-        .label("where", burst.description())
-        .text("deletion", burst.id().toString())
-        .flag("routine", burst.isRoutine())
-        .integer("before", burst.first() - 1)
-        .integer("keys", burst.keys())
-        .time(burst.unixSeconds());
+            ByteString.copyFrom(only.orElse(deletion.prefix()).unsafeArray()))
+        .label("where", deletion.description())
+        .text("deletion", deletion.id().toString())
+        .flag("routine", deletion.isRoutine())
+        .integer("before", deletion.first() - 1)
+        .integer("keys", deletion.keys())
+        .time(deletion.unixSeconds());
+  }
+
+  private static Json of(Remainder rest) {
+    long unlisted =
+        rest.deleted().stream().skip(REMAINDER_ITEMS_MAX).mapToLong(Remainder.Deleted::keys).sum()
+            + rest.overwritten().stream().skip(REMAINDER_ITEMS_MAX).count();
+    return new Json()
+        .bytes("prefix", ByteString.copyFrom(rest.prefix().unsafeArray()))
+        .objects(
+            "deleted", rest.deleted().stream().limit(REMAINDER_ITEMS_MAX).map(Reverts::of).toList())
+        .objects(
+            "overwritten",
+            rest.overwritten().stream().limit(REMAINDER_ITEMS_MAX).map(Reverts::of).toList())
+        .integer("unlisted", unlisted)
+        .integer("managed", rest.managed())
+        .labels("omissions", rest.omissions());
+  }
+
+  private static Json of(Remainder.Deleted deleted) {
+    return new Json()
+        .text("deletion", deleted.id().toString())
+        .integer("keys", deleted.keys())
+        .labels(
+            "names", deleted.names().stream().limit(REMAINDER_NAMES_MAX).map(Bytes::utf8).toList());
+  }
+
+  private static Json of(Remainder.Overwritten key) {
+    return new Json()
+        .bytes("key", ByteString.copyFrom(key.key().unsafeArray()))
+        .integer("revision", key.revision());
   }
 
   private static Json of(Step.Kind kind) {

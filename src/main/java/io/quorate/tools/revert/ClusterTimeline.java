@@ -26,10 +26,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The revisions of a running cluster: those in its store, and then the undo history. For one
- * thread.
- */
+/** The revisions in a cluster's store, and then those in its undo history. For one thread. */
 public final class ClusterTimeline implements Timeline {
   private static final int CHANGES_PER_PAGE = 20;
   private static final int DELETIONS_PER_PAGE = 10_000;
@@ -38,9 +35,7 @@ public final class ClusterTimeline implements Timeline {
   private final Supplier<Inspector> choice;
   private @Nullable Inspector inspector;
 
-  /**
-   * @param choice an inspector {@linkplain Inspector#withUndo with undo}; called at most once
-   */
+  /** Calls {@code choice} at most once, for an inspector {@link Inspector#withUndo with undo}. */
   public ClusterTimeline(Client client, Supplier<Inspector> choice) {
     this.client = client;
     this.choice = choice;
@@ -90,11 +85,11 @@ public final class ClusterTimeline implements Timeline {
 
   @Override
   public Stream<Long> deletionRevisions(Interval keys) {
-    return deletions(keys, 0, "", "").map(Deletion::getRevision);
+    return deletions(keys, 0, "").map(Deletion::getRevision);
   }
 
   /** The deletions up to revision {@code last}, newest first. */
-  Stream<Deletion> deletions(Interval keys, long last, String withValues, String withoutValues) {
+  Stream<Deletion> deletions(Interval keys, long last, String withValues) {
     return inspector()
         .deletions(
             DeletionsRequest.newBuilder()
@@ -103,7 +98,6 @@ public final class ClusterTimeline implements Timeline {
                 .setKey(proto(keys.key()))
                 .setRangeEnd(proto(keys.end()))
                 .setValuesPrefix(ByteString.copyFromUtf8(withValues))
-                .setNoValuesPrefix(ByteString.copyFromUtf8(withoutValues))
                 .build());
   }
 

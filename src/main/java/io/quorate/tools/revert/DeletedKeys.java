@@ -4,6 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Range;
+import io.quorate.tools.revert.DeletedKeys.Cursor;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -13,6 +14,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,10 +58,14 @@ final class DeletedKeys implements KeyState {
     for (Bytes key : versions.keySet()) {
       Bytes own = directoryOf.apply(key);
       Bytes first = own.equals(directory) ? intervals.remove(intervals.size() - 1).key() : key;
-      intervals.add(Interval.between(first, key.concat(Bytes.wrap(new byte[1]))));
+      intervals.add(including(first, key));
       directory = own;
     }
     return intervals;
+  }
+
+  static Interval including(Bytes first, Bytes last) {
+    return Interval.between(first, last.concat(Bytes.wrap(new byte[1])));
   }
 
   @Override
@@ -72,37 +78,28 @@ final class DeletedKeys implements KeyState {
     return true;
   }
 
-  /** Most keys have not changed since the earliest revision, so one range reads them. */
+  /** Reads one of its intervals. Most keys are unchanged since the earliest revision. */
   @Override
   public Stream<KeyValue> read(Interval keys, Range.Parts parts) {
-    List<Map.Entry<Bytes, Version>> wanted =
-        Stream.iterate(
-                versions.ceilingEntry(keys.key()),
-                it -> it != null && keys.contains(it.getKey()),
-                it -> versions.higherEntry(it.getKey()))
-            .toList();
+    Map<Bytes, Version> wanted = versions.subMap(keys.key(), keys.end());
     if (wanted.isEmpty()) {
       return Stream.empty();
     }
-    long earliest = wanted.stream().mapToLong(it -> it.getValue().revision()).min().orElseThrow();
-    Stream<KeyValue> all = timeline.at(earliest).read(keys, parts);
-    Cursor cursor = new Cursor(all);
-    return wanted.stream()
+    long earliest = wanted.values().stream().mapToLong(Version::revision).min().orElseThrow();
+    Cursor cursor = new Cursor(timeline.at(earliest), keys, parts);
+    return wanted.entrySet().stream()
         .map(
-            entry -> {
-              Bytes key = entry.getKey();
-              Version version = entry.getValue();
-              return cursor
-                  .seek(key)
-                  .filter(kv -> version.modified() <= earliest)
-                  .or(() -> timeline.at(version.revision()).get(key))
-                  .orElse(new KeyValue(key, Bytes.EMPTY, 0, 0, LOST, 0));
-            })
-        .onClose(all::close);
+            it ->
+                cursor
+                    .seek(it.getKey())
+                    .filter(kv -> it.getValue().modified() <= earliest)
+                    .or(() -> timeline.at(it.getValue().revision()).get(it.getKey()))
+                    .orElse(new KeyValue(it.getKey(), Bytes.EMPTY, 0, 0, LOST, 0)))
+        .onClose(cursor::close);
   }
 
   /** The keys of {@code scope} that one revision has deleted, however many they are. */
-  record AtOnce(KeyState before, KeyState after, Scope scope) implements KeyState {
+  record AtOnce(KeyState before, KeyState after, Predicate<Bytes> scope) implements KeyState {
     @Override
     public long revision() {
       return before.revision();
@@ -120,22 +117,28 @@ final class DeletedKeys implements KeyState {
 
     @Override
     public Stream<KeyValue> read(Interval keys, Range.Parts parts) {
-      Stream<KeyValue> left = after.read(keys, Range.Parts.KEYS);
-      Cursor cursor = new Cursor(left);
+      Cursor left = new Cursor(after, keys, Range.Parts.KEYS);
       return before
           .read(keys, parts)
-          .filter(kv -> scope.contains(kv.key()) && cursor.seek(kv.key()).isEmpty())
+          .filter(kv -> scope.test(kv.key()) && left.seek(kv.key()).isEmpty())
           .onClose(left::close);
     }
   }
 
-  /** Looks up ascending keys in a sorted stream. */
-  static final class Cursor {
+  /** Looks up ascending keys in a state. */
+  static final class Cursor implements AutoCloseable {
+    private final Stream<KeyValue> all;
     private final Iterator<KeyValue> pairs;
     private @Nullable KeyValue current;
 
-    Cursor(Stream<KeyValue> pairs) {
-      this.pairs = pairs.iterator();
+    Cursor(KeyState state, Interval keys, Range.Parts parts) {
+      this.all = state.read(keys, parts);
+      this.pairs = all.iterator();
+    }
+
+    @Override
+    public void close() {
+      all.close();
     }
 
     Optional<KeyValue> seek(Bytes key) {

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Names a {@link DeletionBurst} by the revisions at which its first and its last request began. One
+ * Names a {@link Deletion} by the revisions at which its first and its last request began. One
  * revision would not do: later turnover can show that the first key was routine, and split it off.
  */
 public record DeletionId(long first, long last, boolean isRoutine) {

@@ -7,7 +7,6 @@ import io.quorate.tools.inspect.BadPointException;
 import io.quorate.tools.values.ObjectFields;
 import io.quorate.tools.values.Values;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
@@ -45,6 +44,10 @@ public record DeletionStart(long revision, long unixSeconds, Optional<String> as
   private static final int RELEASE_VERSIONS_MAX = 20;
   private static final Bytes ENCRYPTED = Bytes.utf8("k8s:enc:");
 
+  DeletionStart(long revision, long unixSeconds) {
+    this(revision, unixSeconds, Optional.empty());
+  }
+
   static boolean isEncrypted(Bytes value) {
     return value.startsWith(ENCRYPTED);
   }
@@ -58,13 +61,11 @@ public record DeletionStart(long revision, long unixSeconds, Optional<String> as
 
   /** A StatefulSet that scales down deletes a claim by making its departing pod the owner. */
   static boolean isScaledDown(ObjectFields object) {
+    String name = object.text("metadata", "name");
+    Stream<ObjectFields> owners = object.list("metadata", "ownerReferences");
     return object.text("kind").equals("PersistentVolumeClaim")
-        && object
-            .list("metadata", "ownerReferences")
-            .anyMatch(
-                it ->
-                    it.text("kind").equals("Pod")
-                        && object.text("metadata", "name").endsWith("-" + it.text("name")));
+        && owners.anyMatch(
+            it -> it.text("kind").equals("Pod") && name.endsWith("-" + it.text("name")));
   }
 
   private static boolean isMarked(Timeline.Change change) {
@@ -96,7 +97,7 @@ public record DeletionStart(long revision, long unixSeconds, Optional<String> as
       long end,
       long endSeconds,
       NavigableMap<Long, Neighbors> others) {
-    DeletionStart start = new DeletionStart(end, endSeconds, Optional.empty());
+    DeletionStart start = new DeletionStart(end, endSeconds);
     List<Timeline.Change> encrypted = new ArrayList<>();
     Iterator<Timeline.Change> changes =
         timeline
@@ -109,8 +110,7 @@ public record DeletionStart(long revision, long unixSeconds, Optional<String> as
       if (isEncrypted(change.kv().value())) {
         encrypted.add(change);
       } else if (encrypted.isEmpty() && isMarked(change)) {
-        start =
-            new DeletionStart(change.kv().modRevision(), change.unixSeconds(), Optional.empty());
+        start = new DeletionStart(change.kv().modRevision(), change.unixSeconds());
       } else {
         break;
       }
@@ -126,13 +126,8 @@ public record DeletionStart(long revision, long unixSeconds, Optional<String> as
     if (last.version() == 1 || unixSeconds - written > MARK_SECONDS_MAX) {
       return this;
     }
-    Neighbors neighbors =
-        others
-            .subMap(written - CLOSE_SECONDS_MAX, true, written + CLOSE_SECONDS_MAX, true)
-            .values()
-            .stream()
-            .max(Comparator.naturalOrder())
-            .orElse(Neighbors.NONE);
+    var close = others.subMap(written - CLOSE_SECONDS_MAX, written + CLOSE_SECONDS_MAX + 1);
+    Neighbors neighbors = close.values().stream().max(Neighbors::compareTo).orElse(Neighbors.NONE);
     boolean isClose =
         written > 0 && (unixSeconds - written <= CLOSE_SECONDS_MAX || neighbors != Neighbors.NONE);
     int chosen = 0;
@@ -146,18 +141,12 @@ public record DeletionStart(long revision, long unixSeconds, Optional<String> as
         "%s is encrypted, and returns as it was written at revision %d"
             .formatted(Values.line(last.key()), versions.get(chosen).kv().modRevision());
     if (chosen == 0) {
-      return new DeletionStart(
-          revision,
-          unixSeconds,
-          Optional.of(subject + ", which is assumed to precede its deletion"));
+      subject += ", which is assumed to precede its deletion";
+      return new DeletionStart(revision, unixSeconds, Optional.of(subject));
     }
-    Timeline.Change mark = versions.get(chosen - 1);
-    return new DeletionStart(
-        mark.kv().modRevision(),
-        mark.unixSeconds(),
-        Optional.of(
-            "%s; revision %d is assumed to have begun its deletion"
-                .formatted(subject, mark.kv().modRevision())));
+    long mark = versions.get(chosen - 1).kv().modRevision();
+    subject += "; revision %d is assumed to have begun its deletion".formatted(mark);
+    return new DeletionStart(mark, versions.get(chosen - 1).unixSeconds(), Optional.of(subject));
   }
 
   /** Helm writes a release repeatedly while it is pending or uninstalling, and not in between. */
@@ -183,9 +172,7 @@ public record DeletionStart(long revision, long unixSeconds, Optional<String> as
         container.title() + " is encrypted; give a time before its deletion began");
   }
 
-  /**
-   * The end of {@code copy}, revision {@code last}, unless all of the scope was deleted by then.
-   */
+  /** The {@code last} revision of {@code copy}, unless all of the scope was deleted by then. */
   public static long revisionInCopy(Scope scope, Timeline copy, long last, Consumer<String> notes) {
     Bytes key = scope.keys().key();
     try (Stream<KeyValue> atEnd = copy.at(last).read(scope.keys(), Range.Parts.ALL)) {

@@ -7,6 +7,7 @@ import io.quorate.client.Range;
 import io.quorate.proto.own.Coverage;
 import io.quorate.tools.inspect.PastReads;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The keys of a store at one revision. All methods block. */
@@ -19,6 +20,13 @@ public interface KeyState extends AutoCloseable {
 
   /** The pairs of {@code keys}, in key order. The caller closes the stream. */
   Stream<KeyValue> read(Interval keys, Range.Parts parts);
+
+  /** Passes the pairs of {@code keys} to {@code action}, in key order. */
+  default void forEach(Interval keys, Range.Parts parts, Consumer<KeyValue> action) {
+    try (Stream<KeyValue> all = read(keys, parts)) {
+      all.forEach(action);
+    }
+  }
 
   /** Some of {@code keys}, without values: at least those that contain {@code part}. */
   default Stream<KeyValue> search(Interval keys, String part) {

@@ -6,14 +6,13 @@ import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
 import io.quorate.tools.inspect.BadPointException;
 import io.quorate.tools.values.ObjectFields;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The keys of a namespace in the store of kube-apiserver. They are found by their names alone, so
@@ -61,24 +60,20 @@ public record KubernetesNamespace(String root, String name) {
 
   /** Its own key, and the prefixes with objects in any of {@code states}, except events. */
   List<Interval> intervals(List<KeyState> states) {
-    Set<String> resources = new TreeSet<>();
-    for (KeyState state : states) {
-      try (Stream<KeyValue> all = state.search(Interval.prefix(root), "/" + name + "/")) {
-        all.flatMap(kv -> resourceOf(kv.key()).stream())
-            .forEach(
-                resource -> {
-                  if (resources.add(resource) && resources.size() > RESOURCES_MAX) {
-                    throw new BadPointException(root + " is not the prefix of kube-apiserver");
-                  }
-                });
-      }
+    List<String> resources =
+        states.stream()
+            .flatMap(state -> state.search(Interval.prefix(root), "/" + name + "/"))
+            .flatMap(kv -> resourceOf(kv.key()).stream())
+            .distinct()
+            .limit(RESOURCES_MAX)
+            .sorted(Comparator.comparingInt(ObjectKey::rank).thenComparing(it -> it))
+            .toList();
+    if (resources.size() == RESOURCES_MAX) {
+      throw new BadPointException(root + " is not the prefix of kube-apiserver");
     }
-    return Stream.concat(
-            Stream.of(key()),
-            resources.stream()
-                .sorted(Comparator.comparingInt(ObjectKey::rank))
-                .map(resource -> Interval.prefix(root + resource + "/" + name + "/")))
-        .toList();
+    List<Interval> intervals = new ArrayList<>(List.of(key()));
+    resources.forEach(it -> intervals.add(Interval.prefix(root + it + "/" + name + "/")));
+    return intervals;
   }
 
   /**
@@ -108,16 +103,14 @@ public record KubernetesNamespace(String root, String name) {
   boolean mayHave(Bytes prefix) {
     String text = prefix.utf8();
     // Nodes are cluster-scoped, and rewritten all day.
+    Predicate<ObjectKey> fits =
+        it ->
+            it.namespace().isEmpty()
+                ? name.startsWith(it.name()) && !it.is("minions")
+                : it.namespace().equals(name);
+    boolean isObjects = text.startsWith(root) && !text.startsWith(root + "events");
     return key().key().startsWith(prefix)
-        || (text.startsWith(root)
-            && !text.startsWith(root + "events")
-            && ObjectKey.of(root, prefix)
-                .map(
-                    it ->
-                        it.namespace().isEmpty()
-                            ? name.startsWith(it.name()) && !it.is("minions")
-                            : it.namespace().equals(name))
-                .orElse(true));
+        || (isObjects && ObjectKey.of(root, prefix).stream().allMatch(fits));
   }
 
   Optional<String> resourceOf(Bytes key) {

@@ -11,8 +11,6 @@ import io.quorate.tools.values.ObjectFields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -27,7 +25,7 @@ public record LatestDeletion(
     Selection selection,
     Optional<DeletionId> id,
     List<String> notes,
-    List<DeletionBurst> candidates,
+    List<Deletion> candidates,
     boolean needsPreview) {
   /**
    * Finds it in the history of {@code cluster}. Blocks.
@@ -36,7 +34,7 @@ public record LatestDeletion(
    */
   public static LatestDeletion of(
       ClusterTimeline cluster, Scope scope, KeyState present, boolean isExact) {
-    List<DeletionBurst> candidates = List.of();
+    List<Deletion> candidates = List.of();
     Selection selection;
     long time;
     List<String> notes = new ArrayList<>();
@@ -48,11 +46,10 @@ public record LatestDeletion(
       selection = Selection.of(scope, cluster.at(start.revision() - 1), present, isExact);
       time = start.unixSeconds();
     } else {
-      RecycleBin bin = RecycleBin.read(cluster, scope, present, Long.MAX_VALUE);
-      candidates = bin.candidates();
-      DeletionBurst latest =
-          candidates.stream().findFirst().orElseThrow(() -> none(scope, cluster));
-      Selection deleted = bin.select(latest, false);
+      Deletions history = Deletions.read(cluster, scope, present, Long.MAX_VALUE);
+      candidates = history.candidates();
+      Deletion latest = candidates.stream().findFirst().orElseThrow(() -> none(scope, cluster));
+      Selection deleted = history.selector().select(latest, false);
       selection =
           isExact ? Selection.of(scope, cluster.at(deleted.revision()), present, true) : deleted;
       time = latest.unixSeconds();
@@ -73,11 +70,12 @@ public record LatestDeletion(
     // The deletions of an exact revert are the latest ones, so a second run would undo the first.
     boolean needsPreview =
         !omissions.isEmpty()
-            || candidates.stream().anyMatch(DeletionBurst::isScattered)
-            || (isExact && (scope.namespace().isEmpty() || isSameNamespace(scope, then, present)));
+            || candidates.stream().anyMatch(Deletion::isScattered)
+            || (isExact
+                && (scope.namespace().isEmpty() || uid(scope, then).equals(uid(scope, present))));
     return new LatestDeletion(
         selection,
-        candidates.stream().findFirst().filter(any -> !isExact).map(DeletionBurst::id),
+        candidates.stream().findFirst().filter(any -> !isExact).map(Deletion::id),
         notes,
         candidates.size() > 1 ? candidates : List.of(),
         needsPreview);
@@ -87,34 +85,23 @@ public record LatestDeletion(
     return scope.namespace().isPresent() ? Interval.prefix(scope.prefix()) : scope.keys();
   }
 
-  private static boolean isSameNamespace(Scope scope, KeyState then, KeyState present) {
-    Function<KeyState, Optional<String>> uid =
-        state ->
-            state
-                .get(scope.keys().key())
-                .map(kv -> ObjectFields.of(kv.value()))
-                .filter(it -> !it.isTerminating())
-                .map(ObjectFields::uid);
-    return uid.apply(then).equals(uid.apply(present));
+  private static Optional<String> uid(Scope scope, KeyState state) {
+    Optional<ObjectFields> found =
+        state.get(scope.keys().key()).map(kv -> ObjectFields.of(kv.value()));
+    return found.filter(it -> !it.isTerminating()).map(ObjectFields::uid);
   }
 
   private static BadPointException none(Scope scope, ClusterTimeline cluster) {
     String what =
-        scope
-            .namespace()
-            .map(it -> "namespace " + it.name() + " or its objects")
-            .orElse(
-                scope.keys().isSingle()
-                    ? "this key, which is not taken as a prefix"
-                    : "a key with this prefix and no lease");
+        scope.keys().isSingle()
+            ? "this key, which is not taken as a prefix"
+            : "a key with this prefix and no lease";
+    what = scope.namespace().map(it -> "namespace " + it.name() + " or its objects").orElse(what);
     Coverage coverage =
         PastReads.narrow(cluster.inspector().coverage(range(scope)), scope::overlaps);
+    String lacks = String.join("; ", PastReads.omissions(coverage));
     return new BadPointException(
         "the history has no deletion of %s%s; check the name, or give a time or a backup"
-            .formatted(
-                what,
-                PastReads.omissions(coverage).stream()
-                    .map(it -> "; " + it)
-                    .collect(Collectors.joining())));
+            .formatted(what, lacks.isEmpty() ? "" : "; " + lacks));
   }
 }

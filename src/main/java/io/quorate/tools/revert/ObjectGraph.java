@@ -99,20 +99,12 @@ final class ObjectGraph {
     if (path.is("services/specs") && object.has("spec", "selector")) {
       selecting.add(path);
     }
-    List<String> owners =
-        object.list("metadata", "ownerReferences").map(owner -> owner.text("uid")).toList();
+    List<String> owners = Routine.owners(object, "uid");
     Fate fate =
         pair.version() == KeyState.LOST && path.isRoutine() ? Fate.LEFT_OUT : fate(path, object);
+    String kind = path.kind(object);
     Item item =
-        new Item(
-            pair.key(),
-            path,
-            interval,
-            path.kind(object),
-            object.uid(),
-            owners,
-            fate,
-            group(path, object));
+        new Item(pair.key(), path, interval, kind, object.uid(), owners, fate, group(path, object));
     byKey.put(item.key(), item);
     if (!item.uid().isEmpty()) {
       byUid.put(item.uid(), item);
@@ -120,22 +112,14 @@ final class ObjectGraph {
   }
 
   private Fate fate(ObjectKey path, ObjectFields object) {
-    boolean isControlled =
-        object
-            .list("metadata", "ownerReferences")
-            .anyMatch(owner -> owner.text("controller").equals("true"));
-    boolean isFinished =
-        List.of("Succeeded", "Failed").contains(object.text("status", "phase"))
-            || object
-                .list("status", "conditions")
-                .anyMatch(it -> List.of("Complete", "Failed").contains(it.text("type")));
+    boolean isControlled = Routine.isControlled(object);
+    boolean isFinished = Routine.isFinished(object);
     boolean isRecreated =
         switch (path.resource()) {
           case "pods" -> isControlled && !isFinished;
-          case "endpointslices" -> isControlled;
           case "services/endpoints" -> selecting.contains(path.service());
-          case "apiregistration.k8s.io/apiservices", "persistentvolumes" ->
-              Routine.isByController(path, object);
+          case "endpointslices", "apiregistration.k8s.io/apiservices", "persistentvolumes" ->
+              Routine.of(path, object) == Routine.MANAGED;
           default -> false;
         };
     if (isRecreated || DeletionStart.isMarked(object)) {

@@ -56,27 +56,17 @@ record ObjectKey(String root, String resource, String namespace, String name) {
           "controllers");
 
   private static final Map<String, String> SHORT_NAMES =
-      Map.of(
-          "ConfigMap",
-          "cm",
-          "CustomResourceDefinition",
-          "crd",
-          "DaemonSet",
-          "ds",
-          "Deployment",
-          "deploy",
-          "Namespace",
-          "ns",
-          "PersistentVolume",
-          "pv",
-          "PersistentVolumeClaim",
-          "pvc",
-          "Service",
-          "svc",
-          "ServiceAccount",
-          "sa",
-          "StatefulSet",
-          "sts");
+      Map.ofEntries(
+          Map.entry("ConfigMap", "cm"),
+          Map.entry("CustomResourceDefinition", "crd"),
+          Map.entry("DaemonSet", "ds"),
+          Map.entry("Deployment", "deploy"),
+          Map.entry("Namespace", "ns"),
+          Map.entry("PersistentVolume", "pv"),
+          Map.entry("PersistentVolumeClaim", "pvc"),
+          Map.entry("Service", "svc"),
+          Map.entry("ServiceAccount", "sa"),
+          Map.entry("StatefulSet", "sts"));
 
   private static final Pattern RELEASE =
       Pattern.compile("sh\\.helm\\.release\\.v1\\.([^/]+)\\.v([0-9]{1,9})$");
@@ -138,6 +128,11 @@ record ObjectKey(String root, String resource, String namespace, String name) {
     return containers;
   }
 
+  Stream<ObjectKey> parents() {
+    Stream<ObjectKey> service = is("services/endpoints") ? Stream.of(service()) : Stream.empty();
+    return Stream.concat(containers().stream(), service);
+  }
+
   /** The service with the same name. */
   ObjectKey service() {
     return new ObjectKey(root, "services/specs", namespace, name);
@@ -156,19 +151,14 @@ record ObjectKey(String root, String resource, String namespace, String name) {
   String kind(ObjectFields object) {
     Map<String, String> known =
         Map.of("secrets", "Secret", "configmaps", "ConfigMap", "pods", "Pod");
-    return (object.has("kind")
-            ? object.text("kind")
-            : known.getOrDefault(resource, GoText.escape(resource, "")))
-        .intern();
+    String substitute = known.getOrDefault(resource, GoText.escape(resource, ""));
+    return (object.has("kind") ? object.text("kind") : substitute).intern();
   }
 
   /** Whether {@code typed} names its {@code kind} or its resource, as for kubectl. */
   boolean hasKind(String typed, String kind) {
-    return Stream.of(
-            kind,
-            kind + "s",
-            resource.replaceFirst(".*/", ""),
-            SHORT_NAMES.getOrDefault(kind, kind))
+    String shortName = SHORT_NAMES.getOrDefault(kind, kind);
+    return Stream.of(kind, kind + "s", resource.replaceFirst(".*/", ""), shortName)
         .anyMatch(typed::equalsIgnoreCase);
   }
 

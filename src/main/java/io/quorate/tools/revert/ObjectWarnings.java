@@ -8,7 +8,6 @@ import io.quorate.tools.values.ObjectFields;
 import io.quorate.tools.values.Values;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,27 +17,21 @@ import java.util.stream.Stream;
 
 /** What restored objects depend on, and no longer have. For one thread; blocks. */
 final class ObjectWarnings {
-  private static final int WARNINGS_MAX = 100;
 
   private final String root;
   private final ObjectGraph objects;
   private final KeyState present;
-  private final Set<String> warnings = new LinkedHashSet<>();
+  private final Set<String> warnings;
   private final Set<ObjectKey> containers = new HashSet<>();
 
   /** The keys of the services, by their addresses and ports. */
   private final Map<String, Bytes> claimed = new HashMap<>();
 
-  ObjectWarnings(String root, ObjectGraph objects, KeyState present) {
+  ObjectWarnings(String root, ObjectGraph objects, Revert revert) {
     this.root = root;
     this.objects = objects;
-    this.present = present;
-  }
-
-  private void warn(String line) {
-    if (warnings.size() < WARNINGS_MAX) {
-      warnings.add(line);
-    }
+    this.present = revert.previewed;
+    this.warnings = revert.warnings;
   }
 
   private Optional<ObjectFields> find(Bytes key) {
@@ -55,13 +48,14 @@ final class ObjectWarnings {
     } else if (item.path().is("services/specs")) {
       addresses(object).forEach(address -> claimed.put(address, item.key()));
     } else if (item.path().is("pods") && !object.has()) {
-      warn("the pods are encrypted, so they return as they were; delete those that were running");
+      warnings.add(
+          "the pods are encrypted, so they return as they were; delete those that were running");
     }
     for (ObjectKey container : item.path().containers()) {
       if (containers.add(container)
           && objects.get(container.key()).isEmpty()
           && find(container.key()).isEmpty()) {
-        warn(
+        warnings.add(
             "%s is missing; revert its deletion first (see \"undo list %s\")"
                 .formatted(container.title(), Values.line(container.key())));
       }
@@ -71,7 +65,7 @@ final class ObjectWarnings {
         && above.stream()
             .flatMap(List::stream)
             .anyMatch(owner -> owner.path().resource().contains("."))) {
-      warn(
+      warnings.add(
           "the garbage collector remembers deleted owners, and may delete what a custom resource"
               + " owns again; if it does, restart kube-controller-manager and repeat the revert");
     }
@@ -86,7 +80,7 @@ final class ObjectWarnings {
     Optional<ObjectFields> volume = find(key);
     String holder = volume.map(it -> it.text("spec", "claimRef", "uid")).orElse("");
     if (volume.isEmpty() || !(holder.isEmpty() || holder.equals(claim.uid()))) {
-      warn(
+      warnings.add(
           ("volume %s of claim %s %s; restore it if \"undo list --kind pv\" has it, or else"
                   + " delete the claim and its pod afterwards to get an empty one")
               .formatted(
@@ -114,26 +108,22 @@ final class ObjectWarnings {
         nodePorts(service).map(port -> "node port " + port));
   }
 
-  /** The warnings, once all objects are checked. */
-  List<String> finish() {
-    if (!claimed.isEmpty()) {
-      Interval all = Interval.prefix(root + "services/specs/");
-      Function<Bytes, String> name = key -> Values.line(key.slice(all.key().size(), key.size()));
-      try (Stream<KeyValue> services = present.read(all, Range.Parts.ALL)) {
-        services.forEach(
-            other ->
-                addresses(ObjectFields.of(other.value()))
-                    .forEach(
-                        address -> {
-                          Bytes own = claimed.getOrDefault(address, other.key());
-                          if (!own.equals(other.key())) {
-                            warn(
-                                "%s of service %s now belongs to %s; recreate one afterwards"
-                                    .formatted(address, name.apply(own), name.apply(other.key())));
-                          }
-                        }));
+  private void checkRival(KeyValue other) {
+    Function<Bytes, String> name = key -> Values.line(key).replaceFirst(".*?services/specs/", "");
+    for (String address : addresses(ObjectFields.of(other.value())).toList()) {
+      Bytes own = claimed.getOrDefault(address, other.key());
+      if (!own.equals(other.key())) {
+        warnings.add(
+            "%s of service %s now belongs to %s; recreate one afterwards"
+                .formatted(address, name.apply(own), name.apply(other.key())));
       }
     }
-    return List.copyOf(warnings);
+  }
+
+  /** Checks the addresses, after all objects. */
+  void finish() {
+    if (!claimed.isEmpty()) {
+      present.forEach(Interval.prefix(root + "services/specs/"), Range.Parts.ALL, this::checkRival);
+    }
   }
 }

@@ -24,11 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -56,38 +54,30 @@ final class ObjectsRevert implements Revert.Method {
     }
   }
 
-  private final ClusterTimeline cluster;
+  private final Revert revert;
+  private final RevertWriter writer;
   private final String root;
   private final KeyState past;
-  private final KeyState previewed;
   private final RevertPlan plan;
-  private final boolean isExact;
   private final List<Interval> intervals;
   private final ObjectGraph objects = new ObjectGraph();
   private final Map<ObjectKey, Container> containers = new LinkedHashMap<>();
 
   // Found by the preview.
   private final Set<Bytes> wanted = new HashSet<>();
-  private final List<Bytes> marked = new ArrayList<>();
-  private boolean isReviving;
 
   // Found while writing.
   private final Set<Bytes> mayExpire = new HashSet<>();
   private final Set<Integer> nodePorts = new TreeSet<>();
 
-  ObjectsRevert(ClusterTimeline cluster, Selection.Part part, KeyState previewed, boolean isExact) {
-    this.cluster = cluster;
+  ObjectsRevert(Revert revert, Selection.Part part) {
+    this.revert = revert;
+    this.writer = revert.writer;
     this.root = part.root().orElseThrow();
     this.past = part.past();
     this.intervals = part.intervals();
-    this.previewed = previewed;
-    this.isExact = isExact;
-    this.plan = new RevertPlan(cluster.client(), past, previewed, isExact);
-    for (Interval interval : intervals) {
-      try (Stream<KeyValue> all = past.read(interval, Range.Parts.ALL)) {
-        all.forEach(kv -> load(interval, kv));
-      }
-    }
+    this.plan = new RevertPlan(revert.cluster.client(), past, revert.previewed, revert.isExact);
+    intervals.forEach(it -> past.forEach(it, Range.Parts.ALL, kv -> load(it, kv)));
   }
 
   private void load(Interval interval, KeyValue kv) {
@@ -96,7 +86,7 @@ final class ObjectsRevert implements Revert.Method {
     ObjectFields then = ObjectFields.of(kv.value());
     objects.add(path, interval, kv, then);
     if (path.isContainer()) {
-      ObjectFields now = fields(previewed.get(kv.key()));
+      ObjectFields now = fields(revert.previewed.get(kv.key()));
       containers.put(
           path,
           new Container(
@@ -131,7 +121,7 @@ final class ObjectsRevert implements Revert.Method {
     if (item != null && objects.fate(item) == Fate.LEFT_OUT) {
       // A namesake would keep its owner from creating it.
       boolean isInTheWay =
-          isExact && isIn(item, Container::isRecreated) && step.present().isPresent();
+          revert.isExact && isIn(item, Container::isRecreated) && step.present().isPresent();
       return isInTheWay
           ? new Step(Step.Kind.DELETE, step.key(), Optional.empty(), step.present())
           : step.as(Step.Kind.LEFT_OUT);
@@ -147,70 +137,52 @@ final class ObjectsRevert implements Revert.Method {
     return step;
   }
 
-  @Override
-  public boolean canBeUndone() {
-    return !isReviving;
+  private void preview(Step found, ObjectWarnings outside, Consumer<Step> steps) {
+    Step step = review(isBackAlready(found) ? found.as(Step.Kind.CHANGED) : found);
+    steps.accept(step);
+    Item item = objects.get(step.key()).orElse(null);
+    ObjectFields then = fields(step.past());
+    if (item == null) {
+      if (step.kind().writes() && KubernetesNamespace.withKey(step.key()).isPresent()) {
+        revert.warnings.add(
+            "this deletes the namespace without its finalizers, and leaves behind what"
+                + " controllers have written since; use kubectl delete namespace instead");
+      }
+    } else if (step.kind().writes() && step.past().isPresent()) {
+      wanted.add(item.key());
+      revert.kinds.merge(item.kind(), 1L, Long::sum);
+      outside.check(item, then);
+      revert.isReviving |= fields(step.present()).isTerminating();
+    } else if (DeletionStart.isMarked(then)
+        && Routine.of(item.path(), then) == Routine.NO
+        && !item.path().is("pods")) {
+      revert.alreadyMarked.add(item.key());
+    }
   }
 
   @Override
-  public Revert.Preview preview(Consumer<Step> steps) {
-    ObjectWarnings outside = new ObjectWarnings(root, objects, previewed);
-    SortedMap<String, Long> kinds = new TreeMap<>();
-    List<String> warnings = new ArrayList<>();
-    plan.forEach(
-        intervals,
-        found -> {
-          Step step = review(isBackAlready(found) ? found.as(Step.Kind.CHANGED) : found);
-          steps.accept(step);
-          Item item = objects.get(step.key()).orElse(null);
-          ObjectFields then = fields(step.past());
-          if (item == null) {
-            if (step.kind().writes() && KubernetesNamespace.withKey(step.key()).isPresent()) {
-              warnings.add(
-                  "this deletes the namespace without its finalizers, and leaves behind what"
-                      + " controllers have written since; use kubectl delete namespace instead");
-            }
-          } else if (step.kind().writes() && step.past().isPresent()) {
-            wanted.add(item.key());
-            kinds.merge(item.kind(), 1L, Long::sum);
-            outside.check(item, then);
-            isReviving |= fields(step.present()).isTerminating();
-          } else if (DeletionStart.isMarked(then) && !Routine.isByController(item.path(), then)) {
-            marked.add(item.key());
-          }
-        });
+  public void preview(Consumer<Step> steps) {
+    ObjectWarnings outside = new ObjectWarnings(root, objects, revert);
+    revert.hasFoundKeys |= plan.forEach(intervals, step -> preview(step, outside, steps));
     objects.all().stream()
         .filter(item -> objects.fate(item) != Fate.LEFT_OUT && isIn(item, Container::isTerminating))
         .forEach(item -> wanted.add(item.key()));
+    String mix =
+        revert.isExact
+            ? "the former objects replace the new ones"
+            : "the result mixes both, unless the revert is exact";
     containers.forEach(
         (key, container) -> {
           if (container.isTerminating()) {
-            warnings.add(
+            revert.warnings.add(
                 key.title()
                     + " is still being deleted; the revert stops that, and also restores what is"
                     + " deleted until then");
           } else if (container.isRecreated()) {
-            warnings.add(
-                key.title()
-                    + " was created again, with another UID; "
-                    + (isExact
-                        ? "the former objects replace the new ones"
-                        : "the result mixes both, unless the revert is exact"));
+            revert.warnings.add(key.title() + " was created again, with another UID; " + mix);
           }
         });
-    warnings.addAll(outside.finish());
-    return new Revert.Preview(plan.hasFoundKeys(), kinds, warnings);
-  }
-
-  @Override
-  public List<String> losses() {
-    return marked.stream()
-        .limit(1)
-        .map(
-            key ->
-                "%d objects, such as %s, were already being deleted; see \"undo list\""
-                    .formatted(marked.size(), Values.line(key)))
-        .toList();
+    outside.finish();
   }
 
   /** The containers whose deletion is in progress. */
@@ -237,8 +209,7 @@ final class ObjectsRevert implements Revert.Method {
   }
 
   @Override
-  public Revert.Check write(
-      RevertWriter writer, Duration settle, Consumer<Step> outcomes, Consumer<String> notes) {
+  public void write(Duration settle, Consumer<Step> outcomes, Consumer<String> notes) {
     // A controller's write is no conflict if a repair undoes it.
     Map<Bytes, Step> conflicts = new LinkedHashMap<>();
     Consumer<Step> repaired =
@@ -250,18 +221,15 @@ final class ObjectsRevert implements Revert.Method {
     Set<Bytes> terminating = terminatingContainers();
     if (!terminating.isEmpty()) {
       notes.accept("Stopping the deletion, and waiting for the controllers...");
-      repair(writer, terminating, repaired);
+      repair(terminating, repaired);
       awaitQuiet();
     }
+    Consumer<Step> deletions =
+        step -> Optional.of(review(step)).filter(it -> it.past().isEmpty()).ifPresent(writer::add);
     writer.run(
         () -> {
-          add(writer, plan, wanted);
-          plan.forEach(
-              isExact ? intervals : List.of(),
-              step ->
-                  Optional.of(review(step))
-                      .filter(it -> it.past().isEmpty())
-                      .ifPresent(writer::add));
+          add(plan, wanted);
+          plan.forEach(revert.isExact ? intervals : List.of(), deletions);
         },
         step -> {
           if (step.kind() == Step.Kind.CONFLICT && wanted.contains(step.key())) {
@@ -271,14 +239,13 @@ final class ObjectsRevert implements Revert.Method {
           }
         });
     try {
-      return settle(writer, settle, repaired, notes);
+      settle(settle, repaired, notes);
     } finally {
       conflicts.values().forEach(outcomes);
     }
   }
 
-  private Revert.Check settle(
-      RevertWriter writer, Duration settle, Consumer<Step> repaired, Consumer<String> notes) {
+  private void settle(Duration settle, Consumer<Step> repaired, Consumer<String> notes) {
     if (!wanted.isEmpty()) {
       notes.accept("Checking that the objects stay...");
     }
@@ -296,30 +263,29 @@ final class ObjectsRevert implements Revert.Method {
         expired.stream()
             .limit(Revert.NAMED_MAX)
             .forEach(key -> notes.accept("Kubernetes has cleaned up " + Values.line(key)));
-        return new Revert.Check(
-            wanted.size() - expired.size(),
-            missing.size(),
-            missing.stream().limit(Revert.NAMED_MAX).toList());
+        revert.checked += wanted.size() - expired.size();
+        missing.forEach(revert::addMissing);
+        return;
       }
       missing = awaitQuiet();
       notes.accept(
           "Writing %d objects again that Kubernetes has deleted or replaced..."
               .formatted(missing.size()));
-      repair(writer, missing, repaired);
+      repair(missing, repaired);
     }
   }
 
   private KeyState present() {
-    return cluster.present(intervals.get(0));
+    return revert.cluster.present(intervals.get(0));
   }
 
-  private void repair(RevertWriter writer, Set<Bytes> keys, Consumer<Step> outcomes) {
+  private void repair(Set<Bytes> keys, Consumer<Step> outcomes) {
     writer.run(
-        () -> add(writer, new RevertPlan(cluster.client(), past, present(), true), keys), outcomes);
+        () -> add(new RevertPlan(revert.cluster.client(), past, present(), true), keys), outcomes);
   }
 
   /** Adds the steps for {@code keys}, stage by stage. */
-  private void add(RevertWriter writer, RevertPlan steps, Set<Bytes> keys) {
+  private void add(RevertPlan steps, Set<Bytes> keys) {
     // Where controllers can create pods already, their accounts come first.
     KeyState present = present();
     Set<String> absent =
@@ -327,20 +293,15 @@ final class ObjectsRevert implements Revert.Method {
             .filter(it -> it.is(ObjectKey.NAMESPACES) && present.get(it.key()).isEmpty())
             .map(ObjectKey::name)
             .collect(Collectors.toSet());
-    Function<Item, Stage> stageOf =
-        item -> {
-          Stage stage = objects.stage(item);
-          boolean isEarly =
-              stage.equals(new Stage(Group.ACCOUNTS, 0))
-                  && !absent.contains(item.path().namespace());
-          return isEarly ? new Stage(Group.PASSIVE, 0) : stage;
-        };
-    Comparator<Stage> order = Comparator.comparing(Stage::group).thenComparing(Stage::depth);
     Map<Stage, List<Item>> stages =
-        objects.all().stream()
-            .filter(item -> keys.contains(item.key()))
-            .collect(
-                Collectors.groupingBy(stageOf, () -> new TreeMap<>(order), Collectors.toList()));
+        new TreeMap<>(Comparator.comparing(Stage::group).thenComparing(Stage::depth));
+    for (Item item : objects.all().stream().filter(it -> keys.contains(it.key())).toList()) {
+      Stage stage = objects.stage(item);
+      if (stage.equals(new Stage(Group.ACCOUNTS, 0)) && !absent.contains(item.path().namespace())) {
+        stage = new Stage(Group.PASSIVE, 0);
+      }
+      stages.computeIfAbsent(stage, any -> new ArrayList<>()).add(item);
+    }
     stages.forEach(
         (stage, items) -> {
           if (stage.waits()) {
@@ -351,7 +312,7 @@ final class ObjectsRevert implements Revert.Method {
               items.stream().map(Item::interval).distinct().toList(),
               step -> {
                 if (due.contains(step.key())) {
-                  add(writer, review(step));
+                  add(review(step));
                 }
               });
           // The garbage collector takes an owner for deleted until its kind is served.
@@ -361,7 +322,7 @@ final class ObjectsRevert implements Revert.Method {
         });
   }
 
-  private void add(RevertWriter writer, Step step) {
+  private void add(Step step) {
     Item item = objects.get(step.key()).orElseThrow();
     if (step.kind().writes() && item.path().is("services/specs")) {
       ObjectWarnings.nodePorts(fields(step.past())).forEach(nodePorts::add);
@@ -407,7 +368,7 @@ final class ObjectsRevert implements Revert.Method {
             || (isIn(item, Container::isTerminating) && item.path().is("persistentvolumeclaims"));
     boolean isReplaced =
         isByController
-            && kv.createRevision() > previewed.revision()
+            && kv.createRevision() > revert.previewed.revision()
             && !object.uid().equals(item.uid());
     return !DeletionStart.isMarked(object) && !isFinalized && !isReplaced;
   }
@@ -436,7 +397,7 @@ final class ObjectsRevert implements Revert.Method {
         return;
       }
       Txn guarded = Txn.when(Compare.unchanged(key, found.modRevision())).then(Put.of(key, taken));
-      Retries.call(() -> cluster.client().blocking().txn(guarded));
+      Retries.call(() -> revert.cluster.client().blocking().txn(guarded));
     }
   }
 }

@@ -2,118 +2,119 @@ package io.quorate.tools.revert;
 
 import io.quorate.base.Bytes;
 import io.quorate.client.KeyValue;
-import io.quorate.proto.own.Deletion;
 import io.quorate.tools.values.ObjectFields;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The keys that one revision has deleted, or an object that is still being deleted. {@link
- * RemovalLog} completes the fields that are not final.
+ * The keys that one revision has deleted, or an object that is still being deleted.
+ *
+ * @param key the key, or the common prefix of the keys
+ * @param names all the keys, or none if they are many
+ * @param revision for an object that is still being deleted, that of its last write
+ * @param created the highest create revision of the keys
+ * @param object present for a single Kubernetes object
+ * @param openUntil 0, unless its dependents may be missing from the log, as while it is still being
+ *     deleted; then the revision that has stopped its deletion, or the maximum
+ * @param start its end, if it is routine or known to follow its container, since these are many
+ * @param owners their UIDs; for an earlier revision of a Helm release, the key of the latest
  */
-final class Removal {
-  /** The key, or the common prefix of the keys. */
-  final Bytes key;
+record Removal(
+    Bytes key,
+    long keys,
+    List<Bytes> names,
+    long revision,
+    long unixSeconds,
+    long created,
+    Optional<ObjectKey> object,
+    LastWrite last,
+    long openUntil,
+    DeletionStart start,
+    Routine routine,
+    List<String> owners) {
+  /** The last write of the keys. What is unknown is 0 or empty. */
+  record LastWrite(
+      long revision,
+      long unixSeconds,
+      String kind,
+      String uid,
+      String deletionTimestamp,
+      boolean isEncrypted,
+      boolean mayBeMarked) {}
 
-  final long keys;
-
-  /** All the keys, or none if they are many. */
-  final List<Bytes> names;
-
-  /** For an object that is still being deleted, that of its last write. */
-  final long revision;
-
-  final long unixSeconds;
-
-  /** The highest create revision of the keys. */
-  final long created;
-
-  /** Their highest mod revision; 0 if it is unknown. */
-  final long modified;
-
-  /** Present for a single Kubernetes object, which the next fields describe. */
-  final Optional<ObjectKey> object;
-
-  final String kind;
-  final String uid;
-  final List<String> owners;
-  final String deletionTimestamp;
-  final boolean isEncrypted;
-  private final boolean isByController;
-  final long modifiedSeconds;
-
-  /** Whether its deletion may have begun before {@link #revision}. */
-  boolean mayBeMarked;
-
-  boolean isRoutine;
-
-  /** Whether its dependents may be missing from the log, as while it is still being deleted. */
-  boolean isOpen;
-
-  /** The revision that has stopped its deletion. */
-  long revived = Long.MAX_VALUE;
-
-  /** The removal that has caused this one, or itself. */
-  Removal cause = this;
-
-  Removal(String root, Deletion deletion) {
-    key = ClusterTimeline.bytes(deletion.getPrefix());
-    keys = deletion.getKeys();
-    names =
+  static Removal of(String root, io.quorate.proto.own.Deletion found, long openUntil) {
+    Bytes key = ClusterTimeline.bytes(found.getPrefix());
+    long keys = found.getKeys();
+    long written = found.getLast().getUnixSeconds();
+    KeyValue last = ClusterTimeline.pair(found.getLast());
+    ObjectFields fields = ObjectFields.of(last.value());
+    // Other applications use the same root.
+    boolean isForeign = last.version() > 0 && !isObject(last.value(), fields);
+    Optional<ObjectKey> object =
+        ObjectKey.of(root, key).filter(it -> keys == 1 && (!isForeign || it.isContainer()));
+    String kind = object.map(it -> it.kind(fields)).orElse("");
+    String timestamp = fields.text("metadata", "deletionTimestamp").intern();
+    boolean isEncrypted = DeletionStart.isEncrypted(last.value());
+    boolean isRecent =
+        last.version() > 1 && found.getUnixSeconds() - written <= DeletionStart.MARK_SECONDS_MAX;
+    boolean mayBeMarked =
+        object.isPresent()
+            && (last.version() <= 0 || DeletionStart.isMarked(fields) || (isEncrypted && isRecent));
+    return new Removal(
+        key,
+        keys,
         keys == 1
             ? List.of(key)
-            : deletion.getNamesList().stream().map(ClusterTimeline::bytes).toList();
-    revision = deletion.getRevision();
-    unixSeconds = deletion.getUnixSeconds();
-    created = deletion.getCreateRevision();
-    modified = deletion.getModRevision();
-    modifiedSeconds = deletion.getLast().getUnixSeconds();
+            : found.getNamesList().stream().map(ClusterTimeline::bytes).toList(),
+        found.getRevision(),
+        found.getUnixSeconds(),
+        found.getCreateRevision(),
+        object,
+        new LastWrite(
+            found.getModRevision(),
+            written,
+            kind,
+            fields.uid(),
+            timestamp,
+            isEncrypted,
+            mayBeMarked),
+        openUntil,
+        new DeletionStart(found.getRevision(), found.getUnixSeconds()),
+        object.map(it -> Routine.of(it, fields)).orElse(Routine.NO),
+        List.copyOf(Routine.owners(fields, "uid").stream().map(String::intern).toList()));
+  }
 
-    KeyValue last = ClusterTimeline.pair(deletion.getLast());
-    ObjectFields fields = ObjectFields.of(last.value());
-    isEncrypted = DeletionStart.isEncrypted(last.value());
-    // Other applications use the same root.
-    boolean isForeign =
-        last.version() > 0
-            && !last.value().startsWith(Bytes.utf8("k8s"))
-            && !fields.has("kind")
-            && !fields.has("metadata");
-    object = ObjectKey.of(root, key).filter(it -> keys == 1 && (!isForeign || it.isContainer()));
-    kind = object.map(it -> it.kind(fields)).orElse("");
-    uid = fields.uid();
-    owners = fields.list("metadata", "ownerReferences").map(owner -> owner.text("uid")).toList();
-    deletionTimestamp = fields.text("metadata", "deletionTimestamp");
-    mayBeMarked =
-        object.isPresent()
-            && (last.version() <= 0
-                || DeletionStart.isMarked(fields)
-                || (isEncrypted
-                    && last.version() > 1
-                    && unixSeconds - modifiedSeconds <= DeletionStart.MARK_SECONDS_MAX));
-    isByController = is(it -> Routine.isByController(it, fields));
-    isRoutine = isByController;
+  static boolean isObject(Bytes value, ObjectFields fields) {
+    return value.startsWith(Bytes.utf8("k8s")) || fields.has("kind") || fields.has("metadata");
+  }
+
+  Removal with(DeletionStart start, Routine routine, List<String> owners) {
+    return new Removal(
+        key,
+        keys,
+        names,
+        revision,
+        unixSeconds,
+        created,
+        object,
+        last,
+        openUntil,
+        start,
+        routine,
+        owners);
   }
 
   boolean is(Predicate<ObjectKey> test) {
     return object.filter(test).isPresent();
   }
 
-  /** False for the pods, endpoints and the like that went with another object. */
-  boolean isSignificant() {
-    return isRequested() || !is(ObjectKey::isRoutine);
+  boolean isOpen() {
+    return openUntil > 0;
   }
 
-  /**
-   * Whether a controller has cleaned it up, or creates another. A Job with a TTL is marked first.
-   */
-  boolean isReplaceable() {
-    return isByController && !(is(it -> it.is("jobs")) && owners.isEmpty() && !mayBeMarked);
-  }
-
-  /** Whether no other deletion has caused it. */
-  boolean isRequested() {
-    return cause.equals(this);
+  boolean isRoutine() {
+    return routine != Routine.NO;
   }
 
   Bytes directory() {

@@ -7,7 +7,6 @@ import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Range;
 import io.quorate.proto.own.Coverage;
-import io.quorate.proto.own.Deletion;
 import io.quorate.tools.revert.DeletionStart.Neighbors;
 import io.quorate.tools.values.ObjectFields;
 import java.util.ArrayDeque;
@@ -16,59 +15,58 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.MatchResult;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The removals in the history, with what has caused each and when it began. For one thread; blocks.
- */
+/** Reads all that {@link Grouping} needs from the history. For one thread; blocks. */
 final class RemovalLog {
   /** These take about a third of the heap of {@code ctl}. Each name of a key counts as one. */
   private static final int REMOVALS_MAX = 200_000;
 
-  private static final int CAUSES_MAX = 16;
+  final ClusterTimeline cluster;
+  final Scope scope;
+  final KeyState present;
+  final String root;
+  final Bytes prefix;
 
-  /** How long the routine deletion of a namespace is assumed to take. */
-  private static final long ROUTINE_SECONDS_MAX = 60;
+  /** Reads it again up to the newest revision, without keeping this one in memory. */
+  final Supplier<RemovalLog> latest;
 
-  private final ClusterTimeline cluster;
-  private final String root;
-  private final KeyState present;
   private final List<Removal> removals = new ArrayList<>();
-  private final Map<Removal, DeletionStart> starts = new HashMap<>();
+  private final Map<ObjectKey, Removal> containers = new HashMap<>();
+  private final Set<String> owners = new HashSet<>();
 
   /** When readable objects were deleted or marked, other than routinely. */
   private final NavigableMap<Long, Neighbors> times = new TreeMap<>();
 
   private final Coverage.Builder coverage = Coverage.newBuilder();
-  private boolean isTruncated;
+
+  /** The time before which nothing was read; negative if all was. */
+  long truncatedSeconds = -1;
 
   /**
-   * Reads the removals of {@code keys} up to the {@code present}.
+   * Reads the removals of {@code scope} up to the {@code present}.
    *
    * @param isWanted true from the newest removal on that must be read, if there are too many
    */
-  RemovalLog(
-      ClusterTimeline cluster,
-      String root,
-      Interval keys,
-      Scope scope,
-      KeyState present,
-      Predicate<Removal> isWanted) {
+  RemovalLog(ClusterTimeline cluster, Scope scope, KeyState present, Predicate<Removal> isWanted) {
     this.cluster = cluster;
-    this.root = root;
+    this.scope = scope;
     this.present = present;
-
+    this.latest = () -> new RemovalLog(cluster, scope, cluster.present(scope.keys()), isWanted);
+    this.root = scope.root(present);
+    // An object's owner and namespace are under other prefixes.
+    Interval all = Interval.prefix(root);
+    this.prefix = all.contains(scope.prefix()) && cluster.mayRead(all) ? all.key() : scope.prefix();
+    Interval keys = Interval.prefix(prefix);
     try {
       readRemoved(keys, isWanted);
     } catch (ClientException.Refused e) {
@@ -80,48 +78,48 @@ final class RemovalLog {
     // Afterwards, since a member may have failed or evicted keys meanwhile.
     coverage.mergeFrom(cluster.inspector().coverage(keys));
     if (keys.contains(Bytes.utf8(root))) {
-      readTerminating();
+      // A finalizer can hold an object for good. Events are many, and have none.
+      Interval events = Interval.prefix(root + "events/");
+      present.forEach(Interval.between(all.key(), events.key()), Range.Parts.ALL, this::readOpen);
+      present.forEach(Interval.between(events.end(), all.end()), Range.Parts.ALL, this::readOpen);
     }
     scope.namespace().ifPresent(namespace -> readLatest(namespace.key().key(), any -> true));
-    removals.sort(Comparator.comparingLong(it -> it.revision));
-    removals.stream()
-        .collect(Collectors.groupingBy(Removal::directory))
-        .values()
-        .forEach(directory -> Routine.turnover(directory).forEach(it -> it.isRoutine = true));
-    removals.stream()
-        .filter(it -> !it.isRoutine && !it.uid.isEmpty() && !it.is(ObjectKey::isContainer))
-        .forEach(
-            it ->
-                times.merge(
-                    it.mayBeMarked ? it.modifiedSeconds : it.unixSeconds,
-                    it.mayBeMarked ? Neighbors.MARKED : Neighbors.REMOVED,
-                    BinaryOperator.maxBy(Comparator.naturalOrder())));
-    findCauses();
+    removals.sort(Comparator.comparingLong(Removal::revision));
+    removals.replaceAll(Routine.turnover(removals));
+    for (Removal it : removals) {
+      owners.addAll(it.owners());
+      it.object().filter(ObjectKey::isContainer).ifPresent(key -> containers.put(key, it));
+      boolean isReadable = !it.isRoutine() && !it.last().uid().isEmpty();
+      if (isReadable && !it.is(key -> key.isContainer() || key.isRoutine())) {
+        if (it.last().mayBeMarked()) {
+          times.put(it.last().unixSeconds(), Neighbors.MARKED);
+        } else {
+          times.putIfAbsent(it.unixSeconds(), Neighbors.REMOVED);
+        }
+      }
+    }
+    removals.replaceAll(it -> asEarlierRelease(it).orElseGet(() -> withStart(it)));
   }
 
   private void readRemoved(Interval keys, Predicate<Removal> isWanted) {
     Deque<Removal> read = new ArrayDeque<>();
-    Iterator<Deletion> all =
-        cluster.deletions(keys, present.revision(), root, root + "pods/").iterator();
+    var all = cluster.deletions(keys, present.revision(), root).iterator();
     long skippedFrom = 0;
     int size = 0;
     while (size < REMOVALS_MAX && all.hasNext()) {
-      Deletion next = all.next();
-      Removal removal = new Removal(root, next);
+      var next = all.next();
+      Removal removal = Removal.of(root, next, 0);
       // A member of 0.3.0 sends no values.
       boolean lacksValue = !next.hasLast() && removal.is(it -> !it.is("pods"));
-      read.add(
-          lacksValue
-              ? new Removal(root, cluster.deletionOf(removal.key, removal.revision))
-              : removal);
-      size += Math.max(1, removal.names.size());
+      read.add(lacksValue ? read(removal.key(), removal.revision(), 0) : removal);
+      size += Math.max(1, removal.names().size());
       while (size > REMOVALS_MAX / 2 && !isWanted.test(removal)) {
-        size -= Math.max(1, read.element().names.size());
-        skippedFrom = read.remove().revision;
+        size -= Math.max(1, read.element().names().size());
+        skippedFrom = read.remove().revision();
       }
     }
-    isTruncated = all.hasNext();
-    if (isTruncated) {
+    if (all.hasNext()) {
+      truncatedSeconds = read.getLast().unixSeconds();
       coverage.addGapsBuilder().setFirst(1).setLast(all.next().getRevision());
     }
     if (skippedFrom > 0) {
@@ -130,181 +128,134 @@ final class RemovalLog {
     removals.addAll(read);
   }
 
-  /** A finalizer can hold an object for good, as when its operator was deleted with it. */
-  private void readTerminating() {
-    Predicate<KeyValue> isChanged =
-        kv -> kv.version() != 1 && kv.modRevision() > coverage.getFirstRevision();
-    List<String> resources;
-    try (Stream<KeyValue> all = present.read(Interval.prefix(root), Range.Parts.KEYS)) {
-      resources =
-          all.filter(isChanged)
-              .flatMap(kv -> ObjectKey.of(root, kv.key()).stream())
-              .filter(it -> !it.isRoutine())
-              .map(ObjectKey::resource)
-              .distinct()
-              .limit(REMOVALS_MAX)
-              .toList();
-    }
-    for (String resource : resources) {
-      try (Stream<KeyValue> all =
-          present.read(Interval.prefix(root + resource + "/"), Range.Parts.ALL)) {
-        all.filter(isChanged)
-            .forEach(
-                kv -> {
-                  if (DeletionStart.isMarked(ObjectFields.of(kv.value()))) {
-                    addOpen(kv.key(), kv.modRevision());
-                  } else if (ObjectKey.of(root, kv.key())
-                      .filter(ObjectKey::isContainer)
-                      .isPresent()) {
-                    readLatest(kv.key(), end -> end.version() > 0);
-                  }
-                });
-      }
-    }
-  }
-
-  /**
-   * The key may have been deleted together with others, or an earlier revert may have revived it.
-   */
-  private void readLatest(Bytes key, Predicate<KeyValue> isWanted) {
-    DeletionStart.lastEnding(cluster, key, present.revision())
-        .map(Timeline.Change::kv)
-        .filter(isWanted)
-        .map(KeyValue::modRevision)
-        .filter(end -> removals.stream().noneMatch(it -> it.revision == end && it.keys == 1))
-        .ifPresent(
-            end ->
-                addOpen(key, end).revived =
-                    cluster
-                        .changes(key, present.revision())
-                        .map(it -> it.kv().modRevision())
-                        .takeWhile(it -> it > end)
-                        .reduce(Long.MAX_VALUE, Math::min));
-  }
-
-  private Removal addOpen(Bytes key, long revision) {
-    Removal removal = new Removal(root, cluster.deletionOf(key, revision));
-    removal.isOpen = true;
-    removals.add(removal);
-    return removal;
-  }
-
-  private void findCauses() {
-    Map<Bytes, List<Removal>> byName = new HashMap<>();
-    for (Removal removal : removals) {
-      if (removal.is(it -> !it.is("pods"))) {
-        Stream.of(removal.key, Bytes.utf8(removal.uid))
-            .filter(name -> !name.isEmpty())
-            .forEach(name -> byName.computeIfAbsent(name, any -> new ArrayList<>()).add(removal));
-      }
-    }
-    Set<Removal> seen = new HashSet<>();
-    removals.forEach(removal -> findCause(removal, byName, seen, 0));
-  }
-
-  /**
-   * @param byName the removals of objects by key and by UID
-   */
-  private void findCause(
-      Removal removal, Map<Bytes, List<Removal>> byName, Set<Removal> seen, int depth) {
-    if (removal.object.isEmpty() || depth == CAUSES_MAX || !seen.add(removal)) {
+  private void readOpen(KeyValue kv) {
+    ObjectKey key = ObjectKey.of(root, kv.key()).orElse(null);
+    if (key == null || kv.version() == 1 || kv.modRevision() <= oldest()) {
       return;
     }
-    ObjectKey object = removal.object.get();
-    List<Bytes> parents = new ArrayList<>(removal.owners.stream().map(Bytes::utf8).toList());
-    object.containers().forEach(it -> parents.add(it.key()));
-    if (object.is("services/endpoints")) {
-      parents.add(object.service().key());
-    }
-    laterRelease(removal)
-        .ifPresent(
-            latest -> {
-              // Each upgrade deletes the oldest revision of a release, and only the latest is ever
-              // marked.
-              removal.mayBeMarked = false;
-              removal.isRoutine =
-                  byName.getOrDefault(latest, List.of()).stream()
-                      .noneMatch(
-                          it ->
-                              Math.abs(it.unixSeconds - removal.unixSeconds)
-                                  <= DeletionBurst.PAUSE_SECONDS_MAX);
-              parents.add(latest);
-            });
-    for (Bytes name : parents) {
-      for (Removal parent : byName.getOrDefault(name, List.of())) {
-        if (removal.created < parent.revision
-            && parent.created < removal.revision
-            && removal.revision < parent.revived) {
-          findCause(parent, byName, seen, depth + 1);
-          if (follows(removal.cause, parent.cause)) {
-            removal.cause = parent.cause;
-          }
-        }
-      }
+    ObjectFields object = ObjectFields.of(kv.value());
+    if (DeletionStart.isMarked(object) && !(key.is("pods") && Routine.isControlled(object))) {
+      removals.add(read(kv.key(), kv.modRevision(), Long.MAX_VALUE));
+    } else if (key.isContainer()) {
+      readLatest(kv.key(), end -> end.version() > 0);
     }
   }
 
-  /** For a revision of a Helm release, the key of the release's latest one, unless it is that. */
-  private Optional<Bytes> laterRelease(Removal removal) {
-    MatchResult release = ObjectKey.release(removal.key).orElse(null);
+  /** The key may have been deleted together with others, or a revert may have revived it. */
+  private void readLatest(Bytes key, Predicate<KeyValue> isWanted) {
+    long end =
+        DeletionStart.lastEnding(cluster, key, present.revision())
+            .map(Timeline.Change::kv)
+            .filter(isWanted)
+            .map(KeyValue::modRevision)
+            .orElse(0L);
+    if (end > 0 && removals.stream().noneMatch(it -> it.revision() == end && it.keys() == 1)) {
+      removals.add(read(key, end, nextWrite(key, end)));
+    }
+  }
+
+  /** The first write of {@code key} after {@code revision}, or the maximum. */
+  long nextWrite(Bytes key, long revision) {
+    Stream<Long> writes = cluster.changes(key, present.revision()).map(it -> it.kv().modRevision());
+    return writes.takeWhile(it -> it > revision).reduce(Long.MAX_VALUE, Math::min);
+  }
+
+  private Removal read(Bytes key, long revision, long openUntil) {
+    return Removal.of(root, cluster.deletionOf(key, revision), openUntil);
+  }
+
+  private Removal withStart(Removal removal) {
+    if (removal.isRoutine() && !removal.is(ObjectKey::isContainer)) {
+      return removal;
+    }
+    // The timestamps save reading the history of each of a container's objects that owns nothing.
+    boolean isLeaf = !owners.contains(removal.last().uid()) && !removal.is(it -> it.is("pods"));
+    for (ObjectKey key : removal.object().map(ObjectKey::containers).orElse(List.of())) {
+      Removal container = containers.getOrDefault(key, removal);
+      String began = container.last().deletionTimestamp();
+      boolean isLater = !began.isEmpty() && began.compareTo(removal.last().deletionTimestamp()) < 0;
+      if (isLeaf && isLater && removal.revision() < container.revision()) {
+        return removal;
+      }
+    }
+    Routine routine = hadFinished(removal) ? Routine.MANAGED : removal.routine();
+    return removal.with(readStart(removal), routine, removal.owners());
+  }
+
+  /** Whether it is a pod that had finished when it was marked. A kubelet finishes the others. */
+  boolean hadFinished(Removal removal) {
+    return removal.is(it -> it.is("pods") && !removal.last().uid().isEmpty())
+        && cluster
+            .changes(removal.key(), readStart(removal).revision())
+            .limit(2)
+            .anyMatch(it -> Routine.isFinished(ObjectFields.of(it.kv().value())));
+  }
+
+  /** Each upgrade of a Helm release deletes its oldest revision. Only the latest is ever marked. */
+  private Optional<Removal> asEarlierRelease(Removal removal) {
+    MatchResult release =
+        removal.object().flatMap(any -> ObjectKey.release(removal.key())).orElse(null);
     if (release == null) {
       return Optional.empty();
     }
-    String prefix = removal.key.utf8().substring(0, release.start(2));
-    long revision = Math.max(removal.revision - 1, coverage.getFirstRevision());
-    try (Stream<KeyValue> all =
-        cluster.at(revision).read(Interval.prefix(prefix), Range.Parts.KEYS)) {
-      return all.map(kv -> kv.keyText().substring(prefix.length()))
+    String stem = removal.key().utf8().substring(0, release.start(2));
+    long time = removal.unixSeconds();
+    KeyState before = cluster.at(Math.max(removal.revision() - 1, oldest()));
+    try (Stream<KeyValue> all = before.read(Interval.prefix(stem), Range.Parts.KEYS)) {
+      return all.map(kv -> kv.keyText().substring(stem.length()))
           .filter(number -> number.matches("[0-9]{1,9}"))
           .map(Integer::valueOf)
           .filter(number -> number > Integer.parseInt(release.group(2)))
           .max(Comparator.naturalOrder())
-          .map(number -> Bytes.utf8(prefix + number));
+          .map(number -> Bytes.utf8(stem + number))
+          .map(it -> removal.with(removal.start(), unlessRemoved(it, time), List.of(it.utf8())));
     }
   }
 
-  /** Whether the deletion of {@code later} began after that of {@code cause}. */
-  private boolean follows(Removal later, Removal cause) {
-    // Routine deletions are too many to look up when each began.
-    if (cause.isRoutine && cause.mayBeMarked) {
-      return later.isRoutine
-          || later.unixSeconds >= cause.unixSeconds - ROUTINE_SECONDS_MAX
-          || later.revision > exactStart(cause).revision();
-    }
-    // The timestamps save reading the history of each object.
-    int order = later.deletionTimestamp.compareTo(cause.deletionTimestamp);
-    return later.revision > start(cause).revision()
-        && ((order > 0 && !cause.deletionTimestamp.isEmpty())
-            || start(later).revision() > start(cause).revision());
+  private Routine unlessRemoved(Bytes key, long time) {
+    Predicate<Removal> isNear =
+        it -> Math.abs(it.unixSeconds() - time) <= Grouping.PAUSE_SECONDS_MAX;
+    boolean isRemoved = removals.stream().anyMatch(isNear.and(it -> it.key().equals(key)));
+    return isRemoved ? Routine.NO : Routine.PROBABLY;
   }
 
-  /** When the deletion began. A routine one counts from its end, since there are so many. */
-  DeletionStart start(Removal removal) {
-    return removal.isRoutine ? end(removal) : exactStart(removal);
-  }
-
+  /** When the deletion began, even if it is routine. */
   DeletionStart exactStart(Removal removal) {
-    return removal.mayBeMarked
-        ? starts.computeIfAbsent(
-            removal, it -> DeletionStart.of(cluster, it.key, it.revision, it.unixSeconds, times))
-        : end(removal);
+    boolean isKnown =
+        removal.start().revision() < removal.revision()
+            || ObjectKey.release(removal.key()).isPresent();
+    return isKnown ? removal.start() : readStart(removal);
   }
 
-  private static DeletionStart end(Removal removal) {
-    return new DeletionStart(removal.revision, removal.unixSeconds, Optional.empty());
+  private DeletionStart readStart(Removal it) {
+    return it.last().mayBeMarked()
+        ? DeletionStart.of(cluster, it.key(), it.revision(), it.unixSeconds(), times)
+        : it.start();
   }
 
-  boolean isTruncated() {
-    return isTruncated;
-  }
-
-  /** Oldest first. */
   List<Removal> removals() {
-    return removals;
+    return List.copyOf(removals);
   }
 
-  /** What the history lacks. What was not read counts as a gap. */
-  Coverage coverage() {
-    return coverage.build();
+  boolean isRoutine(Bytes prefix) {
+    return ObjectKey.of(root, prefix).filter(ObjectKey::isRoutine).isPresent();
+  }
+
+  /** The oldest revision that can be read. */
+  long oldest() {
+    return coverage.getFirstRevision();
+  }
+
+  /** What is missing or unread from {@code first} to {@code last}, around a deletion's start. */
+  Coverage.Builder coverage(long first, long last, long start) {
+    Coverage.Builder found = Coverage.newBuilder();
+    coverage.getGapsList().stream()
+        .filter(it -> first <= it.getLast() && it.getFirst() <= last)
+        .forEach(found::addGaps);
+    coverage.getEvictionsList().stream()
+        .filter(it -> first <= it.getDeletionRevision())
+        .forEach(found::addEvictions);
+    boolean isCompacted = cluster.inspector().isInUndoOnly(start - 1);
+    return isCompacted ? found.addAllExcluded(coverage.getExcludedList()) : found;
   }
 }

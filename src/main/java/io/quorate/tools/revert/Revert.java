@@ -17,13 +17,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * One revert: first its {@link #preview}, and then perhaps its {@link #write}. For one thread;
- * blocks.
- */
+/** One revert: its {@link #preview}, and perhaps its {@link #write}. For one thread; blocks. */
 public final class Revert {
   /** How long the result must stand by default. */
   public static final Duration SETTLE = Duration.ofSeconds(10);
@@ -31,12 +27,9 @@ public final class Revert {
   /** How many missing objects are named. */
   static final int NAMED_MAX = 20;
 
-  /**
-   * What a revert would do, besides its steps.
-   *
-   * @param hasFoundKeys whether the earlier state has any key
-   * @param kinds how many Kubernetes objects of each kind are written
-   */
+  private static final int WARNINGS_MAX = 100;
+
+  /** What a revert would do besides its steps; {@code kinds} counts the objects that it writes. */
   public record Preview(
       boolean hasFoundKeys, SortedMap<String, Long> kinds, List<String> warnings) {}
 
@@ -53,30 +46,30 @@ public final class Revert {
     }
   }
 
-  /** The counts of checked and missing objects, with sample keys. */
-  record Check(long objects, long missing, List<Bytes> named) {}
-
-  /** Reverts one part. */
+  /** Reverts one part, and adds to the findings of the revert. */
   interface Method {
-    default boolean canBeUndone() {
-      return true;
-    }
+    void preview(Consumer<Step> steps);
 
-    Preview preview(Consumer<Step> steps);
-
-    /** What the preview has found that cannot be restored, one line each. */
-    default List<String> losses() {
-      return List.of();
-    }
-
-    Check write(
-        RevertWriter writer, Duration settle, Consumer<Step> outcomes, Consumer<String> notes);
+    void write(Duration settle, Consumer<Step> outcomes, Consumer<String> notes);
   }
 
+  final ClusterTimeline cluster;
+  final KeyState previewed;
+  final boolean isExact;
+  final RevertWriter writer;
+
+  // The findings of all parts.
+  final SortedMap<String, Long> kinds = new TreeMap<>();
+  final Set<String> warnings = new LinkedHashSet<>();
+  final List<Bytes> alreadyMarked = new ArrayList<>();
+  boolean hasFoundKeys;
+  boolean isReviving;
+  long checked;
+  private long missing;
+  private final List<String> missingNames = new ArrayList<>();
+
   private final Selection selection;
-  private final KeyState previewed;
-  private final List<Method> methods;
-  private final RevertWriter writer;
+  private final List<Method> methods = new ArrayList<>();
   private final Tally planned = new Tally();
   private boolean hasLeases;
   private long recreated;
@@ -86,37 +79,38 @@ public final class Revert {
    * @param isExact whether keys that were changed or created since are reverted, too
    */
   public Revert(ClusterTimeline cluster, Selection selection, KeyState previewed, boolean isExact) {
+    this.cluster = cluster;
     this.selection = selection;
     this.previewed = previewed;
-    this.methods =
-        selection.parts().stream()
-            .<Method>map(
-                part ->
-                    part.root().isPresent()
-                        ? new ObjectsRevert(cluster, part, previewed, isExact)
-                        : new KeysRevert(cluster, part, previewed, isExact))
-            .toList();
+    this.isExact = isExact;
     this.writer = new RevertWriter(cluster.client(), previewed.revision());
+    for (Selection.Part it : selection.parts()) {
+      methods.add(it.root().isPresent() ? new ObjectsRevert(this, it) : new KeysRevert(this, it));
+    }
   }
 
   /** Passes a step for each key that differs to {@code steps}, and writes nothing. */
   public Preview preview(Consumer<Step> steps) {
-    List<Preview> parts =
-        methods.stream().map(it -> it.preview(steps.andThen(this::plan))).toList();
-    SortedMap<String, Long> kinds = new TreeMap<>();
-    Set<String> warnings = new LinkedHashSet<>(losses());
-    warnings.addAll(selection.warnings());
-    for (Preview part : parts) {
-      part.kinds().forEach((kind, count) -> kinds.merge(kind, count, Long::sum));
-      warnings.addAll(part.warnings());
-    }
+    methods.forEach(it -> it.preview(steps.andThen(this::plan)));
     if (selection.mayLackPods()) {
       warnings.add(
           "the undo history no longer has all pods and Jobs of that time;"
               + " recreate any that had no controller");
     }
-    return new Preview(
-        parts.stream().anyMatch(Preview::hasFoundKeys), kinds, List.copyOf(warnings));
+    warnings.addAll(selection.warnings());
+    List<String> shown = new ArrayList<>(losses());
+    shown.addAll(warnings);
+    if (shown.size() > WARNINGS_MAX) {
+      shown.add(
+          WARNINGS_MAX, "%d more warnings are not shown".formatted(shown.size() - WARNINGS_MAX));
+    }
+    return new Preview(hasFoundKeys, kinds, shown.stream().limit(WARNINGS_MAX + 1).toList());
+  }
+
+  void addMissing(Bytes key) {
+    if (missing++ < NAMED_MAX) {
+      missingNames.add(Values.line(key));
+    }
   }
 
   /** Whether another key or object has taken the place of a deleted one. */
@@ -163,13 +157,26 @@ public final class Revert {
     }
   }
 
+  /** Throws a {@link BadPointException} if the scope has no key in either state. */
+  public void requireKeys() {
+    if (!hasFoundKeys && planned.counts().isEmpty() && losses().isEmpty()) {
+      throw new BadPointException(
+          "no such key existed at revision %d; check the key, --prefix and the time"
+              .formatted(selection.revision()));
+    }
+  }
+
   /** Why the earlier state cannot return whole, one line each. */
   public List<String> losses() {
     List<String> losses = new ArrayList<>();
     selection
         .omissions(selection.coverage().get())
         .forEach(omission -> losses.add(omission + ", so keys may be missing"));
-    methods.forEach(method -> losses.addAll(method.losses()));
+    if (!alreadyMarked.isEmpty()) {
+      losses.add(
+          "%d objects, such as %s, were already being deleted; see \"undo list\""
+              .formatted(alreadyMarked.size(), Values.line(alreadyMarked.get(0))));
+    }
     if (recreated > 0) {
       losses.add(
           "keys that were created again (%d) are replaced only with --exact".formatted(recreated));
@@ -196,22 +203,11 @@ public final class Revert {
    */
   public Result write(Duration settle, Consumer<Step> outcomes, Consumer<String> notes) {
     Tally written = new Tally();
-    List<Check> checks =
-        methods.stream()
-            .map(it -> it.write(writer, settle, outcomes.andThen(written::add), notes))
-            .toList();
+    methods.forEach(it -> it.write(settle, outcomes.andThen(written::add), notes));
     List<String> problems = losses();
-    long missing = checks.stream().mapToLong(Check::missing).sum();
     if (missing > 0) {
-      String named =
-          checks.stream()
-              .flatMap(it -> it.named().stream())
-              .limit(NAMED_MAX)
-              .map(Values::line)
-              .collect(Collectors.joining(", "));
-      problems.add(
-          "%d objects are missing or being deleted again%s"
-              .formatted(missing, named.isEmpty() ? "" : ": " + named));
+      String named = String.join(", ", missingNames);
+      problems.add(missing + " objects are missing or being deleted again: " + named);
     }
     if (written.counts().containsKey(Step.Kind.TOO_LARGE)) {
       problems.add("some values fit only into a put without a guard; raise --max-request-bytes");
@@ -220,16 +216,11 @@ public final class Revert {
           "%d keys of the preview were not written; preview the revert again"
               .formatted(planned.writes() - written.writes()));
     }
-    return new Result(checks.stream().mapToLong(Check::objects).sum(), problems);
+    return new Result(checked, problems);
   }
 
-  /**
-   * The revisions that this and interrupted earlier runs have written; empty if there is nothing to
-   * undo.
-   */
+  /** What this and interrupted earlier runs have written; empty if there is nothing to undo. */
   public Optional<RevertWriter.Span> span() {
-    return writer
-        .span()
-        .filter(any -> selection.isReversible() && methods.stream().allMatch(Method::canBeUndone));
+    return writer.span().filter(any -> selection.isReversible() && !isReviving);
   }
 }

@@ -13,10 +13,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/**
- * The differences between two states of some keys. It keeps none of them, but reads both states
- * each time. For one thread.
- */
+/** The differences between two states, which it reads again each time. For one thread. */
 final class RevertPlan {
   /** The most leases whose state is remembered. */
   private static final int LEASES_MAX = 10_000;
@@ -26,11 +23,7 @@ final class RevertPlan {
   private final KeyState present;
   private final boolean isExact;
   private final Map<Long, Boolean> livingLeases = new HashMap<>();
-  private boolean hasFoundKeys;
 
-  /**
-   * @param isExact whether keys that were changed or created since are reverted, too
-   */
   RevertPlan(Client client, KeyState past, KeyState present, boolean isExact) {
     this.client = client;
     this.past = past;
@@ -38,25 +31,23 @@ final class RevertPlan {
     this.isExact = isExact;
   }
 
-  /** Whether {@link #forEach} has found any key in the earlier state. */
-  boolean hasFoundKeys() {
-    return hasFoundKeys;
-  }
-
-  /** Passes a step for each key that differs to {@code steps}. Blocks. */
-  void forEach(List<Interval> keys, Consumer<Step> steps) {
+  /** Passes on a step for each key that differs; returns whether the past has any key. Blocks. */
+  boolean forEach(List<Interval> keys, Consumer<Step> steps) {
+    boolean hadKeys = false;
     for (Interval interval : keys) {
       try (Stream<KeyValue> then = past.read(interval, Range.Parts.ALL);
           Stream<KeyValue> now = present.read(interval, Range.Parts.ALL)) {
-        join(then.iterator(), now.iterator(), steps);
+        Iterator<KeyValue> olds = then.iterator();
+        hadKeys |= olds.hasNext();
+        join(olds, now.iterator(), steps);
       }
     }
+    return hadKeys;
   }
 
   private void join(Iterator<KeyValue> olds, Iterator<KeyValue> news, Consumer<Step> steps) {
     Optional<KeyValue> then = next(olds);
     Optional<KeyValue> now = next(news);
-    hasFoundKeys |= then.isPresent();
     while (then.isPresent() || now.isPresent()) {
       int order =
           then.isEmpty() ? 1 : now.isEmpty() ? -1 : then.get().key().compareTo(now.get().key());
@@ -76,13 +67,10 @@ final class RevertPlan {
   }
 
   private void compare(KeyValue then, Optional<KeyValue> now, Consumer<Step> steps) {
-    if (then.version() == KeyState.LOST
-        || now.filter(
-                kv ->
-                    kv.version() != KeyState.LOST
-                        && kv.lease() == then.lease()
-                        && kv.value().equals(then.value()))
-            .isEmpty()) {
+    Optional<KeyValue> same =
+        now.filter(kv -> kv.version() != KeyState.LOST)
+            .filter(kv -> kv.lease() == then.lease() && kv.value().equals(then.value()));
+    if (then.version() == KeyState.LOST || same.isEmpty()) {
       steps.accept(new Step(kindOf(then, now.isPresent()), then.key(), Optional.of(then), now));
     }
   }

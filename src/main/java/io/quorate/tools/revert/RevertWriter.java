@@ -1,6 +1,5 @@
 package io.quorate.tools.revert;
 
-import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
@@ -60,11 +59,7 @@ public final class RevertWriter {
   private long before;
   private long after;
 
-  /**
-   * A writer for one run.
-   *
-   * @param previewed the revision at which the plan has read the present state
-   */
+  /** A writer for one run, whose plan has read the present at revision {@code previewed}. */
   RevertWriter(Client client, long previewed) {
     this.client = client;
     this.previewed = previewed;
@@ -99,20 +94,13 @@ public final class RevertWriter {
 
   void add(Step step) {
     if (step.kind().writes()) {
-      long bytes =
-          STEP_OVERHEAD_BYTES
-              + 2L * step.key().size()
-              + step.past().map(kv -> kv.value().size()).orElse(0);
+      // The present value is not sent, but takes memory.
+      int value = Math.max(size(step.past()), size(step.present()));
+      long bytes = STEP_OVERHEAD_BYTES + 2L * step.key().size() + value;
       if (batch.size() >= keysMax || batchBytes + bytes > BATCH_BYTES_MAX) {
         flush();
       }
-      // Only the revision of the present pair is needed, and its value may be large.
-      batch.add(
-          new Step(
-              step.kind(),
-              step.key(),
-              step.past(),
-              step.present().map(RevertWriter::withoutValue)));
+      batch.add(step);
       batchBytes += bytes;
     } else if (step.kind() == Step.Kind.LEASE_ENDED) {
       // It may have ended since the preview.
@@ -120,9 +108,8 @@ public final class RevertWriter {
     }
   }
 
-  private static KeyValue withoutValue(KeyValue kv) {
-    return new KeyValue(
-        kv.key(), Bytes.EMPTY, kv.createRevision(), kv.modRevision(), kv.version(), kv.lease());
+  private static int size(Optional<KeyValue> pair) {
+    return pair.map(kv -> kv.value().size()).orElse(0);
   }
 
   private void flush() {

@@ -27,6 +27,19 @@ public record Scope(Interval keys, Optional<KubernetesNamespace> namespace) {
         .orElse(keys.equals(Interval.all()) ? Bytes.EMPTY : keys.key());
   }
 
+  /** The prefix of kube-apiserver. */
+  String root(KeyState present) {
+    String given = prefix().utf8().replaceFirst("/?$", "/");
+    Bytes probe = Bytes.utf8(given + "namespaces/kube-system");
+    boolean isGiven = keys.contains(probe) && present.get(probe).isPresent();
+    return namespace.isPresent() || isGiven ? given : KubernetesNamespace.ROOT;
+  }
+
+  /** The narrower of its own prefix and {@code other}, which overlap. */
+  Interval under(Bytes other) {
+    return Interval.prefix(prefix().startsWith(other) ? prefix() : other);
+  }
+
   boolean contains(Bytes key) {
     return keys.contains(key) || namespace.flatMap(it -> it.resourceOf(key)).isPresent();
   }
@@ -39,8 +52,8 @@ public record Scope(Interval keys, Optional<KubernetesNamespace> namespace) {
   }
 
   boolean overlaps(Removal removal) {
-    return removal.names.isEmpty()
-        ? overlaps(removal.key)
-        : removal.names.stream().anyMatch(this::contains);
+    return removal.names().isEmpty()
+        ? overlaps(removal.key())
+        : removal.names().stream().anyMatch(this::contains);
   }
 }

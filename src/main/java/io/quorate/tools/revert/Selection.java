@@ -3,6 +3,7 @@ package io.quorate.tools.revert;
 import io.quorate.base.Bytes;
 import io.quorate.client.Interval;
 import io.quorate.proto.own.Coverage;
+import io.quorate.tools.inspect.BadPointException;
 import io.quorate.tools.inspect.PastReads;
 import java.util.List;
 import java.util.Optional;
@@ -14,13 +15,16 @@ import java.util.function.Supplier;
  *
  * @param revision that of the state, or the one before its deletion began
  * @param coverage what the history lacks of it, once it has been read
+ * @param remainderNow reads the history again, and blocks
  */
 public record Selection(
     Scope scope,
     long revision,
     List<Part> parts,
     Supplier<Coverage> coverage,
-    List<String> warnings) {
+    List<String> warnings,
+    Remainder remainder,
+    Supplier<Remainder> remainderNow) {
   /**
    * Keys that are written together.
    *
@@ -41,12 +45,10 @@ public record Selection(
             .map(it -> it.intervals(List.of(past, present)))
             .orElse(List.of(scope.keys()));
     Part all = new Part(past, intervals, scope.namespace().map(KubernetesNamespace::root));
+    Supplier<Coverage> lacking = () -> PastReads.narrow(past.coverage(), scope::overlaps);
+    Remainder none = Remainder.none(List.of());
     return new Selection(
-        scope,
-        past.revision(),
-        List.of(all),
-        () -> PastReads.narrow(past.coverage(), scope::overlaps),
-        List.of());
+        scope, past.revision(), List.of(all), lacking, List.of(), none, () -> none);
   }
 
   /** Why keys may be missing from {@code found}, other than routine objects; one line each. */
@@ -63,10 +65,8 @@ public record Selection(
   }
 
   private boolean isOf(Bytes prefix, Predicate<ObjectKey> test) {
-    return parts.stream()
-        .allMatch(
-            part ->
-                part.root().flatMap(root -> ObjectKey.of(root, prefix)).filter(test).isPresent());
+    Predicate<String> fits = root -> ObjectKey.of(root, prefix).filter(test).isPresent();
+    return parts.stream().allMatch(part -> part.root().filter(fits).isPresent());
   }
 
   /** False if an exact revert of the scope would mostly undo what other clients write meanwhile. */

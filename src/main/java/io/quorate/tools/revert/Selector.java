@@ -5,332 +5,228 @@ import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Range;
 import io.quorate.proto.own.Coverage;
-import io.quorate.proto.own.Gap;
 import io.quorate.tools.inspect.BadPointException;
 import io.quorate.tools.inspect.PastReads;
-import io.quorate.tools.values.ObjectFields;
-import io.quorate.tools.values.Values;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Turns removals into the state that undoes them. For one thread; blocks.
- *
- * @param mayReadRoot whether the client may read what objects depend on
- */
-record Selector(ClusterTimeline cluster, RemovalLog log, String root, boolean mayReadRoot) {
+/** Turns requests into the state that undoes them. For one selection and one thread; blocks. */
+final class Selector {
   /** For so long after a deletion has begun, a change of a dependent counts as its effect. */
   private static final long EFFECT_SECONDS_MAX = 60;
 
   /** The keys of a larger deletion are only streamed, and only for a revert. */
-  private static final int LISTED_KEYS_MAX = 100_000;
+  static final int LISTED_KEYS_MAX = 100_000;
 
-  private static final int ASSUMPTIONS_MAX = 50;
+  private final RemovalLog log;
+  private final List<Deletion> all;
+  private final ClusterTimeline cluster;
+  private final Scope scope;
+  private final String root;
+  private final List<Selection.Part> parts = new ArrayList<>();
+  private final DeletedKeys plain;
+  private final DeletedKeys objects;
 
-  /**
-   * @param withRoutine whether to add what else was deleted at its time and in its namespaces
-   */
-  Selection select(DeletionBurst burst, Scope scope, boolean withRoutine) {
-    Set<Removal> own = new LinkedHashSet<>(burst.removals());
-    Removal first = burst.removals().get(0);
-    Set<String> homes =
-        own.stream()
-            .flatMap(it -> it.object.stream())
-            .map(ObjectKey::home)
-            .collect(Collectors.toSet());
-    List<Removal> beside =
-        log.removals().stream()
-            .filter(
-                it ->
-                    !own.contains(it)
-                        && it.application().equals(first.application())
-                        && it.object.isPresent() == first.object.isPresent())
-            .filter(it -> it.object.isEmpty() || it.is(key -> homes.contains(key.home())))
-            .filter(
-                it ->
-                    burst.isNear(it.unixSeconds)
-                        && burst.unixSeconds() - 1 <= it.unixSeconds
-                        && it.unixSeconds <= burst.lastSeconds() + 1)
-            .toList();
-    own.addAll(withRoutine ? beside : List.of());
-    // The burst may have begun earlier, or gone on, in what the history lacks.
-    long endSeconds = own.stream().mapToLong(it -> it.unixSeconds).max().orElseThrow();
-    long from = revisionAt(burst.unixSeconds() - DeletionBurst.PAUSE_SECONDS_MAX - 1, 0);
-    long to = revisionAt(endSeconds + DeletionBurst.PAUSE_SECONDS_MAX, Long.MAX_VALUE);
-    Coverage coverage =
-        coverage(from + 1, burst.unixSeconds() == 0 ? Long.MAX_VALUE : to, burst.first());
-    long oldest = log.coverage().getFirstRevision();
-    boolean isAtomic = first.is(ObjectKey::isContainer) || (first.keys > 1 && own.size() == 1);
+  Selector(RemovalLog log, List<Deletion> all) {
+    this.log = log;
+    this.all = all;
+    this.cluster = log.cluster;
+    this.scope = log.scope;
+    this.root = log.root;
+    this.plain = new DeletedKeys(cluster);
+    this.objects = new DeletedKeys(cluster);
+  }
+
+  /** With {@code withRoutine}, it adds what else was deleted at its time and in its namespaces. */
+  Selection select(Deletion deletion, boolean withRoutine) {
+    Removal first = deletion.requests.get(0).cause();
+    Function<Removal, List<?>> home =
+        it -> List.of(it.application(), it.object().map(ObjectKey::home));
+    Set<List<?>> homes = deletion.removals().map(home).collect(Collectors.toSet());
+    NavigableSet<Long> times = deletion.times();
+    LongPredicate isNear =
+        it -> Grouping.isNear(times, it) && times.first() - 1 <= it && it <= times.last() + 1;
+    Set<Request> chosen = new LinkedHashSet<>(deletion.requests);
+    requests()
+        .filter(it -> withRoutine && homes.contains(home.apply(it.cause())))
+        .filter(it -> isNear.test(it.cause().unixSeconds()))
+        .forEach(chosen::add);
+
+    // The deletion may have begun earlier, or gone on, in what the history lacks.
+    long earliest = deletion.unixSeconds() - Grouping.PAUSE_SECONDS_MAX;
+    long latest = deletion.removals().mapToLong(Removal::unixSeconds).max().orElseThrow();
+    long from = deletion.unixSeconds() == 0 ? 0 : revisionAt(earliest - 1, 0);
+    long to = revisionAt(latest + Grouping.PAUSE_SECONDS_MAX, Long.MAX_VALUE);
+    to = deletion.unixSeconds() == 0 ? Long.MAX_VALUE : to;
+    Coverage.Builder coverage = log.coverage(from + 1, to, deletion.first());
+    boolean isAtomic = first.is(ObjectKey::isContainer) || (first.keys() > 1 && chosen.size() == 1);
     if (from == 0
-        && oldest > 1
+        && log.oldest() > 1
         && !isAtomic
-        && burst.unixSeconds()
-            <= cluster.inspector().reach().getFirstUnixSeconds()
-                + DeletionBurst.PAUSE_SECONDS_MAX) {
-      coverage = coverage.toBuilder().addGaps(Gap.newBuilder().setFirst(1).setLast(oldest)).build();
+        && earliest <= cluster.inspector().reach().getFirstUnixSeconds()) {
+      coverage.addGapsBuilder().setFirst(1).setLast(log.oldest());
     }
-    return select(
-        List.copyOf(own),
-        withRoutine ? List.of() : beside,
-        scope,
-        PastReads.narrow(coverage, relevantTo(burst)));
+    Coverage relevant = PastReads.narrow(coverage.build(), relevantTo(deletion));
+    return select(List.copyOf(chosen), from == 0 ? deletion.first() - 1 : from, to, relevant);
   }
 
-  /** The deletions that began, or removed a key, from revision {@code first} to {@code last}. */
-  Selection select(long first, long last, Scope scope, boolean withRoutine) {
-    LongPredicate isWithin = revision -> first <= revision && revision <= last;
-    Set<Removal> causes =
-        log.removals().stream()
+  /** The requests that began, or removed a key, in {@code span}. */
+  Selection select(Deletions.Span span) {
+    long from = cluster.inspector().revisionAt(span.since() - 1);
+    long to =
+        span.until() == Long.MAX_VALUE
+            ? log.present.revision()
+            : cluster.inspector().revisionAt(span.until());
+    LongPredicate isWithin = revision -> from < revision && revision <= to;
+    Predicate<Removal> hasEnded = it -> !it.isOpen() && isWithin.test(it.revision());
+    List<Request> chosen =
+        requests()
+            .filter(it -> span.withRoutine() || !it.cause().isRoutine())
             .filter(
-                it ->
-                    it.isSignificant()
-                        && ((!it.isOpen && isWithin.test(it.revision))
-                            || isWithin.test(log.start(it.cause).revision())))
-            .map(it -> it.cause)
-            .collect(Collectors.toSet());
-    Map<Boolean, List<Removal>> byChosen =
-        log.removals().stream()
-            .filter(it -> causes.contains(it.cause))
-            .collect(Collectors.partitioningBy(it -> withRoutine || !it.cause.isRoutine));
-
-    return select(
-        byChosen.getOrDefault(true, List.of()),
-        byChosen.getOrDefault(false, List.of()),
-        scope,
-        coverage(first, last, first));
+                it -> isWithin.test(it.start().revision()) || it.significant().anyMatch(hasEnded))
+            .toList();
+    return select(chosen, from, to, log.coverage(from + 1, to, from + 1).build());
   }
 
-  private Selection select(
-      List<Removal> chosen, List<Removal> leftOut, Scope scope, Coverage coverage) {
-    List<Removal> inScope = chosen.stream().filter(scope::overlaps).toList();
-    List<String> warnings = new ArrayList<>();
-    for (Removal cause : inScope.stream().map(it -> it.cause).distinct().toList()) {
-      if (cause.isEncrypted && cause.is(ObjectKey::isContainer)) {
-        throw DeletionStart.unknownFor(cause.object.orElseThrow());
-      }
-    }
-    inScope.stream()
-        .flatMap(it -> startOf(it).assumption().stream())
-        .distinct()
-        .forEach(warnings::add);
-    int unnamed = warnings.size() - ASSUMPTIONS_MAX;
-    if (unnamed > 0) {
-      warnings.subList(ASSUMPTIONS_MAX, warnings.size()).clear();
-      warnings.add(
-          "the versions of %d more encrypted objects were chosen likewise".formatted(unnamed));
-    }
-    sample(chosen.stream().filter(it -> it.isSignificant() && !scope.overlaps(it)))
-        .ifPresent(
-            keys -> warnings.add("also deleted, but outside the given key or namespace: " + keys));
-    sample(leftOut.stream().filter(it -> scope.overlaps(it) && !it.isReplaceable()))
-        .ifPresent(
-            keys ->
-                warnings.add("deleted at the same time, but restored only with --all: " + keys));
-    List<Selection.Part> parts;
-    if (inScope.size() == 1 && inScope.get(0).object.isEmpty() && !scope.keys().isSingle()) {
-      // The log omits the keys with a lease that a revision has deleted with the others.
-      parts = List.of(atOnce(inScope.get(0), inScope.get(0).application(), scope));
-    } else {
-      parts = parts(inScope, scope);
-    }
+  private Selection select(List<Request> chosen, long from, long to, Coverage coverage) {
+    Map<Removal, DeletionStart> starts = new LinkedHashMap<>();
+    chosen.stream()
+        .filter(it -> it.removals().stream().anyMatch(scope::overlaps))
+        .forEach(it -> addStarts(it, starts));
+    addParts(starts);
     if (parts.isEmpty()) {
       throw new BadPointException(
           "no deletion of these keys began then, except routine ones; see \"undo list --all\"");
     }
+    List<String> assumed =
+        starts.values().stream().flatMap(it -> it.assumption().stream()).distinct().toList();
+    Predicate<Bytes> isPlain = plain::contains;
+    Comparison.Undone undone =
+        new Comparison.Undone(
+            starts.keySet().stream().map(Removal::revision).collect(Collectors.toSet()),
+            isPlain.or(objects::contains),
+            Math.max(from, log.oldest()),
+            chosen.stream().mapToLong(it -> it.start().revision()).summaryStatistics(),
+            Math.min(to, log.present.revision()));
+    Coverage lacking = PastReads.narrow(coverage, scope::overlaps);
     long before = parts.stream().mapToLong(part -> part.past().revision()).min().orElseThrow();
+    Supplier<RemovalLog> latest = log.latest;
+    Remainder previewed = undone.remainder(() -> log);
     return new Selection(
-        scope, before, parts, () -> PastReads.narrow(coverage, scope::overlaps), warnings);
+        scope, before, parts, () -> lacking, assumed, previewed, () -> undone.remainder(latest));
   }
 
-  /** Names one key of each kind. */
-  private static Optional<String> sample(Stream<Removal> removals) {
-    List<Removal> all = removals.toList();
-
-    List<String> named =
-        all.stream()
-            .collect(
-                Collectors.toMap(
-                    it -> it.kind,
-                    it -> Values.line(it.key),
-                    (first, later) -> first,
-                    TreeMap::new))
-            .values()
-            .stream()
-            .limit(Revert.NAMED_MAX)
-            .toList();
-    long others = all.stream().mapToLong(it -> it.keys).sum() - named.size();
-    return Optional.of(String.join(", ", named) + (others > 0 ? " and " + others + " more" : ""))
-        .filter(any -> !all.isEmpty());
+  private Stream<Request> requests() {
+    return all.stream().flatMap(it -> it.requests.stream());
   }
 
   /** A deletion damages its dependents before it reaches them, as by failing a Job. */
-  private DeletionStart startOf(Removal removal) {
-    DeletionStart cause = log.exactStart(removal.cause);
-    boolean hasOwnChange =
-        removal.isSignificant()
-            && removal.modified > cause.revision()
-            && (removal.created > cause.revision()
-                || removal.is(it -> it.is("secrets", "configmaps"))
-                || removal.modifiedSeconds - cause.unixSeconds() > EFFECT_SECONDS_MAX);
-    return hasOwnChange ? log.exactStart(removal) : cause;
+  private void addStarts(Request request, Map<Removal, DeletionStart> starts) {
+    if (request.cause().last().isEncrypted() && request.cause().is(ObjectKey::isContainer)) {
+      throw DeletionStart.unknownFor(request.cause().object().orElseThrow());
+    }
+    DeletionStart cause = log.exactStart(request.cause());
+    for (Removal removal : request.removals().stream().filter(scope::overlaps).toList()) {
+      boolean hasOwnChange =
+          request.isSignificant(removal)
+              && removal.last().revision() > cause.revision()
+              && (removal.created() > cause.revision()
+                  || removal.is(it -> it.is("secrets", "configmaps"))
+                  || removal.last().unixSeconds() - cause.unixSeconds() > EFFECT_SECONDS_MAX);
+      starts.put(removal, hasOwnChange ? log.exactStart(removal) : cause);
+    }
   }
 
-  private long before(Removal removal) {
-    return Math.max(startOf(removal).revision() - 1, log.coverage().getFirstRevision());
-  }
-
-  private Selection.Part atOnce(Removal removal, Bytes prefix, Scope scope) {
-    KeyState past =
-        new DeletedKeys.AtOnce(cluster.at(before(removal)), cluster.at(removal.revision), scope);
-    Interval keys = Interval.prefix(scope.prefix().startsWith(prefix) ? scope.prefix() : prefix);
-    return new Selection.Part(past, List.of(keys), Optional.empty());
-  }
-
-  private List<Selection.Part> parts(List<Removal> removals, Scope scope) {
-    List<Selection.Part> parts = new ArrayList<>();
-    DeletedKeys plain = new DeletedKeys(cluster);
-    DeletedKeys objects = new DeletedKeys(cluster);
+  private void addParts(Map<Removal, DeletionStart> starts) {
     boolean isNamespace = scope.namespace().isPresent();
+    boolean mayReadRoot = Bytes.utf8(root).startsWith(log.prefix);
     boolean isListed =
-        isNamespace || removals.stream().mapToLong(it -> it.keys).sum() <= LISTED_KEYS_MAX;
-    for (Removal removal : removals) {
-      long before = before(removal);
+        isNamespace || starts.keySet().stream().mapToLong(Removal::keys).sum() <= LISTED_KEYS_MAX;
+    Map<ObjectKey, Long> containers = new LinkedHashMap<>();
+    for (Map.Entry<Removal, DeletionStart> entry : starts.entrySet()) {
+      Removal removal = entry.getKey();
+      long before = Math.max(entry.getValue().revision() - 1, log.oldest());
+      KeyState atOnce =
+          new DeletedKeys.AtOnce(
+              cluster.at(before), cluster.at(removal.revision()), scope::contains);
       DeletedKeys into =
-          isNamespace || (mayReadRoot && removal.object.isPresent()) ? objects : plain;
-      if (removal.names.isEmpty() && !isListed) {
-        parts.add(atOnce(removal, removal.key, scope));
-      } else if (removal.names.isEmpty()) {
-        Selection.Part part = atOnce(removal, removal.key, scope);
-        try (Stream<KeyValue> all = part.past().read(part.intervals().get(0), Range.Parts.KEYS)) {
-          all.forEach(
-              kv ->
-                  into.add(kv.key(), before, kv.version() == KeyState.LOST ? 0 : kv.modRevision()));
-        }
-      } else if (removal.created <= before && before < removal.revision) {
-        removal.names.stream()
+          isNamespace || (mayReadRoot && removal.object().isPresent()) ? objects : plain;
+      boolean isAlone =
+          starts.size() == 1 && removal.object().isEmpty() && !scope.keys().isSingle();
+      if (isAlone || (removal.names().isEmpty() && !isListed)) {
+        // The log omits the keys with a lease that a revision has deleted with the others.
+        Interval keys = scope.under(isAlone ? removal.application() : removal.key());
+        parts.add(new Selection.Part(atOnce, List.of(keys), Optional.empty()));
+      } else if (removal.names().isEmpty()) {
+        atOnce.forEach(
+            scope.under(removal.key()),
+            Range.Parts.KEYS,
+            kv -> into.add(kv.key(), before, kv.version() == KeyState.LOST ? 0 : kv.modRevision()));
+      } else if (removal.created() <= before && before < removal.revision()) {
+        removal.names().stream()
             .filter(scope::contains)
-            .forEach(key -> into.add(key, before, removal.modified));
+            .forEach(key -> into.add(key, before, removal.last().revision()));
+      }
+      if (removal.is(ObjectKey::isContainer) && (removal.isOpen() || isNamespace)) {
+        containers.merge(removal.object().orElseThrow(), before, Math::min);
       }
     }
-    removals.stream()
-        .filter(it -> it.is(ObjectKey::isContainer) && (it.isOpen || isNamespace))
-        .forEach(
-            it -> addContents(it.object.orElseThrow(), cluster.at(before(it)), scope, objects));
-    Comparator<Interval> ownersFirst =
+    containers.forEach((container, before) -> addContents(container, cluster.at(before)));
+    List<Interval> ownersFirst = objects.intervals(Removal::directoryOf);
+    ownersFirst.sort(
         Comparator.comparing(
-            it -> ObjectKey.rank(ObjectKey.of(root, it.key()).orElseThrow().resource()));
+            it -> ObjectKey.rank(ObjectKey.of(root, it.key()).orElseThrow().resource())));
     parts.add(new Selection.Part(plain, plain.intervals(Removal::applicationOf), Optional.empty()));
-    parts.add(
-        new Selection.Part(
-            objects,
-            objects.intervals(Removal::directoryOf).stream().sorted(ownersFirst).toList(),
-            Optional.of(root)));
+    parts.add(new Selection.Part(objects, ownersFirst, Optional.of(root)));
     parts.removeIf(part -> part.intervals().isEmpty());
-    return parts;
   }
 
-  private void addContents(ObjectKey container, KeyState past, Scope scope, DeletedKeys objects) {
+  private void addContents(ObjectKey container, KeyState past) {
     List<Interval> contents =
         container.is(ObjectKey.NAMESPACES)
             ? new KubernetesNamespace(root, container.name()).intervals(List.of(past))
             : List.of(Interval.prefix(root + container.definedResource() + "/"));
     for (Interval interval : contents) {
-      try (Stream<KeyValue> all = past.read(interval, Range.Parts.KEYS)) {
-        all.map(KeyValue::key)
-            .filter(
-                key ->
-                    scope.contains(key)
-                        && !objects.contains(key)
-                        && ObjectKey.of(root, key).isPresent())
+      try (Stream<KeyValue> pairs = past.read(interval, Range.Parts.KEYS)) {
+        pairs
+            .map(KeyValue::key)
+            .filter(key -> scope.contains(key) && ObjectKey.of(root, key).isPresent())
+            .filter(key -> !objects.contains(key))
             .forEach(key -> objects.add(key, past.revision(), 0));
       }
     }
   }
 
-  /** Whether {@code state} has all keys in {@code scope} of {@code burst}, with the same UIDs. */
-  boolean isUndone(DeletionBurst burst, Scope scope, KeyState state) {
-    if (burst.keys() > LISTED_KEYS_MAX || (burst.isRoutine() && !burst.kinds().isEmpty())) {
-      return false;
-    }
-    List<Removal> removals =
-        burst.removals().stream().filter(it -> it.isSignificant() && scope.overlaps(it)).toList();
-    for (Selection.Part part : parts(removals, scope)) {
-      Range.Parts read = part.root().isPresent() ? Range.Parts.ALL : Range.Parts.KEYS;
-      for (Interval interval : part.intervals()) {
-        try (Stream<KeyValue> then = part.past().read(interval, read);
-            Stream<KeyValue> now = state.read(interval, read)) {
-          DeletedKeys.Cursor cursor = new DeletedKeys.Cursor(now);
-          if (!then.allMatch(kv -> isBack(kv, cursor.seek(kv.key())))) {
-            return false;
-          }
-        }
-      }
-    }
-    return true;
-  }
-
-  private boolean isBack(KeyValue then, Optional<KeyValue> now) {
-    ObjectFields past = ObjectFields.of(then.value());
-    return (past.has()
-            && ObjectKey.of(root, then.key()).filter(ObjectKey::isRoutine).isPresent()
-            && !past.text("kind").equals("Job"))
-        || now.map(kv -> ObjectFields.of(kv.value()))
-            .filter(it -> it.uid().equals(past.uid()) && !DeletionStart.isMarked(it))
-            .isPresent();
-  }
-
-  /** Whether {@code removal} may have keys of {@code namespace}; true if that is empty. */
-  boolean mayBeIn(Removal removal, String namespace) {
-    return namespace.isEmpty()
-        || Scope.of(new KubernetesNamespace(root, namespace)).overlaps(removal);
-  }
-
-  /** The prefixes under which {@code burst} may have had more keys. */
-  private Predicate<Bytes> relevantTo(DeletionBurst burst) {
-    Removal first = burst.removals().get(0);
+  /** The prefixes under which {@code deletion} may have had more keys. */
+  private Predicate<Bytes> relevantTo(Deletion deletion) {
     List<Scope> places = new ArrayList<>();
-    burst.namespaces().stream()
+    deletion.namespaces().stream()
         .filter(KubernetesNamespace::isName)
         .forEach(name -> places.add(Scope.of(new KubernetesNamespace(root, name))));
-    burst.removals().stream()
-        .flatMap(it -> it.object.stream())
+    deletion
+        .removals()
+        .flatMap(it -> it.object().stream())
         .filter(it -> it.namespace().isEmpty() && !it.is(ObjectKey.NAMESPACES))
         .map(it -> it.is(ObjectKey.DEFINITIONS) ? it.definedResource() : it.resource())
         .distinct()
         .forEach(resource -> places.add(Scope.of(Interval.prefix(root + resource + "/"))));
-    if (first.object.isEmpty()) {
-      places.add(Scope.of(Interval.prefix(first.application())));
+    if (deletion.removals().anyMatch(it -> it.object().isEmpty())) {
+      places.add(Scope.of(Interval.prefix(deletion.requests.get(0).cause().application())));
     }
     return prefix -> places.stream().anyMatch(place -> place.overlaps(prefix));
-  }
-
-  /**
-   * What the history lacks from revision {@code first} to {@code last}, around a deletion's {@code
-   * start}.
-   */
-  private Coverage coverage(long first, long last, long start) {
-    Coverage all = log.coverage();
-    Coverage.Builder found = Coverage.newBuilder();
-    all.getGapsList().stream()
-        .filter(it -> first <= it.getLast() && it.getFirst() <= last)
-        .forEach(found::addGaps);
-    all.getEvictionsList().stream()
-        .filter(it -> first <= it.getDeletionRevision())
-        .forEach(found::addEvictions);
-    return (cluster.inspector().isInUndoOnly(start - 1)
-            ? found.addAllExcluded(all.getExcludedList())
-            : found)
-        .build();
   }
 
   private long revisionAt(long unixSeconds, long otherwise) {

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -214,7 +215,7 @@ class RevertTest {
         .isEqualTo(new CtlRun(0, "", ""));
     assertThat(refusal("get e/1 --time=2226-01-01T00:00:00Z")).hasLineCount(1).contains("future");
     assertThat(refusal("get e/1 --rev=2" + time)).contains("choose one");
-    assertThat(ok("revert e/" + time).err()).contains("No such key existed", "and --prefix");
+    assertThat(refusal("revert e/" + time)).contains("no such key existed", "--prefix");
     ok("revert e/1 --yes" + time);
     assertThat(pairs("e/")).containsExactly("e/1=old");
   }
@@ -403,6 +404,33 @@ class RevertTest {
     ok(refused.proposed() + " --exact --yes");
     assertThat(pairs("m/")).containsExactly("m/config/1=v", "m/config/2=v");
     assertThat(ok("undo list m/").out()).contains("m/config/* (exists again)");
+  }
+
+  @Test
+  void failsForAPrefixThatHasNoKeyThenOrNow() {
+    long then = put("p/app/1=v");
+    delete("p/");
+
+    assertThat(refusal("revert p/ap/ --prefix --yes --rev=" + then)).contains("no such key");
+    // The second run has nothing to write.
+    IntStream.range(0, 2).forEach(i -> ok("revert p/app/ --prefix --yes --rev=" + then));
+  }
+
+  @Test
+  void namesWhatElseWasOverwrittenOrDeletedEvenAfterThePreview() {
+    long then = put("q/mounts=app");
+    put("q/app/1=v", "q/app/2=v", "r/user=v", "q/mounts=none");
+    CtlRun preview = ok("revert --deletion=" + delete("q/app/"));
+    String overwrite = "revert q/mounts --rev=" + then + " --exact";
+    assertThat(preview.out()).contains("also overwritten", overwrite).doesNotContain("r/user");
+    String later = "revert --deletion=" + delete("r/");
+
+    assertThat(ok(preview.proposed() + " --limit=0").out())
+        .containsSubsequence("Wrote 2 of 2", "r/user\n  quorate ctl " + later, overwrite);
+    assertThat(ok(preview.proposed() + " -w json").out())
+        .contains("{\"remaining\":\"deleted\",\"keys\":1,\"names\":[\"ci91c2Vy\"],\"command\":");
+    Stream.of(overwrite, later).forEach(it -> ok(it + " --yes"));
+    assertThat(ok(preview.proposed() + " --limit=0").out()).doesNotContain("q/mounts", "r/user");
   }
 
   @Test

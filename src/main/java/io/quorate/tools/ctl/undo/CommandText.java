@@ -7,7 +7,8 @@ import io.quorate.platform.process.ShellWords;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.flags.Flags;
 import io.quorate.tools.ctl.session.GlobalFlags;
-import io.quorate.tools.revert.DeletionBurst;
+import io.quorate.tools.revert.DeletionId;
+import io.quorate.tools.revert.Remainder;
 import io.quorate.tools.revert.RevertWriter;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -38,8 +39,18 @@ record CommandText(Flags flags, List<String> arguments, List<String> scope) {
   }
 
   /** Previews the reversal of a deletion. */
-  String revert(DeletionBurst burst) {
-    return line(List.of("--deletion=" + burst.id()), flag -> !flag.name().equals("write-out"));
+  String revert(DeletionId id) {
+    return preview("--deletion=" + id);
+  }
+
+  /** Previews the reversal of an overwrite. */
+  static String revert(Flags flags, Remainder.Overwritten key) {
+    return new CommandText(flags, List.of(RawText.of(key.key().unsafeArray())), List.of())
+        .preview("--rev=" + key.revision(), "--exact");
+  }
+
+  private String preview(String... options) {
+    return line(List.of(options), flag -> !flag.name().equals("write-out"));
   }
 
   /** Writes what a preview at revision {@code previewed} has shown. */

@@ -7,8 +7,8 @@ import io.quorate.tools.ctl.output.Columns;
 import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.ctl.text.GoJson;
 import io.quorate.tools.inspect.Inspector;
-import io.quorate.tools.revert.DeletionBurst;
-import io.quorate.tools.revert.RecycleBin;
+import io.quorate.tools.revert.Deletion;
+import io.quorate.tools.revert.Deletions;
 import java.time.ZoneId;
 import java.util.Base64;
 import java.util.List;
@@ -23,8 +23,8 @@ final class DeletionList {
 
   private DeletionList() {}
 
-  static RecycleBin.Span span(Flags flags, Inspector inspector) {
-    return RecycleBin.Span.parse(
+  static Deletions.Span span(Flags flags, Inspector inspector) {
+    return Deletions.Span.parse(
         flags.text("since"),
         flags.text("until"),
         flags.isSet("all"),
@@ -34,45 +34,42 @@ final class DeletionList {
 
   /** Prints each deletion with its command. */
   static void print(
-      Session session,
-      List<DeletionBurst> bursts,
-      CommandText text,
-      Predicate<DeletionBurst> isUndone) {
+      Session session, List<Deletion> deletions, CommandText text, Predicate<Deletion> isUndone) {
     Columns table = new Columns(session.out(), "TIME", "REVISION BEFORE", "KEYS", "WHERE");
-    for (DeletionBurst burst : bursts) {
-      boolean isBack = isUndone.test(burst);
+    for (Deletion deletion : deletions) {
+      boolean isBack = isUndone.test(deletion);
       if (session.format().isJsonInsteadOfColumns()) {
-        session.out().line(json(burst, text.revert(burst), isBack));
+        session.out().line(json(deletion, text.revert(deletion.id()), isBack));
       } else {
         table.add(
-            Cells.time(burst.unixSeconds()),
-            Long.toString(burst.first() - 1),
-            Long.toString(burst.keys()),
-            burst.description()
-                + (isBack ? " (exists again)" : burst.isRoutine() ? " (routine)" : "")
+            Cells.time(deletion.unixSeconds()),
+            Long.toString(deletion.first() - 1),
+            Long.toString(deletion.keys()),
+            deletion.description()
+                + (isBack ? " (exists again)" : deletion.isRoutine() ? " (routine)" : "")
                 + "\n  "
-                + text.revert(burst));
+                + text.revert(deletion.id()));
       }
     }
     table.print();
   }
 
-  private static String json(DeletionBurst burst, String command, boolean isUndone) {
+  private static String json(Deletion deletion, String command, boolean isUndone) {
     GoJson json =
-        new GoJson().begin('{').name("unix_seconds").raw(Long.toString(burst.unixSeconds()));
-    json.name("revision_before").raw(Long.toString(burst.first() - 1));
-    json.name("keys").raw(Long.toString(burst.keys()));
-    json.name("prefix").string(Base64.getEncoder().encodeToString(burst.prefix().unsafeArray()));
-    if (burst.namespaces().size() == 1) {
-      json.name("namespace").string(burst.namespaces().get(0));
+        new GoJson().begin('{').name("unix_seconds").raw(Long.toString(deletion.unixSeconds()));
+    json.name("revision_before").raw(Long.toString(deletion.first() - 1));
+    json.name("keys").raw(Long.toString(deletion.keys()));
+    json.name("prefix").string(Base64.getEncoder().encodeToString(deletion.prefix().unsafeArray()));
+    if (deletion.namespaces().size() == 1) {
+      json.name("namespace").string(deletion.namespaces().get(0));
     }
     json.name("namespaces").begin('[');
-    burst.namespaces().forEach(json::string);
+    deletion.namespaces().forEach(json::string);
     json.end(']').name("kinds").begin('{');
-    burst.kinds().forEach((kind, count) -> json.name(kind).raw(Long.toString(count)));
-    json.end('}').name("routine").raw(Boolean.toString(burst.isRoutine()));
+    deletion.kinds().forEach((kind, count) -> json.name(kind).raw(Long.toString(count)));
+    json.end('}').name("routine").raw(Boolean.toString(deletion.isRoutine()));
     json.name("exists_again").raw(Boolean.toString(isUndone));
-    json.name("deletion").string(burst.id().toString());
+    json.name("deletion").string(deletion.id().toString());
     return json.name("command").string(command).end('}').toString();
   }
 }

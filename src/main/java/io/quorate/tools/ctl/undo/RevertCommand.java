@@ -19,10 +19,10 @@ import io.quorate.tools.inspect.BadPointException;
 import io.quorate.tools.inspect.TimeText;
 import io.quorate.tools.revert.ClusterTimeline;
 import io.quorate.tools.revert.DeletionId;
+import io.quorate.tools.revert.Deletions;
 import io.quorate.tools.revert.KeyState;
 import io.quorate.tools.revert.KubernetesNamespace;
 import io.quorate.tools.revert.LatestDeletion;
-import io.quorate.tools.revert.RecycleBin;
 import io.quorate.tools.revert.Revert;
 import io.quorate.tools.revert.Scope;
 import io.quorate.tools.revert.Selection;
@@ -161,15 +161,15 @@ public final class RevertCommand {
       DeletionId id = DeletionId.parse(flags.text("deletion"));
       revert(
           cluster,
-          RecycleBin.select(cluster, scope, present, id, flags.isSet("all")),
+          Deletions.select(cluster, scope, present, id, flags.isSet("all")),
           present,
           List.of("--deletion=" + id));
     } else if (flags.isGiven("since")) {
-      RecycleBin.Span span = DeletionList.span(flags, cluster.inspector());
+      Deletions.Span span = DeletionList.span(flags, cluster.inspector());
       String since = "--since=" + TimeText.of(span.since());
       revert(
           cluster,
-          RecycleBin.read(cluster, scope, present, span.until()).select(span),
+          Deletions.read(cluster, scope, present, span.until()).select(span),
           present,
           span.until() == Long.MAX_VALUE
               ? List.of(since)
@@ -195,7 +195,7 @@ public final class RevertCommand {
             other ->
                 output.note(
                     "Another deletion fits: %s\n  %s"
-                        .formatted(other.description(), text.revert(other))));
+                        .formatted(other.description(), text.revert(other.id()))));
     needsPreview = latest.needsPreview();
     Selection selection = latest.selection();
     revert(
@@ -255,12 +255,16 @@ public final class RevertCommand {
     if (flags.isGiven("expect-writes")) {
       revert.expect(flags.number("expect-writes"));
     }
+    revert.requireKeys();
     String command = text.apply(point, present.revision(), revert.expectation());
     if (writes == 0 && !preview.hasFoundKeys() && revert.losses().isEmpty()) {
       output.note(
           "No such key existed at revision %d. Check the key%s, and give an earlier time;"
                   .formatted(past.revision(), flags.isSet("prefix") ? "" : " and --prefix")
               + " \"ls --deleted\" shows the time of a deletion.");
+    }
+    if (writes == 0 || !flags.isSet("yes") || needsPreview) {
+      output.remainder(past.remainder());
     }
     if (writes == 0 || !flags.isSet("yes")) {
       output.endWithoutWrites(writes == 0 ? "" : command, preview.hasFoundKeys());
@@ -281,6 +285,7 @@ public final class RevertCommand {
     } finally {
       output.endWrites(revert.span().map(text::undo).orElse(""));
     }
+    output.remainder(past.remainderNow().get());
     failIfAny(result.problems());
     output.succeeded(result);
   }

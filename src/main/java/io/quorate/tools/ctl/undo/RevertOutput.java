@@ -8,6 +8,7 @@ import io.quorate.tools.ctl.output.Output;
 import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.ctl.text.GoJson;
 import io.quorate.tools.revert.KeyState;
+import io.quorate.tools.revert.Remainder;
 import io.quorate.tools.revert.Revert;
 import io.quorate.tools.revert.Step;
 import io.quorate.tools.revert.Tally;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * What {@code revert} prints: a line for each key, counts, and the next command. As JSON, each of
@@ -28,6 +30,10 @@ final class RevertOutput {
       Duration.ofMillis(ProgressLine.isTerminal() ? 100 : 5_000);
 
   private static final String ROW = "%-9s  %-13s  ";
+
+  // Without --limit, the remainder fits on a screen.
+  private static final int REMAINDER_ITEMS_MAX = 5;
+  private static final int REMAINDER_NAMES_MAX = 3;
 
   private final Session session;
   private final Output out;
@@ -98,6 +104,69 @@ final class RevertOutput {
     }
     out.flush();
     return planned.writes();
+  }
+
+  /** Says what else differs from the state before the deletion. */
+  void remainder(Remainder rest) {
+    boolean isShort = !isJson && !session.flags().isGiven("limit");
+    long items = isShort ? REMAINDER_ITEMS_MAX : limit;
+    CommandText text = CommandText.under(session.flags(), rest.prefix());
+    for (Remainder.Deleted it : rest.deleted().stream().limit(items).toList()) {
+      List<Bytes> names = it.names().stream().limit(isShort ? REMAINDER_NAMES_MAX : limit).toList();
+      remaining("deleted", it.keys(), names, text.revert(it.id()));
+    }
+    for (Remainder.Overwritten it : rest.overwritten().stream().limit(items).toList()) {
+      remaining("overwritten", 1, List.of(it.key()), CommandText.revert(session.flags(), it));
+    }
+    long unlisted =
+        rest.deleted().stream().skip(items).mapToLong(Remainder.Deleted::keys).sum()
+            + rest.overwritten().stream().skip(items).count();
+    if (unlisted > 0) {
+      out.line(
+          isJson
+              ? remaining("unlisted", unlisted).end('}').toString()
+              : "Warning: more keys were deleted or overwritten (%d); --limit=0 lists them."
+                  .formatted(unlisted));
+    }
+    if (rest.managed() > 0) {
+      out.line(
+          isJson
+              ? remaining("managed", rest.managed()).end('}').toString()
+              : "Other deleted objects that controllers replace, or that had finished: "
+                  + rest.managed());
+    }
+    if (!rest.omissions().isEmpty()) {
+      String reason = String.join("; ", rest.omissions());
+      out.line(
+          isJson
+              ? remaining("unknown", 0).name("reason").string(reason).end('}').toString()
+              : "Warning: more may have been deleted, since " + reason);
+    }
+  }
+
+  private void remaining(String how, long keys, List<Bytes> names, String command) {
+    if (isJson) {
+      GoJson json = remaining(how, keys).name("names").begin('[');
+      names.forEach(key -> json.string(Base64.getEncoder().encodeToString(key.unsafeArray())));
+      out.line(json.end(']').name("command").string(command).end('}').toString());
+    } else {
+      out.line(
+          "Warning: also %s, and not part of this revert: %s%s"
+              .formatted(
+                  how,
+                  names.stream().map(Values::line).collect(Collectors.joining(", ")),
+                  keys > names.size() ? " and %d more".formatted(keys - names.size()) : ""));
+      out.line("  " + command);
+    }
+  }
+
+  private static GoJson remaining(String how, long keys) {
+    return new GoJson()
+        .begin('{')
+        .name("remaining")
+        .string(how)
+        .name("keys")
+        .raw(Long.toString(keys));
   }
 
   /** Ends with the {@code command} that writes; empty if there is nothing to write. */

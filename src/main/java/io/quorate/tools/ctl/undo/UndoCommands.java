@@ -11,7 +11,7 @@ import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.inspect.PastReads;
 import io.quorate.tools.revert.ClusterTimeline;
-import io.quorate.tools.revert.RecycleBin;
+import io.quorate.tools.revert.Deletions;
 import io.quorate.tools.revert.Scope;
 import java.util.List;
 
@@ -36,7 +36,7 @@ public final class UndoCommands {
                 UndoCommands::list,
                 DeletionList.ALL,
                 Flag.text("kind", "deletions with a Kubernetes object of this kind"),
-                Flag.number("limit", "maximum number of rows").by("20"),
+                Flag.number("limit", "maximum number of deletions").by("20"),
                 Flag.text("namespace", "deletions with an object in this Kubernetes namespace"),
                 DeletionList.SINCE,
                 DeletionList.UNTIL)
@@ -53,23 +53,26 @@ public final class UndoCommands {
     Interval keys = Interval.prefix(Bytes.wrap(RawText.bytes(String.join("", arguments))));
     Flags flags = session.flags();
     Connection connection = session.connect();
-    RecycleBin.Listing listed =
+    Deletions.Listing listed =
         connection.inspectPast(
             on -> {
               ClusterTimeline cluster = new ClusterTimeline(connection.client(), () -> on);
-              RecycleBin.Span span = DeletionList.span(flags, on);
-              RecycleBin bin =
-                  RecycleBin.read(cluster, Scope.of(keys), cluster.present(keys), span.until());
-              RecycleBin.Listing found =
-                  bin.list(span, flags.text("namespace"), flags.text("kind"), limit);
+              Deletions.Span span = DeletionList.span(flags, on);
+              Deletions history =
+                  Deletions.read(cluster, Scope.of(keys), cluster.present(keys), span.until());
+              Deletions.Listing found =
+                  history.list(span, flags.text("namespace"), flags.text("kind"), limit);
               DeletionList.print(
-                  session, found.bursts(), CommandText.under(flags, bin.prefix()), bin::isUndone);
+                  session,
+                  found.deletions(),
+                  CommandText.under(flags, history.prefix()),
+                  history::isUndone);
               return found;
             });
     session
         .err()
         .line(
-            listed.bursts().isEmpty()
+            listed.deletions().isEmpty()
                 ? "No deletion was found."
                 : "These commands show a preview; add --yes to write.");
     listed.notes().forEach(session.err()::line);

@@ -25,6 +25,34 @@ const Counts = ({ counts }) => html`
 export const Warnings = ({ lines, tone = 'warn' }) =>
   lines.map((line) => html`<${Banner} tone=${tone}><p>${sentence(line)}</p><//>`);
 
+/** What else differs from the state before a deletion, each with a link to its own preview. */
+export const Remainder = ({ prefix, deleted, overwritten, unlisted, managed, omissions }) => html`
+  ${deleted.map(({ deletion, keys, names }) => html`
+    <${Banner} tone="warn">
+      <p>
+        Also deleted, and not part of this revert: ${names.join(', ')}
+        ${keys > names.length && ` and ${count(keys - names.length)} more`}.${' '}
+        <a href=${href('undo', { deletion, under: raw(prefix) || null })}>Open that deletion</a>
+      </p>
+    <//>`)}
+  ${overwritten.map(({ key, revision }) => html`
+    <${Banner} tone="warn">
+      <p>
+        Also overwritten, and not part of this revert: ${key.text}.${' '}
+        <a href=${href('keys', { prefix: raw(key), only: raw(key), point: revision, exact: '1' })}>
+          Preview its earlier value
+        </a>
+      </p>
+    <//>`)}
+  <${Warnings} lines=${[
+    ...(unlisted > 0 ? [`more keys were deleted or overwritten (${count(unlisted)})`] : []),
+    ...omissions.map((reason) => `more may have been deleted, since ${reason}`),
+  ]} />
+  ${managed > 0 && html`
+    <${Note}>
+      Other deleted objects that controllers replace, or that had finished: ${count(managed)}.
+    <//>`}`;
+
 const scope = ({ prefix, only }) => (only ? { key: b64(only) } : { prefix: b64(prefix) });
 
 export const zone = () => Intl.DateTimeFormat().resolvedOptions().timeZone;
@@ -37,6 +65,7 @@ function Plan({ plan, prefix, only, exact, all: withRoutine, link, onDone }) {
   if (!steps.length) {
     return html`
       <${Warnings} lines=${warnings} />
+      <${Remainder} ...${plan.remainder} />
       <${Empty}
           title=${isDeletion ? 'All its keys exist' : `No key differs from revision ${revision}`}>
         ${!isDeletion && html`<p>To undo a deletion, go back to before its time or revision.</p>`}
@@ -81,6 +110,7 @@ function Plan({ plan, prefix, only, exact, all: withRoutine, link, onDone }) {
         </p>
       <//>`}
     <${Warnings} lines=${warnings} />
+    <${Remainder} ...${plan.remainder} />
     <div class="bar">
       <${Counts} counts=${counts} />
       ${writes !== '0' && mayWriteKeys()
@@ -157,7 +187,8 @@ export function Revert({ prefix, params, link }) {
     <//>
     ${!point && done && html`
       <${Warnings} tone="bad"
-        lines=${done.problems.map((problem) => `the revert is incomplete: ${problem}`)} />`}
+        lines=${done.problems.map((problem) => `the revert is incomplete: ${problem}`)} />
+      <${Remainder} ...${done.remainder} />`}
     ${point && !isEdited && html`
       <${Preview} prefix=${prefix} point=${shown(point)} since=${since} exact=${exact} link=${link}
         only=${only} onDone=${onDone} />`}

@@ -1,11 +1,11 @@
-// The recycle bin: the recent deletions, and the preview of undoing one of them or a span of time.
+// The recent deletions, and the preview of undoing one of them or a span of time.
 import { html, useState } from '/lib/preact.js';
 import { useGet } from '/api.js';
 import { b64, raw, shown, typed } from '/bytes.js';
 import { count, moment } from '/format.js';
 import { go, href, hrefWith } from '/route.js';
 import { Badge, Card, Empty, Loaded, Manual, Note, Reload, Table, submit } from '/ui.js';
-import { Preview, Warnings, zone } from '/views/revert.js';
+import { Preview, Remainder, Warnings, zone } from '/views/revert.js';
 
 const FILTERS = [
   ['prefix', 'Prefix', '/app/'], ['namespace', 'Namespace'], ['kind', 'Kind'],
@@ -117,11 +117,16 @@ function Chosen({ params, onDone }) {
 
 export function Undo({ params }) {
   const [problems, setProblems] = useState([]);
+  const [remainder, setRemainder] = useState();
   const onDone = (answer) => {
     setProblems(answer.problems.map((problem) => `the revert is incomplete: ${problem}`));
+    setRemainder(answer.remainder);
     go(hrefWith(LIST));
   };
   return params.deletion || (params.span && params.from)
     ? html`<${Chosen} params=${params} onDone=${onDone} />`
-    : html`<${Warnings} tone="bad" lines=${problems} /><${List} params=${params} />`;
+    : html`
+      <${Warnings} tone="bad" lines=${problems} />
+      ${remainder && html`<${Remainder} ...${remainder} />`}
+      <${List} params=${params} />`;
 }

@@ -32,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -410,6 +411,25 @@ class PageIT {
     tab.press("Enter");
     tab.shows("is in the future");
     assertThat(store.count(Interval.prefix("/lost/"))).isEqualTo(1);
+  }
+
+  @Test
+  void leadsFromARevertToWhatElseWasLost() {
+    Stream.of("/vault/mounts", "/vault/secret", "/users/ann").forEach(key -> store.put(key, "old"));
+    store.put("/vault/mounts", "none");
+    long deletion = store.delete("/vault/secret").revision();
+    store.delete("/users/ann");
+    tab.open("undo?deletion=" + deletion);
+    tab.shows("not part of this revert: /users/ann");
+    tab.button("Undo the deletion").click();
+    tab.confirm("Revert", "wrote 1 key");
+    tab.shows("exists again");
+
+    tab.link("Preview its earlier value").click();
+    tab.page.getByText("Revert to revision").click();
+    tab.confirm("Revert", "wrote 1 key");
+    tab.shows("Preview undoing the revert");
+    assertThat(valueOf("/vault/mounts")).isEqualTo("old");
   }
 
   @Test

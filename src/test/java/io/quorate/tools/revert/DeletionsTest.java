@@ -16,30 +16,37 @@ import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.TlsSettings;
 import io.quorate.embedded.Quorate;
 import io.quorate.embedded.QuorateOptions;
+import io.quorate.testkit.Scale;
 import io.quorate.tools.ctl.CtlRun;
 import io.quorate.tools.inspect.VirtualTimes;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Accidents in virtual time, with the test in the role of Kubernetes. Secrets are encrypted. */
 @Tag("slow")
-class RecycleBinTest {
+class DeletionsTest {
   private static final int BUDGET_BYTES = 1 << 20;
   private static final int POD_BYTES = 8192;
   private static final String ROOT = "/registry/";
@@ -103,7 +110,8 @@ class RecycleBinTest {
     if (DeletionStart.isEncrypted(value)) {
       putEncrypted(path, value.size() + 24);
     } else {
-      client.put(ROOT + path, value.utf8().replace("}}", ",\"deletionTimestamp\":\"t\"}}"));
+      String timestamp = ",\"deletionTimestamp\":\"%09d\"}}".formatted(present().revision());
+      client.put(ROOT + path, value.utf8().replace("}}", timestamp));
     }
   }
 
@@ -139,10 +147,10 @@ class RecycleBinTest {
         .collect(Collectors.toMap(KeyValue::keyText, KeyValue::value));
   }
 
-  private List<DeletionBurst> list(String namespace, String kind) {
-    return RecycleBin.read(cluster, ALL, present(), Long.MAX_VALUE)
-        .list(new RecycleBin.Span(0, Long.MAX_VALUE, false), namespace, kind, 20)
-        .bursts();
+  private List<Deletion> list(String namespace, String kind) {
+    return Deletions.read(cluster, ALL, present(), Long.MAX_VALUE)
+        .list(new Deletions.Span(0, Long.MAX_VALUE, false), namespace, kind, 20)
+        .deletions();
   }
 
   /** Asserts that exactly {@code expected} is written; returns the warnings. */
@@ -159,8 +167,8 @@ class RecycleBinTest {
     return String.join("\n", warnings);
   }
 
-  private String undo(DeletionBurst burst, Map<String, Bytes> expected) {
-    return undo(RecycleBin.select(cluster, ALL, present(), burst.id(), false), expected);
+  private String undo(Deletion deletion, Map<String, Bytes> expected) {
+    return undo(Deletions.select(cluster, ALL, present(), deletion.id(), false), expected);
   }
 
   private void install() {
@@ -249,9 +257,9 @@ class RecycleBinTest {
       client.compact(present().revision(), true);
     }
 
-    List<DeletionBurst> bursts = list("", "");
-    assertThat(bursts)
-        .extracting(DeletionBurst::description)
+    List<Deletion> deletions = list("", "");
+    assertThat(deletions)
+        .extracting(Deletion::description)
         .containsExactly(
             "49 ClusterRoleBinding",
             "Helm release app: 2 Secret, 1 ClusterRole in a",
@@ -259,18 +267,207 @@ class RecycleBinTest {
             "3 Deployment, 3 Secret in a, b, c",
             "namespace shop: 1 Namespace, 1 Secret");
     assertThat(list("b", "secrets"))
-        .extracting(DeletionBurst::first)
-        .containsExactly(bursts.get(3).first());
+        .extracting(Deletion::first)
+        .containsExactly(deletions.get(3).first());
     assertThat(
-            bursts.stream().map(burst -> undo(burst, losses.pop())).collect(Collectors.joining()))
-        .contains(
-            "app.v3 is encrypted",
-            "b/tls is encrypted",
-            "no longer has all pods",
-            "only with --all")
+            deletions.stream()
+                .map(deletion -> undo(deletion, losses.pop()))
+                .collect(Collectors.joining()))
+        .contains("app.v3 is encrypted", "b/tls is encrypted", "no longer has all pods")
         .doesNotContain("is missing");
     assertThat(client.get(ROOT + DEFINITION).orElseThrow().modRevision())
         .isLessThan(client.get(ROOT + "example.com/dbs/a/main").orElseThrow().modRevision());
+  }
+
+  /** A generated accident: a loop, whose steps run between those of the routine. */
+  private final class Accident {
+    final List<Runnable> steps = new ArrayList<>();
+
+    /** The keys of the loop itself, which one command must restore. */
+    final Set<String> looped = new TreeSet<>();
+
+    /** Those that were lost beside it, which may be named instead. */
+    final Set<String> beside = new TreeSet<>();
+
+    final List<String> late = new ArrayList<>();
+
+    void addObject(String name) {
+      String in = "/" + NAMESPACES.get(random.nextInt(NAMESPACES.size())) + "/" + name;
+      List<String> kinds =
+          List.of("ConfigMap", "Deployment", "EndpointSlice", "ReplicaSet", "Pod", "Job", "App");
+      String kind = kinds.get(random.nextInt(kinds.size()));
+      String path = kind.toLowerCase(Locale.ROOT) + "s" + in;
+      put(path, kind, kind.equals("App") ? ownedBy("a living owner") : "");
+      looped.add(ROOT + path);
+      int ending = random.nextInt(3);
+      steps.add(ending == 0 ? () -> delete(path) : () -> mark(path));
+      if (ending == 1) {
+        steps.add(() -> delete(path));
+      }
+      if (kind.equals("Deployment")) {
+        put("replicasets" + in, "ReplicaSet", ownedBy(path));
+        looped.add(ROOT + "replicasets" + in);
+        steps.add(() -> delete("replicasets" + in));
+      }
+    }
+
+    void addDirectory(String prefix) {
+      // The history does not name the keys of the largest.
+      int size = List.of(1, 1, 2, 5, 130).get(random.nextInt(5));
+      for (int i = 0; i < size; i++) {
+        client.put(prefix + i, "v" + random.nextInt());
+        looped.add(prefix + i);
+      }
+      steps.add(() -> client.delete(Delete.of(Interval.prefix(prefix))));
+    }
+
+    /** What looks like routine, is far away, comes late, or is overwritten. */
+    void addBeside(String name, boolean isKubernetes) {
+      int choice = random.nextInt(isKubernetes ? 4 : 5);
+      String key =
+          List.of("/app/queue/", "/other/", ROOT + "configmaps/far/", "/app/late/", "/app/core/")
+                  .get(choice)
+              + name;
+      client.put(
+          key, "{\"kind\":\"ConfigMap\",\"metadata\":{\"ownerReferences\":[{\"kind\":\"Job\"}]}}");
+      beside.add(key);
+      if (choice == 3) {
+        late.add(key);
+      } else {
+        Runnable loss = choice == 4 ? () -> client.put(key, "bad") : () -> client.delete(key);
+        int at = random.nextInt(steps.size());
+        Runnable step = steps.get(at);
+        steps.set(at, () -> Stream.of(loss, step).forEach(Runnable::run));
+      }
+    }
+  }
+
+  /** Replaces a controller's pod, and passes a task through a queue. */
+  private void runRoutine() {
+    client.delete(ROOT + "pods/busy/web-" + jobs++);
+    put("pods/busy/web-" + jobs, "Pod", ownedBy("a living owner"));
+    client.put("/app/queue/" + jobs, "task");
+    client.delete("/app/queue/" + jobs);
+  }
+
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, Scale.of(3, 40));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void restoresOrNamesEachKeyOfAGeneratedAccident(long seed) {
+    random.setSeed(seed);
+    IntStream.range(0, 25).forEach(i -> runRoutine());
+    for (int round = 0; round < 6; round++) {
+      Accident accident = new Accident();
+      boolean isKubernetes = round % 2 == 0;
+      for (int i = 2 + random.nextInt(5); i > 0; i--) {
+        if (isKubernetes) {
+          accident.addObject(round + "-" + i);
+        } else {
+          accident.addDirectory("/app/" + round + "-" + i + "/");
+        }
+      }
+      for (int i = random.nextInt(5); i > 0; i--) {
+        accident.addBeside(round + "-" + i, isKubernetes);
+      }
+      pass(600);
+      causeAndUndo(accident);
+    }
+  }
+
+  private void causeAndUndo(Accident accident) {
+    Map<String, Bytes> before = contents();
+    long start = present().revision();
+    for (Runnable step : accident.steps) {
+      step.run();
+      IntStream.range(0, random.nextInt(2)).forEach(i -> runRoutine());
+      pass(random.nextInt(3));
+    }
+    pass(60);
+    accident.late.forEach(client::delete);
+    runRoutine();
+    if (random.nextBoolean()) {
+      client.compact(present().revision(), true);
+    }
+    List<Deletion> loops =
+        list("", "").stream()
+            .filter(it -> it.first() > start)
+            .filter(
+                it ->
+                    it.removals()
+                        .anyMatch(
+                            one ->
+                                accident.looped.stream()
+                                    .anyMatch(key -> key.startsWith(one.key().utf8()))))
+            .toList();
+    assertThat(loops).as("the deletions of one loop").hasSize(1);
+
+    Selection chosen = apply(loops.get(0).id());
+    Remainder rest = chosen.remainderNow().get();
+    assertThat(differing(before, accident.looped)).isEmpty();
+    assertThat(rest).isEqualTo(chosen.remainder());
+    assertThat(rest.managed()).isPositive();
+    List<String> named =
+        Stream.concat(
+                rest.deleted().stream().flatMap(it -> it.names().stream()),
+                rest.overwritten().stream().map(Remainder.Overwritten::key))
+            .map(Bytes::utf8)
+            .toList();
+    assertThat(named).containsExactlyInAnyOrderElementsOf(differing(before, accident.beside));
+
+    rest.deleted().forEach(it -> apply(it.id()));
+    for (Remainder.Overwritten it : rest.overwritten()) {
+      apply(
+          Selection.of(Scope.of(Interval.of(it.key())), cluster.at(it.revision()), present(), true),
+          true);
+    }
+    assertThat(differing(before, accident.beside)).isEmpty();
+  }
+
+  private List<String> differing(Map<String, Bytes> before, Set<String> keys) {
+    Map<String, Bytes> now = contents();
+    return keys.stream().filter(key -> !Objects.equals(before.get(key), now.get(key))).toList();
+  }
+
+  private Selection apply(DeletionId id) {
+    Selection selection =
+        Deletions.select(cluster, ALL, present(), DeletionId.parse(id.toString()), false);
+    apply(selection, false);
+    return selection;
+  }
+
+  private void apply(Selection selection, boolean isExact) {
+    Revert revert = new Revert(cluster, selection, present(), isExact);
+    revert.preview(step -> {});
+    assertThat(revert.write(Duration.ZERO, step -> {}, note -> {}).problems()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Running, 1", "Succeeded, 0"})
+  void listsAPodWithoutAControllerUnlessItHadFinished(String phase, int listed) {
+    String pod = "{\"kind\":\"Pod\",\"status\":{\"phase\":\"%s\"},\"metadata\":{\"uid\":\"p\"}}";
+    String key = ROOT + "pods/a/bare";
+    client.put(key, pod.replace("%s", phase));
+    mark("pods/a/bare");
+    client.put(key, client.get(key).orElseThrow().valueText().replace("Running", "Failed"));
+    client.delete(key);
+
+    assertThat(list("", "")).hasSize(listed);
+  }
+
+  @Test
+  void followsADefinitionToWhatAFinalizerDeletesMuchLater() {
+    install();
+    mark(DEFINITION);
+    mark("example.com/dbs/a/main");
+    mark("example.com/dbs/b/main");
+    pass(600);
+    delete("statefulsets/a/db", "example.com/dbs/a/main", "example.com/dbs/b/main", DEFINITION);
+
+    assertThat(list("", "")).hasSize(1);
+    undo(list("", "").get(0), lost);
   }
 
   @Test
@@ -282,7 +479,7 @@ class RecycleBinTest {
     mark("deployments/c/web");
 
     assertThat(list("", "")).hasSize(1);
-    DeletionBurst stopped = list("", "").get(0);
+    Deletion stopped = list("", "").get(0);
     assertThat(undo(stopped, lost)).contains("is still being deleted");
     undo(stopped, Map.of());
     pass(60);
@@ -324,7 +521,7 @@ class RecycleBinTest {
   }
 
   @Test
-  void narrowsARowToAPrefixAndKeepsAQueueApart() {
+  void narrowsADeletionToAPrefix() {
     List<String> keys = List.of("/n/a/1", "/n/b/1", "/n/b/2", "/n/a/2");
     Stream.concat(keys.stream(), Stream.of("/n/c/1", "/n/c/2"))
         .forEach(key -> client.put(key, "v"));
@@ -332,14 +529,14 @@ class RecycleBinTest {
     assertThat(LatestDeletion.of(cluster, ALL, present(), false).needsPreview()).isTrue();
     client.delete(Delete.of(Interval.prefix("/n/c/")));
 
-    assertThat(list("", "")).extracting(DeletionBurst::keys).containsExactly(2L, 4L);
+    assertThat(list("", "")).extracting(Deletion::keys).containsExactly(6L);
     lost.keySet().removeIf(key -> key.startsWith("/n/b/"));
     undo(
-        RecycleBin.select(
+        Deletions.select(
             cluster,
             Scope.of(Interval.prefix("/n/a/")),
             present(),
-            list("", "").get(1).id(),
+            list("", "").get(0).id(),
             false),
         lost);
   }
@@ -353,9 +550,9 @@ class RecycleBinTest {
     client.delete(Delete.of(Interval.prefix("/n/")));
 
     lost.put("/n/2", Bytes.utf8("default"));
-    RecycleBin.Span span =
-        new RecycleBin.Span(list("", "").get(1).unixSeconds(), Long.MAX_VALUE, false);
-    undo(RecycleBin.read(cluster, ALL, present(), Long.MAX_VALUE).select(span), lost);
+    Deletions.Span span =
+        new Deletions.Span(list("", "").get(1).unixSeconds(), Long.MAX_VALUE, false);
+    undo(Deletions.read(cluster, ALL, present(), Long.MAX_VALUE).select(span), lost);
   }
 
   @Test
@@ -366,7 +563,7 @@ class RecycleBinTest {
     assertThat(CtlRun.of(endpoint, "undo", "purge").exit()).isZero();
     remove("/n/2");
 
-    Selection rest = RecycleBin.select(cluster, ALL, present(), list("", "").get(0).id(), false);
+    Selection rest = Deletions.select(cluster, ALL, present(), list("", "").get(0).id(), false);
     assertThat(new Revert(cluster, rest, present(), false).losses()).isNotEmpty();
   }
 
@@ -375,8 +572,8 @@ class RecycleBinTest {
     install();
     runJob("a");
     delete("clusterroles/app");
-    DeletionBurst listed = list("", "").get(0);
-    assertThat(listed.keys()).isEqualTo(2);
+    Deletion listed = list("", "").get(0);
+    assertThat(listed.keys()).isEqualTo(3);
     IntStream.range(0, 20).forEach(i -> runJob("a"));
 
     undo(listed, lost);
@@ -423,7 +620,7 @@ class RecycleBinTest {
     Revert revert =
         new Revert(
             cluster,
-            RecycleBin.select(cluster, ALL, present(), list("", "").get(0).id(), false),
+            Deletions.select(cluster, ALL, present(), list("", "").get(0).id(), false),
             present(),
             false);
     revert.preview(step -> {});
