@@ -154,12 +154,15 @@ class ReleaseTest extends LauncherTree {
   void publishesOnlyAnIntactReleaseThatIsKnownToBeNew() throws Exception {
     shell(
         "mkdir -p target/release/maven && cd target/release && touch quorate-1.2.3.tar.gz"
+            + " && echo '{\"org.opencontainers.image.ref.name\":\"3.7.3-q\"}' > index.json"
+            + " && tar -cf quorate-1.2.3-etcd-image.tar index.json"
             + " && sha256sum quorate-* > SHA256SUMS");
-    script(tools.resolve("skopeo"), "#!/bin/sh\ncat > /dev/null\necho skopeo $1\n");
+    script(tools.resolve("skopeo"), "#!/bin/sh\ncat > /dev/null\necho skopeo $*\n");
     script(tools.resolve("helm"), "#!/bin/sh\necho 'image: \"a.invalid/quorate:1.2.3\"'\n");
     Run first = publish("a.invalid", "echo v1.2.30");
     assertThat(first.exitCode()).as(first.err()).isZero();
-    assertThat(first.out()).contains("skopeo copy");
+    assertThat(first.out())
+        .contains("docker://a.invalid/quorate:1.2.3", "docker://a.invalid/etcd:3.7.3-q\n");
 
     assertDidNothing(publish("a.invalid", "echo v1.2.3"), "already published");
     assertDidNothing(publish("a.invalid", "echo HTTP 502 >&2; exit 1"), "HTTP 502");
