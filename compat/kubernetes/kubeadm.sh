@@ -25,9 +25,6 @@ lenient=--ignore-preflight-errors=SystemVerification,FileContent--proc-sys-net-i
 lenient+=,FileExisting-iptables,CoreDNSUnsupportedPlugins,CoreDNSMigration,CreateJob
 declare -A first_process
 
-quietly() { "$@" >> "$NODE/steps.log" 2>&1 || fail "$*: $(tail -n 5 "$NODE/steps.log")"; }
-same() { [ "$2" = "$3" ] || fail "$1: expected $2, but found $3"; }
-
 example() { # prints the manual's block of code that contains $1
   awk -v text="$1" '
     /^ *```/ { if (inside && index(block, text)) { printf "%s", block; found++ }

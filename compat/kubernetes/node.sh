@@ -23,6 +23,9 @@ wait_seconds_max=600
 
 say() { echo "$(date +%T) $*"; }
 fail() { say "BROKEN: $*" >&2; exit 1; }
+quietly() { "$@" >> "$NODE/steps.log" 2>&1 || fail "$*: $(tail -n 5 "$NODE/steps.log")"; }
+field() { kubectl get "${@:2}" -o "jsonpath=$1"; }
+same() { [ "$2" = "$3" ] || fail "$1: expected $2, but found $3"; }
 
 await() { # the success of $@
   local end=$((SECONDS + wait_seconds_max))
