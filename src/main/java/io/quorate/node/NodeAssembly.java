@@ -49,6 +49,7 @@ import io.quorate.node.space.NoSpaceReport;
 import io.quorate.node.space.UsageScanner;
 import io.quorate.node.store.Checkpointer;
 import io.quorate.node.store.CompactionHold;
+import io.quorate.node.store.CompactionPacer;
 import io.quorate.node.store.HashCache;
 import io.quorate.node.store.InitialStore;
 import io.quorate.node.store.StoreReader;
@@ -116,6 +117,7 @@ final class NodeAssembly {
   private final NodeLimits limits;
   private final Node.Listeners listeners;
   private final HashCache hashes = new HashCache();
+  private final CompactionPacer pacer;
   private final LeaseRevocations revocations = new LeaseRevocations();
   private final NoSpaceReport noSpaceReport;
   final NodeRequestHandler handler;
@@ -157,14 +159,16 @@ final class NodeAssembly {
     readiness = new Readiness(state, corruption, diskSpace, settings.membership().readReplica());
     maintenance = new StoreMaintenance(disk, diskSpace, reader, hashes, metrics, threads, actors);
     usage = new UsageScanner(reader, threads.readerPool(), clock::nanoTime);
+    pacer =
+        new CompactionPacer(
+            clock,
+            this::requestCount,
+            disk::diskBytes,
+            settings.space().quotaBytes(),
+            hashes::isAwaited);
     undo =
         new UndoHistory(
-            settings,
-            disk,
-            diskSpace,
-            threads,
-            cluster.capabilities()::unixSeconds,
-            this::requestCount);
+            settings, disk, diskSpace, threads, cluster.capabilities()::unixSeconds, pacer);
     noSpaceReport = new NoSpaceReport(usage);
     alarmCluster = new NoSpaceAlarmCluster(state, disk, cluster, requests, host::random);
     handler =
@@ -335,6 +339,7 @@ final class NodeAssembly {
             holds,
             undo,
             hashes,
+            pacer,
             index -> actors.raft().tell(new RaftCommand.Checkpointed(index)),
             (bytes, step) -> {
               metrics.compacted(step);

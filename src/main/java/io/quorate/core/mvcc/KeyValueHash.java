@@ -3,6 +3,8 @@ package io.quorate.core.mvcc;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -22,42 +24,52 @@ import org.jspecify.annotations.Nullable;
  */
 public record KeyValueHash(int hash, long compactRevision, long revision) {
 
-  /** The hash that a compaction at {@code revision} takes before it removes anything. */
-  public static KeyValueHash of(DiskView disk, long compactRevision, long revision) {
-    MemtableView none =
+  /** The hash of {@code view} at {@code revision}. */
+  public static KeyValueHash of(StoreView view, long compactRevision, long revision) {
+    Hasher hasher = new Hasher(compactRevision, revision, hasKeys(view, revision));
+    return Objects.requireNonNull(hasher.advance(view, () -> true));
+  }
+
+  private static boolean hasKeys(StoreView view, long revision) {
+    try (StoreView.Scan scan = view.scan(new KeyRange(Bytes.EMPTY, null), revision, false)) {
+      return scan.next();
+    }
+  }
+
+  /** Computes a hash in steps. Between them, the store may gain rows but must not lose any. */
+  public static final class Hasher {
+    private static final MemtableView NO_MEMTABLES =
         new MemtableView(
             0,
             Long.MAX_VALUE,
             KvStore.NEVER_COMPACTED,
             MemtableView.Layer.EMPTY,
             MemtableView.Layer.EMPTY);
-    return new Hasher(new StoreView(none, disk), compactRevision, revision, true).run();
-  }
 
-  /** The hash of {@code view} at {@code revision}. */
-  public static KeyValueHash of(StoreView view, long compactRevision, long revision) {
-    return new Hasher(view, compactRevision, revision, false).run();
-  }
-
-  private static final class Hasher {
     private final CRC32C crc = new CRC32C();
     private final ByteWriter out = new ByteWriter(1024);
-    private final StoreView view;
     private final long compactRevision;
     private final long revision;
     private final boolean anyKept;
+    private Revision next = Revision.firstOf(0);
+    private boolean isPaused;
 
-    Hasher(StoreView view, long compactRevision, long revision, boolean compacting) {
-      this.view = view;
+    private Hasher(long compactRevision, long revision, boolean anyKept) {
       this.compactRevision = compactRevision;
       this.revision = revision;
-      try (StoreView.Scan scan = view.scan(new KeyRange(Bytes.EMPTY, null), revision, false)) {
-        this.anyKept = scan.next() || (compacting && deletesAtRevision());
-      }
+      this.anyKept = anyKept;
+      crc.update("key".getBytes(StandardCharsets.US_ASCII));
     }
 
-    private boolean deletesAtRevision() {
-      try (DiskView.RevisionCursor rows = view.disk().revisions(revision)) {
+    /** Begins the hash that a compaction at {@code revision} takes before it removes anything. */
+    public static Hasher ofCompaction(DiskView disk, long compactRevision, long revision) {
+      boolean anyKept =
+          hasKeys(new StoreView(NO_MEMTABLES, disk), revision) || deletesAt(disk, revision);
+      return new Hasher(compactRevision, revision, anyKept);
+    }
+
+    private static boolean deletesAt(DiskView disk, long revision) {
+      try (DiskView.RevisionCursor rows = disk.revisions(revision)) {
         while (rows.next() && rows.main() == revision) {
           if (rows.row().isTombstone()) {
             return true;
@@ -67,23 +79,30 @@ public record KeyValueHash(int hash, long compactRevision, long revision) {
       }
     }
 
-    KeyValueHash run() {
-      crc.update("key".getBytes(StandardCharsets.US_ASCII));
+    /** Hashes one row, and more while {@code proceeds}; returns the hash once it is complete. */
+    public @Nullable KeyValueHash step(DiskView disk, BooleanSupplier proceeds) {
+      return advance(new StoreView(NO_MEMTABLES, disk), proceeds);
+    }
+
+    private @Nullable KeyValueHash advance(StoreView view, BooleanSupplier proceeds) {
+      isPaused = false;
       view.forEachRow(
-          Revision.firstOf(0),
+          next,
           true,
           row -> {
             if (row.main() > revision) {
               return false;
             }
-            add(row);
-            return true;
+            add(view, row);
+            next = row.revision().next();
+            isPaused = !proceeds.getAsBoolean();
+            return !isPaused;
           });
-      return new KeyValueHash((int) crc.getValue(), compactRevision, revision);
+      return isPaused ? null : new KeyValueHash((int) crc.getValue(), compactRevision, revision);
     }
 
-    private void add(RevisionRow row) {
-      if (row.main() <= compactRevision && !isHashed(row)) {
+    private void add(StoreView view, RevisionRow row) {
+      if (row.main() <= compactRevision && !isHashed(view, row)) {
         return;
       }
       if (row.main() == compactRevision && row.isTombstone()) {
@@ -98,16 +117,16 @@ public record KeyValueHash(int hash, long compactRevision, long revision) {
       out.addTo(crc);
     }
 
-    private boolean isHashed(RevisionRow row) {
+    private boolean isHashed(StoreView view, RevisionRow row) {
       if (anyKept) {
-        return isNewest(row, revision) && !row.isTombstone();
+        return isNewest(view, row, revision) && !row.isTombstone();
       }
       // Obsolete rows may still be on disk, and must not be hashed even so.
-      return isNewest(row, compactRevision)
+      return isNewest(view, row, compactRevision)
           && (!row.isTombstone() || row.main() == compactRevision);
     }
 
-    private boolean isNewest(RevisionRow row, long at) {
+    private static boolean isNewest(StoreView view, RevisionRow row, long at) {
       @Nullable RevisionRow newest = view.getWithoutValue(row.key(), at);
       return newest != null && newest.revision().equals(row.revision());
     }

@@ -18,7 +18,11 @@ import io.quorate.storage.lmdb.StoreImport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
@@ -91,6 +95,7 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
       CompactionHold hold,
       Archive archive,
       HashCache hashes,
+      CompactionPacer pacer,
       LongConsumer onWritten,
       CompactionListener onRemoved,
       LongConsumer onMemtableWritten,
@@ -137,7 +142,7 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
   public record TimedStep(LmdbStore.CompactionStep result, long nanos, long nanosSinceFirst) {}
 
   /** A compaction of which a step at {@code beginNanos} was, or will be, the first. */
-  private record Running(long at, long beginNanos) {}
+  private record Running(long at, long beginNanos, boolean hasOvertaken) {}
 
   /** The pause before a step that a read delays is tried again. */
   private static final Duration HELD_PAUSE = Duration.ofMillis(100);
@@ -146,6 +151,14 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
 
   /** Above this size of the rows on disk, compaction does not compute a hash. */
   private static final long HASH_BYTES_MAX = 1L << 30;
+
+  /** How long a hash that is not paced runs at a time: checkpoints wait for it. */
+  private static final Duration HASH_SLICE_MAX = Duration.ofMillis(200);
+
+  /** A paced step removes fewer rows, since the log's syncs wait for the pages that it changes. */
+  private static final int PACED_ROWS_MAX = 100;
+
+  private static final Duration PACED_PAUSE_MAX = Duration.ofMillis(100);
 
   /** The keys that one step counts, in about a millisecond: checkpoints wait for it. */
   private static final int COUNT_ROWS_MAX = 5_000;
@@ -159,6 +172,8 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
   private final CompactionPace pace;
   private final Dependencies dependencies;
   private final TimerScheduler<Command> timers;
+  // Of the running compaction and the first one that overtakes it. Rows are removed afterwards.
+  private final Queue<KeyValueHash.Hasher> hashers = new ArrayDeque<>();
   private @Nullable Running compaction;
   private @Nullable CompletableFuture<Done> defragmenting;
   private @Nullable Install pendingInstall;
@@ -223,7 +238,7 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     long finished = store.compactionProgress().finished();
     if (meta != null && meta.compacted() > finished) {
       // The process ended during this compaction; the hash from before it is lost.
-      compaction = new Running(meta.compacted(), clock.nanoTime());
+      compaction = new Running(meta.compacted(), clock.nanoTime(), false);
       dependencies.hashes().compactionStarted(meta.compacted());
       scheduleStep(pace.pause());
     }
@@ -242,6 +257,11 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     Check.that(pendingInstall == null, "checkpoint %s of a store that is to be replaced", next);
     if (next.compacted() > last.compacted()) {
       dependencies.archive().compacting(write.memtable(), last, next);
+      if (compaction == null) {
+        dependencies.pacer().begin();
+      } else {
+        dependencies.pacer().overtaken();
+      }
     }
     long diskBytes = space.whenRoom(() -> store.writeCheckpoint(write.memtable(), next));
     dependencies.archive().compacted(next.compacted());
@@ -258,14 +278,17 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
         request.at(),
         durable);
     Running running = compaction;
-    if (running == null && store.diskBytes() <= HASH_BYTES_MAX) {
+    if ((running == null || !running.hasOvertaken()) && store.diskBytes() <= HASH_BYTES_MAX) {
       try (DiskView view = store.openView()) {
-        dependencies.hashes().add(KeyValueHash.of(view, request.previous(), request.at()));
+        hashers.add(KeyValueHash.Hasher.ofCompaction(view, request.previous(), request.at()));
       }
     }
     // A compaction that begins before the last one has ended takes over its work.
     compaction =
-        new Running(request.at(), running == null ? clock.nanoTime() : running.beginNanos());
+        new Running(
+            request.at(),
+            running == null ? clock.nanoTime() : running.beginNanos(),
+            running != null);
     return onStep();
   }
 
@@ -274,8 +297,13 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     if (running == null || defragmenting != null) {
       return this;
     }
+    boolean isPaced = dependencies.pacer().isPaced();
+    if (!hashFor(isPaced ? CompactionPacer.SLICE : HASH_SLICE_MAX)) {
+      scheduleStep(isPaced ? pacedPauseAfter(CompactionPacer.SLICE) : Duration.ZERO);
+      return this;
+    }
     if (!dependencies.archive().isSettled(running.at())) {
-      scheduleStep(ARCHIVE_PAUSE);
+      scheduleStep(isPaced ? PACED_PAUSE_MAX : ARCHIVE_PAUSE);
       return this;
     }
     if (!dependencies.hold().mayRemove(running.at())) {
@@ -283,8 +311,8 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
       return this;
     }
     long begin = clock.nanoTime();
-    LmdbStore.CompactionStep step =
-        space.whenRoom(() -> store.compact(running.at(), pace.rowsMax()));
+    int rowsMax = isPaced ? Math.min(PACED_ROWS_MAX, pace.rowsMax()) : pace.rowsMax();
+    LmdbStore.CompactionStep step = space.whenRoom(() -> store.compact(running.at(), rowsMax));
     long now = clock.nanoTime();
     // First, so that a client that has waited for the compaction finds all of it in the metrics.
     dependencies
@@ -294,9 +322,25 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
       compaction = null;
       dependencies.hashes().compactionFinished(running.at());
     } else {
-      scheduleStep(pauseAfter(Duration.ofNanos(now - begin)));
+      scheduleStep(pauseAfter(Duration.ofNanos(now - begin), isPaced));
     }
     return this;
+  }
+
+  /** Returns whether all hashes are complete. */
+  private boolean hashFor(Duration slice) {
+    long end = clock.nanoTime() + slice.toNanos();
+    while (!hashers.isEmpty()) {
+      try (DiskView view = store.openView()) {
+        KeyValueHash hash = hashers.element().step(view, () -> clock.nanoTime() - end < 0);
+        if (hash == null) {
+          return false;
+        }
+        dependencies.hashes().add(hash);
+        hashers.remove();
+      }
+    }
+    return true;
   }
 
   private Behavior<Command> onCountStep() {
@@ -314,8 +358,13 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
   }
 
   /** At least as long as the step, whose sync has delayed those of the log. */
-  private Duration pauseAfter(Duration step) {
-    return step.compareTo(pace.pause()) > 0 ? step : pace.pause();
+  private Duration pauseAfter(Duration step, boolean isPaced) {
+    return Collections.max(List.of(step, pace.pause(), isPaced ? pacedPauseAfter(step) : step));
+  }
+
+  private static Duration pacedPauseAfter(Duration step) {
+    return Collections.min(
+        List.of(step.multipliedBy(CompactionPacer.PAUSE_FACTOR), PACED_PAUSE_MAX));
   }
 
   private void scheduleStep(Duration pause) {
@@ -361,6 +410,7 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     dependencies.hold().breakAll();
     timers.cancel(Signal.COMPACT_STEP);
     compaction = null;
+    hashers.clear();
     resumeCompaction();
     getContext().getSelf().tell(Signal.COUNT_STEP);
     StoreMeta meta = store.meta();

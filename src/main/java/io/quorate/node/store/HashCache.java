@@ -62,6 +62,11 @@ public final class HashCache {
     return wait;
   }
 
+  /** Whether anyone waits for {@link #whenCompacted}. */
+  public synchronized boolean isAwaited() {
+    return !waiting.isEmpty();
+  }
+
   /** The hash computed at {@code revision}; null if there is none. */
   synchronized @Nullable public KeyValueHash find(long revision) {
     for (KeyValueHash hash : hashes) {

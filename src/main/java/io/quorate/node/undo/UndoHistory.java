@@ -11,6 +11,7 @@ import io.quorate.core.undo.UndoView;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.config.UndoSettings;
 import io.quorate.node.store.Checkpointer;
+import io.quorate.node.store.CompactionPacer;
 import io.quorate.node.threads.Dispatchers;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.platform.files.DiskSpace;
@@ -67,6 +68,7 @@ public final class UndoHistory implements Checkpointer.Archive {
   private final MemberThreads threads;
   private final LongSupplier unixSeconds;
   private final LmdbStore store;
+  private final CompactionPacer pacer;
   private final Executor writer;
   private final Executor readers;
   private final UndoDirectory directory;
@@ -82,13 +84,12 @@ public final class UndoHistory implements Checkpointer.Archive {
   private volatile boolean isStopped;
 
   // Of the writer's thread.
-  private final Pacer pacer;
+  private long sliceBeginNanos;
   private long lastExpirySeconds;
   private int steadyIntervals;
 
   /**
    * @param unixSeconds the time of the cluster
-   * @param requests changes with each request, to which the work yields
    */
   public UndoHistory(
       NodeSettings node,
@@ -96,8 +97,8 @@ public final class UndoHistory implements Checkpointer.Archive {
       DiskSpace space,
       MemberThreads threads,
       LongSupplier unixSeconds,
-      LongSupplier requests) {
-    this.pacer = new Pacer(threads.clock(), requests);
+      CompactionPacer pacer) {
+    this.pacer = pacer;
     this.settings = node.space().undo();
     this.threads = threads;
     this.unixSeconds = unixSeconds;
@@ -148,7 +149,10 @@ public final class UndoHistory implements Checkpointer.Archive {
 
   @Override
   public synchronized boolean isSettled(long at) {
-    Duration waitMax = WAIT_MAX.plusSeconds(store.diskBytes() / BYTES_PER_SECOND_MIN);
+    Duration waitMax =
+        WAIT_MAX
+            .plus(CompactionPacer.PACED_MAX)
+            .plusSeconds(store.diskBytes() / BYTES_PER_SECOND_MIN);
     boolean isLate =
         since(busySinceNanos).compareTo(waitMax) > 0
             || since(progressNanos).compareTo(STALL_MAX) > 0;
@@ -164,7 +168,6 @@ public final class UndoHistory implements Checkpointer.Archive {
     progressNanos = busySinceNanos;
     writer.execute(
         () -> {
-          pacer.beginCompaction();
           attempt(first);
           step();
         });
@@ -174,8 +177,11 @@ public final class UndoHistory implements Checkpointer.Archive {
     if (isStopped) {
       throw new CancellationException();
     }
-    if (reads.availablePermits() == READS_MAX) {
-      pacer.pauseIfDue();
+    if (since(sliceBeginNanos).compareTo(CompactionPacer.SLICE) >= 0) {
+      if (reads.availablePermits() == READS_MAX && pacer.isPaced()) {
+        threads.clock().park(CompactionPacer.SLICE.multipliedBy(CompactionPacer.PAUSE_FACTOR));
+      }
+      sliceBeginNanos = threads.clock().nanoTime();
     }
     progressNanos = threads.clock().nanoTime();
   }
@@ -201,7 +207,7 @@ public final class UndoHistory implements Checkpointer.Archive {
 
   private boolean attempt(Work work) {
     try {
-      pacer.beginSlice();
+      sliceBeginNanos = threads.clock().nanoTime();
       progressed();
       work.run();
       return true;

@@ -62,9 +62,9 @@ final class Compactor {
     }
 
     /** A superseded tombstone is found twice, and counts once. */
-    private void add(RevisionRow obsolete) {
+    private void add(RevisionRow obsolete, int valueBytes) {
       if (revisions.add(obsolete.revision())) {
-        countedBytes += obsolete.countedBytes();
+        countedBytes += RevisionRow.countedBytes(obsolete.key().size(), valueBytes);
       }
     }
 
@@ -114,11 +114,13 @@ final class Compactor {
       ByteBuffer key = obsoleteKeys.ofRevision(previous);
       ByteBuffer found = generation.revs().get(txn, key);
       if (found != null) {
-        slice.add(codec.decode(key, ReadAhead.whole(found)));
+        slice.add(
+            codec.decodeWithoutValue(key, ReadAhead.whole(found)),
+            codec.size(key, found).valueBytes());
       }
     }
     if (row.isTombstone() && row.main() < at) {
-      slice.add(row);
+      slice.add(row, 0);
       slice.keys.add(row);
     }
   }

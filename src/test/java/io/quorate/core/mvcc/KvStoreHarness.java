@@ -128,7 +128,12 @@ public final class KvStoreHarness {
     store.compact(at);
     flush();
     try (DiskView view = disk.openView()) {
-      hashes.add(KeyValueHash.of(view, previous, at));
+      KeyValueHash.Hasher hasher = KeyValueHash.Hasher.ofCompaction(view, previous, at);
+      KeyValueHash hash = null;
+      while (hash == null) {
+        hash = hasher.step(view, () -> false);
+      }
+      hashes.add(hash);
     }
   }
 

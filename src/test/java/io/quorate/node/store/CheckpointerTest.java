@@ -16,6 +16,7 @@ import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.config.NodeSettings.CompactionPace;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.platform.files.DiskSpace;
+import io.quorate.platform.time.Clock;
 import io.quorate.storage.lmdb.LmdbDisk;
 import io.quorate.storage.lmdb.StoreImport;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.apache.pekko.actor.testkit.typed.Effect;
 import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,12 +34,18 @@ class CheckpointerTest {
   private final List<String> heard = new ArrayList<>();
   private long archived;
   private final HashCache hashes = new HashCache();
+  // Each reading of the clock ends a slice, and finds a new request.
+  private long nanos;
+  private final Clock clock = () -> nanos += CompactionPacer.SLICE.toNanos();
+  private final CompactionPacer pacer =
+      new CompactionPacer(clock, clock::nanoTime, () -> 0, -1, hashes::isAwaited);
 
   private Checkpointer.Dependencies dependencies() {
     return new Checkpointer.Dependencies(
         new CompactionHold(() -> 0, CompactionHold.HOLD_MAX),
         at -> at <= archived,
         hashes,
+        pacer,
         index -> heard.add("checkpoint"),
         (bytes, step) -> heard.add("removed " + step.result().removed()),
         bytes -> heard.add("memtable"),
@@ -53,7 +61,7 @@ class CheckpointerTest {
           }
         },
         () -> 0,
-        new MemberThreads(null, Runnable::run, () -> 0));
+        new MemberThreads(null, Runnable::run, clock));
   }
 
   @Test
@@ -78,6 +86,52 @@ class CheckpointerTest {
       checkpointer.run(new Checkpointer.Compact(KvStore.NEVER_COMPACTED, 3));
 
       assertThat(heard).containsExactly("removed 1", "answered");
+    }
+  }
+
+  /** Fires the timer of the next step; returns whether there was one. */
+  private static boolean step(BehaviorTestKit<Checkpointer.Command> checkpointer) {
+    Effect.TimerScheduled<?> last = null;
+    for (Effect effect : checkpointer.getAllEffects()) {
+      last = effect instanceof Effect.TimerScheduled<?> timer ? timer : last;
+    }
+    if (last != null) {
+      checkpointer.run((Checkpointer.Command) last.msg());
+    }
+    return last != null;
+  }
+
+  @Test
+  void pacedCompactionsHashInStepsBesideCheckpointsAndThenRemoveFewRowsAtATime(@TempDir Path dir) {
+    try (LmdbDisk disk = new LmdbDisk(dir)) {
+      BehaviorTestKit<Checkpointer.Command> checkpointer =
+          BehaviorTestKit.create(
+              Checkpointer.create(
+                  disk.store(),
+                  DiskSpace.withoutWaiting(dir),
+                  CompactionPace.DEFAULT,
+                  dependencies()));
+      KvStoreHarness harness = new KvStoreHarness(disk);
+      for (int i = 0; i < 140; i++) {
+        harness.write(putOf("k" + i % 10, "v" + i));
+      }
+      archived = Long.MAX_VALUE;
+      harness.compact(120);
+      pacer.begin();
+
+      checkpointer.run(new Checkpointer.Compact(KvStore.NEVER_COMPACTED, 120));
+      assertThat(step(checkpointer)).isTrue();
+      assertThat(hashes.find(120)).isNull();
+      harness.write(putOf("k1", "later"));
+      harness.compact(141);
+      checkpointer.run(new Checkpointer.Compact(120, 141));
+      while (step(checkpointer)) {
+        assertThat(heard.isEmpty() || hashes.find(141) != null).isTrue();
+      }
+
+      assertThat(hashes.find(120)).isEqualTo(harness.hashKv(120));
+      assertThat(hashes.find(141)).isEqualTo(harness.hashKv(141));
+      assertThat(heard).containsExactly("removed 100", "removed 30");
     }
   }
 
