@@ -386,7 +386,7 @@ final class NodeAssembly {
             actors.checkpointer(),
             raft,
             limits,
-            clock));
+            threads));
   }
 
   /** Reads the state machine from the store, and tells those who follow it. */

@@ -17,6 +17,7 @@ import io.quorate.node.request.PendingProposals;
 import io.quorate.node.store.Checkpointer;
 import io.quorate.node.store.EntryApplier;
 import io.quorate.node.store.StoreReader;
+import io.quorate.node.threads.MemberThreads;
 import io.quorate.node.threads.RelayPool;
 import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.time.Clock;
@@ -135,7 +136,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
       ActorRef<Checkpointer.Command> checkpointer,
       RaftListener raft,
       NodeLimits limits,
-      Clock clock) {}
+      MemberThreads threads) {}
 
   /**
    * A checkpoint that is being written, or is on disk.
@@ -201,7 +202,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     this.dependencies = dependencies;
     this.restore = restore;
     this.limits = dependencies.limits();
-    this.clock = dependencies.clock();
+    this.clock = dependencies.threads().clock();
     this.pace = new CheckpointPace(clock.nanoTime());
     this.machine = restore.get();
     timers.startTimerWithFixedDelay(Signal.TICK, TICK);
@@ -296,7 +297,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     dependencies.listener().published(results, clock.nanoTime() - begin);
     publishSummary();
     dependencies.raft().applied(machine.appliedIndex(), confChanges, machine.isPaused());
-    results.forEach(this::complete);
+    dependencies.proposals().applied(results, dependencies.threads());
     if (term > termBefore) {
       dependencies.proposals().reproposeLost(term);
     }
@@ -365,14 +366,6 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
         scheduled = new Checkpointer.Compact(previous, compacted.revision());
       }
       startStateChanged |= change instanceof StateChange.AuthChanged;
-    }
-  }
-
-  private void complete(StateMachine.Applied result) {
-    if (result.response() != null) {
-      dependencies.proposals().done(result.proposalId(), result.response());
-    } else if (result.error() != null) {
-      dependencies.proposals().failed(result.proposalId(), result.error());
     }
   }
 

@@ -8,6 +8,7 @@ import io.quorate.core.raft.LogEntry;
 import io.quorate.core.raft.ProposalTerm;
 import io.quorate.core.statemachine.CommandCodec;
 import io.quorate.core.statemachine.CommandResponse;
+import io.quorate.core.statemachine.StateMachine;
 import io.quorate.platform.heap.HeapClaim;
 import io.quorate.platform.heap.HeapHolder;
 import io.quorate.platform.heap.HeapUse;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -41,6 +43,12 @@ public final class PendingProposals {
 
   /** The heap memory of a pending proposal besides its entry, rounded up. */
   private static final int OVERHEAD_BYTES = 512;
+
+  /** A smaller batch is answered at once, since a task would cost more than it saves. */
+  private static final int DEFERRED_BATCH_MIN = 8;
+
+  /** Writes that one task answers, so that a large batch uses several cores. */
+  private static final int TASK_WRITES_MAX = 64;
 
   private static final Logger LOG = LoggerFactory.getLogger(PendingProposals.class);
 
@@ -211,6 +219,32 @@ public final class PendingProposals {
   public void failUnapplied(long id, EtcdException error) {
     failed.increment();
     failed(id, error);
+  }
+
+  /**
+   * Ends the proposals of a batch. Other threads encode the responses to many writes, because only
+   * one thread can apply entries. None of them is pending afterwards, so none is proposed again.
+   */
+  public void applied(List<StateMachine.Applied> batch, Executor executor) {
+    List<Runnable> responses = new ArrayList<>();
+    for (StateMachine.Applied result : batch) {
+      if (batch.size() >= DEFERRED_BATCH_MIN
+          && result.response() instanceof CommandResponse.Written written) {
+        Completion<CommandResponse> completion = take(result.proposalId());
+        if (completion != null) {
+          responses.add(() -> completion.done(written));
+        }
+      } else if (result.response() != null) {
+        done(result.proposalId(), result.response());
+      } else if (result.error() != null) {
+        failed(result.proposalId(), result.error());
+      }
+    }
+    for (int from = 0; from < responses.size(); from += TASK_WRITES_MAX) {
+      List<Runnable> part =
+          responses.subList(from, Math.min(from + TASK_WRITES_MAX, responses.size()));
+      executor.execute(() -> part.forEach(Runnable::run));
+    }
   }
 
   /** Completes proposal {@code id}, if it is pending here. */

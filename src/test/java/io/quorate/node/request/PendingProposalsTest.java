@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
+import io.quorate.core.mvcc.KvOpResult;
 import io.quorate.core.mvcc.PairMeter;
+import io.quorate.core.mvcc.WrittenRevision;
 import io.quorate.core.statemachine.CommandResponse;
+import io.quorate.core.statemachine.StateMachine;
 import io.quorate.platform.heap.HeapHolder;
 import io.quorate.platform.heap.HeapUse;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -49,6 +53,33 @@ class PendingProposalsTest {
     proposals.failed(2, EtcdError.NO_SPACE.exception());
     assertThat(first.results()).isEmpty();
     assertThat(second.refusals()).isEmpty();
+  }
+
+  @Test
+  void answersALargeBatchOnOtherThreadsAndNeverProposesItAgain() {
+    List<StateMachine.Applied> batch = new ArrayList<>();
+    List<RecordedCompletion<CommandResponse>> outcomes = new ArrayList<>();
+    for (long id = 1; id <= 100; id++) {
+      outcomes.add(add(id, 0));
+      proposals.submitted(id, 1);
+      CommandResponse written = new CommandResponse.Written(new KvOpResult.Put(id, null), 0);
+      batch.add(
+          new StateMachine.Applied(id, 0, id, written, null, WrittenRevision.NONE, List.of()));
+    }
+    List<Runnable> tasks = new ArrayList<>();
+
+    proposals.applied(batch.subList(0, 1), tasks::add);
+    assertThat(tasks).isEmpty();
+    proposals.applied(batch.subList(1, 100), tasks::add);
+    proposals.reproposeLost(2);
+
+    assertThat(inbox.isEmpty()).isTrue();
+    assertThat(outcomes.subList(1, 100)).allMatch(RecordedCompletion::isOpen);
+    assertThat(tasks).hasSize(2);
+    tasks.forEach(Runnable::run);
+    for (int i = 0; i < batch.size(); i++) {
+      assertThat(outcomes.get(i).results()).containsExactly(batch.get(i).response());
+    }
   }
 
   @Test
