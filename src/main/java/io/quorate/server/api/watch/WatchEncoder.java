@@ -179,21 +179,21 @@ final class WatchEncoder {
     if (events == eventList && previous == eventListHasPrevious) {
       return encodedList.unsafeArray();
     }
-    int size = 0;
-    for (int i = 0; i < events.size(); i++) {
-      size = Math.addExact(size, event(events.get(i), previous).length);
-    }
-    byte[] bytes = new byte[size];
-    int at = 0;
-    for (int i = 0; i < events.size(); i++) {
-      byte[] event = event(events.get(i), previous);
-      System.arraycopy(event, 0, bytes, at, event.length);
-      at += event.length;
-    }
+    byte[] bytes = events.size() == 1 ? event(events.get(0), previous) : joined(events, previous);
     eventList = events;
     eventListHasPrevious = previous;
     encodedList = FramedMessage.raw(bytes);
     return bytes;
+  }
+
+  private byte[] joined(List<Event> events, boolean previous) {
+    long size = 0;
+    for (Event event : events) {
+      size += event(event, previous).length;
+    }
+    ResponseBuffer buffer = new ResponseBuffer(size);
+    events.forEach(event -> buffer.put(event(event, previous)));
+    return buffer.array;
   }
 
   /** An event as a field of a response, with its tag and length. */

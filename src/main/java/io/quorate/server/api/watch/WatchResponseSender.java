@@ -1,6 +1,7 @@
 package io.quorate.server.api.watch;
 
 import io.quorate.base.Heap;
+import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.watch.Delivery;
 import io.quorate.core.watch.WatchSink;
 import io.quorate.net.grpc.FramedMessage;
@@ -12,6 +13,7 @@ import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.server.api.common.ResponseHeaderCodec;
 import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,8 @@ final class WatchResponseSender implements WatchSink {
   /** The heap memory of a waiting response besides its bytes, rounded up. */
   private static final int WAITING_BYTES = 128;
 
+  private static final int AVERAGED_EVENTS = 8;
+
   private sealed interface Waiting {}
 
   private record Encoded(FramedMessage message) implements Waiting {}
@@ -45,26 +49,28 @@ final class WatchResponseSender implements WatchSink {
   private final ResponseStream out;
   private final WatchEncoder encoder;
   private final StoredEventsSender.Settings settings;
-  private final LongSupplier budgetBytes;
+  private final LongUnaryOperator budgetBytes;
   private final LongSupplier responseBytes;
   private final Hub hub;
   private final ArrayDeque<Waiting> overflow = new ArrayDeque<>();
   private final HeapClaim overflowClaim;
   private final HeapClaim watches;
   private boolean waiting;
+  // A moving average of the keys and values of recent events.
+  private volatile long eventBytes;
   private volatile @Nullable StoredEventsSender sending;
 
   /**
    * A sender for the stream {@code out}.
    *
-   * @param budgetBytes how much the stream may queue at the moment
+   * @param budgetBytes how much the stream may queue at the moment, for a size of its events
    * @param responseBytes how many bytes of events one response may hold at the moment
    */
   WatchResponseSender(
       ResponseStream out,
       WatchEncoder encoder,
       StoredEventsSender.Settings settings,
-      LongSupplier budgetBytes,
+      LongUnaryOperator budgetBytes,
       LongSupplier responseBytes,
       Hub hub,
       HeapHolder holder) {
@@ -85,7 +91,7 @@ final class WatchResponseSender implements WatchSink {
       return Long.MAX_VALUE;
     }
     boolean wait;
-    long budget = budgetBytes.getAsLong();
+    long budget = budgetBytes.applyAsLong(eventBytes);
     synchronized (this) {
       long room = overflow.isEmpty() ? budget - out.queuedBytes() : 0;
       if (room > 0) {
@@ -109,6 +115,10 @@ final class WatchResponseSender implements WatchSink {
   @Override
   public void send(Delivery delivery) {
     if (delivery instanceof Delivery.Events events) {
+      MvccKeyValue sample = events.events().get(0).kv();
+      long average = eventBytes;
+      eventBytes =
+          average + (sample.key().size() + sample.value().size() - average) / AVERAGED_EVENTS;
       encoder.encode(events, message -> offer(new Encoded(message)));
     } else if (delivery instanceof Delivery.Stored stored) {
       offer(new InStore(stored));
@@ -161,7 +171,7 @@ final class WatchResponseSender implements WatchSink {
     }
     if (wait) {
       out.pauseRequests();
-      out.onWritable(budgetBytes.getAsLong() / 2, this::onWritable);
+      out.onWritable(budgetBytes.applyAsLong(eventBytes) / 2, this::onWritable);
     }
   }
 
@@ -188,7 +198,7 @@ final class WatchResponseSender implements WatchSink {
     } else if (next instanceof InStore inStore) {
       sendFromStore(inStore.stored());
     } else {
-      out.onWritable(budgetBytes.getAsLong() / 2, this::onWritable);
+      out.onWritable(budgetBytes.applyAsLong(eventBytes) / 2, this::onWritable);
     }
   }
 

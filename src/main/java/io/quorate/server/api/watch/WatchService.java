@@ -52,7 +52,13 @@ public final class WatchService implements StreamMethod {
   private static final long SHARE_BYTES_MAX = 32L << 10;
   private static final long SHARE_BYTES_MIN = 16L << 10;
 
-  // For the same reason, such a response is large. With 32 KiB, the 10,000 watches of that load all
+  // That cost depends on the number of events, so large ones get a longer queue. Otherwise a few
+  // objects of Kubernetes in one batch would unsync the watches of a client that does keep up.
+  private static final long QUEUED_EVENTS = 256;
+  private static final long LONG_QUEUES_BUDGET_BYTES = Heap.scaled(16L << 20);
+  private static final long LONG_QUEUE_BYTES_MAX = 1L << 20;
+
+  // A response that catches up is large. With 32 KiB, the 10,000 watches of that load all
   // lag by some hundred events at once; with 128 KiB, some of them at a time catch up.
   private static final long RESPONSES_BUDGET_BYTES = 32L << 20;
   private static final long RESPONSE_BYTES_MAX = 128L << 10;
@@ -145,8 +151,11 @@ public final class WatchService implements StreamMethod {
     };
   }
 
-  private long shareBytes() {
-    return share(BUDGET_BYTES, SHARE_BYTES_MAX);
+  private long shareBytes(long eventBytes) {
+    return Math.max(
+        share(BUDGET_BYTES, SHARE_BYTES_MAX),
+        share(
+            LONG_QUEUES_BUDGET_BYTES, Math.min(LONG_QUEUE_BYTES_MAX, QUEUED_EVENTS * eventBytes)));
   }
 
   private long responseBytes() {

@@ -37,7 +37,7 @@ class WatchResponseSenderTest {
             out,
             new WatchEncoder(facts, 1 << 20),
             new StoredEventsSender.Settings(null, facts, 0, 0),
-            () -> 0,
+            eventBytes -> 0,
             () -> QUEUE_BYTES,
             new IdleHub(),
             HeapHolder.unlimited());

@@ -39,6 +39,8 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class WatchServiceTest {
   /** No revision of these tests is so large that it is sent from the store. */
@@ -118,6 +120,22 @@ class WatchServiceTest {
     TestProbe<WatchStats> probe = kit.createTestProbe();
     actor.tell(new WatchActor.GetStats(probe.ref()));
     return probe.receiveMessage(WaitLimit.MAX);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 32", "8192, 1024"})
+  void largeEventsGetALongerQueue(int keyBytes, long queueKib) throws Exception {
+    start();
+    String key = "k".repeat(keyBytes);
+    create(key(key));
+    response(0);
+    out.read(false);
+    for (int i = 0; i < 2_000; i++) {
+      apply(key);
+      stats();
+    }
+
+    assertThat(out.queuedBytes() >> 10).isBetween(queueKib, queueKib + 20);
   }
 
   @Test
