@@ -9,6 +9,9 @@ import java.util.zip.Checksum;
  * result is {@link Integer#MAX_VALUE} bytes.
  */
 public final class ByteWriter {
+  /** Room for the fields after a large value, which would otherwise double the array. */
+  private static final int SLACK_BYTES = 256;
+
   private byte[] array;
   private int size;
 
@@ -92,7 +95,7 @@ public final class ByteWriter {
 
   private void ensureCapacity(int more) {
     if (array.length - size < more) {
-      array = Arrays.copyOf(array, Math.max(array.length * 2, size + more));
+      array = Arrays.copyOf(array, Math.max(array.length * 2, size + more + SLACK_BYTES));
     }
   }
 }

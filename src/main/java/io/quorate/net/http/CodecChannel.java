@@ -8,6 +8,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -114,9 +115,16 @@ final class CodecChannel extends EmbeddedChannel {
       return ByteString.fromArrayUnsafe(
           buffer.array(), buffer.arrayOffset() + buffer.readerIndex(), buffer.readableBytes());
     }
-    byte[] joined = new byte[buffer.readableBytes()];
-    buffer.getBytes(buffer.readerIndex(), joined);
-    return ByteString.fromArrayUnsafe(joined);
+    ByteString parts = ByteString.emptyByteString();
+    for (ByteBuffer part : buffer.nioBuffers()) {
+      parts =
+          parts.concat(
+              part.hasArray()
+                  ? ByteString.fromArrayUnsafe(
+                      part.array(), part.arrayOffset() + part.position(), part.remaining())
+                  : ByteString.fromByteBuffer(part));
+    }
+    return parts;
   }
 
   private static ByteString copy(byte[] scratch, int length) {

@@ -2,6 +2,8 @@ package io.quorate.net.tls;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -368,7 +370,8 @@ public final class TlsStage
     private boolean wrap(ByteString plain) throws SSLException {
       int before = pendingRecords.size();
       ByteBuffer into = SCRATCH.get().clear();
-      ByteBuffer from = plain.asByteBuffer();
+      ByteBuffer[] from = partsOf(plain);
+      int left = plain.size();
       boolean isOver = false;
       do {
         if (into.remaining() < engine.getSession().getPacketBufferSize()) {
@@ -379,10 +382,21 @@ public final class TlsStage
           throw new SSLException("a record of more than " + RECORD_BYTES + " bytes");
         }
         isOver = result.getStatus() == Status.CLOSED;
-      } while (from.hasRemaining() && !isOver);
+        left -= result.bytesConsumed();
+      } while (left > 0 && !isOver);
       appendRecords(into);
       controlBytes += plain.isEmpty() ? pendingRecords.size() - before : 0;
       return pendingRecords.size() > before && !isOver;
+    }
+
+    /** The engine copies its input into each record anyway, so the parts need not be joined. */
+    private ByteBuffer[] partsOf(ByteString plain) {
+      if (plain.isCompact()) {
+        return new ByteBuffer[] {plain.asByteBuffer()};
+      }
+      List<ByteBuffer> parts = new ArrayList<>();
+      plain.getByteBuffers().forEach(parts::add);
+      return parts.toArray(new ByteBuffer[0]);
     }
 
     private void appendRecords(ByteBuffer into) {
@@ -427,10 +441,14 @@ public final class TlsStage
     }
 
     private void receive(ByteString records) {
-      ByteBuffer all = ByteBuffer.allocate(undecrypted.remaining() + records.size());
-      all.put(undecrypted);
-      records.copyToBuffer(all);
-      undecrypted = all.flip();
+      if (undecrypted.hasRemaining()) {
+        ByteBuffer all = ByteBuffer.allocate(undecrypted.remaining() + records.size());
+        records.copyToBuffer(all.put(undecrypted));
+        undecrypted = all.flip();
+      } else {
+        // The engine decrypts in place. The socket reads into a new array each time.
+        undecrypted = ByteBuffer.wrap(records.toArrayUnsafe());
+      }
       needsInput = false;
       hasReceived = true;
     }
