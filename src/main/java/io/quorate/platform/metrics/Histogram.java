@@ -3,6 +3,7 @@ package io.quorate.platform.metrics;
 import io.quorate.base.Check;
 import java.math.BigDecimal;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.DoubleAdder;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -21,7 +22,9 @@ public final class Histogram {
   private final double[] bounds;
   private final long[] observableBounds;
   private final LongAdder[] buckets;
-  private final LongAdder sum = new LongAdder();
+
+  /** A long would overflow after 107 days of a thousand concurrent calls. */
+  private final DoubleAdder sum = new DoubleAdder();
 
   /**
    * An empty histogram of durations.
@@ -87,7 +90,7 @@ public final class Histogram {
       bucket++;
     }
     buckets[bucket].increment();
-    sum.add(value);
+    sum.add((double) value);
   }
 
   /** Observes how long {@code stage} takes from now on, whether it fails or not; returns it. */
@@ -122,6 +125,6 @@ public final class Histogram {
 
   /** The sum of all observations, in the shown unit. */
   BigDecimal sum() {
-    return BigDecimal.valueOf(sum.sum(), decimals);
+    return BigDecimal.valueOf(sum.sum()).movePointLeft(decimals);
   }
 }

@@ -127,6 +127,14 @@ class MetricsTextTest {
   }
 
   @Test
+  void aSumGrowsBeyondTheNanosecondsThatALongHolds() {
+    Histogram histogram = new Histogram(1);
+    histogram.observeNanos(TimeUnit.SECONDS.toNanos(9_000_000_000L));
+    histogram.observeNanos(TimeUnit.SECONDS.toNanos(1_000_000_000L));
+    assertThat(page.histogram("h", "H.", histogram).toString()).contains("h_sum 10000000000\n");
+  }
+
+  @Test
   void observesAStageWhetherItFailsOrNot() {
     Histogram histogram = new Histogram(1);
     CompletableFuture<String> good = new CompletableFuture<>();
