@@ -50,6 +50,9 @@ public final class PendingProposals {
   /** Writes that one task answers, so that a large batch uses several cores. */
   private static final int TASK_WRITES_MAX = 64;
 
+  /** The low bits of an id, which wrap around. The others identify the member. */
+  private static final int COUNTER_BITS = 40;
+
   private static final Logger LOG = LoggerFactory.getLogger(PendingProposals.class);
 
   private record Pending(
@@ -67,6 +70,7 @@ public final class PendingProposals {
   private final ConcurrentMap<Long, Pending> pending = new ConcurrentHashMap<>();
   private final AtomicInteger size = new AtomicInteger();
   private final AtomicLong bytes = new AtomicLong();
+  private final long idPrefix;
   private final AtomicLong nextId;
   private final long timeoutNanos;
   private final LongSupplier windowBytes;
@@ -90,13 +94,14 @@ public final class PendingProposals {
     this.inbox = inbox;
     // Three bytes of the member, four of the time in milliseconds, which repeat after 49 days, and
     // one that the counter overflows into.
-    this.nextId = new AtomicLong((memberId << 40) | ((startMillis & 0xffff_ffffL) << 8));
+    this.idPrefix = memberId << COUNTER_BITS;
+    this.nextId = new AtomicLong(startMillis << 8);
     this.timeoutNanos = timeoutNanos;
   }
 
   /** A unique proposal id. */
   public long newId() {
-    return nextId.incrementAndGet();
+    return idPrefix | (nextId.incrementAndGet() & ((1L << COUNTER_BITS) - 1));
   }
 
   /**

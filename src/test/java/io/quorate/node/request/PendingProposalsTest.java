@@ -219,6 +219,19 @@ class PendingProposalsTest {
   }
 
   @Test
+  void idsDoNotOverflowIntoThoseOfAnotherMember() {
+    PendingProposals aged =
+        new PendingProposals(1, 0xffff_ffffL, TIMEOUT_NANOS, () -> WINDOW, inbox);
+    PendingProposals other = new PendingProposals(2, 0, TIMEOUT_NANOS, () -> WINDOW, inbox);
+    Set<Long> ids = new HashSet<>();
+    for (int i = 0; i < 1000; i++) {
+      ids.add(aged.newId());
+      ids.add(other.newId());
+    }
+    assertThat(ids.size()).isEqualTo(2000);
+  }
+
+  @Test
   void givesUniqueIdsAcrossMembersAndRuns() {
     Set<Long> ids = new HashSet<>();
     for (long member = 1; member <= 3; member++) {
