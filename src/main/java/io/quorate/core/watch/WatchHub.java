@@ -50,6 +50,9 @@ public final class WatchHub {
 
   private static final int JITTER_SHARE = 10;
 
+  /** 146 years. With its jitter and the uptime, a longer interval could overflow. */
+  private static final long PROGRESS_NANOS_MAX = Long.MAX_VALUE / 2;
+
   private final WatchLimits limits;
   private final LongUnaryOperator jitter;
   private final RecentEvents recent;
@@ -104,7 +107,7 @@ public final class WatchHub {
 
   /** Opens a stream with an unused id. */
   public void open(long streamId, WatchSink sink, long nowNanos) {
-    long interval = limits.progressIntervalNanos();
+    long interval = Math.min(limits.progressIntervalNanos(), PROGRESS_NANOS_MAX);
     interval += jitter.applyAsLong(interval / JITTER_SHARE);
     WatchStream stream = new WatchStream(streamId, sink, interval);
     Check.that(streams.put(streamId, stream) == null, "stream %d is open", streamId);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.KeyRange;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -429,6 +430,16 @@ class WatchHubTest {
     hub.cancel(1, 0);
     watch(key("c"), 0);
     assertThat(out.take()).containsExactly("canceled 0 @0", "created 2 @0");
+  }
+
+  @Test
+  void theLongestProgressIntervalIsNotDueAfterTenYears() {
+    long now = Duration.ofDays(3_653).toNanos();
+    hub =
+        new WatchHub(
+            WatchLimits.DEFAULT.withProgressInterval(Long.MAX_VALUE), 0, 0, bound -> bound - 1);
+    hub.open(1, out, now);
+    assertThat(hub.nextTickNanos()).isGreaterThan(2 * now);
   }
 
   @Test
