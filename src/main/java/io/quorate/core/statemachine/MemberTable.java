@@ -28,6 +28,10 @@ final class MemberTable {
   private final KvStore store;
   private final SortedMap<Long, ClusterMember> members = new TreeMap<>(Long::compareUnsigned);
   private final SortedSet<Long> removed = new TreeSet<>(Long::compareUnsigned);
+
+  /** A copy of {@link #removed}, which only grows and is asked for after each batch. */
+  private List<Long> removedIds;
+
   private long incarnation = Incarnation.UNKNOWN;
 
   /** Reads the table from {@code disk}; changes go to {@code store}. */
@@ -45,6 +49,7 @@ final class MemberTable {
           }
           return true;
         });
+    removedIds = List.copyOf(removed);
     disk.get(SystemTable.META, INCARNATION).ifPresent(value -> incarnation = value.longAt(0));
   }
 
@@ -81,7 +86,7 @@ final class MemberTable {
 
   /** The ids of members that were removed. */
   List<Long> removed() {
-    return List.copyOf(removed);
+    return removedIds;
   }
 
   /** Sets the name and client URLs that a member published; ignored if the member was removed. */
@@ -101,6 +106,7 @@ final class MemberTable {
     for (MemberChange.Step step : change.steps()) {
       perform(step);
     }
+    removedIds = List.copyOf(removed);
   }
 
   private void check(MemberChange.Step step, MemberChange whole) {

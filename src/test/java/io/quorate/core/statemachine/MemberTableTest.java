@@ -210,6 +210,17 @@ class MemberTableTest {
   }
 
   @Test
+  void tenYearsOfRemovedMembersAreNotCopiedForEachBatch() {
+    for (int day = 1; day <= 3_653; day++) {
+      assertThat(change(add(1 + day, false)).error()).isNull();
+      assertThat(change(MemberChange.step(Kind.REMOVE, 1 + day)).error()).isNull();
+    }
+    List<Long> removed = machine.state().removedMembers();
+    machine.put("a", "v", 0);
+    assertThat(machine.state().removedMembers()).hasSize(3_653).isSameAs(removed);
+  }
+
+  @Test
   void overlooksNoBitOfAMemberChange() {
     MemberChange change = new MemberChange(5, List.of(add(2, true)), 3, new Requester.Client(null));
     BitFlips.assertNoticed(change.encode(), MemberChange::decode);
