@@ -121,6 +121,19 @@ class ClusterTimeTest extends SimulatedCluster {
   }
 
   @Test
+  void aClockThatDriftsIsOutvotedWithoutANewConnection() {
+    bootstrap(3);
+    awaitAgreement();
+    pass(Duration.ofSeconds(5));
+    // A drift moves the monotonic clock too, so to member 1 it seems that the others have moved.
+    skews.put(2L, HOUR);
+    skews.put(3L, HOUR);
+    pass(Duration.ofMinutes(2));
+    PeerCapabilities drifted = nodes.get(1L).cluster().capabilities();
+    await(() -> Math.abs(drifted.unixSeconds() - now() - HOUR.toSeconds()) <= 1);
+  }
+
+  @Test
   void nothingIsLoggedWithoutWritesOrBeforeAllMembersHaveAnswered() {
     declareVoters(3);
     start(1);

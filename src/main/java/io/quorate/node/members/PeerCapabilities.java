@@ -47,6 +47,12 @@ public final class PeerCapabilities {
 
   private static final Duration CLOCK_AGE_MAX = Duration.ofSeconds(10);
 
+  /**
+   * Other clocks are compared this often. A drift is not seen here: it moves the monotonic clock
+   * too.
+   */
+  private static final Duration DRIFT_CHECK_EVERY = Duration.ofMinutes(2);
+
   /** A clock that was read so long after the question says too little. */
   private static final Duration CLOCK_DELAY_MAX = Duration.ofMillis(500);
 
@@ -243,6 +249,7 @@ public final class PeerCapabilities {
     OptionalLong offset = known.clockOffset();
     boolean isClockDue =
         offset.isEmpty()
+            || age > DRIFT_CHECK_EVERY.toNanos()
             || (Math.abs(offset.getAsLong() - own) > CLOCK_SKEW_MILLIS_MAX
                 && age > CLOCK_AGE_MAX.toNanos());
     return isOfConnection(known, member, nowNanos)
