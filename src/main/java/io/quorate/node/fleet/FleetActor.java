@@ -335,7 +335,7 @@ final class FleetActor {
             .filter(member -> member.id() == facts.memberId())
             .flatMap(member -> FleetPlan.hostPort(member, self.port()).stream())
             .anyMatch(contact -> !contact.equals(self));
-    return elsewhere || moved || cluster.isTerminated();
+    return elsewhere || moved || cluster.isTerminated() || port.hasLeaked(members.size());
   }
 
   private void restartIfMisplaced(boolean misplacedNow, long now) {

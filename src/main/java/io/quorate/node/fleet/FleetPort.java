@@ -21,6 +21,8 @@ final class FleetPort {
    */
   static final int SOCKETS_MAX = 96;
 
+  private static final int SOCKETS_PER_MEMBER = 4;
+
   /** A full port is logged again only after so many checks that have found room. */
   private static final int QUIET_CHECKS = 60;
 
@@ -54,5 +56,14 @@ final class FleetPort {
           .log("accepting no more connections until others close");
     }
     checksWithRoom = isFull ? 0 : Math.min(QUIET_CHECKS, checksWithRoom + 1);
+  }
+
+  /**
+   * Whether the last check found the port full, although it has room for so many members. Pekko
+   * neither writes to an accepted connection nor times it out, so those of a host that has vanished
+   * stay open until the fleet restarts.
+   */
+  boolean hasLeaked(int members) {
+    return checksWithRoom == 0 && 1 + SOCKETS_PER_MEMBER * (members - 1) < SOCKETS_MAX;
   }
 }

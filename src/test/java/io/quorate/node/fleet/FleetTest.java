@@ -143,6 +143,30 @@ class FleetTest {
   }
 
   @Test
+  void admitsAMemberAfterVanishedHostsHaveFilledItsPort() throws IOException {
+    bootstrap(2);
+    awaitTogether(1, 2);
+    List<Socket> silent = new ArrayList<>();
+    try {
+      for (int i = 0; i < FleetPort.SOCKETS_MAX; i++) {
+        silent.add(new Socket(HERE, group.fleetPort(1)));
+      }
+      group.add(3);
+      start(3, Optional.empty());
+      await()
+          .until(
+              () ->
+                  fleets.get(1L).view().members().stream()
+                      .anyMatch(seen -> seen.id() == 3 && seen.isServing()));
+      awaitTogether(1, 2, 3);
+    } finally {
+      for (Socket socket : silent) {
+        socket.close();
+      }
+    }
+  }
+
+  @Test
   void opensNoPortForASoleMember() throws IOException {
     bootstrap(1);
     int port = group.fleetPort(1);
