@@ -52,7 +52,7 @@ class LargeRevisionWatchTest extends SimulatedCluster {
   }
 
   /** A stream that is never full. */
-  private static final class Sink implements WatchSink {
+  static final class Sink implements WatchSink {
     final List<Delivery> deliveries = new ArrayList<>();
 
     @Override

@@ -23,6 +23,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.Date;
 import java.util.List;
 import java.util.Set;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -132,6 +134,24 @@ class SelfSignedCertificateTest {
             TestAuthority.Subject.of("a, b=\"c\"+d"), SelfSignedCertificate.newKeyPair());
     assertThat(CertificateNames.commonName(Pem.certificates(Pem.encode("CERTIFICATE", der)).get(0)))
         .isEqualTo("a, b=\"c\"+d");
+  }
+
+  @Test
+  void membersStillConnectAfterItHasExpired() throws Exception {
+    KeyPair pair = SelfSignedCertificate.newKeyPair();
+    byte[] der =
+        SelfSignedCertificate.encode(
+            pair, List.of("127.0.0.1"), Instant.EPOCH, Instant.now().minusSeconds(2));
+    Files.writeString(dir.resolve("cert.pem"), Pem.encode("CERTIFICATE", der));
+    Files.writeString(
+        dir.resolve("key.pem"), Pem.encode("PRIVATE KEY", pair.getPrivate().getEncoded()));
+    TlsContext.KeyFiles files = SelfSignedCertificate.loadOrCreate(dir, List.of(), 1);
+    TlsContext tls =
+        TlsContext.open(TlsContext.Settings.selfSigned(files, TlsContext.Protocol.DEFAULT));
+    SSLEngine server = tls.serverEngine();
+    server.setNeedClientAuth(true); // as the fleet does
+    SSLSession session = TestHandshake.serverSession(tls.clientEngine("127.0.0.1", 1), server);
+    assertThat(session.getPeerCertificates()[0].getEncoded()).isEqualTo(der);
   }
 
   @Test

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.javadsl.Source;
@@ -112,6 +113,14 @@ class ClusterMembersTest {
   void endsWithoutAnAnswerIfAllRefuse() {
     String refuses = listen(1, CompletableFuture.failedFuture(new IllegalStateException("no")));
     assertThat(fetch(refuses, refuses).join()).isEmpty();
+  }
+
+  @Test
+  void anAnswerHoldsTenYearsOfRemovedMembers() {
+    List<Long> removed = LongStream.rangeClosed(1, 3_653).boxed().toList();
+    Bytes members = new ClusterMembers(CLUSTER, 0, List.of(), removed).encode();
+    String url = listen(1, CompletableFuture.completedFuture(PeerRequest.wrap(members, null)));
+    assertThat(fetch(url).join()).containsExactly(CLUSTER);
   }
 
   @Test

@@ -128,6 +128,14 @@ class TicklessSchedulerTest {
   }
 
   @Test
+  void theLongestDelayIsAcceptedAndHoldsUpNoOtherTimer() throws InterruptedException {
+    Duration longest = Duration.ofNanos(Long.MAX_VALUE);
+    scheduler.scheduleOnce(longest, task, executor);
+    scheduler.scheduleWithFixedDelay(longest, longest, task, executor);
+    assertThat(countFired()).isZero();
+  }
+
+  @Test
   void anErrorThatLosesATimerReachesTheHandlerOfItsThread() throws InterruptedException {
     Error error = new OutOfMemoryError("unable to create native thread");
     scheduler.scheduleOnce(

@@ -3,6 +3,7 @@ package io.quorate.server.ops.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.platform.files.FileTrees;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,6 +30,14 @@ class FlightRecordingTest {
         .noneMatch(name -> name.matches(".*(Environment|Property|SystemProcess|JVMInformation).*"));
     assertThat(new String(file, StandardCharsets.ISO_8859_1).contains(System.getenv("PATH")))
         .isFalse();
+  }
+
+  @Test
+  void recordsAfterACleanerHasRemovedItsTemporaryDirectory() throws IOException {
+    record();
+    FileTrees.delete(Path.of(System.getProperty("jdk.jfr.repository")));
+    assertThat(record()).isNotEmpty();
+    assertThat(Path.of(System.getProperty("jdk.jfr.repository"))).isEmptyDirectory();
   }
 
   @Test
