@@ -369,6 +369,7 @@ final class Layers {
                   "tools.inspect",
                   "core.undo",
                   "platform.files",
+                  "net.x509",
                   "client",
                   "core.mvcc",
                   "core.auth",

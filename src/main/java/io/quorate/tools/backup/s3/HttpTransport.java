@@ -1,5 +1,6 @@
 package io.quorate.tools.backup.s3;
 
+import io.quorate.net.x509.ReloadingFiles;
 import io.quorate.tools.backup.BackupException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -13,7 +14,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -22,6 +22,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import software.amazon.awssdk.http.AbortableInputStream;
@@ -62,7 +64,7 @@ final class HttpTransport implements SdkHttpClient {
   private static final String TUNNEL_SCHEMES = "jdk.http.auth.tunneling.disabledSchemes";
 
   private final Proxies proxies;
-  private final HttpClient http;
+  private final Supplier<HttpClient> http;
 
   HttpTransport(Proxies proxies, Optional<Path> caFile) throws BackupException {
     // By default the JDK drops the password of a proxy from CONNECT.
@@ -72,11 +74,13 @@ final class HttpTransport implements SdkHttpClient {
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(CONNECT_MAX)
             .proxy(proxies);
-    if (caFile.isPresent()) {
-      builder.sslContext(trusting(caFile.get()));
-    }
     this.proxies = proxies;
-    this.http = builder.build();
+    if (caFile.isPresent()) {
+      this.http = reloading(builder, caFile.get());
+    } else {
+      HttpClient only = builder.build();
+      this.http = () -> only;
+    }
   }
 
   @Override
@@ -128,10 +132,11 @@ final class HttpTransport implements SdkHttpClient {
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     HttpResponse<Void> response =
         await(
-            http.sendAsync(
-                request,
-                BodyHandlers.ofByteArrayConsumer(
-                    chunk -> chunk.ifPresent(bytes -> append(bytes, body)))));
+            http.get()
+                .sendAsync(
+                    request,
+                    BodyHandlers.ofByteArrayConsumer(
+                        chunk -> chunk.ifPresent(bytes -> append(bytes, body)))));
     return HttpExecuteResponse.builder()
         .response(
             SdkHttpResponse.builder()
@@ -176,8 +181,20 @@ final class HttpTransport implements SdkHttpClient {
     }
   }
 
-  private static SSLContext trusting(Path caFile) throws BackupException {
-    try (InputStream in = Files.newInputStream(caFile)) {
+  /** A job may outlive the CAs that it began with, so each version of the file gets a client. */
+  private static Supplier<HttpClient> reloading(HttpClient.Builder builder, Path caFile)
+      throws BackupException {
+    try {
+      ReloadingFiles.Parser<HttpClient> parser =
+          contents -> builder.sslContext(trusting(contents.get(0))).build();
+      return ReloadingFiles.open(List.of(caFile), parser, (files, failure) -> {})::get;
+    } catch (IOException e) {
+      throw new BackupException("cannot read the CAs in " + caFile + ": " + Failures.reason(e), e);
+    }
+  }
+
+  private static SSLContext trusting(String cas) throws GeneralSecurityException {
+    try (InputStream in = new ByteArrayInputStream(cas.getBytes(StandardCharsets.ISO_8859_1))) {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
       for (Certificate ca : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
@@ -191,8 +208,8 @@ final class HttpTransport implements SdkHttpClient {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(null, trust.getTrustManagers(), null);
       return context;
-    } catch (IOException | GeneralSecurityException e) {
-      throw new BackupException("cannot read the CAs in " + caFile + ": " + Failures.reason(e), e);
+    } catch (IOException e) {
+      throw new CertificateException(e);
     }
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.net.tls.TestAuthority;
+import io.quorate.tools.backup.BackupTarget;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -67,6 +68,21 @@ class HttpTransportTest {
       assertThatThrownBy(options.open()::names).hasMessageContaining(refusal);
       options.caFile = Files.writeString(home.resolve("empty.pem"), "").toString();
       assertThatThrownBy(options::open).hasMessageStartingWith("cannot read the CAs in ");
+    }
+  }
+
+  @Test
+  void followsARenewedCaAndKeepsTheLastValidOne() throws Exception {
+    try (BucketStandIn bucket = withTls("127.0.0.1")) {
+      TestOptions options = new TestOptions(bucket.url(), home).withKey();
+      Path file = new TestAuthority("former").writeTo(home.resolve("ca.pem"));
+      options.caFile = file.toString();
+      try (BackupTarget target = options.open()) {
+        authority.writeTo(file);
+        target.write("a", out -> out.write(1));
+        Files.writeString(file, "");
+        assertThat(target.names()).containsExactly("a");
+      }
     }
   }
 
