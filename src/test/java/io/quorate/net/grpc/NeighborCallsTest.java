@@ -206,4 +206,19 @@ class NeighborCallsTest {
           .isEqualTo("goaway " + Integer.MAX_VALUE);
     }
   }
+
+  @Test
+  void servesTheLastStreamIdsOfAConnection() throws Exception {
+    try (RawHttp2 client = new RawHttp2(server.port())) {
+      client.headers(false, "/t.T/Talk");
+      for (int id : new int[] {Integer.MAX_VALUE - 2, Integer.MAX_VALUE}) {
+        echo().send(client.on(id));
+        assertThat(client.status()).isEqualTo("0");
+        client.reset();
+      }
+      Response older = client.on(1).data(false, MESSAGE).data(MESSAGE.length);
+      assertThat(older.data.toByteArray()).isEqualTo(MESSAGE);
+      assertThat(older.end).isEmpty();
+    }
+  }
 }

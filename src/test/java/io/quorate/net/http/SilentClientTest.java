@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.WaitLimit;
+import io.quorate.net.grpc.TestServer;
 import io.quorate.net.sockets.ConnectionLimit;
 import io.quorate.platform.heap.HeapAccount;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.ActorSystem;
 import org.junit.jupiter.api.AutoClose;
@@ -22,7 +24,7 @@ class SilentClientTest {
   private static final Duration BRIEF = Duration.ofMillis(10);
 
   @AutoClose("terminate")
-  private final ActorSystem system = ActorSystem.create("silent");
+  private final ActorSystem system = ActorSystem.create("silent", TestServer.config());
 
   @Test
   void aClientWithoutARequestIsDisconnected() throws Exception {
@@ -64,8 +66,28 @@ class SilentClientTest {
     }
   }
 
+  /** Pekko's own scheduler refuses a delay of more than 248 days. */
+  @Test
+  void servesWithYearsBetweenPings() throws Exception {
+    Duration years = Duration.ofDays(3_650);
+    HttpHandler empty =
+        (head, exchange) -> {
+          exchange.respond(HeaderFields.response(200, Map.of()), null, null);
+          return RequestReader.IGNORE;
+        };
+    HttpServer server = bind(empty, WaitLimit.MAX, new ConnectionPolicy.Pings(years, years, years));
+    try (Socket client = send(server, "GET / HTTP/1.1\r\nHost: h\r\n\r\n")) {
+      assertThat(client.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
+    }
+  }
+
   private HttpServer bind(HttpHandler handler, Duration firstRequest) throws Exception {
-    ConnectionPolicy.Pings pings = new ConnectionPolicy.Pings(Duration.ZERO, Duration.ZERO, BRIEF);
+    return bind(
+        handler, firstRequest, new ConnectionPolicy.Pings(Duration.ZERO, Duration.ZERO, BRIEF));
+  }
+
+  private HttpServer bind(HttpHandler handler, Duration firstRequest, ConnectionPolicy.Pings pings)
+      throws Exception {
     return HttpServer.bind(
         system,
         HttpServer.Endpoint.plain(new InetSocketAddress("127.0.0.1", 0)),
