@@ -3,6 +3,7 @@ package io.quorate.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.base.EtcdError;
 import io.quorate.base.WaitLimit;
 import io.quorate.client.fake.BrokenServer;
 import io.quorate.client.fake.FakeGrpcMember;
@@ -118,6 +119,46 @@ class MemberSyncTest {
       reconnect(client, proxy);
       Stages.get(read);
       Stages.get(write);
+    }
+  }
+
+  /** Nothing fails until the only member that the client has met is gone. */
+  @Test
+  void outlivesAllMembersThatItBeganWith() {
+    VirtualClock clock = new VirtualClock();
+    try (FakeGrpcMember first = new FakeGrpcMember(store);
+        Client client = clock.open(Client.at(first.endpoint()))) {
+      Stages.get(client.put("k", "v"));
+      try (FakeGrpcMember second = new FakeGrpcMember(store)) {
+        replace(clock, client, first, second);
+        try (FakeGrpcMember third = new FakeGrpcMember(store)) {
+          replace(clock, client, second, third);
+          assertThat(third.count(RpcMethods.PUT)).isEqualTo(1);
+        }
+      }
+    }
+  }
+
+  private void replace(VirtualClock clock, Client client, FakeGrpcMember old, FakeGrpcMember next) {
+    int lists = old.count(RpcMethods.MEMBER_LIST);
+    clock.advance(client, Duration.ofSeconds(30));
+    assertThat(old.count(RpcMethods.MEMBER_LIST)).isGreaterThan(lists);
+    clock.advanceUntil(client, () -> client.connectionState().detail().contains(next.endpoint()));
+    store.members().remove(0);
+    old.close();
+    await().until(() -> client.connectionState().detail().equals("http://" + next.endpoint()));
+    Stages.get(client.put("k", "v"));
+  }
+
+  @Test
+  void renewsAnExpiredTokenForTheMemberList() {
+    VirtualClock clock = new VirtualClock();
+    try (FakeGrpcMember one = new FakeGrpcMember(store);
+        Client client = clock.open(Client.at(one.endpoint()).user("alice", "secret"))) {
+      Stages.get(client.put("k", "v"));
+      one.on(RpcMethods.MEMBER_LIST, call -> call.fail(EtcdError.INVALID_AUTH_TOKEN));
+      clock.advance(client, Duration.ofSeconds(45));
+      assertThat(one.count(RpcMethods.AUTHENTICATE)).isEqualTo(2);
     }
   }
 }

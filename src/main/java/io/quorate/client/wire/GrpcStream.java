@@ -224,6 +224,10 @@ public final class GrpcStream<Q extends MessageLite, A extends MessageLite>
     }
   }
 
+  boolean isSnapshot() {
+    return method.name().equals(RpcMethods.SNAPSHOT.name());
+  }
+
   boolean isWatch() {
     return method.name().equals(RpcMethods.WATCH.name());
   }

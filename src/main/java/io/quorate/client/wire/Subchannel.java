@@ -80,6 +80,9 @@ final class Subchannel implements Http2ClientConnection.Listener {
    */
   private static final long KEEPALIVE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** The interval at which a ready member is asked for the member list. */
+  private static final long MEMBER_SYNC_MILLIS = 30_000;
+
   /** How long the response to a ping may take. */
   private static final long PING_MILLIS_MAX = 3_000;
 
@@ -355,6 +358,20 @@ final class Subchannel implements Http2ClientConnection.Listener {
     }
   }
 
+  /** Otherwise a client whose calls all succeed would not learn of new members. */
+  private void scheduleMemberSync(Http2ClientConnection over) {
+    if (balancer.syncsMembers() && !isOverflow) {
+      balancer.schedule(
+          MEMBER_SYNC_MILLIS,
+          () -> {
+            if (over == connection) {
+              probe();
+              scheduleMemberSync(over);
+            }
+          });
+    }
+  }
+
   private void redial() {
     // A stable connection is redialled at once; one that ended soon is redialled with back-off.
     boolean wasStable = balancer.nanoTime() - dialledNanos > STABLE_NANOS_MIN;
@@ -372,19 +389,27 @@ final class Subchannel implements Http2ClientConnection.Listener {
             setState(now, "connected, but the member has not responded yet");
             now.sendProbe();
             scheduleKeepalive(from);
+            scheduleMemberSync(from);
           }
         });
   }
 
   /**
-   * Calls in flight may finish. Streams that would never end move to another member, so that this
-   * one can stop.
+   * Calls in flight may finish, and so may snapshots, which cannot resume. Other streams move to
+   * another connection, so that this one can end.
    */
   @Override
   public void onDraining(Http2ClientConnection from) {
     String why = "the member is shutting down";
     onLost(from, why);
-    balancer.execute(() -> cancelStreams(why));
+    balancer.execute(
+        () -> {
+          for (GrpcStream<?, ?> stream : List.copyOf(streams)) {
+            if (!stream.isSnapshot()) {
+              stream.cancel(why);
+            }
+          }
+        });
   }
 
   @Override
@@ -576,7 +601,7 @@ final class Subchannel implements Http2ClientConnection.Listener {
 
     /**
      * Whether a probe has shown that the member belongs to the client's store, although it may lag.
-     * Only while this is false can a failed probe start a login.
+     * Only while this is false does a failed probe wait for a login.
      */
     private boolean isIdentified;
 
@@ -757,6 +782,9 @@ final class Subchannel implements Http2ClientConnection.Listener {
         AuthTokens tokens = balancer.tokens();
         probeAfter(isTokenRejected ? tokens.renew(token) : tokens.refresh(token));
       } else if (isRefused) {
+        if (isTokenRejected && hasKnownRevision) {
+          renewForMemberSync(token);
+        }
         onRefused(text);
       } else {
         // A member that has not caught up says nothing of the cluster, but may be sending a
@@ -781,6 +809,13 @@ final class Subchannel implements Http2ClientConnection.Listener {
         markReady();
       } else {
         awaitVerification(why);
+      }
+    }
+
+    /** An idle client has no call that would renew the token. A refused login leaves none. */
+    private void renewForMemberSync(@Nullable String expired) {
+      if (expired != null && balancer.syncsMembers() && balancer.tokens().hasCredentials()) {
+        balancer.tokens().refresh(expired);
       }
     }
 
