@@ -38,7 +38,7 @@ final class AuthChangeListener {
   }
 
   void loggedIn(StateChange.LoggedIn login) {
-    logins.loggedIn(login.tokenPrefix(), login.index(), login.user().username());
+    logins.loggedIn(login.tokenPrefix(), login.index(), login.user());
   }
 
   /** A snapshot has replaced the state: nobody knows which logins have ended in the meantime. */

@@ -1,5 +1,7 @@
 package io.quorate.node;
 
+import io.quorate.core.auth.AuthInfo;
+
 /**
  * Hears of logins at any member, and of what ends them. Called on the thread that applies entries,
  * before the clients of these entries are answered; must not block.
@@ -9,7 +11,7 @@ public interface LoginListener {
   LoginListener NONE =
       new LoginListener() {
         @Override
-        public void loggedIn(String tokenPrefix, long index, String username) {}
+        public void loggedIn(String tokenPrefix, long index, AuthInfo user) {}
 
         @Override
         public void ended(String username) {}
@@ -24,7 +26,7 @@ public interface LoginListener {
    * @param tokenPrefix the random part of the token, or empty
    * @param index the index of the login's entry
    */
-  void loggedIn(String tokenPrefix, long index, String username);
+  void loggedIn(String tokenPrefix, long index, AuthInfo user);
 
   /** The logins of a user are over: the password has changed, or the user was deleted. */
   void ended(String username);

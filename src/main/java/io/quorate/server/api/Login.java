@@ -2,6 +2,7 @@ package io.quorate.server.api;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
+import io.quorate.core.auth.AuthInfo;
 import io.quorate.core.auth.AuthState;
 import io.quorate.core.auth.User;
 import io.quorate.core.statemachine.CommandResponse;
@@ -67,7 +68,7 @@ final class Login {
               if (!right) {
                 throw EtcdError.AUTH_FAILED.exception();
               }
-              String prefix = tokens.newPrefix();
+              String prefix = tokens.newPrefix(new AuthInfo(request.getName(), state.revision()));
               return requests
                   .propose(new StateMachineCommand.Login(request.getName(), prefix))
                   .thenCompose(

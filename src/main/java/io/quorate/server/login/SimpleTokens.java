@@ -8,44 +8,71 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Simple tokens: random letters and the index of the login, {@code ZlOaNyKiTbDzLUqW.42}. A token
  * expires when it has not been used for a while; each member counts the uses it has seen.
+ *
+ * <p>When there are many, further logins of a user share one entry of the table, so that no token
+ * has to end. Their prefix is {@code secret-nonce-revision}, and the secret alone proves the user.
+ * Each such login carries the secret in the log, so a member that has restarted learns it again.
+ *
+ * <p>A login that a change of users has overtaken must not revive a revoked secret, so it counts
+ * only at the revision that it names. Version 0.4.0 remembers the whole token in any case, which
+ * nobody can guess because of the nonce.
  */
 final class SimpleTokens implements TokenProvider {
   /** The heap that a token takes, rounded up. */
   private static final int TOKEN_BYTES = 256;
 
-  /** The most tokens of all users; a further one replaces the oldest. */
-  static final int TOKENS_MAX =
-      (int) Math.min(100_000, MemoryLimits.usersBytes(Heap.MAX_BYTES) / TOKEN_BYTES);
+  /** The entries of one user from which on the user's logins share one. */
+  static final int SEPARATE_PER_USER_MAX = 1_000;
 
-  /** The most tokens of one user; a further login ends the user's oldest one. */
-  static final int TOKENS_PER_USER_MAX = 10_000;
+  /** The same for all users. It leaves room for an entry of each user in the smallest heap. */
+  static final int SEPARATE_MAX = 4_000;
 
-  /** A use refreshes a token once its TTL divided by this has passed. */
-  private static final int REFRESH_DIVISOR = 16;
+  /**
+   * The most entries. Other members can fill the table if they do not know how full it is, because
+   * they restart again and again, or run version 0.4.0.
+   */
+  static final int TOKENS_MAX = (int) (MemoryLimits.usersBytes(Heap.MAX_BYTES) / TOKEN_BYTES);
 
+  /** So many of the latest logins stay in a full table, since their first use is yet to come. */
+  private static final int UNUSED_MIN = 1_000;
+
+  private static final char SEPARATOR = '-';
   private static final int PREFIX_LETTERS = 16;
   private static final String LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
-  private record Login(String username, long deadlineNanos) {}
+  private record Login(User user, long deadlineNanos) {}
+
+  private static final class User {
+    final String name;
+    int entries;
+
+    /** The secret that logins share. It is handed out for one TTL, so that it can expire. */
+    @Nullable String secret;
+
+    long secretSinceNanos;
+
+    User(String name) {
+      this.name = name;
+    }
+  }
 
   private final SecureRandom random = new SecureRandom();
   private final long ttlNanos;
   private final LongSupplier nanoTime;
 
-  /** In the order of their deadlines, since a prolonged token moves to the end. */
-  private final Map<String, Login> logins = new LinkedHashMap<>();
+  // The entries by whether this member has seen a use, each in the order of their deadlines.
+  private final Map<String, Login> unused = new LinkedHashMap<>();
+  private final Map<String, Login> used = new LinkedHashMap<>();
 
-  /** The tokens of each user, oldest first. */
-  private final Map<String, Set<String>> byUser = new HashMap<>();
+  private final Map<String, User> users = new HashMap<>();
 
   /**
    * @param ttl the lifetime of an unused token
@@ -56,7 +83,22 @@ final class SimpleTokens implements TokenProvider {
   }
 
   @Override
-  public String newPrefix() {
+  public synchronized String newPrefix(AuthInfo client) {
+    long now = nanoTime.getAsLong();
+    endExpired(now);
+    User user = users.get(client.username());
+    if (size() < SEPARATE_MAX && (user == null || user.entries < SEPARATE_PER_USER_MAX)) {
+      return letters();
+    }
+    String secret = user == null || now - user.secretSinceNanos > ttlNanos ? null : user.secret;
+    return (secret == null ? letters() + SEPARATOR : secret) + letters() + suffix(client);
+  }
+
+  private static String suffix(AuthInfo client) {
+    return SEPARATOR + Long.toUnsignedString(client.revision());
+  }
+
+  private String letters() {
     StringBuilder prefix = new StringBuilder(PREFIX_LETTERS);
     for (int i = 0; i < PREFIX_LETTERS; i++) {
       prefix.append(LETTERS.charAt(random.nextInt(LETTERS.length())));
@@ -65,20 +107,28 @@ final class SimpleTokens implements TokenProvider {
   }
 
   @Override
-  public synchronized void remember(String prefix, long index, String username) {
+  public synchronized void remember(String prefix, long index, AuthInfo client) {
+    boolean isShared = prefix.indexOf(SEPARATOR) >= 0;
+    // A member with signed tokens sends no prefix, and anybody could guess the index alone.
+    if (prefix.isEmpty() || (isShared && !prefix.endsWith(suffix(client)))) {
+      return;
+    }
     long now = nanoTime.getAsLong();
     endExpired(now);
-    Set<String> own = byUser.computeIfAbsent(username, name -> new LinkedHashSet<>());
-    if (own.size() >= TOKENS_PER_USER_MAX) {
-      logins.remove(removeFirst(own));
+    String key = key(token(prefix, index));
+    if (use(key, now) != null) {
+      return;
     }
-    String token = token(prefix, index);
-    own.add(token);
-    // The name may be long, and each login has decoded a copy of it.
-    logins.put(token, new Login(username.intern(), now + ttlNanos));
-    if (logins.size() > TOKENS_MAX) {
-      end(logins.keySet().iterator().next());
+    if (size() >= TOKENS_MAX) {
+      endFirst(unused.size() > UNUSED_MIN ? unused : used);
     }
+    User user = users.computeIfAbsent(client.username(), User::new);
+    user.entries++;
+    if (isShared) {
+      user.secret = key;
+      user.secretSinceNanos = now;
+    }
+    unused.put(key, new Login(user, now + ttlNanos));
   }
 
   @Override
@@ -88,20 +138,22 @@ final class SimpleTokens implements TokenProvider {
 
   @Override
   public synchronized @Nullable AuthInfo verify(String token, long revision) {
-    Login login = logins.get(token);
+    User user = use(key(token), nanoTime.getAsLong());
+    return user == null ? null : new AuthInfo(user.name, revision);
+  }
+
+  /** Prolongs an entry, and returns its user; null if it is unknown or has expired. */
+  private @Nullable User use(String key, long now) {
+    Login login = (used.containsKey(key) ? used : unused).remove(key);
     if (login == null) {
       return null;
     }
-    long now = nanoTime.getAsLong();
     if (now - login.deadlineNanos() > 0) {
-      end(token);
+      countEnd(login.user());
       return null;
     }
-    if (login.deadlineNanos() - now <= ttlNanos - ttlNanos / REFRESH_DIVISOR) {
-      logins.remove(token);
-      logins.put(token, new Login(login.username(), now + ttlNanos));
-    }
-    return new AuthInfo(login.username(), revision);
+    used.put(key, new Login(login.user(), now + ttlNanos));
+    return login.user();
   }
 
   @Override
@@ -116,57 +168,55 @@ final class SimpleTokens implements TokenProvider {
 
   @Override
   public synchronized void invalidate(String username) {
-    Set<String> own = byUser.remove(username);
-    if (own != null) {
-      logins.keySet().removeAll(own);
+    if (users.remove(username) != null) {
+      unused.values().removeIf(login -> login.user().name.equals(username));
+      used.values().removeIf(login -> login.user().name.equals(username));
     }
   }
 
   @Override
   public synchronized void invalidateAll() {
-    logins.clear();
-    byUser.clear();
+    unused.clear();
+    used.clear();
+    users.clear();
   }
 
   @Override
   public synchronized long heapBytes() {
-    return (long) logins.size() * TOKEN_BYTES;
+    return (long) size() * TOKEN_BYTES;
   }
 
   private static String token(String prefix, long index) {
     return prefix + "." + Long.toUnsignedString(index);
   }
 
+  /** The shared secret of {@code token} with its separator, or else all of it. */
+  private static String key(String token) {
+    int end = token.indexOf(SEPARATOR);
+    return end < 0 ? token : token.substring(0, end + 1);
+  }
+
+  private int size() {
+    return unused.size() + used.size();
+  }
+
   private void endExpired(long now) {
-    Iterator<Map.Entry<String, Login>> oldest = logins.entrySet().iterator();
-    while (oldest.hasNext()) {
-      Map.Entry<String, Login> each = oldest.next();
-      if (now - each.getValue().deadlineNanos() <= 0) {
-        return;
+    for (Map<String, Login> logins : List.of(unused, used)) {
+      while (!logins.isEmpty() && now - logins.values().iterator().next().deadlineNanos() > 0) {
+        endFirst(logins);
       }
-      oldest.remove();
-      forget(each.getValue().username(), each.getKey());
     }
   }
 
-  private void end(String token) {
-    Login login = logins.remove(token);
-    if (login != null) {
-      forget(login.username(), token);
-    }
-  }
-
-  private void forget(String username, String token) {
-    Set<String> own = byUser.get(username);
-    if (own != null && own.remove(token) && own.isEmpty()) {
-      byUser.remove(username);
-    }
-  }
-
-  private static String removeFirst(Set<String> tokens) {
-    Iterator<String> first = tokens.iterator();
-    String token = first.next();
+  private void endFirst(Map<String, Login> logins) {
+    Iterator<Login> first = logins.values().iterator();
+    countEnd(first.next().user());
     first.remove();
-    return token;
+  }
+
+  private void countEnd(User user) {
+    if (--user.entries == 0) {
+      users.remove(user.name);
+    }
   }
 }

@@ -15,8 +15,10 @@ public interface TokenProvider {
   /**
    * Returns the random part of a token, which travels with the login. It is empty if the tokens say
    * themselves whose they are; then nobody needs to remember them.
+   *
+   * @param user the user, with the revision at which the password was compared
    */
-  default String newPrefix() {
+  default String newPrefix(AuthInfo user) {
     return "";
   }
 
@@ -26,7 +28,7 @@ public interface TokenProvider {
    * @param prefix the result of {@link #newPrefix} at the member that took the login
    * @param index the index of the login's entry
    */
-  default void remember(String prefix, long index, String username) {}
+  default void remember(String prefix, long index, AuthInfo user) {}
 
   /**
    * Returns the token of a login.

@@ -1,6 +1,7 @@
 package io.quorate.server.api;
 
 import io.quorate.base.Bytes;
+import io.quorate.core.auth.AuthInfo;
 import io.quorate.core.auth.AuthState;
 import io.quorate.core.auth.Permission;
 import io.quorate.core.auth.Role;
@@ -37,7 +38,7 @@ public final class TestClients {
 
   private static Authenticator of(AuthState state) {
     TokenProvider tokens = TestLogins.tokens(Duration.ofMinutes(5));
-    tokens.remember("prefix", 1, USER);
+    tokens.remember("prefix", 1, new AuthInfo(USER, 1));
     return new Authenticator(() -> state, tokens, false);
   }
 

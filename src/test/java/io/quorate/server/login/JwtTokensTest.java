@@ -95,7 +95,7 @@ class JwtTokensTest {
     Optional<Path> secret = Optional.of(write("private", pair.getPrivate()));
     Optional<Path> known = Optional.of(write("public", pair.getPublic()));
     JwtTokens issuer = open(method, Optional.empty(), secret, Duration.ZERO);
-    String token = issuer.issue(issuer.newPrefix(), 1, ALICE);
+    String token = issuer.issue(issuer.newPrefix(ALICE), 1, ALICE);
     assertThat(open(method, known, secret, Duration.ZERO).verify(token, 9)).isEqualTo(ALICE);
     JwtTokens verifier = open(method, known, Optional.empty(), Duration.ZERO);
     assertThat(verifier.verify(token, 9)).isEqualTo(ALICE);

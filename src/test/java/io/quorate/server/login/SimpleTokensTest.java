@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.auth.AuthInfo;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Simple tokens, on a clock of their own. */
@@ -15,9 +18,28 @@ class SimpleTokensTest {
   private final SimpleTokens tokens = new SimpleTokens(Duration.ofSeconds(300), now::get);
 
   private String logIn(String username, long index) {
-    String prefix = tokens.newPrefix();
-    tokens.remember(prefix, index, username);
-    return tokens.issue(prefix, index, new AuthInfo(username, REVISION));
+    return logIn(username, index, tokens);
+  }
+
+  /** Logs in at the first of {@code members}. */
+  private static String logIn(String username, long index, SimpleTokens... members) {
+    AuthInfo user = new AuthInfo(username, REVISION);
+    String prefix = members[0].newPrefix(user);
+    for (SimpleTokens member : members) {
+      member.remember(prefix, index, user);
+    }
+    return members[0].issue(prefix, index, user);
+  }
+
+  private SimpleTokens restarted() {
+    return new SimpleTokens(Duration.ofSeconds(300), now::get);
+  }
+
+  /** Takes all separate tokens of alice. */
+  private List<String> reachTheLimit() {
+    return IntStream.range(0, SimpleTokens.SEPARATE_PER_USER_MAX)
+        .mapToObj(i -> logIn("alice", i))
+        .toList();
   }
 
   private void pass(int seconds) {
@@ -77,28 +99,70 @@ class SimpleTokensTest {
   }
 
   @Test
-  void userWithTooManyTokensLosesTheOldest() {
-    String bob = logIn("bob", 1);
-    String first = logIn("alice", 2);
-    String second = logIn("alice", 3);
-    for (int i = 1; i < SimpleTokens.TOKENS_PER_USER_MAX; i++) {
-      logIn("alice", 3 + i);
+  void loginsBeyondTheLimitsEndNoTokenAndTakeNoHeap() {
+    for (int users : new int[] {1, 50}) {
+      tokens.invalidateAll();
+      IntFunction<String> logIn = i -> logIn("user" + i % users, i);
+      List<String> early = IntStream.range(0, 5_000).mapToObj(logIn).toList();
+      long bytes = tokens.heapBytes();
+      List<String> late = IntStream.range(5_000, 10_500).mapToObj(logIn).toList();
+      assertThat(tokens.heapBytes()).isEqualTo(bytes);
+      for (List<String> issued : List.of(early, late)) {
+        for (String token : issued) {
+          assertThat(tokens.verify(token, REVISION))
+              .isEqualTo(new AuthInfo("user" + tokens.loginIndex(token) % users, REVISION));
+        }
+      }
     }
-    assertThat(isValid(first)).isFalse();
-    assertThat(isValid(second)).isTrue();
-    assertThat(isValid(bob)).isTrue();
   }
 
   @Test
-  void tokenThatWasUnusedForTheLongestTimeEndsWhenThereAreTooMany() {
-    String idle = logIn("idle", 1);
-    String busy = logIn("busy", 2);
-    pass(100);
-    assertThat(isValid(busy)).isTrue();
-    for (int i = 2; i <= SimpleTokens.TOKENS_MAX; i++) {
-      logIn("user" + i % 20, i + 1);
+  void restartedMemberLearnsTheSharedSecretFromTheNextLogin() {
+    reachTheLimit();
+    logIn("alice", 2_000);
+    SimpleTokens other = restarted();
+    assertThat(other.verify(logIn("alice", 2_001, tokens, other), REVISION)).isNotNull();
+  }
+
+  @Test
+  void overtakenLoginRevivesNoRevokedToken() {
+    reachTheLimit();
+    String revoked = logIn("alice", 2_000);
+    String prefix = tokens.newPrefix(new AuthInfo("alice", REVISION));
+    tokens.invalidate("alice");
+    tokens.remember(prefix, 2_002, new AuthInfo("alice", REVISION + 1));
+    assertThat(isValid(revoked)).isFalse();
+    assertThat(revoked).as("what version 0.4.0 remembers").doesNotStartWith(prefix);
+  }
+
+  @Test
+  void sharedTokenExpiresAlthoughLoginsGoOn() {
+    List<String> busy = reachTheLimit();
+    String idle = logIn("alice", 2_000);
+    for (int i = 1; i <= 7; i++) {
+      pass(100);
+      assertThat(busy).allMatch(this::isValid);
+      assertThat(isValid(logIn("alice", 2_000 + i))).isTrue();
     }
     assertThat(isValid(idle)).isFalse();
-    assertThat(isValid(busy)).isTrue();
+  }
+
+  @Test
+  void tableThatOtherMembersFillKeepsWhatWasUsedHere() {
+    String watching = logIn("alice", 1);
+    assertThat(isValid(watching)).isTrue();
+    AuthInfo alice = new AuthInfo("alice", REVISION);
+    for (int i = 1; i <= SimpleTokens.TOKENS_MAX; i++) {
+      tokens.remember("other", i, alice);
+    }
+    assertThat(isValid("other.1")).isFalse();
+    assertThat(List.of(watching, "other.2", "other." + SimpleTokens.TOKENS_MAX))
+        .allMatch(this::isValid);
+  }
+
+  @Test
+  void loginForASignedTokenCreatesNoSimpleOne() {
+    tokens.remember("", 42, new AuthInfo("root", REVISION));
+    assertThat(isValid(".42")).isFalse();
   }
 }
