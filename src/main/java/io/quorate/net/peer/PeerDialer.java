@@ -6,7 +6,9 @@ import io.quorate.net.sockets.ConnectionRefusedException;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.platform.threads.Failures;
 import java.net.ConnectException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,6 +28,9 @@ import scala.concurrent.duration.FiniteDuration;
 
 /** Opens connections to other members. Thread-safe. */
 final class PeerDialer {
+  /** The most probes that are open beside one attempt. */
+  private static final int PROBES_MAX = 4;
+
   private final PeerSockets sockets;
   private final Materializer materializer;
   private final LinkTiming timing;
@@ -150,12 +155,16 @@ final class PeerDialer {
    * attempt is silent, a probe is dialled beside it. A peer serves handshakes in order, so the
    * attempt is given up if a probe overtakes it. The probe is a connection for requests, since one
    * for Raft would replace the attempt at the peer.
+   *
+   * <p>A probe may be lost or slow, too. So every second one stays for two checks, every fourth for
+   * four, and so on: there is always a recent one, and one that has had much time.
    */
   private final class SilenceCheck {
     private final Attempt attempt;
     private final PeerUrl url;
     private final Preface preface;
-    private @Nullable Attempt probe;
+    private final Map<Integer, Attempt> probes = new HashMap<>();
+    private int dialled;
     private long chunksHeard;
 
     SilenceCheck(Attempt attempt, PeerUrl url, Preface of) {
@@ -170,15 +179,18 @@ final class PeerDialer {
     }
 
     private void check() {
-      if (probe != null) {
-        probe.close();
-      }
       if (!attempt.isOpening()) {
+        probes.values().forEach(Attempt::close);
         return;
       }
       long chunks = attempt.chunks.get();
       if (chunks == chunksHeard) {
-        probe =
+        int place = Integer.numberOfTrailingZeros(++dialled) % PROBES_MAX;
+        Attempt replaced = probes.get(place);
+        if (replaced != null) {
+          replaced.close();
+        }
+        Attempt probe =
             connect(
                 url,
                 preface,
@@ -186,6 +198,7 @@ final class PeerDialer {
                   attempt.closeIfSilentSince(chunks);
                   return Flow.fromSinkAndSourceCoupled(Sink.ignore(), Source.empty());
                 });
+        probes.put(place, probe);
       }
       chunksHeard = chunks;
       schedule();

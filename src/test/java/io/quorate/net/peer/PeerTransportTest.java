@@ -427,4 +427,39 @@ class PeerTransportTest extends PeerFixture {
       }
     }
   }
+
+  @Test
+  void aProbeThatOpensAfterSeveralChecksEndsASilentConnection() throws Exception {
+    List<Socket> probes = new ArrayList<>();
+    try (ServerSocket proxy = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        TestPeer a = redialling()) {
+      a.links.connect(2, List.of("http://127.0.0.1:" + proxy.getLocalPort()));
+      try (Socket lost = acceptUntil(proxy, ConnectionType.RAFT)) {
+        await()
+            .pollInterval(Duration.ofMillis(1))
+            .until(
+                () -> {
+                  Socket next = proxy.accept();
+                  probes.add(next);
+                  try {
+                    if (Preface.decode(RawPeerSocket.read(next)).type() == ConnectionType.RAFT) {
+                      return true;
+                    }
+                    // Each probe is answered only when three more have been dialled.
+                    if (probes.size() > 3) {
+                      RawPeerSocket.write(probes.get(probes.size() - 4), Preface.accepted(0));
+                    }
+                  } catch (IOException replaced) {
+                    // Only some probes stay that long.
+                  }
+                  return false;
+                });
+        RawPeerSocket.awaitEnd(lost);
+      }
+    } finally {
+      for (Socket probe : probes) {
+        probe.close();
+      }
+    }
+  }
 }
