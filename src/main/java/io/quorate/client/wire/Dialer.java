@@ -1,11 +1,14 @@
 package io.quorate.client.wire;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
 import io.quorate.base.DialPolicy;
 import io.quorate.client.wire.framing.WriteBatcher;
+import io.quorate.net.x509.KeyRenewal;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,6 +25,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /** Opens connections: TCP or a Unix domain socket, TLS if the endpoint has it, then HTTP/2. */
@@ -146,7 +150,7 @@ final class Dialer {
         return;
       }
       if (handshake.isPresent()) {
-        SslHandler handler = new SslHandler(handshake.get().engine());
+        SslHandler handler = new RenewingSslHandler(handshake.get().engine());
         handler.setHandshakeTimeoutMillis(DIAL_MILLIS_MAX);
         channel.pipeline().addLast(handler);
       } else {
@@ -165,6 +169,26 @@ final class Dialer {
             System.getLogger("io.quorate.client")
                 .log(System.Logger.Level.DEBUG, "cannot connect to {0}: {1}", endpoint, why);
           });
+    }
+  }
+
+  /** The TLS of a connection, with a {@link KeyRenewal}. */
+  private static final class RenewingSslHandler extends SslHandler {
+    private final KeyRenewal keys = new KeyRenewal();
+
+    RenewingSslHandler(SSLEngine engine) {
+      super(engine);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
+      if (message instanceof ByteBuf records) {
+        keys.received(records.readableBytes());
+      }
+      super.channelRead(context, message);
+      if (keys.requestIfDue(engine())) {
+        flush(context);
+      }
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.net.tls;
 
+import io.quorate.net.x509.KeyRenewal;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -135,6 +136,8 @@ public final class TlsStage
     private final AsyncCallback<Work> later = createAsyncCallback(Work::run);
     private final Handshakes.Handshake handshake =
         handshakes.new Handshake(() -> later.invoke(this::begin));
+
+    private final KeyRenewal keys = new KeyRenewal();
 
     /** Received bytes that are not decrypted yet; after decryption, less than one record. */
     private ByteBuffer undecrypted = ByteBuffer.allocate(0);
@@ -347,6 +350,9 @@ public final class TlsStage
 
     private boolean exchange() throws SSLException {
       onHandshakeDone();
+      if (keys.requestIfDue(engine)) {
+        return true;
+      }
       if (canDecrypt() && !needsInput) {
         return unwrap();
       }
@@ -451,6 +457,7 @@ public final class TlsStage
       }
       needsInput = false;
       hasReceived = true;
+      keys.received(records.size());
     }
 
     /** Sends pending records to the socket. */
